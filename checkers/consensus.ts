@@ -1,7 +1,8 @@
 import type { ConsensusSpec } from '../src/history/header.js';
 import type { History } from '../src/history/history.js';
-import { onLead, onPromise, onProposals, onVotes } from './consensus/ballots.js';
+import { onLead, onProposals, onVotes } from './consensus/ballots.js';
 import { judgeAgreement, judgeEffects, onCommit, onExecute } from './consensus/chosen.js';
+import { onPrepare, onPromise } from './consensus/promises.js';
 import { createWatch, isChosen, type Told, type Watch } from './consensus/watch.js';
 import { nodeAt } from './evidence/lives.js';
 import { ballotOf, instancesOf } from './evidence/paxos-words.js';
@@ -20,7 +21,9 @@ export const consensus: Checker = {
     agreement: 'what a majority has voted for stays: no higher ballot proposes anything else',
     leader: 'a ballot has one leader, whom a majority of its cluster has promised it',
     value: 'a ballot has one value for each instance, and only that is voted for',
-    promise: 'who promises a ballot tells truly how it has voted, and votes in no lower one, not even in a later life',
+    promise:
+      'who promises a ballot tells truly and fully how it has voted, and votes in no lower one, not even in a later life',
+    'new-view': 'a new leader proposes again what the promises of its majority tell as accepted in the highest ballot',
     unchosen: 'nothing is declared chosen or carried out but what a majority of its own cluster has voted for',
     order: 'entries are carried out in the order of their numbers, without gaps',
   }),
@@ -33,16 +36,25 @@ function check(history: History): Findings {
   const { spec } = history.header;
   if (spec.consensus === undefined)
     return unsupported(consensus, `the spec of ${spec.name} does not say which of its messages are votes`);
-  const watch = createWatch(history, spec.consensus);
   const forgetting = firstForgetting(history);
-  const take = createReader(watch, spec.consensus);
   const upTo = forgetting?.row ?? history.length;
-  for (let row = 0; row < upTo; row++) take(row);
+  const watch = followPaxos(history, spec.consensus, upTo);
   judgeAgreement(watch);
   judgeEffects(watch, upTo);
   if (forgetting !== undefined) watch.unjudged(Object.keys(consensus.rules), 'precondition', forgetting.why);
   const chosen = [...watch.polls.values()].filter((polls) => polls.some(isChosen));
-  return watch.done({ chosen: chosen.length, ballots: watch.rounds.size });
+  const ballots = [...watch.rounds.values()].filter(
+    ({ leader, promises }) => leader !== undefined || promises.size > 0,
+  );
+  return watch.done({ chosen: chosen.length, ballots: ballots.length });
+}
+
+/** All ballots and polls before a row. */
+export function followPaxos(history: History, spec: ConsensusSpec, upTo: number): Watch {
+  const watch = createWatch(history, spec);
+  const take = createReader(watch, spec);
+  for (let row = 0; row < upTo; row++) take(row);
+  return watch;
 }
 
 type Rule = (watch: Watch, told: Told, to: string) => void;
@@ -58,10 +70,13 @@ function createReader(watch: Watch, { messages, events }: ConsensusSpec): (row: 
   ]);
   const byType = new Map<number, [Rule, string?]>([
     ...messages.propose.map((type): [number, [Rule, string]] => [history.typeOf(type), [onProposals, 'entries']]),
+    [history.typeOf(messages.prepare ?? ''), [onPrepare]],
     [history.typeOf(messages.promise), [onPromise, 'accepted']],
     [history.typeOf(messages.vote), [onVotes, 'accepted']],
     [history.typeOf(messages.commit), [onCommit, 'committed']],
   ]);
+  // A message without a type is not of a type that nobody has sent.
+  byType.delete(-1);
 
   return (row) => {
     if (history.kind[row] === execute) return onExecute(watch, row);

@@ -1,21 +1,9 @@
-import type { History } from '../../src/history/history.js';
 import { isNew } from '../evidence/kept.js';
 import { nameOf } from '../evidence/lives.js';
-import {
-  type Ballot,
-  ballotOf,
-  differ,
-  type Instance,
-  instancesOf,
-  isBelow,
-  nameValue,
-  proposedOf,
-  tellApart,
-  type Value,
-  votedOf,
-} from '../evidence/paxos-words.js';
+import { differ, isBelow, nameValue, proposedOf, tellApart, type Value, votedOf } from '../evidence/paxos-words.js';
 import { step } from '../verdict/findings.js';
-import { isChosen, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
+import { judgeProposal } from './new-view.js';
+import { hasTold, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
 
 /** A node leads a ballot: it says so, or proposes in it. */
 export function onLead(watch: Watch, { row, node, group, ballot }: Told): void {
@@ -38,7 +26,10 @@ export function onLead(watch: Watch, { row, node, group, ballot }: Told): void {
   if (watch.isMajority(promised, group)) return;
   watch.tell('leader', () => [
     `${node} led ${cluster} in ${name} when only ${watch.shareOf(promised, group)} had promised it that ballot`,
-    stepOf('promises', promises),
+    stepOf(
+      'promises',
+      Array.from(promises.values(), (one) => one.row),
+    ),
     step(`${node} leads all the same`, row),
   ]);
 }
@@ -50,7 +41,9 @@ export function onProposals(watch: Watch, told: Told): void {
     const value = proposedOf(entry.value);
     const poll = watch.pollOf(group, instance, ballot, value);
     if (!isOfPoll(watch, told, poll, value, ['proposed', 'proposes'])) poll.isDisputed = true;
-    if (poll.proposal === undefined) Object.assign(poll, { proposal: { node, row }, value });
+    if (poll.proposal !== undefined) continue;
+    Object.assign(poll, { proposal: { node, row }, value });
+    judgeProposal(watch, told, poll);
   }
 }
 
@@ -61,50 +54,13 @@ function isOfPoll(watch: Watch, { row, node }: Told, poll: Poll, value: Value, [
   if (!isNew(watch.told, `${did} ${group} ${instance.key} ${ballot.key}`)) return false;
   const [first, second] = tellApart(poll.value, value);
   const name = nameBallot(ballot);
+  const by = proposal === undefined ? '' : `, by its ${watch.history.types[watch.history.type[proposal.row]]}`;
   watch.tell('value', () => [
-    `${node} ${did} ${second} as ${watch.nameInstance(group, instance)} in ${name}, which had ${first} for it already`,
+    `${node} ${did} ${second} as ${watch.nameInstance(group, instance)} in ${name}, which had ${first} for it already${by}`,
     step(`${name} has ${first}`, proposal?.row ?? [...votes.values()][0]),
     step(`${node} ${does} ${second} in the same ballot`, row),
   ]);
   return false;
-}
-
-/** An acceptor promises a ballot to its candidate, and tells how it has voted. */
-export function onPromise(watch: Watch, told: Told, to: string): void {
-  const { row, node, group, ballot, instances } = told;
-  for (const [instance, entry] of instances) judgeTold(watch, told, to, instance, entry);
-  const { promises } = watch.roundOf(group, ballot);
-  if (!promises.has(node)) promises.set(node, row);
-  const known = watch.promised.get(node);
-  if (known === undefined || isBelow(known.ballot, ballot)) watch.promised.set(node, { ballot, row, to });
-}
-
-/** Of each instance the latest vote is told. What has been chosen may be told as it was chosen. */
-function judgeTold(
-  watch: Watch,
-  { row, node, group }: Told,
-  to: string,
-  instance: Instance,
-  entry: Record<string, unknown>,
-): void {
-  const polls = watch.pollsOf(group, instance);
-  const [latest] = polls
-    .filter(({ votes }) => votes.has(node))
-    .sort((one, other) => (isBelow(one.ballot, other.ballot) ? 1 : -1));
-  const votedIn = ballotOf(entry.ballot);
-  if (latest === undefined || votedIn === undefined || latest.isDisputed) return;
-  // Where leaders do not tell their own votes, nobody knows what was chosen.
-  const mayBeChosen =
-    watch.silent.has(group) || polls.some((poll) => poll.ballot.key === votedIn.key && isChosen(poll));
-  const value = proposedOf(entry.value);
-  const isOther = votedIn.key === latest.ballot.key && value.tx !== latest.value.tx;
-  if (!isOther && (mayBeChosen || !isBelow(votedIn, latest.ballot))) return;
-  const vote = nameValue(latest.value);
-  watch.tell('promise', () => [
-    `${node} told ${to} that it had voted for ${nameValue(value)} as ${watch.nameInstance(group, instance)} in ${nameBallot(votedIn)}; its latest vote was for ${vote} in ${nameBallot(latest.ballot)}`,
-    step(`${node} votes for ${vote}`, latest.votes.get(node)),
-    step(`what ${node} tells when it promises`, row),
-  ]);
 }
 
 /** An acceptor votes, for a leader who has to be of its own cluster for the vote to count. */
@@ -119,12 +75,13 @@ export function onVotes(watch: Watch, told: Told, leader: string): void {
     const poll = watch.pollOf(led, instance, ballot, value);
     if (!isOfPoll(watch, told, poll, value, ['voted for', 'votes for'])) continue;
     // A vote that was given before the promise, and told with it, may be sent after it.
-    const isBroken = isLate && !hasTold(history, promise.row, instance, ballot);
+    const isBroken = isLate && !hasTold(promise, instance, ballot);
     if (isBroken && isNew(watch.told, `late ${node} ${promise.row}`)) {
       const higher = nameBallot(promise.ballot);
+      const when = history.process[promise.row] === history.process[row] ? '' : ' before it was started again';
       const what = `${nameValue(value)} as ${watch.nameInstance(led, instance)} in ${nameBallot(ballot)}`;
       watch.tell('promise', () => [
-        `${nameOf(history, history.process[row])} voted for ${what}, although it had promised the higher ${higher}`,
+        `${nameOf(history, history.process[row])} voted for ${what}, although it had promised the higher ${higher}${when}`,
         step(`${node} promises ${promise.to} to vote in no ballot below ${higher}`, promise.row),
         step(`${node} votes in ${nameBallot(ballot)}`, row),
       ]);
@@ -133,13 +90,4 @@ export function onVotes(watch: Watch, told: Told, leader: string): void {
     poll.votes.set(node, row);
     if (watch.isMajority(poll.votes.size, group)) poll.chosen ??= row;
   }
-}
-
-/** Whether a promise tells its candidate of a vote in this ballot, or in a higher one. */
-export function hasTold(history: History, promise: number, { key }: Instance, ballot: Ballot): boolean {
-  const accepted = instancesOf(history.body(promise).accepted) ?? [];
-  return accepted.some(([instance, entry]) => {
-    const votedIn = ballotOf(entry.ballot);
-    return instance.key === key && votedIn !== undefined && !isBelow(votedIn, ballot);
-  });
 }

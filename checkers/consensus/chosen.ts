@@ -4,8 +4,7 @@ import { differ, type Instance, instancesOf, isBelow, nameValue, tellApart } fro
 import { holdingsOf, postingsOf } from '../evidence/postings.js';
 import { step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
-import { hasTold } from './ballots.js';
-import { isChosen, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
+import { hasTold, isChosen, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
 
 /** A leader declares that something is chosen. */
 export function onCommit(watch: Watch, { row, node, group, ballot, instances }: Told): void {
@@ -53,7 +52,7 @@ function tellUnchosen(
   if (!isNew(watch.told, `unchosen ${group} ${instance.key}`)) return;
   const share = `for which only ${watch.shareOf(votes.size, group)} had voted`;
   const why = value === undefined ? share : `although the cluster had chosen ${nameValue(value)} there`;
-  watch.violation('unchosen', `${did}, ${why}`, stepOf('votes', votes), step(did, row));
+  watch.violation('unchosen', `${did}, ${why}`, stepOf('votes', votes.values()), step(did, row));
 }
 
 /** In the order of the numbers, and with nothing left out that may still come to be chosen. */
@@ -101,26 +100,17 @@ function argue(watch: Watch, chosen: Poll, rival: Poll): [string, ...Step[]] {
   const votes = step(`a majority votes for ${one} in ${before}`, ...chosen.votes.values());
   const proposer = rival.proposal?.node ?? rival.ballot.node;
   const proposal = step(`${proposer} proposes ${other}`, rival.proposal?.row);
-  if (isChosen(rival))
-    return [
-      `two different values were chosen for ${what}: ${one} in ${before}, and ${other} in ${after}`,
-      votes,
-      proposal,
-      step(`a majority votes for ${other} in ${after}`, ...rival.votes.values()),
-    ];
   // What the leader ignores is its mistake, what is kept from it is another one's.
-  const promises = [...watch.roundOf(group, rival.ballot).promises].filter(([node]) => chosen.votes.has(node));
-  const whoKnew = promises.map(([node, row]) =>
-    hasTold(watch.history, row, instance, chosen.ballot)
-      ? step(`${node} tells of it when it promises ${after}`, row)
-      : step(`${node}, which had voted for it, does not tell of it when it promises ${after}`, row),
-  );
-  return [
-    `${proposer} proposed ${other} for ${what} in ${after}, although a majority had voted for ${one} in ${before}`,
-    votes,
-    ...whoKnew,
-    proposal,
-  ];
+  const promises = [...watch.roundOf(group, rival.ballot).promises.values()];
+  const voters = promises.filter(({ node, row }) => chosen.votes.get(node)! < row);
+  const witness = voters.find((pledge) => hasTold(pledge, instance, chosen.ballot));
+  const { node, row } = witness ?? voters[0] ?? {};
+  const knew = `${node} had ${witness ? `told ${proposer} of its vote` : `told ${proposer} nothing of its vote`} when it promised`;
+  const summary = isChosen(rival)
+    ? `two different values were chosen for ${what}: ${one} in ${before}, and ${other} in ${after}`
+    : `${proposer} proposed ${other} for ${what} in ${after}, although a majority had voted for ${one} in ${before}`;
+  const again = isChosen(rival) ? [step(`a majority votes for ${other} in ${after}`, ...rival.votes.values())] : [];
+  return [node === undefined ? summary : `${summary}; ${knew}`, votes, step(knew, row), proposal, ...again];
 }
 
 /**
@@ -157,7 +147,11 @@ export function judgeEffects(watch: Watch, upTo: number): void {
 
   function tell(tx: string, group: number, { proposal, votes }: Poll, summary: string, row: number): void {
     if (!isNew(watch.told, `effect ${group} ${tx}`)) return;
-    const steps = [step('it is proposed', proposal?.row), stepOf('votes', votes), step('what the node does', row)];
+    const steps = [
+      step('it is proposed', proposal?.row),
+      stepOf('votes', votes.values()),
+      step('what the node does', row),
+    ];
     watch.violation('unchosen', summary, ...steps);
   }
 }

@@ -3,16 +3,37 @@ import type { ConsensusSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { kept } from '../evidence/kept.js';
 import { leavingOut } from '../evidence/left-out.js';
-import type { Ballot, Instance, Value } from '../evidence/paxos-words.js';
+import { firstAbove } from '../evidence/numbers.js';
+import { type Ballot, type Instance, isBelow, type Value } from '../evidence/paxos-words.js';
 import { createFindings, step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 
 /** A ballot in its cluster. */
 export interface Round {
+  group: number;
+  ballot: Ballot;
+  /** What its candidate has said that it lacks: all beyond a number, and the ends of these. */
+  lacks?: { beyond: number; open: ReadonlySet<number> };
   /** Who leads it, and since which row. */
   leader?: { node: string; row: number };
-  /** Nodes that have promised it, by the row of their promise. */
-  promises: Map<string, number>;
+  /** Nodes that have promised it, each with its first promise. */
+  promises: Map<string, Pledge>;
+}
+
+/** The promise of a node to a candidate. */
+export interface Pledge {
+  row: number;
+  node: string;
+  to: string;
+  ballot: Ballot;
+  /** By instance: the vote that it tells of; undefined where that names no ballot. */
+  tells: Map<string, { ballot: Ballot; value: Value } | undefined>;
+}
+
+/** Whether a promise tells its candidate of a vote in this ballot, or in a higher one. */
+export function hasTold({ tells }: Pledge, { key }: Instance, ballot: Ballot): boolean {
+  const told = tells.get(key);
+  return told !== undefined && !isBelow(told.ballot, ballot);
 }
 
 /** What was proposed and voted for in one ballot, for one instance. */
@@ -32,6 +53,11 @@ export interface Poll {
 
 export function isChosen({ chosen }: Poll): boolean {
   return chosen !== undefined;
+}
+
+/** Of the polls of an instance, the one of the highest ballot in which a node has voted. */
+export function latestVote(polls: readonly Poll[], node: string): Poll | undefined {
+  return polls.filter(({ votes }) => votes.has(node)).sort((a, b) => (isBelow(a.ballot, b.ballot) ? 1 : -1))[0];
 }
 
 /** What a node says in a ballot. */
@@ -56,6 +82,9 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
   const rounds = new Map<string, Round>();
   const pollsOf = (group: number, { key }: Pick<Instance, 'key'>) => polls.get(`${group} ${key}`) ?? [];
   const upTo = nodes.map(() => 0);
+  /** By cluster: the instances that have polls, in the order of their numbers. */
+  const logs = new Map<number, { numbers: number[]; instances: Instance[] }>();
+  const logOf = (group: number) => kept(logs, group, () => ({ numbers: [], instances: [] }));
   return {
     ...createFindings(history),
     groupOf: ofNode,
@@ -70,7 +99,7 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
     /** By cluster and ballot. */
     rounds,
     /** By node, over all its lives: the highest ballot it has promised. */
-    promised: new Map<string, { ballot: Ballot; row: number; to: string }>(),
+    promised: new Map<string, Pledge>(),
     /** By process: the last entry that it has carried out. */
     executed: new Map<number, { number: number; row: number }>(),
     isMajority: (count: number, group: number) => count * 2 > nodes[group].length,
@@ -79,15 +108,26 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
     nameCluster: (group: number) => names[group] || 'the cluster',
     /** `entry 7 of g1`. */
     nameInstance: (group: number, { key }: Instance) => (names[group] ? `${key} of ${names[group]}` : key),
-    roundOf: (group: number, { key }: Ballot) =>
-      kept(rounds, `${group} ${key}`, (): Round => ({ promises: new Map() })),
+    roundOf: (group: number, ballot: Ballot) =>
+      kept(rounds, `${group} ${ballot.key}`, (): Round => ({ group, ballot, promises: new Map() })),
     pollsOf,
     /** The poll of an instance in a ballot, a new one if need be. */
     pollOf(group: number, instance: Instance, ballot: Ballot, value: Value): Poll {
-      const all = kept(polls, `${group} ${instance.key}`, () => []);
+      const all = kept(polls, `${group} ${instance.key}`, () => {
+        const { numbers, instances } = logOf(group);
+        const place = firstAbove(numbers, instance.number);
+        numbers.splice(place, 0, instance.number);
+        instances.splice(place, 0, instance);
+        return [];
+      });
       const known = all.find((poll) => poll.ballot.key === ballot.key);
       if (known === undefined) all.push({ group, instance, ballot, value, votes: new Map() });
       return known ?? all[all.length - 1];
+    },
+    /** The instances above one number, up to another. */
+    instancesIn(group: number, above: number, last = Number.POSITIVE_INFINITY): Instance[] {
+      const { numbers, instances } = logOf(group);
+      return instances.slice(firstAbove(numbers, above), firstAbove(numbers, last));
     },
     /** Up to which number all that is carried out in order has been chosen. */
     chosenUpTo(group: number): number {
@@ -103,7 +143,8 @@ export function nameBallot({ number, node }: Ballot): string {
 }
 
 /** The votes or promises that there were, by the rows in which they were given. */
-export function stepOf(what: 'votes' | 'promises', given: ReadonlyMap<string, number>): Step {
+export function stepOf(what: 'votes' | 'promises', given: Iterable<number>): Step {
+  const rows = [...given];
   const none = `there were no ${what} of others`;
-  return given.size === 0 ? step(none) : step(`the ${what} that there were`, ...given.values());
+  return rows.length === 0 ? step(none) : step(`the ${what} that there were`, ...rows);
 }

@@ -14,4 +14,4 @@ faults:
   - {when: {event: accepted, node: n1, nth: 2}, for: 1s, crash: n1}
   - {when: {message: NEW-VIEW, from: n2, to: n3, nth: 1}, loss: 1}
   - {when: {message: NEW-VIEW, from: n2, to: n3, nth: 1}, for: 1s, crash: n2}
-expect: {fail: [consensus/agreement]}
+expect: {fail: [consensus/agreement, consensus/new-view]}

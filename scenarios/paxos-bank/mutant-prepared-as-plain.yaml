@@ -12,4 +12,4 @@ steps:
 faults:
   - {when: {message: COMMIT, from: n1}, loss: 1}
   - {when: {event: accepted, node: n1, nth: 2}, for: 1s, crash: n1}
-expect: {fail: [consensus/agreement, money-conservation/credit]}
+expect: {fail: [consensus/agreement, consensus/new-view, money-conservation/credit]}

@@ -15,4 +15,4 @@ faults:
   - {when: {message: transfer, from: c1, nth: 1}, for: 1s, loss: 1, only: {message: ACCEPTED, to: n1}}
   - {when: {message: transfer, from: c1, nth: 1}, crash: c1}
   - {when: {event: accepted, node: n1, nth: 2}, for: 2s, crash: n1}
-expect: {fail: [consensus/agreement]}
+expect: {fail: [consensus/agreement, consensus/new-view, consensus/promise]}

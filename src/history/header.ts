@@ -175,6 +175,8 @@ export interface HashChainSpec {
  */
 export interface ConsensusSpec {
   messages: {
+    /** A candidate asks for promises: `{ballot, progress: {executed, open}}`, how far it has come, and which numbers await their end. */
+    prepare?: string;
     /** An acceptor promises a ballot: `{ballot, accepted: [{number, phase, ballot, value}, ...]}`. */
     promise: string;
     /** Proposals of a leader: `{ballot, entries: [{number, phase, value}, ...]}`, a value being `{tx, ...}`, or null for a no-op. */
@@ -183,6 +185,10 @@ export interface ConsensusSpec {
     vote: string;
     /** Tells that something is chosen: `{ballot, committed: [{number, phase}, ...]}`. */
     commit: string;
+    /** Tells a node what it has missed: `{chosen: [{number, phase}, ...]}`. */
+    catchUp?: string;
+    /** Hands over what came of all numbers up to one: `{executed}`. */
+    checkpoint?: string;
   };
   events: {
     /** A node begins to lead: `{ballot}`. */

@@ -6,7 +6,12 @@ const NOT_SEEN = ['decided-twice', 'gaps-left-open', 'refused-by-old-balance', '
 
 /** Where clients coordinate, some bugs break other rules than where clusters do. */
 const KILLS: Record<string, readonly string[]> = {
-  'prepared-as-plain': ['atomic-commit/phases', 'consensus/agreement', 'money-conservation/credit'],
+  'prepared-as-plain': [
+    'atomic-commit/phases',
+    'consensus/agreement',
+    'consensus/new-view',
+    'money-conservation/credit',
+  ],
   'decision-under-a-new-number': ['progress/unsettled'],
   'held-by-two': [
     'lock-safety/exclusive',

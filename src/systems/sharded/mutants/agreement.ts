@@ -24,7 +24,7 @@ export const AGREEMENT_BUGS: Record<string, Bug> = {
       src/replicated/new-view.ts
       - const propose = (number: number, phase: Phase) => ({ number, phase, value: found[phase].get(number)?.value ?? null });
       + const propose = (number: number, phase: Phase) => ({ number, phase, value: null });`,
-    kills: ['consensus/agreement'],
+    kills: ['consensus/agreement', 'consensus/new-view'],
   },
   'acceptances-concealed': {
     bug: 'an acceptor promises, and does not tell the candidate what it has accepted',
@@ -32,7 +32,7 @@ export const AGREEMENT_BUGS: Record<string, Bug> = {
       src/replicated/acceptor.ts
       - const ack = { type: 'ACK', ballot, accepted: log.beyond(progress) };
       + const ack = { type: 'ACK', ballot, accepted: log.beyond(progress).slice(0, 0) };`,
-    kills: ['consensus/agreement'],
+    kills: ['consensus/agreement', 'consensus/new-view', 'consensus/promise'],
   },
   'old-leader-obeyed': {
     bug: 'an acceptor does not look at what it has promised, and votes for a leader that was replaced',
@@ -104,7 +104,7 @@ export const AGREEMENT_BUGS: Record<string, Bug> = {
       +   const { prepares: _prepares, ...value } = found[phase].get(number)?.value ?? { tx: '' };
       +   return { number, phase, value: value.tx === '' ? null : value };
       + };`,
-    kills: ['consensus/agreement', 'money-conservation/credit'],
+    kills: ['consensus/agreement', 'consensus/new-view', 'money-conservation/credit'],
   },
   'window-never-moves': {
     bug: 'a message of proposals goes on counting as being on its way when all is chosen: after four of them nothing is proposed',
