@@ -178,7 +178,7 @@ test.each<[string, string[]]>([
   [
     'recency/fail-latest',
     [
-      'n2 told c2 10 in a (version 0), although c1 had been told a newer version before it asked',
+      'c2 was told 10 in a (version 0) at n2, although c1 had been told a newer version before it asked',
       '  c1 is told a newer version: 1',
       '  after that c2 asks: 2',
       '  and is told an older one: 3',
@@ -187,7 +187,7 @@ test.each<[string, string[]]>([
   [
     'recency/fail-own-writes',
     [
-      'n2 told c1 10 in a (version 0), although it had been told a newer version before it asked',
+      'c1 was told 10 in a (version 0) at n2, although it had been told a newer version before it asked',
       '  c1 is told a newer version: 1',
       '  after that c1 asks: 2',
       '  and is told an older one: 3',

@@ -1,11 +1,19 @@
 import type { History } from '../src/history/history.js';
 import { type Deed, first, shown, type Transaction, transactionsOf, votersOf } from './atomic-commit/transactions.js';
+import { whyStuck } from './causes/stuck.js';
 import { holdersIn } from './evidence/holders.js';
 import { leavingOut, unlessTwinsReport } from './evidence/left-out.js';
 import { reportingNodes, runCourse } from './evidence/lives.js';
 import { postingsOf } from './evidence/postings.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupported } from './verdict/findings.js';
+import {
+  type Argument,
+  createFindings,
+  type FindingsBuilder,
+  step,
+  unsupported,
+  withCause,
+} from './verdict/findings.js';
 import { whyBlocked, whyNotFinal } from './verdict/preconditions.js';
 
 /**
@@ -61,7 +69,19 @@ function judgeDecision(findings: FindingsBuilder, transaction: Transaction): voi
   const [commit, abort] = [first(transaction, 'commit'), first(transaction, 'abort')];
   if (commit === undefined || abort === undefined) return;
   const summary = `${commit.node} told ${commit.to} to commit ${tx}, and ${abort.node} told ${abort.to} that it is aborted`;
-  findings.violation('decision', summary, shown(commit), shown(abort));
+  const cause = whoWavered(transaction, commit, abort);
+  findings.violation('decision', ...withCause(cause, summary, shown(commit), shown(abort)));
+}
+
+/** Which of the two has said something else than its own group said or did. */
+function whoWavered(transaction: Transaction, commit: Deed, abort: Deed): Argument | undefined {
+  const release = first(transaction, 'release', commit.group);
+  if (!isMissing(release, commit))
+    return [`${release!.node} had given it up before the commit was sent`, shown(release)];
+  const vote = first(transaction, 'vote', abort.group);
+  if (vote === undefined) return undefined;
+  if (vote.row > abort.row) return [`after that refusal ${vote.node} voted to commit it all the same`, shown(vote)];
+  return [`${vote.node} had voted to commit it, and so left the decision to the coordinator`, shown(vote)];
 }
 
 /** What nodes do agrees: with what they did before, or else with what others do. */
@@ -109,12 +129,15 @@ function judgeHalves(findings: FindingsBuilder): void {
       findings.unjudged('half', 'unsupported', `not every node of ${names[lacking]} reports what it carries out`);
       continue;
     }
-    findings.tell('half', () => [
-      `${names[done.group]} carried out ${tx}, and ${names[lacking]} never did: half of it is missing`,
-      shown(done),
-      shown(first(transaction, 'hold', lacking)),
-      step('the system has come to rest', runCourse(history).settled),
-    ]);
+    findings.tell('half', () =>
+      withCause(
+        whyStuck(history, tx),
+        `${names[done.group]} carried out ${tx}, and ${names[lacking]} never did: half of it is missing`,
+        shown(done),
+        shown(first(transaction, 'hold', lacking)),
+        step('the system has come to rest', runCourse(history).settled),
+      ),
+    );
   }
 }
 

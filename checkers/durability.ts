@@ -87,10 +87,11 @@ function createAcknowledgements(
     const since = Math.max(...asked);
     if (disks.of(node).safe > since) return;
     const did = `${type === vote ? 'voted for' : 'promised'} what ${history.participants[history.to[row]]} had asked for`;
+    const unsafe = unsafeOn(disks.of(node), since);
     findings.tell('unsafe', () => [
-      `${node} ${did} before that was on its disk: if it falls now, it has forgotten it and may say otherwise`,
+      `${node} ${did} before that was on its disk (${unsafe.why}): if it falls now, it has forgotten it`,
       step(`${node} is asked`, since),
-      unsafeOn(disks.of(node), since),
+      unsafe,
       step(`${node} answers all the same`, row),
     ]);
   };

@@ -1,4 +1,6 @@
 import type { History } from '../src/history/history.js';
+import { whyBehind } from './causes/behind.js';
+import { whyStuck } from './causes/stuck.js';
 import { resultsOf } from './evidence/answers.js';
 import { finalPhase, type OutcomeAnswer } from './evidence/final-phase.js';
 import { concerns } from './evidence/holders.js';
@@ -8,7 +10,7 @@ import { operationsOf } from './evidence/operations.js';
 import { changeOf, deniedAt, type Order, ordersOf, spellOrder, spellTerms } from './evidence/orders.js';
 import { entryOf, type Posting, postingsOf } from './evidence/postings.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupported } from './verdict/findings.js';
+import { createFindings, type FindingsBuilder, step, unsupported, withCause } from './verdict/findings.js';
 import { whyNotFinal } from './verdict/preconditions.js';
 import type { Step } from './verdict/verdict.js';
 
@@ -185,12 +187,15 @@ function judgeDone({ history, tell }: FindingsBuilder, held: Held, order: Order,
   const first = Math.min(...reports);
   if (first < by) return;
   const who = groups === undefined ? `${order.appliedAt} had not` : 'at the end no node has';
-  tell('lost', () => [
-    `a client was told that ${spellOrder(order)} was done, but ${who} applied it`,
-    step('the client asked', order.row),
-    step('and was told that it was applied', applied),
-    first === Infinity ? step('it never was') : step('it was applied only later', first),
-  ]);
+  tell('lost', () =>
+    withCause(
+      whyStuck(history, order.tx),
+      `a client was told that ${spellOrder(order)} was done, but ${who} applied it`,
+      step('the client asked', order.row),
+      step('and was told that it was applied', applied),
+      first === Infinity ? step('it never was') : step('it was applied only later', first),
+    ),
+  );
 }
 
 /** Asked again for what it has carried out, a node answers as before. */
@@ -262,10 +267,13 @@ function judgeEverywhere(findings: FindingsBuilder, held: Held): void {
     const [first, ...others] = done.filter((order) => !held.get(node)?.has(order.tx) && concerns(history, order, node));
     if (first === undefined) continue;
     const more = others.length === 0 ? '' : ` and ${others.length} more`;
-    findings.tell('everywhere', () => [
-      `${node} ended without ${spellOrder(first)}${more}, although clients had been told "applied"`,
-      step('the client was told that it was done', first.applied),
-      step(`the system came to rest, and ${node} never applied it`, runCourse(history).settled),
-    ]);
+    findings.tell('everywhere', () =>
+      withCause(
+        whyBehind(history, node, first.tx),
+        `${node} ended without ${spellOrder(first)}${more}, although clients had been told "applied"`,
+        step('the client was told that it was done', first.applied),
+        step(`the system came to rest, and ${node} never applied it`, runCourse(history).settled),
+      ),
+    );
   }
 }

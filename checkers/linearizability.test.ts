@@ -85,4 +85,14 @@ test.each<[string, string, string, object?]>([
     'fail: somebody finds 0=0, 1=1 although, by the payments before, 0 would have begun with -1',
     { model: 'bank' },
   ],
+  [
+    'more payments beside the first read than are tried, of which the last had been made',
+    logOf(
+      ...Array.from({ length: 12 }, (_, k) => `${k + 2} transfer {:from,0,:to,1,:amount,100} info nil`),
+      '1 transfer {:from,0,:to,1,:amount,1}',
+      '0 read nil ok {0 4, 1 6}',
+    ).concat('\n{:process 1, :type :ok, :f :transfer, :value nil}\n', logOf('0 read nil ok {0 4, 1 6}')),
+    'unknown: 13 payments went on beside the first read of all accounts, too many to say what these held at the start',
+    { model: 'bank' },
+  ],
 ])('%s', (_, log, expected, options = {}) => expect(said(log, options)).toBe(expected));

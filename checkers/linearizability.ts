@@ -105,7 +105,7 @@ const SHOWN = 8;
 
 /** Whether there is an order. */
 function judgePart<State, Op>(part: Part<State, Op>, findings: FindingsBuilder, budget: Budget): boolean {
-  const { about, model, tasks, unfounded } = part;
+  const { about, model, tasks, unfounded, doubt } = part;
   if (unfounded !== undefined) {
     const { why, rows } = unfounded;
     if (rows.length > 0) findings.violation('no-order', why, step('this was told', ...rows));
@@ -116,13 +116,16 @@ function judgePart<State, Op>(part: Part<State, Op>, findings: FindingsBuilder, 
     let stuck = searchOrder(model, tasks, budget, BEAM);
     if (stuck?.isUnsure) stuck = searchOrder(model, tasks, budget);
     if (stuck === undefined) return true;
-    const { summary, steps } = part.explain(stuck);
+    if (doubt !== undefined) {
+      findings.unjudged('no-order', 'ambiguous', doubt);
+      return false;
+    }
     const { operation } = stuck.task;
     const others = smallestPart(model, tasks, stuck).filter((task) => task.operation !== operation);
     const beside = others
       .slice(0, SHOWN)
       .map((task) => step(`beside it: ${part.spell(task)}`, task.invoke, task.end ?? -1));
-    findings.violation('no-order', summary, ...steps, ...beside);
+    findings.violation('no-order', ...part.explain(stuck), ...beside);
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;
     findings.unjudged('no-order', 'budget', `of the operations on ${about}, ${error.message}`);

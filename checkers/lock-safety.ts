@@ -1,5 +1,6 @@
 import type { History } from '../src/history/history.js';
 import { first, transactionsOf, undecidable } from './atomic-commit/transactions.js';
+import { whyBehind } from './causes/behind.js';
 import { finalPhase } from './evidence/final-phase.js';
 import { isNew, kept } from './evidence/kept.js';
 import { leavingOut } from './evidence/left-out.js';
@@ -7,7 +8,7 @@ import { isAlive, nameOf, reportingNodes, runCourse } from './evidence/lives.js'
 import { ordersOf } from './evidence/orders.js';
 import { type Holding, holdingsOf } from './evidence/postings.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupported } from './verdict/findings.js';
+import { createFindings, type FindingsBuilder, step, unsupported, withCause } from './verdict/findings.js';
 import { whyBlocked, whyNotFinal } from './verdict/preconditions.js';
 
 /**
@@ -73,15 +74,17 @@ function judgeHolding(findings: FindingsBuilder, { owners, freed }: Locks, holdi
   if (does === 'release' && owner?.tx !== tx)
     return findings.tell('owner', () => [
       owner === undefined
-        ? `${node} gave up ${account} for ${tx}, which did not hold it`
-        : `${node} gave up ${account} for ${tx}, but it was held for ${owner.tx}`,
+        ? `${node} freed the lock on account ${account} for ${tx}, which did not hold it`
+        : `${node} freed the lock on account ${account} for ${tx}, but it was held for ${owner.tx}`,
       step(`${account} is held for ${owner?.tx}`, owner?.row),
       step(`${tx} gives it up`, row),
     ]);
   if (owner !== undefined && owner.tx !== tx) {
-    const did = does === 'hold' ? 'held' : 'changed';
+    const did = does === 'hold' ? 'locked' : 'changed';
+    const [one, other] = [tx, owner.tx].map((name) => ordersOf(history).get(name)?.client);
+    const whose = one !== undefined && one === other ? ', another transaction of the same client' : '';
     return findings.tell('exclusive', () => [
-      `${node} ${did} ${account} for ${tx} while it was held for ${owner.tx}, which may still need it as it was`,
+      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}${whose}, which was prepared and not yet decided there`,
       step(`${account} is held for ${owner.tx}`, owner.row),
       step(`${node} ${did} it for ${tx}`, row),
     ]);
@@ -94,9 +97,9 @@ function judgeHolding(findings: FindingsBuilder, { owners, freed }: Locks, holdi
   owners.set(account, holding);
   const before = freed.get(tx);
   if (before === undefined) return;
-  const ended = `had ${before.does === 'post' ? 'changed' : 'given up'} ${before.account}`;
+  const ended = `had ${before.does === 'post' ? 'changed' : 'been aborted and had freed'} account ${before.account}`;
   findings.tell('two-phase', () => [
-    `${node} held ${account} for ${tx}, which ${ended} before`,
+    `${node} locked account ${account} for ${tx}, which ${ended} before`,
     step(`${tx} ${ended}`, before.row),
     step(`and takes ${account} after that`, row),
   ]);
@@ -112,11 +115,14 @@ function judgeLeft(findings: FindingsBuilder, lives: ReadonlyMap<number, Locks>)
   const told = new Set<string>();
   const tell = (node: string, name: string, { tx, account }: Pick<Holding, 'tx' | 'account'>, row: number) => {
     if (blocked.has(tx) || !isNew(told, `${node} ${tx} ${account}`)) return;
-    findings.tell('left', () => [
-      `${name} still holds ${account} for ${tx}, though nothing more happens: nobody else can use it any more`,
-      step(`${account} is held for ${tx}`, row),
-      step('the system has come to rest', settled),
-    ]);
+    findings.tell('left', () =>
+      withCause(
+        whyBehind(history, node, tx),
+        `at rest ${name} still holds the lock on account ${account} for ${tx}`,
+        step(`${account} is held for ${tx}`, row),
+        step('the system has come to rest', settled),
+      ),
+    );
   };
   for (const [process, { owners }] of lives) {
     for (const owner of isAlive(history, process) ? owners.values() : [])

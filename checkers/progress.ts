@@ -1,4 +1,6 @@
 import type { History } from '../src/history/history.js';
+import { whyRestless, whyWaiting } from './causes/stuck.js';
+import { transactionIn } from './causes/trail.js';
 import { answersOf } from './evidence/answers.js';
 import { finalPhase } from './evidence/final-phase.js';
 import { kept } from './evidence/kept.js';
@@ -6,7 +8,7 @@ import { nameOf, runCourse } from './evidence/lives.js';
 import { INFO, OPEN, operationsOf } from './evidence/operations.js';
 import { rowsOf } from './evidence/rows.js';
 import { type Checker, type Findings, liveness } from './verdict/checker.js';
-import { createFindings, type FindingsBuilder, step } from './verdict/findings.js';
+import { createFindings, type FindingsBuilder, step, withCause } from './verdict/findings.js';
 import { tolerancePrecondition } from './verdict/preconditions.js';
 import type { UnknownReason } from './verdict/verdict.js';
 
@@ -93,14 +95,17 @@ function tellUnanswered({ history, tell }: FindingsBuilder, operation: number, c
   const waited = (row: number) => inWords(history.time[row] - history.time[invoke]);
   const isOurs = history.header.scenario !== null && why === 'timeout';
   const setBy = isOurs ? ', which limits: {timeout: ...} of the scenario sets' : '';
-  tell('unanswered', () => [
-    came < 0
-      ? `${at} never answered ${what}`
-      : `${at} answered ${what} too late: after ${waited(came)}, and its client had waited for ${waited(end)}${setBy}`,
-    step('the client asked', invoke),
-    step(`no fault was in the way, and yet: ${why}`, end < 0 ? runCourse(history).done : end),
-    step('the answer came only then', came),
-  ]);
+  tell('unanswered', () =>
+    withCause(
+      whyWaiting(history, operation, end < 0 ? history.length : end),
+      came < 0
+        ? `${at} never answered ${what}`
+        : `${at} answered ${what} too late: after ${waited(came)}, and its client had waited for ${waited(end)}${setBy}`,
+      step('the client asked', invoke),
+      step(`no fault was in the way, and yet: ${why}`, end < 0 ? runCourse(history).done : end),
+      step('the answer came only then', came),
+    ),
+  );
 }
 
 /** Nanoseconds: a timeout may be so short that in seconds it would be none. */
@@ -111,13 +116,16 @@ function inWords(ns: number): string {
 function judgeEnd({ history, violation }: FindingsBuilder): void {
   const { healed, unsettled } = runCourse(history);
   if (unsettled >= 0) {
-    const { what, last } = repeatedMost(history, healed, unsettled);
+    const { what, last, tx } = repeatedMost(history, healed, unsettled);
     violation(
       'unsettled',
-      `when all faults were over, the system did not come to rest within the limit${what}`,
-      step('all faults were over', healed),
-      step('it was sent once more', last),
-      step('the limit was reached', unsettled),
+      ...withCause(
+        whyRestless(history, tx, unsettled),
+        `when all faults were over, the system did not come to rest within the limit${what}`,
+        step('all faults were over', healed),
+        step('it was sent once more', last),
+        step('the limit was reached', unsettled),
+      ),
     );
   }
   for (const { row, node, asked, why } of finalPhase(history).unanswered) {
@@ -131,18 +139,19 @@ function judgeEnd({ history, violation }: FindingsBuilder): void {
 }
 
 /** The message that was sent most often between two rows, in words, and when last: whoever sends it waits for something. */
-function repeatedMost(history: History, from: number, to: number): { what: string; last: number } {
+function repeatedMost(history: History, from: number, to: number) {
   const sent = new Map<string, number>();
-  let most = { what: '', last: -1, times: 1 };
+  let most = { what: '', last: -1, times: 1, tx: undefined as string | undefined };
   for (const row of rowsOf(history, 'relay', 'send')) {
     const type = history.types[history.type[row]];
     if (row < from || row > to || history.header.spec.background.includes(type)) continue;
-    const about = history.tx[row] < 0 ? '' : ` about ${history.txName(history.tx[row])}`;
+    const tx = history.tx[row] < 0 ? transactionIn(history, row) : history.txName(history.tx[row]);
+    const about = tx === undefined ? '' : ` about ${tx}`;
     const receiver = history.participants[history.to[row]];
     const key = `${nameOf(history, history.process[row])} sent ${receiver} ${type}${about}`;
     const times = (sent.get(key) ?? 0) + 1;
     sent.set(key, times);
-    if (times > most.times) most = { what: `: ${key} again and again, ${times} times`, last: row, times };
+    if (times > most.times) most = { what: `: ${key} again and again, ${times} times`, last: row, times, tx };
   }
   return most;
 }

@@ -1,10 +1,11 @@
 import type { RecencySpec } from '../src/history/header.js';
 import type { History } from '../src/history/history.js';
+import { whyStale } from './causes/stale.js';
 import { kept } from './evidence/kept.js';
 import { type SessionLog, type Step, sessionLog } from './sessions/log.js';
 import { clientOf, nodeOf, spellTold } from './sessions/tell.js';
 import { type Checker, type Findings, safety } from './verdict/checker.js';
-import { createFindings, type FindingsBuilder, step, unsupported } from './verdict/findings.js';
+import { createFindings, type FindingsBuilder, step, unsupported, withCause } from './verdict/findings.js';
 
 /**
  * Some reads promise how new their answer is, each its own: a read that is linearizable tells nothing older than what anybody
@@ -74,10 +75,15 @@ function tell(log: SessionLog, findings: FindingsBuilder, rule: string, read: St
   const { invoke, end } = log.operations;
   const [reader, teller] = [clientOf(log, read), clientOf(log, before)];
   const whom = rule === 'latest' && reader !== teller ? teller : 'it';
-  findings.tell(rule, () => [
-    `${nodeOf(log, read)} told ${reader} ${spellTold(log, read)}, although ${whom} had been told a newer version before it asked`,
-    step(`${teller} is told a newer version`, end[before.operation]),
-    step(`after that ${reader} asks`, invoke[read.operation]),
-    step('and is told an older one', end[read.operation]),
-  ]);
+  // Where there are groups, another node may have answered than the one that was asked first.
+  const where = log.history.header.groups === undefined ? ` at ${nodeOf(log, read)}` : '';
+  findings.tell(rule, () =>
+    withCause(
+      whyStale(log.history, end[read.operation]),
+      `${reader} was told ${spellTold(log, read)}${where}, although ${whom} had been told a newer version before it asked`,
+      step(`${teller} is told a newer version`, end[before.operation]),
+      step(`after that ${reader} asks`, invoke[read.operation]),
+      step('and is told an older one', end[read.operation]),
+    ),
+  );
 }

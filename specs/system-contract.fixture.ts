@@ -28,6 +28,7 @@ export function testSystem(system: System<any>, foundIn: FoundIn = {}): void {
   const mutantFile = (name: string) => `mutant-${name}.yaml`;
 
   describe('scenarios', () => {
+    const sentences = new Map<string, string>();
     /** A mutant is its reference but for a few lines: whether it comes twice to the same, too, a campaign tries. */
     const runOnceOrTwice = (scenario: Scenario): RunResult => {
       if (scenario.nodes.some(({ run }) => 'mutant' in run)) return judgeInSimulation(scenario);
@@ -46,6 +47,18 @@ export function testSystem(system: System<any>, foundIn: FoundIn = {}): void {
         because: verdict.because,
         asExpected: true,
       });
+      sentences.set(file, verdict.because);
+    });
+
+    // A bug that is found under a sentence about something else helps nobody. After a change that is meant: UPDATE_GOLDEN=1.
+    test('what is said of each planted bug is what was said before', () => {
+      const said = mutants.map(([name, { bug }]) => {
+        const sentence = sentences.get(mutantFile(name)) ?? judgeInSimulation(open(mutantFile(name))).verdict.because;
+        return `${name}: ${bug}\n  ${sentence}\n`;
+      });
+      const file = join(PACKAGE_ROOT, 'specs', system.name, 'mutants.said.txt');
+      if (process.env.UPDATE_GOLDEN !== undefined) writeFileSync(file, said.join('\n'));
+      expect(said.join('\n')).toBe(readFileSync(file, 'utf8'));
     });
 
     test('there is one for each mutant, which expects exactly what the table says, and none besides', () => {

@@ -38,7 +38,7 @@ export const resultTellings: (history: History) => readonly Telling[] = oncePerH
 /** Balances that nodes answered from their own copies, each in the message by which its node said it first. */
 export const ownTellings: (history: History) => readonly Telling[] = oncePerHistory((history) => {
   const { ofNode, ofAccount } = holdersIn(history);
-  const originOf = createOrigins(history);
+  const originOf = originsOf(history);
   const tellings: Telling[] = [];
   for (const answer of answersOf(history)) {
     const row = originOf(answer);
@@ -72,7 +72,7 @@ function readTellings(history: History, { operation, row, node, result }: Told, 
  * The message by which an answer was first said. A node may ask another one, which sends it the answer whole, within a message:
  * then this says nothing of the copy of who hands it on. O(deliveries), and of each answer those that came meanwhile.
  */
-function createOrigins(history: History): (answer: Answer) => number {
+export const originsOf = oncePerHistory((history): ((answer: Answer) => number) => {
   const { process, processes, ref, type } = history;
   const within = (row: number) =>
     Object.values(history.body(row)).filter((part) => typeof (part as Fields | null)?.type === 'string') as Fields[];
@@ -95,6 +95,6 @@ function createOrigins(history: History): (answer: Answer) => number {
       row = ref[from];
     }
   };
-}
+});
 
 type Fields = Record<string, unknown>;

@@ -1,7 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import { joined } from '../../src/joined.js';
+import { whyStale } from '../causes/stale.js';
 import { FAIL, OK, type Operations, operationsOf } from '../evidence/operations.js';
-import { step } from '../verdict/findings.js';
+import { type Argument, step, withCause } from '../verdict/findings.js';
 import { type Balances, type BankOp, bankModel, type Payment, paid } from './models.js';
 import type { Part, Stuck, Task } from './search.js';
 
@@ -25,8 +26,9 @@ export function accountsOf(history: History): Part<Balances, BankOp>[] {
       about: names.join(', '),
       model: bankModel(names, found.starts, canOwe),
       unfounded: found.unfounded,
+      doubt: found.doubt,
       tasks,
-      explain: (stuck) => explain(stuck, names, tasks, operationsOf(history)),
+      explain: (stuck) => explain(stuck, names, tasks, history),
       spell: ({ op }) => spell(op),
     };
   });
@@ -88,7 +90,7 @@ function opOf(operations: Operations, operation: number, accounts: object | unde
   return known.length === 0 ? undefined : { is: 'read', balances: known };
 }
 
-type Start = { starts: readonly Balances[] } & Pick<Part<Balances, BankOp>, 'unfounded'>;
+type Start = { starts: readonly Balances[] } & Pick<Part<Balances, BankOp>, 'unfounded' | 'doubt'>;
 
 /** Payments that went on while the first read did, at most: each may have come before it or not. */
 const MOST_BESIDE = 12;
@@ -117,7 +119,12 @@ function startsFound(names: readonly string[], tasks: readonly Task<BankOp>[], c
     else if (++beside <= MOST_BESIDE) starts = [...starts, ...without];
   }
   const possible = starts.filter((start) => canOwe || start.every((balance) => balance >= 0));
-  if (possible.length > 0) return { starts: possible };
+  const doubt =
+    beside > MOST_BESIDE
+      ? `${beside} payments went on beside the first read of all accounts, too many to say what these held at the start`
+      : undefined;
+  if (possible.length > 0) return { starts: possible, doubt };
+  if (doubt !== undefined) return { starts: [], unfounded: { why: doubt, rows: [] } };
   const place = starts[0].findIndex((balance) => balance < 0);
   const start = `${names[place]} would have begun with ${starts[0][place]}`;
   const why = `somebody ${spell(first.op)} although, by the payments before, ${start}`;
@@ -129,15 +136,15 @@ function explain(
   { task, states, seen }: Stuck<Balances, BankOp>,
   names: readonly string[],
   tasks: readonly Task<BankOp>[],
-  operations: Operations,
-): ReturnType<Part<Balances, BankOp>['explain']> {
+  history: History,
+): Argument {
   const { op, end } = task;
   const concerned = (account: string) =>
     tasks.filter((one) => one.op.is === 'pay' && one.invoke < end! && accountsIn(one.op).includes(account));
   const heldIn = (all: readonly Balances[], name: string) => [...new Set(all.map((held) => held[names.indexOf(name)]))];
   const argue = (account: string, summary: string, last: string) => {
     const steps = concerned(account).map((one) => step(spellPayment(one.op as Payment), one.invoke, one.end));
-    return { summary, steps: [...steps.slice(-SHOWN), step(last, task.invoke, end)] };
+    return withCause(whyStale(history, end!), summary, ...steps.slice(-SHOWN), step(last, task.invoke, end));
   };
   if (op.is === 'pay') {
     const did = op.result === 'refused' ? 'was refused' : 'was carried out';
@@ -149,7 +156,7 @@ function explain(
   const least = Math.min(...states.map((state) => wrongIn(state).length));
   const best = states.filter((state) => wrongIn(state).length === least);
   const [account, told] = wrongIn(best[0])[0];
-  const { at, read: kind } = operations.asked(task.operation);
+  const { at, read: kind } = operationsOf(history).asked(task.operation);
   const read = `${typeof at === 'string' ? `${at} says that ${account} holds` : `${account} is read as`} ${told}`;
   const ever = heldIn(seen, account);
   const held = heldIn(best, account).filter((balance) => balance !== told);

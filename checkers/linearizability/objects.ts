@@ -2,7 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { DOES, type ObjectLog } from '../../src/history/objects.js';
 import { tokenName, tokenSpelling } from '../../src/history/transactions/tokens.js';
 import { nodeAt } from '../evidence/lives.js';
-import { step } from '../verdict/findings.js';
+import { type Argument, step } from '../verdict/findings.js';
 import { type Access, type QueueOp, queueModel, registerModel } from './models.js';
 import type { Model, Part, Stuck, Task } from './search.js';
 
@@ -21,12 +21,12 @@ export function partOfObject(history: History, log: ObjectLog, object: number, p
       const ended = end[place] < 0 ? {} : { end: end[place] };
       return { operation: place, op: opOf(log, place), invoke: invoke[place], ...ended };
     });
-    const explain = ({ task, states }: Stuck<State, Op>) => {
+    const explain = ({ task, states }: Stuck<State, Op>): Argument => {
       const found = [...new Set(states.map(spellState))];
       const others = found.length > MANY ? ` or ${found.length - MANY} others` : '';
       const was = `${found.slice(0, MANY).join(' or ')}${others}`;
       const steps = [step('this fits nowhere between its question and its answer', task.invoke, task.end ?? -1)];
-      return { summary: `${nodeAt(history, task.invoke)} ${spellOp(task.op)}, and ${about} was ${was}`, steps };
+      return [`${nodeAt(history, task.invoke)} ${spellOp(task.op)}, and ${about} was ${was}`, ...steps];
     };
     const part: Part<State, Op> = { about, model, tasks, explain, spell: ({ op }) => spellOp(op) };
     return part as Part<unknown, unknown>;

@@ -1,6 +1,6 @@
 import { kept } from '../evidence/kept.js';
 import { type Budget, OutOfBudget, spend } from '../transactions/budget.js';
-import type { Step } from '../verdict/verdict.js';
+import type { Argument } from '../verdict/findings.js';
 
 /**
  * An object as one client at a time would find it: what it is at the start, and what each operation with its answer makes of it.
@@ -38,8 +38,10 @@ export interface Part<State, Op> {
   tasks: Task<Op>[];
   /** Where the model has no start: why, and the events that show that there can be none. */
   unfounded?: { why: string; rows: number[] } | undefined;
+  /** Where the model has only some of the starts that there may have been: why. No order from these proves nothing. */
+  doubt?: string | undefined;
   /** Why the operation that is stuck fits nowhere: one sentence, and the argument. */
-  explain(stuck: Stuck<State, Op>): { summary: string; steps: Step[] };
+  explain(stuck: Stuck<State, Op>): Argument;
   /** What an operation did or found, as the rest of a sentence. */
   spell(task: Task<Op>): string;
 }

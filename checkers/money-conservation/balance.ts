@@ -1,9 +1,9 @@
 import { canMake, sumsOf } from '../../src/subset-sum.js';
 import { isNew } from '../evidence/kept.js';
 import type { Telling } from '../evidence/tellings.js';
-import { step } from '../verdict/findings.js';
+import { type Argument, step } from '../verdict/findings.js';
 import { firstReturnOf } from '../verdict/preconditions.js';
-import type { Argument, Bank } from './bank.js';
+import type { Bank } from './bank.js';
 import { judgeDecision } from './overdraft-and-refusal.js';
 
 /** What an account must hold, whatever says so: events of its node, sets of writes, answers, or all orders together. */

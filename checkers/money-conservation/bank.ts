@@ -2,11 +2,8 @@ import type { History } from '../../src/history/history.js';
 import { holdersIn } from '../evidence/holders.js';
 import { runCourse } from '../evidence/lives.js';
 import { ordersOf, spellOrder } from '../evidence/orders.js';
-import { createFindings } from '../verdict/findings.js';
+import { type Argument, createFindings } from '../verdict/findings.js';
 import { firstLifeEnd, whyLifeEnd } from '../verdict/preconditions.js';
-import type { Step } from '../verdict/verdict.js';
-
-export type Argument = [summary: string, ...steps: Step[]];
 
 /** What the rules share while they judge a history. */
 export type Bank = ReturnType<typeof openBank>;

@@ -37,7 +37,7 @@ test('a client may be told of what another group is committed to and has not don
   expect(broken(asked, paid, told, received)).toEqual([]);
   const silent: HandWritten = { v: 'node', k: 'lead', node: 'n2', life: 1, body: '{"kind":"lead"}' };
   const never = expect.stringMatching(
-    /^balance: c1 was told that account 2 holds 13 at version 1 after .*; its transfers make that 10 at version 0$/,
+    /^balance: c1 was told that .* was done and left 13 in account 2, but g2 never made that change$/,
   );
   const settled: HandWritten = { v: 'run', k: 'settled' };
   expect(broken(silent, asked, paid, told, settled)).toContainEqual(never);

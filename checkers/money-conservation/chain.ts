@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { whyStuck } from '../causes/stuck.js';
 import { resultsOf } from '../evidence/answers.js';
 import type { Move } from '../evidence/holders.js';
 import { isNew, kept } from '../evidence/kept.js';
@@ -7,10 +8,10 @@ import { oncePerHistory } from '../evidence/once-per-history.js';
 import { operationsOf } from '../evidence/operations.js';
 import { type Posting, postingsOf } from '../evidence/postings.js';
 import { resultTellings, type Telling } from '../evidence/tellings.js';
-import { step } from '../verdict/findings.js';
+import { step, withCause } from '../verdict/findings.js';
 import { whyBlocked, whyNotFinal } from '../verdict/preconditions.js';
 import { judgeAge } from './age.js';
-import { judgeBalance, whoTells } from './balance.js';
+import { judgeBalance, tellBalance, whoTells } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeJourneys } from './in-flight.js';
 import { judgeCovered, judgeTerms } from './overdraft-and-refusal.js';
@@ -62,6 +63,8 @@ function judgeVersions(bank: Bank): void {
     const isOwed = group >= 0 && version >= copy.versionsOf(account).length;
     if (!(holders.nodes[group] ?? [node]).some((member) => reporting.has(member))) silent.push(telling);
     else if (isOwed && open !== undefined) bank.unjudged('balance', ...open);
+    else if (isOwed && telling.as === 'made' && !postedIn(history).has(`${telling.tx} ${account}`))
+      tellUndone(bank, telling);
     else judgeTelling(bank, copy, telling);
   };
   const results = resultTellings(history).map((telling) => {
@@ -79,6 +82,24 @@ function judgeVersions(bank: Bank): void {
   ];
   for (const { act } of inTime.sort((a, b) => a.row - b.row)) act();
   if (silent.length > 0) judgeSilent(bank, results, silent);
+}
+
+/** Transactions, each with an account that some node has changed for it. */
+const postedIn = oncePerHistory(
+  (history) => new Set(postingsOf(history).all.map(({ tx, account }) => `${tx} ${account}`)),
+);
+
+/** A client was told of a version that no node of the group ever came to. */
+function tellUndone(bank: Bank, telling: Telling): void {
+  const { node: group, account, balance, tx, row } = telling;
+  bank.count('balances');
+  tellBalance(bank, telling, () =>
+    withCause(
+      whyStuck(bank.history, tx),
+      `${whoTells(bank, telling)} that ${bank.spell(tx)} was done and left ${balance} in account ${account}, but ${group} never made that change`,
+      step('what the client was told', row),
+    ),
+  );
 }
 
 /** Whoever asks for an account is told of that one: the one that he names, or else the account of the node asked. */

@@ -141,9 +141,10 @@ function judgeTwice(bank: Bank, did: 'debited' | 'credited' | 'sent', { tx, debi
     for (const { node } of credits) bank.suspect.add(node);
     return;
   }
+  const resent = did === 'credited' && sends.length > 1 ? `; ${sends[1].node} had sent it a second time` : '';
   const where = first.node === second.node ? first.node : `${first.node} and ${second.node}`;
   bank.blame(rule, [first.node, second.node], () => [
-    `transfer ${tx} was ${did} twice, at ${where}: events ${first.row} and ${second.row}`,
+    `transfer ${tx} was ${did} twice, at ${where}: events ${first.row} and ${second.row}${resent}`,
     ...(copies.length > 1 ? [step(`it was delivered ${copies.length} times`, ...copies)] : []),
     step('the first time', first.row),
     step('the second time', second.row),

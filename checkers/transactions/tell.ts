@@ -1,6 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { MICRO, OUTCOME, type Transactions } from '../../src/history/transactions.js';
-import { type FindingsBuilder, step } from '../verdict/findings.js';
+import { whyStale } from '../causes/stale.js';
+import { type FindingsBuilder, step, withCause } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 import { nameOfCycle } from './anomalies.js';
 import { lemmasOf } from './flat-cycle.js';
@@ -14,7 +15,7 @@ export function tellAnomaly(
   findings: Pick<FindingsBuilder, 'violation'>,
 ): void {
   const words = createWords(history, transactions);
-  if ('cycle' in anomaly) tellCycle(anomaly, words, transactions, findings);
+  if ('cycle' in anomaly) tellCycle(anomaly, history, words, transactions, findings);
   else if ('operations' in anomaly) tellDirect(anomaly, words, findings);
   else tellSearched(anomaly, words, findings);
 }
@@ -114,6 +115,7 @@ const MOST_STEPS = 40;
 
 function tellCycle(
   { cycle }: CycleAnomaly,
+  history: History,
   words: Words,
   transactions: Transactions,
   findings: Pick<FindingsBuilder, 'violation'>,
@@ -124,7 +126,9 @@ function tellCycle(
   // Of an argument that nobody will read to its end, how it begins and how it closes.
   const told = all.length <= MOST_STEPS ? all : [...all.slice(0, MOST_STEPS - 1), all.at(-1)!];
   const steps = told.map((edge, i) => stepOf(edge, i === told.length - 1, words, transactions));
-  findings.violation(rule, summaryOf(rule, cycle, words), ...steps);
+  const [read, ...others] = cycle.filter(({ type }) => type === 'rw');
+  const cause = read === undefined || others.length > 0 ? undefined : whyStale(history, words.row(read.from));
+  findings.violation(rule, ...withCause(cause, summaryOf(rule, cycle, words), ...steps));
 }
 
 function summaryOf(rule: string, cycle: readonly Edge[], words: Words): string {
@@ -154,7 +158,8 @@ function summaryOf(rule: string, cycle: readonly Edge[], words: Words): string {
       return cycle.length === 2
         ? (staleRead(cycle, words) ??
             `${a} must have come before ${b}, and yet after it: no order of the two explains what was read`)
-        : `${names.join(' before ')}${cycle.length > 4 ? ' before ...' : ''} and that before ${a} again: ${cycle.length} transactions have no order`;
+        : (unseenAgain(cycle, words) ??
+            `${names.join(' before ')}${cycle.length > 4 ? ' before ...' : ''} and that before ${a} again: ${cycle.length} transactions have no order`);
   }
 }
 
@@ -164,11 +169,26 @@ function staleRead(cycle: readonly Edge[], words: Words): string | undefined {
   const order = cycle.find(({ type }) => type === 'rt' || type === 'so');
   if (read?.by === undefined || order === undefined) return undefined;
   const [reader, writer] = [words.name(read.from), words.name(read.to)];
-  const when = order.type === 'rt' ? 'had ended before that began' : 'had come before that in the same session';
+  const when = WHEN[order.type];
   const source = read.because?.[0]?.from;
   const [whose, since] = source === undefined ? ['', ''] : [` of ${words.name(source)}`, ' after that'];
   return `${reader} ${words.did(read.by[0])}${whose}, although ${writer}, which ${when}, ${words.did(read.by[1])}${since}`;
 }
+
+/** Of three, one misses a write that another, which had come before it, had seen. */
+function unseenAgain(cycle: readonly Edge[], words: Words): string | undefined {
+  const from = cycle.findIndex(({ type }) => type === 'rw');
+  if (cycle.length !== 3 || from < 0) return undefined;
+  const [missed, seen, order] = [0, 1, 2].map((k) => cycle[(from + k) % 3]!);
+  const when = WHEN[order.type];
+  if (seen.type !== 'wr' || when === undefined || missed.by === undefined || seen.by === undefined) return undefined;
+  return `${words.name(missed.from)} ${words.did(missed.by[0])}, without the change of ${words.name(missed.to)}, although ${words.name(seen.to)}, which ${when}, had seen its change of ${words.key(seen.by[1])}`;
+}
+
+const WHEN: Partial<Record<Edge['type'], string>> = {
+  rt: 'had ended before that began',
+  so: 'had come before that in the same session',
+};
 
 function stepOf(edge: Edge, isLast: boolean, words: Words, transactions: Transactions): Step {
   const { from, to, shownBy, because = [] } = edge;

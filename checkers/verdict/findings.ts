@@ -17,6 +17,16 @@ export function step(why: string, ...events: (number | undefined)[]): Step {
   return { why: present.length < 1 && events.length > 0 ? '' : why, events: present };
 }
 
+/** One sentence, and the steps that show it. */
+export type Argument = [summary: string, ...steps: Step[]];
+
+/** An argument with what led to it, where that is known: it goes before the last step, which tells what came of it. */
+export function withCause(cause: Argument | undefined, ...[summary, ...steps]: Argument): Argument {
+  if (cause === undefined) return [summary, ...steps];
+  const [clause, ...way] = cause;
+  return [`${summary}; ${clause}`, ...steps.slice(0, -1), ...way, ...steps.slice(-1)];
+}
+
 export type FindingsBuilder = ReturnType<typeof createFindings>;
 
 /** Gathers what a checker finds, in any order, and hands it out in the order of the history. */
@@ -26,7 +36,7 @@ export function createFindings(history: History) {
   const unjudged: Unjudged[] = [];
   const warnings: string[] = [];
 
-  function tell(rule: string, argue: () => [summary: string, ...steps: Step[]]): void {
+  function tell(rule: string, argue: () => Argument): void {
     const nth = (perRule.get(rule) ?? 0) + 1;
     perRule.set(rule, nth);
     if (nth > LISTED) return;
