@@ -9,6 +9,8 @@ export interface Case {
   operations: readonly PlannedOperation[];
   /** One after the other, each when the one before has ended; else each at its own time. */
   inSequence: boolean;
+  /** ns for which faults go on after the last operation, before all heals. */
+  linger?: number;
   /** These as a scenario spells them. */
   network: Given;
   faults: readonly Given[];
@@ -43,6 +45,7 @@ export function documentOf(frame: Frame, { seed, nodes, operations, inSequence, 
   // One that is alone comes at its time, too.
   const start = !inSequence && isSequence && after > 0 ? [{ wait: spellDuration(after) }] : [];
   const steps = [...start, ...operations.map((operation) => stepOf(operation, isSequence))];
+  const end = rest.linger ? [{ wait: spellDuration(rest.linger) }] : [];
   const full = (part: Given | readonly Given[]): boolean => Object.keys(part).length > 0;
   return {
     scenario: frame.name,
@@ -51,7 +54,7 @@ export function documentOf(frame: Frame, { seed, nodes, operations, inSequence, 
     host: 'sim',
     nodes: nodesOf(nodes),
     ...(full(rest.config) && { config: rest.config }),
-    steps: isSequence ? steps : [{ together: steps }],
+    steps: [...(isSequence ? steps : [{ together: steps }]), ...end],
     ...(full(rest.network) && { network: rest.network }),
     ...(full(rest.faults) && { faults: rest.faults }),
     ...(frame.checks !== undefined && { checks: frame.checks }),

@@ -40,6 +40,14 @@ export function plannedFaults(faults: readonly Given[], history: History, before
   return [...faults.filter((fault) => !('random' in fault)), ...explicit];
 }
 
+/** How long a run went on after its last operation until faults were healed, in ns. */
+export function lingerOf(history: History): number {
+  const { kind, kinds, time } = history;
+  const healed = kind.lastIndexOf(history.kindOf('run', 'healed'));
+  const last = kind.findLastIndex((one, row) => row < healed && kinds[one]!.v === 'client');
+  return last < 0 ? 0 : time[healed]! - time[last]!;
+}
+
 /** When the workload began: as the last node that was waited for got ready. */
 function startOf(history: History): number {
   const ready = history.kindOf('run', 'ready');

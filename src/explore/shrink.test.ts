@@ -167,6 +167,13 @@ steps:
     expect(judgeInSimulation({ ...small, nodes }).verdict.verdict).toBe('pass');
   });
 
+  test('a fault that has to outlast the last operation keeps its time', () => {
+    const late = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/mutant-too-late-by-own-clock.yaml'));
+    const shrunk = shrink(late, 'exactly-once/everywhere')!;
+    expect((shrunk.document.steps as Given[]).at(-1)).toEqual({ wait: '3000ms' });
+    expect(judgeInSimulation(parseScenario(textOf(shrunk, late), 'small.yaml', SCENARIO_WORLD)).asExpected).toBe(true);
+  });
+
   test('what does not fail cannot be shrunk', () => {
     expect(shrink(open('reference-original-example'), 'mutual-exclusion/overlap')).toBeUndefined();
   });

@@ -13,7 +13,7 @@ import {
   scenarioOf,
   spellDuration,
 } from './draft-case.js';
-import { faultsOfNodes, operationsOf, plannedFaults } from './freeze.js';
+import { faultsOfNodes, lingerOf, operationsOf, plannedFaults } from './freeze.js';
 import { fewerFaults, frozenSchedule } from './schedule.js';
 import {
   onFewNodes,
@@ -150,8 +150,11 @@ function inExplicitSteps(scenario: Scenario, log: History, end: number, trial: T
   });
   const before = operations.slice(0, Math.max(1, operationsOf(log, end).length));
   const faults = plannedFaults(given, log, end);
+  const linger = lingerOf(log);
   return (
     firstOperations({ ...whole, operations, faults: [] }, trial) ??
+    (linger > 0 ? trial.search({ ...whole, operations: before, faults }, 0) : undefined) ??
+    (linger > 0 ? trial.search({ ...whole, operations, linger }, 0) : undefined) ??
     trial.search({ ...whole, operations: before, faults }, MANY_SEEDS) ??
     trial.search({ ...whole, operations, faults: plannedFaults(given, log) }, MANY_SEEDS) ??
     trial.search({ ...whole, operations }, MANY_SEEDS)

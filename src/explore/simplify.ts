@@ -34,10 +34,11 @@ function without(map: Given): Given[] {
 }
 
 /** Plainer forms of all operations together. */
-export function simplerOperations({ inSequence, operations }: Case): Plainer[] {
+export function simplerOperations({ inSequence, operations, linger }: Case): Plainer[] {
   const last = Math.max(...operations.map(({ after }) => after));
   const first = Math.min(...operations.map(({ after }) => after));
   return [
+    ...(linger ? [having({ linger: 0 })] : []),
     ...(inSequence ? [] : [(draft: Case) => ({ ...draft, inSequence: true })]),
     ...(last > 0 ? [(draft: Case) => mapped(draft, (one) => ({ ...one, after: 0 }))] : []),
     ...(first > 0 ? [(draft: Case) => mapped(draft, (one) => ({ ...one, after: one.after - first }))] : []),
