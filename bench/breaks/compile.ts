@@ -6,10 +6,10 @@ import { PACKAGE_ROOT } from '../../src/package-root.js';
 import type { Break } from './draw.js';
 
 /** Whether the compiler lets a break pass: what it refuses, nobody can have in their code unnoticed. */
-export function compiles({ file, text }: Break): boolean {
+export function compiles({ file, text }: Pick<Break, 'file' | 'text'>): boolean {
   const copy = mkdtempSync(join(tmpdir(), 'touchstone-break-'));
   try {
-    for (const part of ['src', 'checkers', 'package.json', 'tsconfig.json'])
+    for (const part of ['src', 'checkers', 'bench', 'specs', 'package.json', 'tsconfig.json'])
       cpSync(join(PACKAGE_ROOT, part), join(copy, part), { recursive: true });
     symlinkSync(join(PACKAGE_ROOT, 'node_modules'), join(copy, 'node_modules'));
     writeFileSync(join(copy, file), text);

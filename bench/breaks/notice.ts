@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
@@ -19,17 +19,24 @@ interface Report {
   ms: number;
 }
 
-/** The test that fails when the checkers are broken so, or the compiler; undefined: none. Throws if it fails anyway. */
-export async function noticedBy(broken: Break): Promise<string | undefined> {
-  const tests = await testsThatReach(broken.file);
-  const name = await firstFailure(await bundled(tests, broken));
-  if (name !== undefined && !sound.has(name)) {
-    const anyway = await firstFailure(await bundled(tests), name);
-    if (anyway !== undefined) throw new Error(`"${name}" fails although nothing is broken`);
-    sound.add(name);
-  }
-  return name ?? (compiles(broken) ? undefined : 'the compiler');
+/** Who notices that the checkers are broken so. Throws if he objects to them as they are, too: that would make every break noticed. */
+export async function noticedBy(broken: Break): Promise<'tests' | 'compiler' | 'nobody'> {
+  const { file } = broken;
+  const tests = await testsThatReach(file);
+  const name = (await firstFailure(await bundled(tests, broken))) ?? (compiles(broken) ? undefined : COMPILER);
+  if (name === undefined) return 'nobody';
+  const isSound =
+    sound.has(name) ||
+    (name === COMPILER
+      ? compiles({ file, text: readFileSync(join(PACKAGE_ROOT, file), 'utf8') })
+      : (await firstFailure(await bundled(tests), name === NO_END ? undefined : name)) === undefined);
+  if (!isSound) throw new Error(`"${name}" fails although nothing is broken`);
+  sound.add(name);
+  return name === COMPILER ? 'compiler' : 'tests';
 }
+
+const COMPILER = 'the compiler';
+const NO_END = 'the tests come to their end';
 
 /** Tests that are known to pass when nothing is broken. */
 const sound = new Set<string>();
@@ -102,5 +109,5 @@ async function firstFailure(code: string, only?: string): Promise<string | undef
     if (ms > SLOW_MS) slow.add(name);
     if (outcome === 'failed') failed = name;
   }
-  return failed ?? ((await isOver) === 0 ? undefined : 'the tests do not come to their end');
+  return failed ?? ((await isOver) === 0 ? undefined : NO_END);
 }

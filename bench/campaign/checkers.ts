@@ -39,15 +39,15 @@ export const checkers: Campaign = {
 
 async function tallyOf(seed: number, broken: Break): Promise<Tally> {
   const { file, line, kind, before, after } = broken;
-  const isNoticed = (await noticedBy(broken)) !== undefined;
+  const by = await noticedBy(broken);
+  const isNoticed = by !== 'nobody';
+  const summary = `${kind}: ${inShort(before)} => ${inShort(after)}`;
+  process.stderr.write(`seed ${seed}, noticed by ${by}: ${file}:${line} ${summary}\n`);
   const tally = newTally();
   tally.runs = 1;
   tally.counts = { [`${dirname(file)} ${isNoticed ? NOTICED : SURVIVED}`]: 1 };
   if (isNoticed) tally.pass = 1;
-  else {
-    const summary = `${kind}: ${inShort(before)} => ${inShort(after)}`;
-    tally.unmet[`${file}:${line}`] = { runs: 1, seeds: [seed], summary };
-  }
+  else tally.unmet[`${file}:${line}`] = { runs: 1, seeds: [seed], summary };
   return tally;
 }
 
