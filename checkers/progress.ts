@@ -116,11 +116,11 @@ function inWords(ns: number): string {
 function judgeEnd({ history, violation }: FindingsBuilder): void {
   const { healed, unsettled } = runCourse(history);
   if (unsettled >= 0) {
-    const { what, last, tx } = repeatedMost(history, healed, unsettled);
+    const { what, last } = repeatedMost(history, healed, unsettled);
     violation(
       'unsettled',
       ...withCause(
-        whyRestless(history, tx, unsettled),
+        whyRestless(history, last, unsettled),
         `when all faults were over, the system did not come to rest within the limit${what}`,
         step('all faults were over', healed),
         step('it was sent once more', last),
@@ -141,7 +141,7 @@ function judgeEnd({ history, violation }: FindingsBuilder): void {
 /** The message that was sent most often between two rows, in words, and when last: whoever sends it waits for something. */
 function repeatedMost(history: History, from: number, to: number) {
   const sent = new Map<string, number>();
-  let most = { what: '', last: -1, times: 1, tx: undefined as string | undefined };
+  let most = { what: '', last: -1, times: 1 };
   for (const row of rowsOf(history, 'relay', 'send')) {
     const type = history.types[history.type[row]];
     if (row < from || row > to || history.header.spec.background.includes(type)) continue;
@@ -151,7 +151,7 @@ function repeatedMost(history: History, from: number, to: number) {
     const key = `${nameOf(history, history.process[row])} sent ${receiver} ${type}${about}`;
     const times = (sent.get(key) ?? 0) + 1;
     sent.set(key, times);
-    if (times > most.times) most = { what: `: ${key} again and again, ${times} times`, last: row, times, tx };
+    if (times > most.times) most = { what: `: ${key} again and again, ${times} times`, last: row, times };
   }
   return most;
 }

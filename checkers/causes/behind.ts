@@ -42,10 +42,10 @@ const LATE_MS = 200;
 function untold(
   { history, spec }: Trail,
   node: string,
-  { instance, chosen, proposal: own }: Poll,
+  { instance, chosen, votes, proposal: own }: Poll,
   what: string,
 ): Argument {
-  const { commit, propose, catchUp, checkpoint } = spec.messages;
+  const { commit, catchUp, checkpoint } = spec.messages;
   const given = rowsOf(history, 'relay', 'deliver').filter((row) => nodeAt(history, row) === node);
   const find = (types: readonly (string | undefined)[], fits: (body: Record<string, unknown>) => boolean) =>
     given.findLast(
@@ -61,16 +61,18 @@ function untold(
       `${node} was given a ${checkpoint} that covers ${what}, and its accounts do not show that`,
       step(`the ${checkpoint} comes`, handed),
     ];
-  const proposal = find(propose, naming('entries'));
-  const told = find([catchUp], naming('chosen')) ?? (proposal && find([commit], naming('committed')));
-  if (told !== undefined)
-    return [
-      `${node} was told of the choice of ${what}, and never reports to have executed it`,
-      step(`${node} is told`, told),
-    ];
+  // A commit does not say what is chosen: it helps only who has voted for that.
+  const [vote, committed] = [votes.get(node), find([commit], naming('committed'))];
+  const told = find([catchUp], naming('chosen')) ?? (committed! > vote! ? committed : undefined);
+  if (told !== undefined) {
+    const isReborn = history.process[told] !== history.process[given.at(-1)!];
+    const then = isReborn ? 'fell, and was never told again' : 'and never reports to have executed it';
+    return [`${node} was told of the choice of ${what}, ${then}`, step(`${node} is told`, told)];
+  }
   if (own?.node === node)
     return [`${node} had itself proposed ${what}, and never reports to have executed it`, step('it is chosen', chosen)];
-  const missed = `${node} missed the ${proposal === undefined ? 'proposal' : commit} of ${what}`;
+  const missed =
+    vote === undefined ? `${node} missed the vote on ${what}` : `${node} got no ${commit} after its vote on ${what}`;
   // Of messages that a spec does not name nobody can say that none came.
   return [
     catchUp === undefined ? missed : `${missed}, and no ${catchUp} ever brought it`,

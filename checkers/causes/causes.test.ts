@@ -65,6 +65,16 @@ const WAITING = {
 };
 
 const ABORTED = `${HALF}; n2 holds a t; n1 chooses decision 1 t abort; n1 executes decision 1 t`;
+const RESTLESS = {
+  'in doubt': VOTED,
+  'in doubt, and talking of something else': `${VOTED}; n1 chooses entry 2 u`,
+  aborted: `${HALF}; n1 frees a t`,
+  committed: `${HALF}; n1 posts a t`,
+  'to who leads no more': `${ABORTED}; n5 leads; n1 sends n4 2PC-ABORT t`,
+  'to all': `${ABORTED}; n1 sends n4 2PC-ABORT t; n1 sends n5 2PC-ABORT t`,
+  'by the leader': `${DONE}; n1 sends n2 ANSWER t`,
+};
+
 const BEHIND = {
   'so is its cluster': `${ASKED}; n1 proposes entry 1 t`,
   'nothing is decided': `${VOTED}; n2 executes entry 1 t; n2 holds a t`,
@@ -99,8 +109,8 @@ const CASES: [string, Record<string, string>, (history: History) => Argument | u
   ['waiting', WAITING, (history) => whyWaiting(history, 0, history.length)],
   [
     'restless',
-    { 'in doubt': VOTED, aborted: `${HALF}; n1 frees a t` },
-    (history) => whyRestless(history, undefined, history.length),
+    RESTLESS,
+    (history) => whyRestless(history, history.kind.lastIndexOf(history.kindOf('relay', 'send')), history.length),
   ],
   ['given up', { 'done later': DONE }, (history) => whyWaiting(history, 0, played(ASKED).length)],
   ['behind', BEHIND, (history) => whyBehind(history, 'n2', 't')],

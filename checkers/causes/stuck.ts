@@ -2,12 +2,13 @@ import type { History } from '../../src/history/history.js';
 import { type Deed, first, shown, type Transaction, transactionsOf } from '../atomic-commit/transactions.js';
 import { nameBallot, type Poll, stepOf } from '../consensus/watch.js';
 import { holdersIn } from '../evidence/holders.js';
+import { nodeAt } from '../evidence/lives.js';
 import { operationsOf } from '../evidence/operations.js';
 import { type Order, ordersOf } from '../evidence/orders.js';
 import { isBelow, nameValue } from '../evidence/paxos-words.js';
 import { often } from '../verdict/counted.js';
 import { type Argument, step, withCause } from '../verdict/findings.js';
-import { begunAt, lockOn, type Trail, trailOf } from './trail.js';
+import { begunAt, lockOn, type Trail, trailOf, transactionIn } from './trail.js';
 
 /** One cluster's share of a transaction, as far as it had come before the row `end`. */
 interface Share {
@@ -55,14 +56,29 @@ export function whyStuck(history: History, tx: string, end = history.length): Ar
   return STAGES.flatMap((stage) => shares.map(stage)).find((cause) => cause !== undefined);
 }
 
-/** What kept a system from rest: the transaction that it went on talking about, or else the first that was left prepared. */
-export function whyRestless(history: History, tx: string | undefined, end: number): Argument | undefined {
+/**
+ * What kept a system from rest, in which the message of this row was sent again and again: the transaction that it names, or else the
+ * first that was left prepared; or that it goes to the wrong node of another cluster.
+ */
+export function whyRestless(history: History, repeated: number, end: number): Argument | undefined {
+  const tx = repeated < 0 ? undefined : transactionIn(history, repeated);
   const isOpen = (one: Transaction) =>
     one.concerned.some(
       (group) => first(one, 'hold', group) && !first(one, 'post', group) && !first(one, 'release', group),
     );
   const stuck = tx ?? [...transactionsOf(history).values()].find(isOpen)?.tx;
-  return stuck === undefined ? undefined : whyStuck(history, stuck, end);
+  const [trail, cause] = [trailOf(history), stuck === undefined ? undefined : whyStuck(history, stuck, end)];
+  if (trail === undefined || cause !== undefined || tx === undefined) return cause;
+  const group = trail.watch.groupOf(addressee(history, repeated));
+  const leader = trail.leaderAt(group, end);
+  if (leader === undefined || leader.node === nodeAt(history, repeated)) return undefined;
+  const isForLeader = (row: number) =>
+    history.type[row] === history.type[repeated] && addressee(history, row) === leader.node;
+  if (trail.sendsAbout(tx).some(isForLeader)) return undefined;
+  return [
+    `it never went to ${leader.node}, which leads ${trail.watch.nameCluster(group)}`,
+    step(`${leader.node} is elected`, leader.row),
+  ];
 }
 
 /** What an operation was waiting for at a row: its transaction, or of a read the leader of its account. */
@@ -120,7 +136,7 @@ function reception(
   const latest = leaderAt(group, end);
   if (latest === undefined) return { cause: [`nobody ever came to lead ${cluster}`] };
   const came = sends.filter((row) => cameAt(row) < end);
-  const heard = came.findLast((row) => addressee(history, row) === leaderAt(group, cameAt(row))?.node);
+  const heard = came.find((row) => addressee(history, row) === leaderAt(group, cameAt(row))?.node);
   const last = heard ?? came.at(-1) ?? sends.at(-1)!;
   const [what, to] = [`the ${history.types[history.type[last]]} for ${order.tx}`, addressee(history, last)];
   if (heard !== undefined)
