@@ -1,4 +1,5 @@
 import type { History } from '../src/history/history.js';
+import { judgeReport, judgeTerms } from './atomic-commit/coordinator.js';
 import { type Deed, first, shown, type Transaction, transactionsOf, votersOf } from './atomic-commit/transactions.js';
 import { whyStuck } from './causes/stuck.js';
 import { holdersIn } from './evidence/holders.js';
@@ -27,9 +28,10 @@ export const atomicCommit: Checker = {
   rules: {
     ...safety({
       decision: 'nobody is told to commit a transaction of which anybody says that it is aborted',
+      terms: 'groups are asked to prepare what the client has asked for',
       reversal: 'no node gives up what it has carried out, or carries out what it has given up',
       split: 'what one group carries out, the other one does not give up',
-      phases: 'first it is prepared, then voted for, then decided, and only then carried out',
+      phases: 'first it is prepared, then voted for, then decided, then carried out, and only then acknowledged',
       unilateral: 'who has voted to commit gives nothing up before the coordinator says so',
     }),
     ...liveness({ half: 'at rest, what one group has carried out the other one has carried out, too' }),
@@ -48,8 +50,11 @@ function check(history: History): Findings {
   const counts = { committed: 0, aborted: 0, blocked: 0 };
   for (const transaction of transactionsOf(history).values()) {
     judgeDecision(findings, transaction);
+    judgeTerms(findings, transaction);
+    judgeReport(findings, transaction);
     judgeEffects(findings, transaction);
     judgePhases(transaction);
+    judgeAcknowledgement(findings, transaction);
     judgeWaiting(findings, transaction);
     if (first(transaction, 'commit') ?? first(transaction, 'post')) counts.committed++;
     else if (first(transaction, 'abort') ?? first(transaction, 'release')) counts.aborted++;
@@ -110,6 +115,19 @@ function judgeWaiting(findings: FindingsBuilder, transaction: Transaction): void
     if (release === undefined || !isMissing(abort, release)) continue;
     const summary = `${release.node} gave up ${tx}, which ${vote.node} had voted to commit, before the coordinator had decided: it may commit`;
     findings.violation('unilateral', summary, shown(vote), shown(release), shown(abort, 'only later '));
+  }
+}
+
+/** Who acknowledges a decision is not told it again. That it came too early shows when the node reports the end afterwards. */
+function judgeAcknowledgement(findings: FindingsBuilder, transaction: Transaction): void {
+  const { tx, deeds } = transaction;
+  for (const group of votersOf(transaction)) {
+    const said = first(transaction, 'acknowledge', group);
+    const ends = deeds.filter((deed) => deed.group === group && (deed.does === 'post' || deed.does === 'release'));
+    const own = ends.find(({ node }) => node === said?.node);
+    if (said === undefined || own === undefined || ends[0].row < said.row) continue;
+    const summary = `${said.node} acknowledged the decision on ${tx} before its group had carried it out: if ${said.node} falls, nobody there knows of it`;
+    findings.violation('phases', summary, shown(said), shown(own, 'only later '));
   }
 }
 

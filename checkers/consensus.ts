@@ -1,7 +1,7 @@
 import type { ConsensusSpec } from '../src/history/header.js';
 import type { History } from '../src/history/history.js';
 import { onLead, onProposals, onVotes } from './consensus/ballots.js';
-import { judgeAgreement, judgeEffects, onCommit, onExecute } from './consensus/chosen.js';
+import { judgeAgreement, judgeEffects, onCatchUp, onCommit, onExecute } from './consensus/chosen.js';
 import { onPrepare, onPromise } from './consensus/promises.js';
 import { createWatch, isChosen, type Told, type Watch } from './consensus/watch.js';
 import { nodeAt } from './evidence/lives.js';
@@ -63,6 +63,7 @@ type Rule = (watch: Watch, told: Told, to: string) => void;
 function createReader(watch: Watch, { messages, events }: ConsensusSpec): (row: number) => void {
   const { history } = watch;
   const [send, execute] = [history.kindOf('relay', 'send'), history.kindOf('node', events.execute)];
+  const catchUp = history.typeOf(messages.catchUp ?? '');
   /** With the field that names instances, if there is one. */
   const byKind = new Map<number, [Rule, string?]>([
     [history.kindOf('node', events.lead), [onLead]],
@@ -81,6 +82,7 @@ function createReader(watch: Watch, { messages, events }: ConsensusSpec): (row: 
   return (row) => {
     if (history.kind[row] === execute) return onExecute(watch, row);
     const isSend = history.kind[row] === send && history.processes[history.process[row]].role === 'node';
+    if (isSend && catchUp >= 0 && history.type[row] === catchUp) return onCatchUp(watch, row);
     const [rule, list] = (isSend ? byType.get(history.type[row]) : byKind.get(history.kind[row])) ?? [];
     if (rule === undefined) return;
     const body = history.body(row);

@@ -1,4 +1,5 @@
 import type { History } from '../src/history/history.js';
+import { isBetweenGroups } from './evidence/holders.js';
 import { runCourse } from './evidence/lives.js';
 import { FAIL, OK, operationsOf } from './evidence/operations.js';
 import { rowsOf } from './evidence/rows.js';
@@ -26,6 +27,17 @@ export function mostFrequentReason(history: History): [reason: string, times: nu
     if (reason !== '') times.set(reason, (times.get(reason) ?? 0) + 1);
   }
   return [...times].sort((a, b) => b[1] - a[1])[0];
+}
+
+/** Kinds of operations of which none succeeded, each with how often it was asked for. */
+export function neverSucceeded(history: History): Map<string, number> {
+  const { count, ending, asked, isHarness } = operationsOf(history);
+  const kindOf = (i: number) => `"${asked(i).do}"${isBetweenGroups(history, asked(i)) ? ' between groups' : ''}`;
+  const times = new Map<string, number>();
+  for (let i = 0; i < count; i++)
+    if (ending[i] !== OK && !isHarness(i)) times.set(kindOf(i), (times.get(kindOf(i)) ?? 0) + 1);
+  for (let i = 0; i < count && times.size > 0; i++) if (ending[i] === OK) times.delete(kindOf(i));
+  return times;
 }
 
 /** What a reader of a verdict should know of the run, though it changes no verdict. */

@@ -185,3 +185,40 @@ test.each([
   const { because } = overallVerdict([verdict('protocol', 'pass')], [request('protocol', false)], history);
   expect(because).toBe(`nothing was put to the test, as no operation succeeded${told}`);
 });
+
+/** A run of two groups, with operations and how each ended. */
+function grouped(...operations: [asked: object, end: string][]) {
+  const groups = { g1: { nodes: ['n1'], accounts: ['a', 'b'] }, g2: { nodes: ['n2'], accounts: ['x'] } };
+  return historyFrom(
+    { format: 2, host: 'sim', nodes: ['n1', 'n2'], groups, scenario: {} },
+    operations.flatMap(([body, k]) => [
+      { v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify(body) },
+      { v: 'client', k, node: 'c1', body: '{}' },
+    ]),
+  );
+}
+
+const [WITHIN, BETWEEN] = ['b', 'x'].map((to) => ({ do: 'transfer', from: 'a', to }));
+
+test.each([
+  [{ do: 'balance' }, '"balance"'],
+  [BETWEEN, '"transfer" between groups'],
+])('an operation that never succeeds is told, and ten of them leave the run undecided: %j', (body, kind) => {
+  const judged = (times: number, last: object) =>
+    overallVerdict(both, asked, grouped(...Array(times).fill([body, 'fail']), [last, 'ok']));
+  expect([judged(9, WITHIN), judged(10, WITHIN), judged(10, body)].map((one) => one.verdict)).toEqual([
+    'pass',
+    'unknown',
+    'pass',
+  ]);
+  expect(judged(9, WITHIN).remarks).toContain(`${kind} was asked for 9 times, and never succeeded`);
+  expect(judged(10, WITHIN).because).toContain(`${kind} was asked for 10 times, and never succeeded`);
+});
+
+test('a promise about payments between groups is put to the test by no other ones', () => {
+  const promises = [{ ...PROMISE, betweenGroups: true }];
+  const [within, between] = [WITHIN, BETWEEN].map((body) =>
+    overallVerdict(both, asked, grouped([body, 'ok']), { promises }),
+  );
+  expect([within.verdict, within.remarks, between.verdict]).toEqual(['pass', [], 'unknown']);
+});

@@ -1,8 +1,10 @@
 import type { PromiseSpec } from '../src/history/header.js';
 import type { History } from '../src/history/history.js';
+import { isBetweenGroups } from './evidence/holders.js';
 import { OK, operationsOf } from './evidence/operations.js';
 import { checkerFor, type Request } from './judge-all.js';
-import { mostFrequentReason, remarksOn, shareOf } from './remarks.js';
+import { mostFrequentReason, neverSucceeded, remarksOn, shareOf } from './remarks.js';
+import { often } from './verdict/counted.js';
 import { clip } from './verdict/findings.js';
 import { REMEDIES } from './verdict/judge.js';
 import type { Unjudged, Verdict } from './verdict/verdict.js';
@@ -132,7 +134,7 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
   for (const { promise, asked, isDone } of host === 'import' ? [] : trialsOf(history, promises)) {
     const { says, evidence, rules } = promise;
     const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
-    if (checks.length === 0) continue;
+    if (checks.length === 0 || (promise.betweenGroups && !isDone)) continue;
     const left = isDone ? leftOpen(rules, checks) : undefined;
     const doubted = checks.find(({ verdict }) => verdict === 'unknown');
     if (!isDone && asked > 0 && isForWork) {
@@ -146,8 +148,16 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
     else if (doubted !== undefined)
       remarks.push(`${says}, as far as could be seen; that it was no luck, nobody can say: ${doubted.why}`);
   }
+  for (const [kind, times] of isForWork && host !== 'import' ? neverSucceeded(history) : []) {
+    const why = `${kind} was asked for ${often(times)}, and never succeeded`;
+    if (times < FRUITLESS) remarks.push(why);
+    else open.push({ says: `${kind} works`, evidence: 'it did', reason: 'precondition', why });
+  }
   return { open, remarks };
 }
+
+/** Fewer operations of a kind may all fail by bad luck. */
+const FRUITLESS = 10;
 
 function leftOpen(rules: readonly string[], checks: readonly Verdict[]): Pick<Unjudged, 'reason' | 'why'> | undefined {
   for (const { checker, reason, coverage } of checks) {
@@ -170,7 +180,8 @@ function trialsOf(history: History, promises: readonly PromiseSpec[]) {
     const session = operations.session[i];
     const isCarriedOut = operations.ending[i] === OK && operations.result(i).result !== 'refused';
     for (const trial of trials) {
-      const { by, after } = trial.promise;
+      const { by, after, betweenGroups } = trial.promise;
+      if (betweenGroups && !isBetweenGroups(history, operations.asked(i))) continue;
       if (by.includes(name) && (after === undefined || trial.prepared.has(session))) {
         trial.asked++;
         trial.isDone ||= isCarriedOut;

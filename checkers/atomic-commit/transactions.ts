@@ -9,7 +9,7 @@ import { rowsOf } from '../evidence/rows.js';
 import { step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 
-const MESSAGES = ['prepare', 'vote', 'commit', 'abort'] as const;
+const MESSAGES = ['prepare', 'vote', 'commit', 'abort', 'acknowledge'] as const;
 
 /** What somebody says of a transaction by a message, or does about it. */
 export interface Deed {
@@ -41,6 +41,7 @@ const SAYS: Record<Deed['does'], string> = {
   vote: 'votes to commit it',
   commit: 'says that it is to be committed',
   abort: 'says that it is aborted',
+  acknowledge: 'acknowledges the decision',
   hold: 'holds what it changes',
   release: 'gives it up',
   post: 'carries it out',
@@ -67,7 +68,8 @@ export const transactionsOf: (history: History) => ReadonlyMap<string, Transacti
     const concerned = [...new Set([account, to].map((name) => ofAccount(name, row)))].filter((group) => group >= 0);
     if (concerned.length > 1) transactionOf(tx).concerned = concerned;
   }
-  const messages = new Map(MESSAGES.map((does) => [history.typeOf(atomicCommit[does]), does]));
+  const messages = new Map(MESSAGES.map((does) => [history.typeOf(atomicCommit[does] ?? ''), does]));
+  messages.delete(-1);
   for (const row of rowsOf(history, 'relay', 'send')) {
     const does = messages.get(history.type[row]);
     if (does === undefined) continue;

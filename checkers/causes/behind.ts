@@ -1,7 +1,8 @@
 import type { History } from '../../src/history/history.js';
-import type { Poll } from '../consensus/watch.js';
+import { transactionsOf } from '../atomic-commit/transactions.js';
+import { isChosen, type Poll } from '../consensus/watch.js';
 import { nodeAt } from '../evidence/lives.js';
-import { instancesOf } from '../evidence/paxos-words.js';
+import { differ, instancesOf } from '../evidence/paxos-words.js';
 import { holdingsOf } from '../evidence/postings.js';
 import { rowsOf } from '../evidence/rows.js';
 import { type Argument, step } from '../verdict/findings.js';
@@ -14,10 +15,15 @@ export function whyBehind(history: History, node: string, tx: string): Argument 
   if (trail === undefined) return undefined;
   const group = trail.watch.groupOf(node);
   const deeds = holdingsOf(history).filter((one) => one.tx === tx && one.group === group);
+  const own = deeds.findLast((one) => one.node === node);
+  if (own?.does === 'release') return [`${node} gave it up`, step(`${node} frees account ${own.account}`, own.row)];
   const done = deeds.find((one) => one.does !== 'hold' && one.node !== node);
   const poll = trail.lastChosen(group, tx);
-  const isUndecided = poll?.instance.phase === trail.watch.ordered && deeds.some(({ does }) => does === 'hold');
+  const isUndecided = poll?.instance.phase === trail.watch.ordered && transactionsOf(history).has(tx);
   if (poll === undefined || isUndecided) return whyStuck(history, tx);
+  const rival = trail.watch.pollsOf(group, poll.instance).find((one) => isChosen(one) && differ(one.value, poll.value));
+  if (rival !== undefined)
+    return [`something else was chosen as ${poll.instance.key} as well`, step('it is chosen', rival.chosen)];
   const executions = trail.executionsOf(group, poll.instance);
   if (executions.length === 0 && done === undefined) return whyStuck(history, tx);
 

@@ -82,6 +82,8 @@ const BEHIND = {
   'it was the leader': 'n2 leads; n2 chooses entry 1 t; n3 posts a t',
   'it missed the proposal': 'n3 leads; n3 chooses entry 1 t; n3 posts a t; n3 tells n2 COMMIT 1',
   'it missed the commit': `${DONE}; n1 tells n3 COMMIT 1; n1 tells n2 COMMIT 2; n1 tells n2 CHECKPOINT 0`,
+  'it gave it up': `${DECIDED}; n2 holds a t; n2 frees a t`,
+  'two values': `${DONE}; n2 leads; n2 chooses entry 1 u; n2 executes entry 1 u`,
   'it was told': `${DONE}; n1 tells n2 COMMIT 1`,
   'it was helped': `${DONE}; n1 tells n2 CATCH-UP 1`,
   'it was given a checkpoint': `${DONE}; n1 tells n2 CHECKPOINT 1`,

@@ -1,6 +1,14 @@
 import { isNew, kept } from '../evidence/kept.js';
 import { nameOf, nodeAt } from '../evidence/lives.js';
-import { differ, type Instance, instancesOf, isBelow, nameValue, tellApart } from '../evidence/paxos-words.js';
+import {
+  differ,
+  type Instance,
+  instancesOf,
+  isBelow,
+  nameValue,
+  proposedOf,
+  tellApart,
+} from '../evidence/paxos-words.js';
 import { holdingsOf, postingsOf } from '../evidence/postings.js';
 import { step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
@@ -16,6 +24,23 @@ export function onCommit(watch: Watch, { row, node, group, ballot, instances }: 
     const mayBeChosen = watch.untold.has(node) && watch.isMajority(votes.size + Number(!votes.has(node)), group);
     if (mayBeChosen) watch.unjudged('unchosen', 'unsupported', whySilent(node));
     else tellUnchosen(watch, { group, instance, votes }, did, row);
+  }
+}
+
+/** A node tells another one what was chosen without it, and that one has to believe it. */
+export function onCatchUp(watch: Watch, row: number): void {
+  const { history } = watch;
+  const node = nodeAt(history, row);
+  const group = watch.groupOf(node);
+  for (const [instance, entry] of instancesOf(history.body(row).chosen) ?? []) {
+    const value = proposedOf(entry.value);
+    if (watch.mayBeChosen(group, instance, value)) continue;
+    const polls = watch.pollsOf(group, instance);
+    const chosen = polls.find(isChosen);
+    const [said, due] = chosen === undefined ? [nameValue(value)] : tellApart(value, chosen.value);
+    const votes = polls.findLast((poll) => !differ(poll.value, value))?.votes ?? new Map();
+    const did = `${node} told ${history.participants[history.to[row]]} by ${history.types[history.type[row]]} that ${watch.nameInstance(group, instance)} is ${said}`;
+    tellUnchosen(watch, chosen ?? { group, instance, votes }, did, row, due);
   }
 }
 
@@ -48,10 +73,11 @@ function tellUnchosen(
   { group, instance, votes, value }: Pick<Poll, 'group' | 'instance' | 'votes'> & Partial<Poll>,
   did: string,
   row: number,
+  name?: string,
 ): void {
   if (!isNew(watch.told, `unchosen ${group} ${instance.key}`)) return;
   const share = `for which only ${watch.shareOf(votes.size, group)} had voted`;
-  const why = value === undefined ? share : `although the cluster had chosen ${nameValue(value)} there`;
+  const why = value === undefined ? share : `although the cluster had chosen ${name ?? nameValue(value)} there`;
   watch.violation('unchosen', `${did}, ${why}`, stepOf('votes', votes.values()), step(did, row));
 }
 
@@ -103,9 +129,12 @@ function argue(watch: Watch, chosen: Poll, rival: Poll): [string, ...Step[]] {
   // What the leader ignores is its mistake, what is kept from it is another one's.
   const promises = [...watch.roundOf(group, rival.ballot).promises.values()];
   const voters = promises.filter(({ node, row }) => chosen.votes.get(node)! < row);
-  const witness = voters.find((pledge) => hasTold(pledge, instance, chosen.ballot));
+  const witness = voters.find(
+    (pledge) =>
+      hasTold(pledge, instance, chosen.ballot) && !differ(pledge.tells.get(instance.key)!.value, chosen.value),
+  );
   const { node, row } = witness ?? voters[0] ?? {};
-  const knew = `${node} had ${witness ? `told ${proposer} of its vote` : `told ${proposer} nothing of its vote`} when it promised`;
+  const knew = `${node} had ${witness ? `told ${proposer} of its vote` : `told ${proposer} nothing of that vote`} when it promised`;
   const summary = isChosen(rival)
     ? `two different values were chosen for ${what}: ${one} in ${before}, and ${other} in ${after}`
     : `${proposer} proposed ${other} for ${what} in ${after}, although a majority had voted for ${one} in ${before}`;

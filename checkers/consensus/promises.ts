@@ -1,6 +1,6 @@
 import { isNew, kept } from '../evidence/kept.js';
 import { nameOf } from '../evidence/lives.js';
-import { ballotOf, type Instance, isBelow, nameValue, proposedOf } from '../evidence/paxos-words.js';
+import { ballotOf, differ, type Instance, isBelow, nameValue, proposedOf, tellApart } from '../evidence/paxos-words.js';
 import { step } from '../verdict/findings.js';
 import { isChosen, latestVote, nameBallot, type Pledge, type Told, type Watch } from './watch.js';
 
@@ -24,7 +24,7 @@ export function onPromise(watch: Watch, { row, node, group, ballot, instances }:
   for (const [instance, entry] of instances) {
     const votedIn = ballotOf(entry.ballot);
     pledge.tells.set(instance.key, votedIn && { ballot: votedIn, value: proposedOf(entry.value) });
-    judgeTold(watch, group, pledge, instance);
+    if (isLatest(watch, group, pledge, instance)) judgeInvented(watch, group, pledge, instance);
   }
   judgeUntold(watch, group, pledge);
   kept(watch.roundOf(group, ballot).promises, node, () => pledge);
@@ -33,19 +33,39 @@ export function onPromise(watch: Watch, { row, node, group, ballot, instances }:
 }
 
 /** Of each instance the latest vote is told. What has been chosen may be told as it was chosen. */
-function judgeTold(watch: Watch, group: number, { row, node, to, tells }: Pledge, instance: Instance): void {
+function isLatest(watch: Watch, group: number, { row, node, to, tells }: Pledge, instance: Instance): boolean {
   const polls = watch.pollsOf(group, instance);
   const [latest, told] = [latestVote(polls, node), tells.get(instance.key)];
-  if (latest === undefined || told === undefined || latest.isDisputed) return;
+  if (latest === undefined || told === undefined || latest.isDisputed) return true;
   const { ballot, value } = told;
   // Where leaders do not tell their own votes, nobody knows what was chosen.
   const mayBeChosen = watch.silent.has(group) || polls.some((poll) => poll.ballot.key === ballot.key && isChosen(poll));
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
-  if (!isOther && (mayBeChosen || !isBelow(ballot, latest.ballot))) return;
+  if (!isOther && (mayBeChosen || !isBelow(ballot, latest.ballot))) return true;
   const vote = nameValue(latest.value);
   watch.tell('promise', () => [
     `${node} told ${to} that it had voted for ${nameValue(value)} as ${watch.nameInstance(group, instance)} in ${nameBallot(ballot)}; its latest vote was for ${vote} in ${nameBallot(latest.ballot)}`,
     step(`${node} votes for ${vote}`, latest.votes.get(node)),
+    step(`what ${node} tells when it promises`, row),
+  ]);
+  return false;
+}
+
+/** What is told as accepted in a ballot was proposed in it. What is chosen may have been learnt from a later leader. */
+function judgeInvented(watch: Watch, group: number, pledge: Pledge, instance: Instance): void {
+  const { row, node, to, tells } = pledge;
+  const told = tells.get(instance.key);
+  if (told === undefined) return;
+  const polls = watch.pollsOf(group, instance);
+  const poll = polls.find(({ ballot }) => ballot.key === told.ballot.key);
+  // A leader may have accepted a proposal of its own of which no word has left it.
+  if (poll === undefined ? told.ballot.node === node : poll.isDisputed || !differ(poll.value, told.value)) return;
+  const mayBeLed = isBelow(told.ballot, pledge.ballot) || watch.roundOf(group, told.ballot).leader !== undefined;
+  if ((mayBeLed && watch.mayBeChosen(group, instance, told.value)) || !isNew(watch.told, `invented ${row}`)) return;
+  const [said, proposed] = poll === undefined ? [nameValue(told.value), 'nothing'] : tellApart(told.value, poll.value);
+  watch.tell('promise', () => [
+    `${node} told ${to} that it had voted for ${said} as ${watch.nameInstance(group, instance)} in ${nameBallot(told.ballot)}, in which ${proposed} had been proposed there`,
+    step('what was proposed', poll?.proposal?.row),
     step(`what ${node} tells when it promises`, row),
   ]);
 }

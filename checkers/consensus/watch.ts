@@ -4,7 +4,7 @@ import type { History } from '../../src/history/history.js';
 import { kept } from '../evidence/kept.js';
 import { leavingOut } from '../evidence/left-out.js';
 import { firstAbove } from '../evidence/numbers.js';
-import { type Ballot, type Instance, isBelow, type Value } from '../evidence/paxos-words.js';
+import { type Ballot, differ, type Instance, isBelow, type Value } from '../evidence/paxos-words.js';
 import { createFindings, step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 
@@ -78,6 +78,7 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
   const alone = nodes.flatMap(([node, ...others], group): [number, string][] =>
     others.length === 0 && untold.has(node) ? [[group, node]] : [],
   );
+  const silent = new Map(alone);
   const polls = new Map<string, Poll[]>();
   const rounds = new Map<string, Round>();
   const pollsOf = (group: number, { key }: Pick<Instance, 'key'>) => polls.get(`${group} ${key}`) ?? [];
@@ -93,7 +94,7 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
     /** Nodes that never tell by local events what they vote for as leaders. */
     untold,
     /** By cluster: such a node that has led there. Who is alone leads without a word to anybody. */
-    silent: new Map(alone),
+    silent,
     /** By cluster and instance. */
     polls,
     /** By cluster and ballot. */
@@ -124,6 +125,11 @@ export function createWatch(history: History, { events, ordered = '' }: Consensu
       if (known === undefined) all.push({ group, instance, ballot, value, votes: new Map() });
       return known ?? all[all.length - 1];
     },
+    /** Where leaders do not tell their own votes, whatever was proposed may be. */
+    mayBeChosen: (group: number, instance: Instance, value: Value) =>
+      pollsOf(group, instance).some(
+        (poll) => (isChosen(poll) || silent.has(group)) && (poll.isDisputed || !differ(poll.value, value)),
+      ),
     /** The instances above one number, up to another. */
     instancesIn(group: number, above: number, last = Number.POSITIVE_INFINITY): Instance[] {
       const { numbers, instances } = logOf(group);

@@ -41,6 +41,13 @@ export const holdersIn: (history: History) => HoldersInTime = oncePerHistory((hi
   return { ...start, moves, ofAccount };
 });
 
+/** Whether what a client asks for moves money from one of the header's groups to another. */
+export function isBetweenGroups(history: History, { from, to }: Record<string, unknown>): boolean {
+  if (history.header.groups === undefined) return false;
+  const [one, other] = [from, to].map((name) => holdersIn(history).ofAccount(String(name)));
+  return one >= 0 && other >= 0 && one !== other;
+}
+
 /** Whether a node holds one of the accounts that an order changes. */
 export function concerns(history: History, { account, to }: Pick<Terms, 'account' | 'to'>, node: string): boolean {
   const { ofNode, ofAccount } = holdersIn(history);

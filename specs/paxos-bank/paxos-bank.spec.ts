@@ -20,6 +20,7 @@ testSystem(paxosBank, {
     'release-of-nothing',
     'aborted-lock-kept',
     'vote-before-prepared',
+    'other-amount-prepared',
     'unknown-acknowledged',
     'refusal-kept-back',
   ],

@@ -12,6 +12,7 @@ testSystem(shardBank, {
     'chosen-by-half',
     'commit-on-leader-only',
     'twice-on-backups',
+    'acknowledged-before-agreed',
     'release-of-nothing',
     'written-over',
     'vote-before-sync',

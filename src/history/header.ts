@@ -112,6 +112,8 @@ export interface PromiseSpec {
   by: string[];
   /** Where they do so only after another operation of their session: after one of these. */
   after?: string[];
+  /** Only those count that were carried out between accounts of two groups. */
+  betweenGroups?: boolean;
   /** How nodes show it, as the rest of "it would show if ...". */
   evidence: string;
 }
@@ -185,7 +187,7 @@ export interface ConsensusSpec {
     vote: string;
     /** Tells that something is chosen: `{ballot, committed: [{number, phase}, ...]}`. */
     commit: string;
-    /** Tells a node what it has missed: `{chosen: [{number, phase}, ...]}`. */
+    /** Tells a node what it has missed: `{chosen: [{number, phase, value}, ...]}`. */
     catchUp?: string;
     /** Hands over what came of all numbers up to one: `{executed}`. */
     checkpoint?: string;
@@ -214,6 +216,8 @@ export interface AtomicCommitSpec {
   commit: string;
   /** The coordinator has aborted, or the participant refuses. */
   abort: string;
+  /** The decision has been carried out, and need not be told again. */
+  acknowledge?: string;
 }
 
 /**

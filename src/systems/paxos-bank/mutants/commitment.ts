@@ -11,6 +11,14 @@ export const COMMITMENT_BUGS: Record<string, Bug> = {
       + else refuse(command);`,
     kills: ['atomic-commit/phases', 'serializability/thin-air'],
   },
+  'other-amount-prepared': {
+    bug: 'the coordinator asks the other cluster to prepare another amount than its client pays',
+    diff: `
+      src/replicated/two-phase-commit.ts
+      - say('2PC-PREPARE', command as Spanning);
+      + say('2PC-PREPARE', { ...(command as Spanning), amount: Number(command.amount) + 1 });`,
+    kills: ['atomic-commit/terms', 'exactly-once/uninvited', 'money-conservation/changed-amount'],
+  },
   'abort-told-as-commit': {
     bug: 'the coordinator has the other cluster commit whatever it has decided',
     diff: `

@@ -33,6 +33,15 @@ export const COORDINATION_BUGS: Record<string, Bug> = {
       + }`,
     kills: ['atomic-commit/phases', 'lock-safety/left'],
   },
+  'acknowledged-before-agreed': {
+    bug: 'a contact server acknowledges a commit as soon as it is told, before its cluster has agreed on it',
+    diff: `
+      src/systems/shard-bank/node.ts
+      - if (type === '2PC-COMMIT') insist(payment, 'commit');
+      + if (type === '2PC-COMMIT') node.reply(question, { type: '2PC-ACK', tx });
+      + if (type === '2PC-COMMIT') insist(payment, 'commit');`,
+    kills: ['atomic-commit/phases'],
+  },
   'held-item-read': {
     bug: 'a read tells what an item held before a payment that is in doubt here, and done in the other cluster',
     diff: `
