@@ -1,6 +1,7 @@
 import type { History } from '../src/history/history.js';
 import { judgeReport, judgeTerms } from './atomic-commit/coordinator.js';
 import { type Deed, first, shown, type Transaction, transactionsOf, votersOf } from './atomic-commit/transactions.js';
+import { loggedBy } from './causes/logged.js';
 import { whyStuck } from './causes/stuck.js';
 import { holdersIn } from './evidence/holders.js';
 import { leavingOut, unlessTwinsReport } from './evidence/left-out.js';
@@ -74,19 +75,29 @@ function judgeDecision(findings: FindingsBuilder, transaction: Transaction): voi
   const [commit, abort] = [first(transaction, 'commit'), first(transaction, 'abort')];
   if (commit === undefined || abort === undefined) return;
   const summary = `${commit.node} told ${commit.to} to commit ${tx}, and ${abort.node} told ${abort.to} that it is aborted`;
-  const cause = whoWavered(transaction, commit, abort);
-  findings.violation('decision', ...withCause(cause, summary, shown(commit), shown(abort)));
+  findings.tell('decision', () =>
+    withCause(whoWavered(findings.history, transaction, commit, abort), summary, shown(commit), shown(abort)),
+  );
 }
 
 /** Which of the two has said something else than its own group said or did. */
-function whoWavered(transaction: Transaction, commit: Deed, abort: Deed): Argument | undefined {
+function whoWavered(history: History, transaction: Transaction, commit: Deed, abort: Deed): Argument | undefined {
+  const { tx } = transaction;
   const release = first(transaction, 'release', commit.group);
   if (!isMissing(release, commit))
-    return [`${release!.node} had given it up before the commit was sent`, shown(release)];
+    return withCause(
+      loggedBy(history, tx, commit),
+      `${release!.node} had given it up before the commit was sent`,
+      shown(release),
+    );
   const vote = first(transaction, 'vote', abort.group);
   if (vote === undefined) return undefined;
-  if (vote.row > abort.row) return [`after that refusal ${vote.node} voted to commit it all the same`, shown(vote)];
-  return [`${vote.node} had voted to commit it, and so left the decision to the coordinator`, shown(vote)];
+  const when = vote.row > abort.row ? 'before' : 'after';
+  return withCause(
+    loggedBy(history, tx, abort),
+    `${abort.node} said so ${when} its own group voted to commit`,
+    shown(vote),
+  );
 }
 
 /** What nodes do agrees: with what they did before, or else with what others do. */
@@ -103,7 +114,9 @@ function judgeEffects(findings: FindingsBuilder, { tx, deeds }: Transaction): vo
     torn === undefined
       ? ['split', `${post.node} carried out ${tx}, and ${release.node} gave it up: half of it is done`]
       : ['reversal', `${after.node} ${did} ${tx}, which it had ${had} before`];
-  findings.violation(rule, summary, shown(before), shown(after));
+  findings.tell(rule, () =>
+    withCause(torn && loggedBy(findings.history, tx, before), summary, shown(before), shown(after)),
+  );
 }
 
 /** Who has voted to commit has given the decision away. */

@@ -1,5 +1,6 @@
 import type { History } from '../src/history/history.js';
 import { whyBehind } from './causes/behind.js';
+import { loggedBy, onceOnLeader } from './causes/logged.js';
 import { whyStuck } from './causes/stuck.js';
 import { resultsOf } from './evidence/answers.js';
 import { finalPhase, type OutcomeAnswer } from './evidence/final-phase.js';
@@ -103,11 +104,14 @@ function readHeld(findings: FindingsBuilder): Held {
     const isAgain = before !== undefined && (before.process === process || entryOf(before) !== entryOf(posting));
     if (!isAgain) parts.set(key, posting);
     else if (isNew(told, `twice ${tx}`))
-      findings.tell('twice', () => [
-        `${nameOf(history, process)} applied ${order === undefined ? tx : spellTerms(order)} twice: events ${before.row} and ${row}`,
-        step(`applied as ${spellEntry(before)}`, before.row),
-        step(`applied again as ${spellEntry(posting)}`, row),
-      ]);
+      findings.tell('twice', () =>
+        withCause(
+          onceOnLeader(history, posting),
+          `${nameOf(history, process)} applied ${order === undefined ? tx : spellTerms(order)} twice: events ${before.row} and ${row}`,
+          step(`applied as ${spellEntry(before)}`, before.row),
+          step(`applied again as ${spellEntry(posting)}`, row),
+        ),
+      );
     const why = whyUninvited(posting, order);
     if (why === undefined || !isNew(told, `uninvited ${tx}`)) continue;
     findings.tell('uninvited', () => [
@@ -166,12 +170,15 @@ function judgeOrder(findings: FindingsBuilder, held: Held, order: Order): void {
   if (denied === undefined || node === undefined) return;
   const said = denied === refused ? 'had been refused' : 'had failed';
   const why = history.why(denied);
-  findings.tell('ghost', () => [
-    `a client was told that ${spellOrder(order)} ${said}, but ${node} has applied it`,
-    step('the client asked', row),
-    step(`and was told that it ${said}${why === '' ? '' : `: ${why}`}`, denied),
-    step(`${node} applied it`, known!.get(tx)!.row),
-  ]);
+  findings.tell('ghost', () =>
+    withCause(
+      loggedBy(history, tx, { node, row: denied }),
+      `a client was told that ${spellOrder(order)} ${said}, but ${node} has applied it`,
+      step('the client asked', row),
+      step(`and was told that it ${said}${why === '' ? '' : `: ${why}`}`, denied),
+      step(`${node} applied it`, known!.get(tx)!.row),
+    ),
+  );
 }
 
 /** Whoever says that it is done has done it. Where there are groups, nobody says who that was: at rest, some node has. */

@@ -82,9 +82,11 @@ function judgeHolding(findings: FindingsBuilder, { owners, freed }: Locks, holdi
   if (owner !== undefined && owner.tx !== tx) {
     const did = does === 'hold' ? 'locked' : 'changed';
     const [one, other] = [tx, owner.tx].map((name) => ordersOf(history).get(name)?.client);
+    const ms = Math.round((history.time[row] - history.time[owner.row]) / 1e6);
+    const since = ms > 0 ? ` ${ms} ms before` : '';
     const whose = one !== undefined && one === other ? ', another transaction of the same client' : '';
     return findings.tell('exclusive', () => [
-      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}${whose}, which was prepared and not yet decided there`,
+      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}${whose}, which was prepared${since} and not yet decided there`,
       step(`${account} is held for ${owner.tx}`, owner.row),
       step(`${node} ${did} it for ${tx}`, row),
     ]);

@@ -35,7 +35,7 @@ export function whyBehind(history: History, node: string, tx: string): Argument 
   const others = done === undefined ? 'as on all others' : `unlike on ${done.node}${isLeader ? ', the leader' : ''}`;
   const ms = done === undefined ? 0 : Math.round((history.time[executed] - history.time[done.row]) / 1e6);
   return [
-    `${node} did execute ${what}, without any effect, ${others}${ms < LATE_MS ? '' : `, ${ms} ms before`}`,
+    `${node} did execute ${what}, ${ms < LATE_MS ? '' : `${ms} ms late and `}without any effect, ${others}`,
     step(`it takes effect on ${done?.node}`, done?.row),
     step(`${node} executes it`, executed),
   ];

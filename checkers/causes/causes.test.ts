@@ -2,9 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { History } from '../../src/history/history.js';
 import { PACKAGE_ROOT } from '../../src/package-root.js';
+import { postingsOf } from '../evidence/postings.js';
 import type { Argument } from '../verdict/findings.js';
 import { whyBehind } from './behind.js';
 import { played, spelt } from './clusters.fixture.js';
+import { loggedBy, onceOnLeader } from './logged.js';
 import { whyStale } from './stale.js';
 import { whyRestless, whyStuck, whyWaiting } from './stuck.js';
 
@@ -115,6 +117,25 @@ const CASES: [string, Record<string, string>, (history: History) => Argument | u
     (history) => whyRestless(history, history.kind.lastIndexOf(history.kindOf('relay', 'send')), history.length),
   ],
   ['given up', { 'done later': DONE }, (history) => whyWaiting(history, 0, played(ASKED).length)],
+  [
+    'logged',
+    {
+      nothing: ASKED,
+      'hidden votes': 'n1 leads silently',
+      proposed: `${ASKED}; n1 proposes entry 1 t`,
+      prepared: `${VOTED}; n1 proposes decision 1 t abort`,
+      decided: DECIDED,
+    },
+    (history) => loggedBy(history, 't', { node: 'n2', row: history.length }),
+  ],
+  [
+    'twice',
+    {
+      'on a backup': `${DONE}; n1 posts b t; n1 posts a u; n2 posts a t; n2 posts a t`,
+      'on the leader': `${DONE}; n1 posts a t`,
+    },
+    (history) => onceOnLeader(history, postingsOf(history).all.at(-1)!),
+  ],
   ['behind', BEHIND, (history) => whyBehind(history, 'n2', 't')],
   ['stale', STALE, (history) => whyStale(history, history.kind.indexOf(history.kindOf('client', 'ok')))],
 ];

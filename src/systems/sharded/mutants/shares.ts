@@ -19,7 +19,7 @@ export const SHARE_BUGS: Record<string, Bug> = {
     kills: ['exactly-once/everywhere', 'lock-safety/left', 'replica-agreement/final-balances'],
   },
   'twice-on-backups': {
-    bug: 'a backup carries out its share of a payment between clusters when it is prepared, and again when it is committed',
+    bug: 'a backup carries out its share of a payment between clusters twice when that is committed',
     diff: `
       src/replicated/participant.ts
       - const result = state === 'commit' ? store.commit(prepared, share) : store.abort(prepared);
