@@ -9,19 +9,27 @@ const CLOSE = 125;
  * `others` are names that are passed over.
  */
 export function createCountReader(names: readonly string[], others: ReadonlySet<string> = new Set()) {
-  const keys = names.map((name) => new Uint8Array(Buffer.from(`${JSON.stringify(name)}:`)));
+  const keys = names.map((name) => Buffer.from(`${JSON.stringify(name)}:`.padEnd(4)));
+  /** Of each key: its length, its first four bytes and its last four, which are all that most have. */
+  const words = Int32Array.from(
+    keys.flatMap((key) => [key.length, key.readInt32LE(), key.readInt32LE(key.length - 4)]),
+  );
+  let viewed: Uint8Array | undefined;
+  let view: DataView;
   const counts = names.map(() => 0);
   let guess: number[] = [];
 
   function readAsGuessed(bytes: Uint8Array, from: number): boolean {
     if (guess.length < counts.length) counts.fill(0);
+    if (bytes !== viewed) view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    viewed = bytes;
     let p = from + 1;
     for (let n = 0; n < guess.length; n++) {
       const place = guess[n];
-      const key = keys[place];
-      const { length } = key;
-      // Names differ at their ends.
-      for (let k = length - 1; k >= 0; k--) if (bytes[p + k] !== key[k]) return false;
+      const length = words[3 * place];
+      if (p + length > bytes.length || view.getInt32(p, true) !== words[3 * place + 1]) return false;
+      if (view.getInt32(p + length - 4, true) !== words[3 * place + 2]) return false;
+      for (let k = 4; k < length - 4; k++) if (bytes[p + k] !== keys[place][k]) return false;
       p += length;
       let count = bytes[p] - 48;
       if (!(count >= 0 && count <= 9)) return false;

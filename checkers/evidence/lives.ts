@@ -1,25 +1,29 @@
 import type { History } from '../../src/history/history.js';
 import { oncePerHistory } from './once-per-history.js';
+import { rowsOf } from './rows.js';
+
+const LIFE_ENDS = ['exit', 'crash', 'stop'];
 
 /** The kinds of events that end a life. */
 export function lifeEnds(history: History): ReadonlySet<number> {
-  return new Set(['exit', 'crash', 'stop'].map((k) => history.kindOf('run', k)));
+  return new Set(LIFE_ENDS.map((k) => history.kindOf('run', k)));
 }
 
 /** What the run itself tells of the lives of its nodes and of its end. */
 export const runCourse = oncePerHistory((history) => {
   /** By process: the row at which its life ended, or -1. */
   const ended = new Int32Array(history.processes.length).fill(-1);
-  const ends = lifeEnds(history);
+  for (const k of LIFE_ENDS)
+    for (const row of rowsOf(history, 'run', k))
+      ended[history.process[row]] = Math.max(ended[history.process[row]], row);
+  const lastOf = (k: string) => rowsOf(history, 'run', k).at(-1) ?? -1;
   /** Rows of the last `healed`, `done`, and of `settled` or `unsettled`, whichever came last; else -1. */
-  const last = { healed: -1, settled: -1, unsettled: -1, done: -1 };
-  const names = new Map(Object.keys(last).map((k) => [history.kindOf('run', k), k as keyof typeof last]));
-  for (let row = 0; row < history.length; row++) {
-    const kind = history.kind[row];
-    if (ends.has(kind)) ended[history.process[row]] = row;
-    const name = names.get(kind);
-    if (name !== undefined) last[name] = row;
-  }
+  const last = {
+    healed: lastOf('healed'),
+    settled: lastOf('settled'),
+    unsettled: lastOf('unsettled'),
+    done: lastOf('done'),
+  };
   // A scenario may wait for rest in between; what counts is how it ended.
   if (last.unsettled > last.settled) last.settled = -1;
   else last.unsettled = -1;
@@ -52,8 +56,7 @@ export function nameOf(history: History, process: number): string {
 /** Nodes that report local events at all: only of them does silence say something. */
 export const reportingNodes: (history: History) => ReadonlySet<string> = oncePerHistory((history) => {
   const reports = new Uint8Array(history.processes.length);
-  for (let row = 0; row < history.length; row++) {
-    if (history.kinds[history.kind[row]].v === 'node') reports[history.process[row]] = 1;
-  }
+  for (const { v, k } of history.kinds)
+    if (v === 'node') for (const row of rowsOf(history, v, k)) reports[history.process[row]] = 1;
   return new Set(history.processes.filter((_, i) => reports[i] === 1).map(({ participant }) => participant));
 });

@@ -24,7 +24,11 @@ export function tellWriteSets(history: History, streams: string[]): Teller {
     return isNumber(seq) && seq > 0 ? [{ stream, seq }] : [];
   }
 
-  return ({ does }, { places: [, written, from, also], bytes: bytesOf }) => {
+  return ({ does }, { places, bytes: bytesOf }) => {
+    // Not destructured, nor spread below: either costs more here than all the reading.
+    const written = places[1];
+    const from = places[2];
+    const also = places[3];
     const bytes = bytesOf();
     const writes = does === 'applied' ? writeAt(bytes, written) : [];
     if (from < 0 && writes.length > 0) return { state: 'silent', writes };
@@ -34,7 +38,7 @@ export function tellWriteSets(history: History, streams: string[]): Teller {
     if (!isTold || (also >= 0 && !addSingles(set, valueAt(bytes, also), streamsOf(history))))
       return { state: 'unclear', writes };
     for (const write of writes) takeOut(set, write);
-    return { state: { streams: nodes, ...set }, writes };
+    return { state: { streams: nodes, upTo: set.upTo, beyond: set.beyond }, writes };
   };
 }
 

@@ -115,7 +115,7 @@ function takeShown(session: Session, { state, at }: Step, isVersion: boolean): v
     if (isVersion) add(session, streams[k], upTo[k], true);
     else {
       const due = dueOf(session, streams[k]);
-      if (upTo[k] > due.upTo) due.single.splice(0, firstAbove(due.single, upTo[k]));
+      if (due.single.length > 0 && upTo[k] > due.upTo) due.single.splice(0, firstAbove(due.single, upTo[k]));
       due.upTo = Math.max(due.upTo, upTo[k]);
     }
   }

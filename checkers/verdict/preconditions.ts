@@ -1,7 +1,7 @@
 import { holdersOf } from '../../src/history/groups.js';
 import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { isAlive, lifeEnds, runCourse } from '../evidence/lives.js';
+import { isAlive, runCourse } from '../evidence/lives.js';
 
 /** Faults that a system does not promise to withstand: beyond them it owes safety, and nothing that depends on delivery. */
 const WORDS: Record<keyof Conditions, string> = {
@@ -43,13 +43,11 @@ export function whyNotFinal(history: History): ['precondition' | 'incomplete-his
  */
 export function firstLifeEnd(history: History): number {
   if (history.header.spec.tolerates.crashes) return -1;
-  const ends = lifeEnds(history);
-  const done = history.kindOf('run', 'done');
-  for (let row = 0; row < history.length && history.kind[row] !== done; row++) {
-    const process = history.processes[history.process[row]];
-    if (process?.role === 'node' && (process.life > 1 || ends.has(history.kind[row]))) return row;
-  }
-  return -1;
+  const { ended, done } = runCourse(history);
+  const rows = history.processes.flatMap(({ role, life }, p) =>
+    role === 'node' ? [ended[p], life > 1 ? history.process.indexOf(p) : -1] : [],
+  );
+  return rows.filter((row) => row >= 0 && (done < 0 || row < done)).sort((a, b) => a - b)[0] ?? -1;
 }
 
 /** Row at which a node began again that the system does not promise to bring back with all that it knew, or -1. */
