@@ -2,6 +2,7 @@
 import asyncio, collections, hashlib, sys
 sys.path.append(f'{sys.path[0]}/../..')  # there is link.py, unless it is here
 import link
+from link import main  # also for nodes that build on this one
 
 HASHED = ('height', 'prev', 'from', 'to', 'amount', 'tx')
 
@@ -126,4 +127,4 @@ class Node(link.Node):
         return hashlib.sha256(text.encode()).hexdigest()
 
 if __name__ == '__main__':
-    asyncio.run(link.main(Node()))
+    asyncio.run(main(Node()))
