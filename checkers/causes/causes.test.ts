@@ -73,6 +73,7 @@ const RESTLESS = {
   aborted: `${HALF}; n1 frees a t`,
   committed: `${HALF}; n1 posts a t`,
   'to who leads no more': `${ABORTED}; n5 leads; n1 sends n4 2PC-ABORT t`,
+  'answered to who led before': `${ABORTED}; n3 leads; n4 sends n1 2PC-ACK t; n3 sends n4 2PC-ABORT t`,
   'to all': `${ABORTED}; n1 sends n4 2PC-ABORT t; n1 sends n5 2PC-ABORT t`,
   'by the leader': `${DONE}; n1 sends n2 ANSWER t`,
 };

@@ -74,11 +74,22 @@ export function whyRestless(history: History, repeated: number, end: number): Ar
   if (leader === undefined || leader.node === nodeAt(history, repeated)) return undefined;
   const isForLeader = (row: number) =>
     history.type[row] === history.type[repeated] && addressee(history, row) === leader.node;
-  if (trail.sendsAbout(tx).some(isForLeader)) return undefined;
+  if (trail.sendsAbout(tx).some(isForLeader)) return answeredAstray(trail, tx, leader.node, nodeAt(history, repeated));
   return [
     `it never went to ${leader.node}, which leads ${trail.watch.nameCluster(group)}`,
     step(`${leader.node} is elected`, leader.row),
   ];
+}
+
+/** A leader hears of a transaction again and again, and speaks of it only to another node of the asker's cluster. */
+function answeredAstray(trail: Trail, tx: string, leader: string, asker: string): Argument | undefined {
+  const { history, watch } = trail;
+  const isBack = (row: number) => watch.groupOf(addressee(history, row)) === watch.groupOf(asker);
+  const back = trail.sendsAbout(tx).filter((row) => nodeAt(history, row) === leader && isBack(row));
+  const last = back.at(-1);
+  if (last === undefined || back.some((row) => addressee(history, row) === asker)) return undefined;
+  const sent = `${leader} sent its ${history.types[history.type[last]]} to ${addressee(history, last)}`;
+  return [`${sent}, and never to ${asker}`, step(sent, last)];
 }
 
 /** What an operation was waiting for at a row: its transaction, or of a read the leader of its account. */
