@@ -87,13 +87,15 @@ function createAcknowledgements(
     const since = Math.max(...asked);
     if (disks.of(node).safe > since) return;
     const did = `${type === vote ? 'voted for' : 'promised'} what ${history.participants[history.to[row]]} had asked for`;
-    const unsafe = unsafeOn(disks.of(node), since);
-    findings.tell('unsafe', () => [
-      `${node} ${did} before that was on its disk (${unsafe.why}): if it falls now, it has forgotten it`,
-      step(`${node} is asked`, since),
-      unsafe,
-      step(`${node} answers all the same`, row),
-    ]);
+    findings.tell('unsafe', () => {
+      const unsafe = unsafeOn(disks.of(node), since);
+      return [
+        `${node} ${did} before that was on its disk (${unsafe.why}): if it falls now, it has forgotten it`,
+        step(`${node} is asked`, since),
+        unsafe,
+        step(`${node} answers all the same`, row),
+      ];
+    });
   };
 }
 

@@ -53,23 +53,22 @@ function untold(
 ): Argument {
   const { commit, catchUp, checkpoint } = spec.messages;
   const given = rowsOf(history, 'relay', 'deliver').filter((row) => nodeAt(history, row) === node);
-  const find = (types: readonly (string | undefined)[], fits: (body: Record<string, unknown>) => boolean) =>
+  const find = (type: string | undefined, fits: (body: Record<string, unknown>) => boolean) =>
     given.findLast(
-      (row) =>
-        types.includes(history.types[history.type[history.ref[row]]] ?? '') && fits(history.body(history.ref[row])),
+      (row) => type === (history.types[history.type[history.ref[row]]] ?? '') && fits(history.body(history.ref[row])),
     );
   const naming = (list: string) => (body: Record<string, unknown>) =>
     (instancesOf(body[list]) ?? []).some(([{ key }]) => key === instance.key);
 
-  const handed = find([checkpoint], ({ executed }) => Number(executed) >= instance.number);
+  const handed = find(checkpoint, ({ executed }) => Number(executed) >= instance.number);
   if (handed !== undefined && handed > chosen!)
     return [
       `${node} was given a ${checkpoint} that covers ${what}, and its accounts do not show that`,
       step(`the ${checkpoint} comes`, handed),
     ];
   // A commit does not say what is chosen: it helps only who has voted for that.
-  const [vote, committed] = [votes.get(node), find([commit], naming('committed'))];
-  const told = find([catchUp], naming('chosen')) ?? (committed! > vote! ? committed : undefined);
+  const [vote, committed] = [votes.get(node), find(commit, naming('committed'))];
+  const told = find(catchUp, naming('chosen')) ?? (committed! > vote! ? committed : undefined);
   if (told !== undefined) {
     const isReborn = history.process[told] !== history.process[given.at(-1)!];
     const then = isReborn ? 'fell, and was never told again' : 'and never reports to have executed it';

@@ -25,7 +25,7 @@ export function tellWriteSets(history: History, streams: string[]): Teller {
   }
 
   return ({ does }, { places, bytes: bytesOf }) => {
-    // Not destructured, nor spread below: either costs more here than all the reading.
+    // Not destructured, nor spread below: this runs for every result.
     const written = places[1];
     const from = places[2];
     const also = places[3];
