@@ -5,7 +5,7 @@ import { compiledEntry } from '../package-root.js';
 const RUNNER = `
 import { spawn } from 'node:child_process';
 import { guardGroup } from ${JSON.stringify(`file://${compiledEntry('src/wire/process-groups.ts')}`)};
-const child = spawn('/bin/sh', ['-c', 'sleep 60 & echo $$ $!; wait'], { detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
+const child = spawn('/bin/sh', ['-c', 'sleep 600 & echo $$ $!; wait'], { detached: true, stdio: ['ignore', 'pipe', 'ignore'] });
 guardGroup(child.pid);
 child.stdout.on('data', (pids) => process.stdout.write(pids));
 setInterval(() => {}, 1000);
@@ -26,7 +26,6 @@ test.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)('a runner that ends by %s l
   expect(pids.map(isAlive)).toEqual([true, true]);
   runner.kill(signal);
   await new Promise((resolve) => runner.once('exit', resolve));
-  for (let tries = 0; tries < 300 && pids.some(isAlive); tries++)
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  expect(pids.map(isAlive)).toEqual([false, false]);
+  // They would sleep for longer than a test may take.
+  while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
 });

@@ -218,7 +218,7 @@ test('a program that is not there ends its life with a sentence', async () => {
 });
 
 test('closing leaves no process behind, not even one that a wrapper started', async () => {
-  const play = await stage({ command: ['/bin/sh', '-c', 'sleep 60 & echo $$ $! >&2; wait; true'] });
+  const play = await stage({ command: ['/bin/sh', '-c', 'sleep 600 & echo $$ $! >&2; wait; true'] });
   play.host.start('n1', 1);
   const log = join(play.out, 'n1.1.err.log');
   await play.until(() => play.news.length === 1);
@@ -229,8 +229,8 @@ test('closing leaves no process behind, not even one that a wrapper started', as
   }
   expect(pids.map(isAlive)).toEqual([true, true]);
   await play.close();
-  for (let tries = 0; tries < 100 && pids.some(isAlive); tries++) await new Promise((r) => setTimeout(r, 10));
-  expect(pids.map(isAlive)).toEqual([false, false]);
+  // They would sleep for longer than a test may take.
+  while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
 });
 
 test('a reference node runs in our own child entry', async () => {

@@ -20,7 +20,11 @@ async function start(options: Partial<EmbeddedOptions> = {}) {
   closing.push(broker.stop);
   return {
     broker,
-    troubles,
+    /** All that there were. They come by the thread's port, which a socket may overtake, and before the news of its end. */
+    async troubles() {
+      await broker.stop();
+      return troubles;
+    },
     async trouble() {
       while (troubles.length === 0) {
         await new Promise<void>((resolve) => {
@@ -52,7 +56,7 @@ test('users come and go while it runs', async () => {
   expect(await late.heard('PONG\r\n')).toEqual({ text: 'PONG\r\n', closed: false });
   await broker.removeUser('b');
   expect(await late.heard()).toEqual({ text: "PONG\r\n-ERR 'Authorization Violation'\r\n", closed: true });
-  expect(troubles).toEqual([
+  expect(await troubles()).toEqual([
     { kind: 'login-refused', user: '', detail: 'somebody tried to log in as "b" and was refused' },
   ]);
 });
@@ -69,7 +73,7 @@ test('connections are cut, all but those of one user', async () => {
   expect(await loses.heard()).toEqual({ text: 'PONG\r\n', closed: true });
   keeps.send('PUB a 1\r\nx\r\n');
   expect(await keeps.heard('x\r\n')).toEqual({ text: 'PONG\r\nMSG a 1 1\r\nx\r\n', closed: false });
-  expect(troubles).toEqual([]);
+  expect(await troubles()).toEqual([]);
 });
 
 test('a token lets in who has it', async () => {
@@ -120,7 +124,7 @@ test('a connection has so many subscriptions, and no more', async () => {
   const refused = "-ERR 'maximum subscriptions exceeded'\r\n";
   const told = 'MSG x 1 1\r\n.\r\nMSG x 2 1\r\n.\r\n';
   expect(await client.heard('PONG\r\n')).toEqual({ text: `${refused}${told}PONG\r\n`, closed: false });
-  expect(troubles).toEqual([
+  expect(await troubles()).toEqual([
     { kind: 'subscribe-refused', user: 'a', subject: 'x', detail: 'has 2 subscriptions and wanted one more' },
   ]);
 });
@@ -151,7 +155,7 @@ test('who floods a patient reader waits for it, nothing is lost, and nobody else
   await whole;
   reader.send('PING\r\n');
   const { text, closed } = await reader.heard('.\r\nPONG\r\n');
-  expect([text.split('MSG flood').length - 1, closed, troubles]).toEqual([64, false, []]);
+  expect([text.split('MSG flood').length - 1, closed, await troubles()]).toEqual([64, false, []]);
 });
 
 test('a port that is taken is said so', async () => {
