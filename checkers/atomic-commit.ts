@@ -4,8 +4,8 @@ import { type Deed, first, shown, type Transaction, transactionsOf, votersOf } f
 import { loggedBy } from './causes/logged.js';
 import { whyStuck } from './causes/stuck.js';
 import { holdersIn } from './evidence/holders.js';
-import { leavingOut, unlessTwinsReport } from './evidence/left-out.js';
-import { reportingNodes, runCourse } from './evidence/lives.js';
+import { leavingOut, reportingNodes, unlessTwinsReport } from './evidence/left-out.js';
+import { runCourse } from './evidence/lives.js';
 import { postingsOf } from './evidence/postings.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
 import {

@@ -3,8 +3,8 @@ import { first, transactionsOf, undecidable } from './atomic-commit/transactions
 import { whyBehind } from './causes/behind.js';
 import { finalPhase } from './evidence/final-phase.js';
 import { isNew, kept } from './evidence/kept.js';
-import { leavingOut } from './evidence/left-out.js';
-import { isAlive, nameOf, reportingNodes, runCourse } from './evidence/lives.js';
+import { leavingOut, reportingNodes } from './evidence/left-out.js';
+import { isAlive, nameOf, runCourse } from './evidence/lives.js';
 import { ordersOf } from './evidence/orders.js';
 import { type Holding, holdingsOf } from './evidence/postings.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';

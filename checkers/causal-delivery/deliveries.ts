@@ -3,6 +3,7 @@ import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { consumptionOf } from '../evidence/consumption.js';
 import { nameOf } from '../evidence/lives.js';
+import { rowsOf } from '../evidence/rows.js';
 import type { FindingsBuilder } from '../verdict/findings.js';
 
 /** Messages as they reached the application, first deliveries only, in the order of the history. */
@@ -14,7 +15,8 @@ export function deliveriesOf(history: History, spec: DeliverySpec, findings: Fin
   if (deliver !== undefined && id === undefined) return undefined;
   const sends = readMessages(history, spec);
   const last = new Int32Array(history.length).fill(-1);
-  const [at, sent, before]: number[][] = [[], [], []];
+  const [at, sent, before] = Array.from({ length: 3 }, () => new Int32Array(history.length));
+  let count = 0;
   /** Further deliveries to the application: rows of the second one, the first one, and the message's send. */
   const again: { row: number; before: number; sent: number }[] = [];
 
@@ -23,19 +25,20 @@ export function deliveriesOf(history: History, spec: DeliverySpec, findings: Fin
     let same = last[message];
     while (same >= 0 && history.process[at[same]] !== history.process[row]) same = before[same];
     if (same >= 0) return void again.push({ row, before: at[same], sent: message });
-    before.push(last[message]);
-    last[message] = at.push(row) - 1;
-    sent.push(message);
+    at[count] = row;
+    sent[count] = message;
+    before[count] = last[message];
+    last[message] = count++;
   }
 
-  if (deliver !== undefined) addReported(history.kindOf('node', deliver), sends, add, findings);
+  if (deliver !== undefined) addReported(rowsOf(history, 'node', deliver), sends, add, findings);
   else addConsumed(spec, sends.messageOf, add, findings);
   return {
-    count: at.length,
-    at: Int32Array.from(at),
-    sent: Int32Array.from(sent),
+    count,
+    at: at.subarray(0, count),
+    sent: sent.subarray(0, count),
     /** By delivery: the one before it of the same message; by row of a message: its last one; -1: none. */
-    before: Int32Array.from(before),
+    before: before.subarray(0, count),
     last,
     /** Whether local events tell of them; else they are delivered when they are consumed. */
     byEvents: deliver !== undefined,
@@ -49,15 +52,14 @@ export function deliveriesOf(history: History, spec: DeliverySpec, findings: Fin
 type Add = (message: number, row: number) => void;
 
 function addReported(
-  kind: number,
+  rows: Int32Array,
   { byId, identify }: ReturnType<typeof readMessages>,
   add: Add,
   findings: FindingsBuilder,
 ): void {
   const { history } = findings;
   let unknown = 0;
-  for (let row = 0; kind >= 0 && row < history.length; row++) {
-    if (history.kind[row] !== kind) continue;
+  for (const row of rows) {
     const message = byId.get(identify(row));
     if (message !== undefined && message < row) add(message, row);
     // A node that takes in what it is about to send has been delivered nothing.
@@ -76,11 +78,10 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
     const process = history.process[at[k]];
     if (message >= 0 && isNode[process] && exact[process] === 1) add(message, at[k]);
   }
-  const deliver = history.kindOf('relay', 'deliver');
+  if (!exact.includes(0)) return;
   const got = new Int32Array(history.processes.length);
-  for (let row = 0; exact.includes(0) && row < history.length; row++) {
-    if (history.kind[row] === deliver && messageOf[history.ref[row]] === history.ref[row]) got[history.process[row]]++;
-  }
+  for (const row of rowsOf(history, 'relay', 'deliver'))
+    if (messageOf[history.ref[row]] === history.ref[row]) got[history.process[row]]++;
   for (const [process, messages] of got.entries()) {
     if (!isNode[process] || exact[process] === 1 || messages < 2) continue;
     const why = `${nameOf(history, process)} does not tell in which order it takes what is delivered to it`;

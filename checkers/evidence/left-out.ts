@@ -39,6 +39,12 @@ export function unlessTwinsReport(history: History, kind: string, nodes: Readonl
   return new Set([...nodes].filter((node) => !reported.includes(programOf(node))));
 }
 
+/** Nodes that report local events at all: only of them does silence say something. */
+export const reportingNodes: (history: History) => ReadonlySet<string> = oncePerHistory(
+  (history) =>
+    new Set([...doersOf(history)].flatMap(([deed, doers]) => (deed.startsWith('report ') ? [...doers] : []))),
+);
+
 /** By what is done, as in `send PAY`, `deliver PAY`, `report debit`: who has ever done it, or been given it. */
 const doersOf: (history: History) => ReadonlyMap<string, ReadonlySet<string>> = oncePerHistory((history) => {
   const { kind, kinds, process, processes, ref, type, types } = history;

@@ -52,11 +52,3 @@ export function nameOf(history: History, process: number): string {
   const { participant, life } = history.processes[process];
   return life > 1 ? `${participant} (life ${life})` : participant;
 }
-
-/** Nodes that report local events at all: only of them does silence say something. */
-export const reportingNodes: (history: History) => ReadonlySet<string> = oncePerHistory((history) => {
-  const reports = new Uint8Array(history.processes.length);
-  for (const { v, k } of history.kinds)
-    if (v === 'node') for (const row of rowsOf(history, v, k)) reports[history.process[row]] = 1;
-  return new Set(history.processes.filter((_, i) => reports[i] === 1).map(({ participant }) => participant));
-});

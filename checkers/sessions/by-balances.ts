@@ -30,14 +30,15 @@ export function tellBalances(history: History, streams: string[]): Teller {
   const written = writtenTo(history, streams);
   const choose = createChooser();
 
-  return ({ operation, session, does }) => {
+  return (maker) => {
+    const { operation, session, does } = maker;
     const [asked, result] = [askedOf(operation), resultOf(operation)];
     const { balance } = result;
     const isWrite = does === 'applied';
     const changes = changesIn(history, asked);
     const told = changes.flatMap(({ account }) => written.get(account) ?? []).filter(({ stream }) => stream >= 0);
     const writes = isWrite
-      ? told.map(({ stream, rows }) => ({ stream, seq: firstAbove(rows, invoke[operation]) }))
+      ? told.map(({ stream, rows }) => ({ stream, seq: firstAbove(rows, invoke[operation]), maker, place: -1 }))
       : [];
     if (typeof balance !== 'number') {
       // Of a refusal that tells no balance: whether all writes of its own session leave enough for it.

@@ -13,14 +13,14 @@ export function tellVersions(history: History, streams: string[]): Teller {
   const byAccount = new Map<unknown, number>();
   const streamOf = (account: string) => kept(byAccount, account, () => streams.push(account) - 1);
 
-  return ({ operation, does }) => {
-    const told = result(operation);
-    const isWrite = does === 'applied';
+  return (maker) => {
+    const told = result(maker.operation);
+    const isWrite = maker.does === 'applied';
     const legs = isWrite && Array.isArray(told.legs) ? told.legs : [told];
     if (isWrite && legs[0] === told && told.version === undefined) return { state: 'silent', writes: [] };
     const isSound = legs.every((leg) => typeof leg?.account === 'string' && isNumber(leg.version - Number(isWrite)));
     if (!isSound || legs.length === 0) return { state: 'unclear', writes: [] };
-    const writes = legs.map(({ account, version }) => ({ stream: streamOf(account), seq: version }));
+    const writes = legs.map(({ account, version }) => ({ stream: streamOf(account), seq: version, maker, place: -1 }));
     const found = legs.map(({ version, previous }) => (isNumber(previous) ? previous : version - 1));
     const upTo = isWrite ? found : writes.map(({ seq }) => seq);
     return { state: { streams: writes.map(({ stream }) => stream), upTo }, writes: isWrite ? writes : [] };

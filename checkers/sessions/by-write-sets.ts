@@ -3,7 +3,7 @@ import { createByteNames } from '../../src/history/byte-names.js';
 import type { History } from '../../src/history/history.js';
 import { createCountReader } from '../evidence/counts.js';
 import { addSingles, isNumber, singleOf, streamsOf, type ToldSet, withSingle } from '../evidence/told-set.js';
-import type { Teller, Write } from './log.js';
+import type { Made, State, Step, Teller, Write } from './log.js';
 
 /**
  * Results tell the set of writes that they reflect: see WriteSetSpec. A state tells of the writes of every node. Read off
@@ -16,29 +16,29 @@ export function tellWriteSets(history: History, streams: string[]): Teller {
   const names = createByteNames();
 
   /** The name of a write, `[by, seq]`. */
-  function writeAt(bytes: Uint8Array, place: number): Write[] {
+  function writeAt(bytes: Uint8Array, place: number, maker: Step): Made[] {
     const by = place < 0 ? place : skipSpace(bytes, place + 1);
     const name = by < 0 ? -1 : names.at(bytes, by);
     const stream = streams.indexOf(names.list[name]);
     const seq = stream < 0 ? 0 : integerAt(bytes, skipSpace(bytes, skipSpace(bytes, skipString(bytes, by)) + 1));
-    return isNumber(seq) && seq > 0 ? [{ stream, seq }] : [];
+    return isNumber(seq) && seq > 0 ? [{ stream, seq, maker, place: -1 }] : [];
   }
 
-  return ({ does }, { places, bytes: bytesOf }) => {
+  return (step, { places, bytes: bytesOf }) => {
+    const { does } = step;
     // Not destructured, nor spread below: this runs for every result.
     const written = places[1];
     const from = places[2];
     const also = places[3];
     const bytes = bytesOf();
-    const writes = does === 'applied' ? writeAt(bytes, written) : [];
+    const writes = does === 'applied' ? writeAt(bytes, written, step) : [];
     if (from < 0 && writes.length > 0) return { state: 'silent', writes };
-    const set: ToldSet = { upTo: [], beyond: undefined };
     const isTold = from >= 0 && (does !== 'applied' || writes.length > 0) && seen.read(bytes, from);
-    if (isTold) set.upTo = seen.counts.slice();
+    const set: ToldSet & State = { streams: nodes, upTo: seen.counts.slice(), beyond: undefined };
     if (!isTold || (also >= 0 && !addSingles(set, valueAt(bytes, also), streamsOf(history))))
       return { state: 'unclear', writes };
-    for (const write of writes) takeOut(set, write);
-    return { state: { streams: nodes, upTo: set.upTo, beyond: set.beyond }, writes };
+    if (writes.length > 0) takeOut(set, writes[0]);
+    return { state: set, writes };
   };
 }
 

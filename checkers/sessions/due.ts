@@ -1,4 +1,3 @@
-import { kept } from '../evidence/kept.js';
 import { firstAbove } from '../evidence/numbers.js';
 import { holds, writeOf } from '../evidence/told-set.js';
 import type { SessionLog, State, Step, Write } from './log.js';
@@ -17,8 +16,8 @@ export interface Session {
   byStream: Due[];
   /** The node of the last step by which something became due; undefined: nothing has. */
   at: number | undefined;
-  /** The stream of its last own write. */
-  last?: number;
+  /** The stream of its last own write, or -1. */
+  last: number;
   /** Whether something is due that nobody can name. */
   isHazy: boolean;
 }
@@ -41,17 +40,17 @@ export interface Compared {
  * of the state that it was applied to. `onMiss` hears of writes that were due and are not there. O(steps x streams of a state).
  */
 export function followSessions(
-  { model, steps }: SessionLog,
+  { history, model, steps }: SessionLog,
   claim: Claim,
   at: 'reads' | 'writes',
   onMiss: (step: Step, missing: Write) => void,
   onWrites?: (step: Step, before: Session) => void,
 ): Compared {
-  const sessions = new Map<number, Session>();
+  const sessions = new Array<Session>(history.processes.length);
   const compared: Compared = { pairs: 0, moved: 0, unclear: 0, sessions: 0 };
   for (const step of steps) {
     const { state } = step;
-    const session = kept(sessions, step.session, () => ({ byStream: [], at: undefined, isHazy: false }));
+    const session = (sessions[step.session] ??= { byStream: [], at: undefined, last: -1, isHazy: false });
     // What shows no state at all is no read.
     if ((step.does === 'applied') === (at === 'writes') && state !== 'silent') {
       const isUnclear = state === 'unclear' ? session.at !== undefined : session.isHazy;
@@ -64,7 +63,7 @@ export function followSessions(
     if (claim === 'shown') takeShown(session, step, model === 'chain');
     else if (step.does === 'applied') takeOwn(session, step, model);
   }
-  return { ...compared, sessions: sessions.size };
+  return { ...compared, sessions: Object.keys(sessions).length };
 }
 
 /** Compares a state, where it was told, with what is due of it. Answers whether anything was. */
@@ -76,6 +75,7 @@ function compareState(step: Step, { byStream }: Session, onMiss: (step: Step, mi
     const due = byStream[streams[k]];
     if (due === undefined) continue;
     isPair ||= highest(due) > 0;
+    if (highest(due) <= upTo[k]) continue;
     const seq = firstMissing(due, streams[k], upTo[k], beyond);
     if (seq > 0) onMiss(step, { stream: streams[k], seq });
   }
@@ -110,7 +110,7 @@ function takeShown(session: Session, { state, at }: Step, isVersion: boolean): v
     session.isHazy = true;
     return;
   }
-  const { streams, upTo, beyond = [] } = state;
+  const { streams, upTo, beyond } = state;
   for (let k = 0; k < streams.length; k++) {
     if (isVersion) add(session, streams[k], upTo[k], true);
     else {
@@ -119,14 +119,15 @@ function takeShown(session: Session, { state, at }: Step, isVersion: boolean): v
       due.upTo = Math.max(due.upTo, upTo[k]);
     }
   }
-  for (const { stream, seq } of beyond.map(writeOf)) add(session, stream, seq, false);
+  if (beyond !== undefined) for (const { stream, seq } of beyond.map(writeOf)) add(session, stream, seq, false);
 }
 
 function add(session: Session, stream: number, seq: number, isVersion: boolean): void {
   const { upTo, single } = dueOf(session, stream);
   const place = firstAbove(single, seq);
-  if (seq <= upTo || single[place - 1] === seq || (isVersion && place < single.length)) return;
-  single.splice(isVersion ? 0 : place, Number(isVersion), seq);
+  if (seq <= upTo || (place > 0 && single[place - 1] === seq)) return;
+  if (place === single.length) single[isVersion ? 0 : place] = seq;
+  else if (!isVersion) single.splice(place, 0, seq);
 }
 
 function dueOf({ byStream }: Session, stream: number): Due {

@@ -1,11 +1,10 @@
 import { createFieldScanner, type FieldScanner } from '../../src/history/body-scan.js';
 import { createByteNames } from '../../src/history/byte-names.js';
 import type { History } from '../../src/history/history.js';
-import { kept } from '../evidence/kept.js';
 import { firstAbove } from '../evidence/numbers.js';
 import { oncePerHistory } from '../evidence/once-per-history.js';
 import { OK, type Operations, operationsOf } from '../evidence/operations.js';
-import { holds, singleOf } from '../evidence/told-set.js';
+import { holds } from '../evidence/told-set.js';
 import { tellBalances } from './by-balances.js';
 import { tellVersions } from './by-versions.js';
 import { tellWriteSets } from './by-write-sets.js';
@@ -29,7 +28,7 @@ export interface Step {
    * `unclear`: it showed something from which the state does not follow.
    */
   state: State | 'silent' | 'unclear';
-  writes: readonly Write[];
+  writes: readonly Made[];
   /** Whether its balance cannot reflect all own writes, whatever else it reflects. */
   isShort?: boolean;
 }
@@ -46,9 +45,17 @@ export interface Write {
   seq: number;
 }
 
+/** A write that a client was told of, and its place among the known ones of its stream, once it has one; else -1. */
+export interface Made extends Write {
+  maker: Step;
+  place: number;
+}
+
 /** Reads what an operation told; `result` has the places of these fields. */
 export type Teller = (step: Step, result: FieldScanner) => Pick<Step, 'state' | 'writes' | 'isShort'>;
 const FIELDS = ['result', 'write', 'seen', 'also'];
+
+const NONE: readonly Made[] = [];
 
 const TELLERS = { set: tellWriteSets, chain: tellVersions, 'balance-only': tellBalances };
 
@@ -68,39 +75,35 @@ export const sessionLog = oncePerHistory((history: History) => {
     result.scan(operations.end[operation]);
     const does = whatWas(operation);
     if (does === undefined) continue;
-    const [session, at] = [operations.session[operation], operations.at[operation]];
+    const session = operations.session[operation];
+    const at = operations.at[operation];
     const isRepeated = operations.isRepeated[operation] === 1;
-    const step: Step = { operation, session, at, does, isRepeated, state: 'silent', writes: [], isShort: false };
+    const step: Step = { operation, session, at, does, isRepeated, state: 'silent', writes: NONE, isShort: false };
     const { state, writes, isShort = false } = tell(step, result);
-    step.writes = writes;
-    if (!isRepeated) Object.assign(step, { state, isShort });
+    if (writes.length > 0) step.writes = writes;
+    step.state = isRepeated ? 'silent' : state;
+    step.isShort = isShort && !isRepeated;
     steps.push(step);
   }
-  const known = knownWrites(streams, model === 'set' ? withoutShared(history, operations, steps) : steps);
+  const known = knownWrites(history, streams, steps);
   return { history, operations, model, streams, steps, known };
 });
 
-/** In sets a write has a name of its own: of one that several transactions were given nobody can say which a state contains. */
-function withoutShared(history: History, { invoke }: Operations, steps: readonly Step[]): readonly Step[] {
-  const named = new Map<number, number>();
-  const shared = new Set<number>();
-  for (const { operation, writes } of steps) {
-    const tx = history.tx[invoke[operation]];
-    for (const { stream, seq } of writes) {
-      const name = singleOf(stream, seq);
-      if (kept(named, name, () => tx) !== tx) shared.add(name);
-    }
-  }
-  if (shared.size === 0) return steps;
-  return steps.filter(({ writes }) => !writes.some(({ stream, seq }) => shared.has(singleOf(stream, seq))));
-}
-
 /** By stream: the numbers of the writes that clients were told of, ascending, and which step made each. */
-function knownWrites(streams: readonly string[], steps: readonly Step[]) {
-  const known = streams.map((): { seq: number; maker: Step }[] => []);
-  for (const maker of steps) for (const { stream, seq } of maker.writes) known[stream].push({ seq, maker });
-  for (const writes of known) writes.sort((a, b) => a.seq - b.seq);
-  return known.map((writes) => ({ seqs: writes.map(({ seq }) => seq), makers: writes.map(({ maker }) => maker) }));
+function knownWrites(history: History, streams: readonly string[], steps: readonly Step[]) {
+  const { invoke } = operationsOf(history);
+  const txOf = ({ maker }: Made) => history.tx[invoke[maker.operation]];
+  const known = streams.map((): Made[] => []);
+  for (const { writes } of steps) for (const write of writes) known[write.stream].push(write);
+  return known.map((all) => {
+    all.sort((a, b) => a.seq - b.seq);
+    // In sets a write has a name of its own: of one that several transactions were given nobody can say which a state contains.
+    const clashes = all.filter((one, k) => k > 0 && one.seq === all[k - 1].seq && txOf(one) !== txOf(all[k - 1]));
+    const shared = new Set(history.header.spec.observation === 'set' ? clashes.map(({ seq }) => seq) : []);
+    const writes = all.filter(({ seq }) => !shared.has(seq));
+    for (let place = 0; place < writes.length; place++) writes[place].place = place;
+    return { seqs: writes.map(({ seq }) => seq), makers: writes.map(({ maker }) => maker) };
+  });
 }
 
 const WORDS: readonly (string | undefined)[] = ['applied', 'read', 'refused'];

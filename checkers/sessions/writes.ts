@@ -88,23 +88,26 @@ function createStateJudge(
   claim: Claim,
   onTorn: (told: ToldState, holder: Step, missing: Write) => void,
 ) {
-  const { known, model } = log;
+  const { known } = log;
   const partners = partnersIn(log);
-  /** By operation that wrote, and stream: what was due before. */
-  const dueWith: Due[][] = [];
-  const bounds: Float64Array[][] = [];
+  /** By stream and partner: how far what was due reaches with each known write; in the end, with it and all before it. */
+  const bounds = known.map(({ seqs }, stream) => {
+    const reach: Int32Array[] = [];
+    for (const other of partners[stream]) reach[other] = new Int32Array(seqs.length);
+    return reach;
+  });
+  let dueWith: Due[][] | undefined;
   let budget = BUDGET;
   let unsearched = 0;
+  let states = 0;
 
   function judge(told: ToldState): void {
-    const { streams: all, upTo, beyond = [] } = told.state;
+    states++;
+    const { streams: all, upTo, beyond = NOTHING.single } = told.state;
     for (let k = 0; k < all.length; k++) {
       const { seqs, makers } = known[all[k]];
-      const reached = upTo[k];
-      // Mostly clients were told of each write.
-      const isWhole = seqs[reached - 1] === reached && !(seqs[reached] <= reached);
-      const last = isWhole ? reached - 1 : firstAbove(seqs, reached) - 1;
-      const reach = (bounds[all[k]] ??= boundsOf(makers, partners[all[k]], dueWith));
+      const last = lastUpTo(seqs, upTo[k]);
+      const reach = bounds[all[k]];
       for (let other = 0; last >= 0 && other < all.length; other++) {
         const most = reach[all[other]];
         for (let place = last; place >= 0 && most[place] > upTo[other]; place--) {
@@ -115,9 +118,10 @@ function createStateJudge(
         }
       }
     }
-    for (const { stream, seq } of beyond.map(writeOf)) {
+    for (const single of beyond) {
+      const { stream, seq } = writeOf(single);
       const { seqs, makers } = known[stream];
-      const place = firstAbove(seqs, seq) - 1;
+      const place = lastUpTo(seqs, seq);
       if (seqs[place] !== seq) continue;
       for (let other = 0; other < all.length; other++) judgeWrite(told, makers[place], other);
     }
@@ -125,6 +129,7 @@ function createStateJudge(
 
   function judgeWrite(told: ToldState, holder: Step, k: number): void {
     const stream = told.state.streams[k];
+    dueWith ??= copyDue(log, claim, partners);
     const due = dueWith[holder.operation]?.[stream];
     if (holder === told.by || due === undefined) return;
     const seq = firstMissing(due, stream, told.state.upTo[k], told.state.beyond);
@@ -132,48 +137,49 @@ function createStateJudge(
   }
 
   return {
-    /**
-     * Notes what any state must hold that holds the writes of a step. Of its own writes the last ones bring those before, and
-     * the very last does where a state tells of all streams.
-     */
-    noteWrites(step: Step, { byStream, last }: Session): void {
-      const due: Due[] = [];
-      const isLastEnough = claim === 'own' && model === 'set';
-      for (const { stream } of step.writes) {
-        for (const b of partners[stream]) {
-          const all = isLastEnough && b !== last ? undefined : byStream[b];
-          const single = all?.single.length ? all.single.slice(claim === 'own' ? -1 : 0) : NOTHING.single;
-          due[b] = all === undefined ? NOTHING : { upTo: all.upTo, single };
-        }
+    noteWrites(step: Step, session: Session): void {
+      for (const { stream, place } of step.writes) {
+        if (place < 0) continue;
+        for (const other of partners[stream]) bounds[stream][other][place] = highest(dueIn(log, claim, session, other));
       }
-      dueWith[step.operation] = due;
     },
     /** Judges what operations left, and what nodes tell of their sets at the end. Answers how many states, and searches cut short. */
     judgeAll() {
-      let states = 0;
-      for (const told of toldStates(log)) {
-        judge(told);
-        states++;
-      }
+      for (const most of bounds.flatMap((reach, stream) => partners[stream].map((other) => reach[other])))
+        for (let place = 1; place < most.length; place++) most[place] = Math.max(most[place], most[place - 1]);
+      eachState(log, judge);
       return { states, unsearched };
     },
   };
 }
 
-/** By stream: how far what was due reaches with the first, the first two, ... writes of `makers`. */
-function boundsOf(makers: readonly Step[], partners: ReadonlySet<number>, dueWith: readonly Due[][]): Float64Array[] {
-  const reach: Float64Array[] = [];
-  for (const b of partners) reach[b] = new Float64Array(makers.length);
-  for (let k = 0; k < makers.length; k++) {
-    const due = dueWith[makers[k].operation];
-    for (const b of partners)
-      reach[b][k] = Math.max(k > 0 ? reach[b][k - 1] : 0, due === undefined ? 0 : highest(due[b]));
-  }
-  return reach;
+/** The place of the last known write up to this number, or -1. Mostly clients were told of each. */
+function lastUpTo(seqs: readonly number[], seq: number): number {
+  const isWhole = seq > 0 && seq < seqs.length && seqs[seq - 1] === seq && seqs[seq] > seq;
+  return (isWhole ? seq : firstAbove(seqs, seq)) - 1;
+}
+
+/** What a state must hold of a stream with a session's next write. Where states tell of all streams, its last own write brings the rest. */
+function dueIn({ model }: SessionLog, claim: Claim, { byStream, last }: Session, stream: number): Due {
+  return claim === 'own' && model === 'set' && stream !== last ? NOTHING : (byStream[stream] ?? NOTHING);
+}
+
+/** By operation that wrote, and stream: what was due before; of own writes the last. Only a state that is not in order asks. */
+function copyDue(log: SessionLog, claim: Claim, partners: readonly number[][]): Due[][] {
+  const dueWith: Due[][] = [];
+  const copy = ({ operation, writes }: Step, session: Session) => {
+    dueWith[operation] = [];
+    for (const other of writes.flatMap(({ stream }) => partners[stream])) {
+      const { upTo, single } = dueIn(log, claim, session, other);
+      dueWith[operation][other] = { upTo, single: single.slice(claim === 'own' ? -1 : 0) };
+    }
+  };
+  followSessions(log, claim, 'writes', () => {}, copy);
+  return dueWith;
 }
 
 /** By stream: those of which some state tells along with it; with sets, at the latest one that a node tells at the end. */
-function partnersIn({ steps, streams, model }: SessionLog): Set<number>[] {
+function partnersIn({ steps, streams, model }: SessionLog): number[][] {
   const partners = streams.map(() => new Set(model === 'set' ? streams.keys() : []));
   let together: readonly number[] = [];
   for (const { state } of steps) {
@@ -181,19 +187,19 @@ function partnersIn({ steps, streams, model }: SessionLog): Set<number>[] {
     together = state.streams;
     for (const a of together) for (const b of together) partners[a].add(b);
   }
-  return partners;
+  return partners.map((some) => [...some]);
 }
 
-function* toldStates({ history, operations, steps, streams, model }: SessionLog): Generator<ToldState> {
+function eachState({ history, operations, steps, streams, model }: SessionLog, take: (told: ToldState) => void): void {
   for (const step of steps) {
     const { state, writes, operation } = step;
     if (typeof state === 'string' || (state.streams.length < 2 && state.beyond === undefined)) continue;
-    yield { state: stateAfter(state, writes), row: operations.end[operation], by: step };
+    take({ state: stateAfter(state, writes), row: operations.end[operation], by: step });
   }
   for (const { node, accounts } of model === 'set' ? finalPhase(history).dumps : []) {
     for (const entry of accounts.values()) {
       const set = toldSet(history, entry);
-      if (set !== undefined) yield { state: { streams: [...streams.keys()], ...set }, row: entry.row, by: node };
+      if (set !== undefined) take({ state: { streams: [...streams.keys()], ...set }, row: entry.row, by: node });
     }
   }
 }
@@ -203,7 +209,7 @@ const NOTHING: Due = { upTo: 0, single: [] };
 function stateAfter(state: State, writes: readonly Write[]): State {
   if (writes.length === 0) return state;
   const { streams, upTo, beyond } = state;
-  const reach = [...upTo];
+  const reach = upTo.slice();
   let single = beyond;
   for (const { stream, seq } of writes) {
     const k = streams.indexOf(stream);

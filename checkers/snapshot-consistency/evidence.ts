@@ -3,8 +3,8 @@ import { createByteNames } from '../../src/history/byte-names.js';
 import type { SnapshotSpec, TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { consumptionOf } from '../evidence/consumption.js';
-import { leavingOut, unlessTwinsReport } from '../evidence/left-out.js';
-import { reportingNodes, runCourse } from '../evidence/lives.js';
+import { leavingOut, reportingNodes, unlessTwinsReport } from '../evidence/left-out.js';
+import { runCourse } from '../evidence/lives.js';
 import { operationsOf } from '../evidence/operations.js';
 import type { FindingsBuilder } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
@@ -165,6 +165,7 @@ export function createEvidence(history: History, spec: SnapshotSpec, transit: Tr
     /** The names of snapshots and of senders, and the fields that hold them: each scanner goes no further than it must. */
     names: createByteNames(),
     senders: createByteNames(),
+    senderNodes: [] as (Node | undefined)[],
     named: createFieldScanner(history, ['snapshot']),
     paid: createFieldScanner(history, ['amount']),
     recorded: createFieldScanner(history, ['snapshot', 'balance']),

@@ -56,7 +56,7 @@ function linkOf({ links, parts }: Snapshot, { from, to }: Channel): Link {
 function onSend(evidence: Evidence, row: number): void {
   const { history, meaning, paid, transfer, marker, begin, collect, error, nodeOf, addressee, counts } = evidence;
   const type = history.type[row];
-  const answered: number | undefined = history.type[history.ref[row]];
+  const answered = history.ref[row] < 0 ? undefined : history.type[history.ref[row]];
   if (answered === begin) onAnswer(evidence, row);
   if (answered === collect && type === error) onDenial(evidence, row);
   if (type !== transfer && type !== marker && type !== begin) return;
@@ -186,7 +186,8 @@ function onRecord(evidence: Evidence, row: number): void {
   notePart(snapshot, part, row);
   for (let other = 0; other < nodes.length; other++) {
     if (other === node.at) continue;
-    const [outward, inward] = [node.at * nodes.length + other, other * nodes.length + node.at];
+    const outward = node.at * nodes.length + other;
+    const inward = other * nodes.length + node.at;
     snapshot.links[outward].sent = channels[outward].sent.length;
     snapshot.links[inward].consumed = channels[inward].done;
     snapshot.links[inward].delivered = channels[inward].delivered;
@@ -196,11 +197,11 @@ function onRecord(evidence: Evidence, row: number): void {
 const END_OF_LIST = 93;
 
 function onChannel(evidence: Evidence, row: number): void {
-  const { closed, senders, nodes } = evidence;
+  const { closed, senders, senderNodes, nodes } = evidence;
   const node = evidence.nodeOf[evidence.history.process[row]]!;
   const snapshot = snapshotIn(evidence, row, closed);
   const sender = closed.places[1] < 0 ? -1 : senders.at(closed.bytes(), closed.places[1]);
-  const from = nodes.find(({ name }) => name === senders.list[sender]);
+  const from = (senderNodes[sender] ??= nodes[evidence.history.header.nodes.indexOf(senders.list[sender])]);
   if (snapshot === undefined || from === undefined) return noteUnclear(evidence, node, row);
   snapshot.last = row;
   const link = snapshot.links[from.at * nodes.length + node.at];
@@ -210,7 +211,7 @@ function onChannel(evidence: Evidence, row: number): void {
   }
   link.closed = row;
   link.amount = integerAt(closed.bytes(), closed.places[2]);
-  const [, , , list] = closed.places;
+  const list = closed.places[3];
   link.isEmpty = list >= 0 && closed.bytes()[list + 1] === END_OF_LIST;
   notePart(snapshot, link.to, row);
 }

@@ -1,3 +1,4 @@
+import { valueAt } from '../../src/history/body-scan.js';
 import type { History } from '../../src/history/history.js';
 import { isNew, kept } from '../evidence/kept.js';
 import { runCourse } from '../evidence/lives.js';
@@ -124,7 +125,7 @@ function spellTransfer(history: History, tx: string): string {
  */
 function judgeContent(trial: Trial, link: Link): void {
   const { evidence, snapshot } = trial;
-  const { history } = evidence;
+  const { history, closed } = evidence;
   const { channel, amount, from, to } = link;
   if (link.sent < 0 || link.consumed < 0 || isBlurred(link)) return;
   // Most are.
@@ -142,7 +143,8 @@ function judgeContent(trial: Trial, link: Link): void {
   const order = (place: number) => (consumedAt[place] < 0 ? Number.MAX_SAFE_INTEGER : consumedAt[place]);
   const places = crossingAt(evidence, link).sort((a, b) => order(a) - order(b) || a - b);
   const due = sum(places.map((place) => amounts[place]));
-  const list = history.body(link.closed).transfers;
+  closed.scan(link.closed);
+  const list = valueAt(closed.bytes(), closed.places[3]);
   if (!Array.isArray(list)) {
     if (amount !== due) blame(`as ${amount}; the transfers in flight make ${due}`);
     return;

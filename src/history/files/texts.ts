@@ -42,6 +42,7 @@ export function createTexts(whole?: Uint8Array): Texts {
       chunks.push(chunk);
       firstRows.push(row);
       used = 0;
+      latestTo = 0;
     }
     const start = used;
     if (length > 200) chunk.set(bytes.subarray(from, to), start);
@@ -56,7 +57,7 @@ export function createTexts(whole?: Uint8Array): Texts {
     if (at < 0) return latest;
     latest = chunks[at]!;
     latestFrom = firstRows[at]!;
-    latestTo = firstRows[at + 1] ?? row + 1;
+    latestTo = firstRows[at + 1] ?? Number.POSITIVE_INFINITY;
     return latest;
   }
 
