@@ -4,7 +4,7 @@ import type { Telling } from '../evidence/tellings.js';
 import { type Argument, step } from '../verdict/findings.js';
 import { firstReturnOf } from '../verdict/preconditions.js';
 import type { Bank } from './bank.js';
-import { judgeDecision } from './overdraft-and-refusal.js';
+import { judgeDecision } from './decision.js';
 
 /** What an account must hold, whatever says so: events of its node, sets of writes, answers, or all orders together. */
 export interface Due {

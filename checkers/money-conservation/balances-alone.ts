@@ -6,7 +6,8 @@ import { termsOf } from '../evidence/orders.js';
 import { rowsOf } from '../evidence/rows.js';
 import { type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
-import { judgeCovered, judgeRefused } from './overdraft-and-refusal.js';
+import { judgeCovered } from './overdraft.js';
+import { judgeRefused } from './refusal.js';
 
 /** One operation of a bank as its client knows it. */
 interface BankOperation {

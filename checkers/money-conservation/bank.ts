@@ -47,3 +47,22 @@ export function openBank(history: History, counters: readonly string[]) {
     },
   };
 }
+
+/** A transfer that a node has carried out or refused, when its account held so much. */
+export interface Decision {
+  node: string;
+  tx: string;
+  account: string;
+  amount: number;
+  /** What it held at least and at most; the same where that is known. */
+  least: number;
+  most: number;
+  row: number;
+  /** Of the last change before. */
+  before?: number;
+}
+
+/** Where each node has a balance of its own, it matters which one decided. */
+export function spellPlace({ history }: Bank, node: string): string {
+  return history.header.spec.observation === 'chain' ? '' : ` at ${node}`;
+}

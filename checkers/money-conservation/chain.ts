@@ -13,8 +13,9 @@ import { whyBlocked, whyNotFinal } from '../verdict/preconditions.js';
 import { judgeAge } from './age.js';
 import { judgeBalance, tellBalance, whoTells } from './balance.js';
 import type { Bank } from './bank.js';
+import { judgeTerms } from './decision.js';
 import { judgeJourneys } from './in-flight.js';
-import { judgeCovered, judgeTerms } from './overdraft-and-refusal.js';
+import { judgeCovered } from './overdraft.js';
 import { judgeSilent } from './silent-nodes.js';
 import { judgeTotals } from './total.js';
 

@@ -8,8 +8,8 @@ import { step } from '../verdict/findings.js';
 import { whyNotFinal } from '../verdict/preconditions.js';
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
+import { judgeDecision } from './decision.js';
 import { journeysOf } from './in-flight.js';
-import { judgeDecision } from './overdraft-and-refusal.js';
 
 /**
  * What nodes tell that report no changes of accounts. Money that travels shows in their messages. Else all orders together

@@ -13,7 +13,8 @@ import { whyNotFinal } from '../verdict/preconditions.js';
 import { judgeAge } from './age.js';
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
-import { judgeDecision, type Low, tellOverdrawn } from './overdraft-and-refusal.js';
+import { judgeDecision } from './decision.js';
+import { type Low, tellOverdrawn } from './overdraft.js';
 import { createOrders } from './silent-nodes.js';
 import { judgeTotals } from './total.js';
 
