@@ -1,10 +1,14 @@
+import { grouped } from '../evidence/kept.js';
 import { runCourse } from '../evidence/lives.js';
+import { oncePerHistory } from '../evidence/once-per-history.js';
 import { operationsOf } from '../evidence/operations.js';
 import { ordersOf, spellOrder } from '../evidence/orders.js';
 import { type FindingsBuilder, step } from '../verdict/findings.js';
 import { first, shown, type Transaction } from './transactions.js';
 
 const TERMS = ['from', 'to', 'amount'];
+
+const invokesByTx = oncePerHistory((history) => grouped(operationsOf(history).invoke, (row) => history.tx[row]));
 
 /** Participants do what they are asked. Whoever asks them for something else than the client wanted is to blame for it. */
 export function judgeTerms({ history, violation }: FindingsBuilder, { tx, deeds }: Transaction): void {
@@ -21,9 +25,8 @@ export function judgeTerms({ history, violation }: FindingsBuilder, { tx, deeds 
     };
     const term = differenceTo(order.row);
     // A client may ask again under the same name for something else.
-    const isAsked = (invoke: number) =>
-      history.tx[invoke] === history.tx[order.row] && differenceTo(invoke) === undefined;
-    if (term === undefined || operationsOf(history).invoke.some(isAsked)) continue;
+    const isAsked = (invoke: number) => differenceTo(invoke) === undefined;
+    if (term === undefined || invokesByTx(history).get(history.tx[order.row])!.some(isAsked)) continue;
     const summary = `${deed.node} asked ${deed.to} to prepare ${tx} with "${term}" ${said[term]}, but it is ${spellOrder(order)}`;
     return violation('terms', summary, step('what was wanted', order.row), shown(deed));
   }

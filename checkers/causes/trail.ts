@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { isChosen, type Poll, type Round } from '../consensus/watch.js';
 import { followPaxos } from '../consensus.js';
-import { kept } from '../evidence/kept.js';
+import { grouped } from '../evidence/kept.js';
 import { nodeAt } from '../evidence/lives.js';
 import { oncePerHistory } from '../evidence/once-per-history.js';
 import { type Instance, instancesOf, isBelow } from '../evidence/paxos-words.js';
@@ -72,10 +72,4 @@ export function transactionIn(history: History, row: number): string | undefined
 export function lockOn({ holdingsAt }: Trail, node: string, account: string, row: number): Holding | undefined {
   const last = holdingsAt(node, account).findLast((one) => one.row < row);
   return last?.does === 'hold' ? last : undefined;
-}
-
-function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) kept(groups, keyOf(item), () => []).push(item);
-  return groups;
 }

@@ -10,3 +10,10 @@ export function isNew<Item>(known: Set<Item>, item: Item): boolean {
   const { size } = known;
   return known.add(item).size > size;
 }
+
+/** Items by their keys, each group in their order. */
+export function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) kept(groups, keyOf(item), () => []).push(item);
+  return groups;
+}
