@@ -13,7 +13,6 @@ import { judgeRegisters } from './transactions/registers/judge.js';
 import { tellAnomaly } from './transactions/tell.js';
 import { type Checker, type Findings, type Patience, safety } from './verdict/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupported } from './verdict/findings.js';
-import type { Step } from './verdict/verdict.js';
 
 /** What kinds of objects there are. */
 export const OBJECT_MODELS = {
@@ -87,8 +86,8 @@ function judgeTransactions(findings: FindingsBuilder, budget: Budget): Findings 
   if (!log.hasRealTime) return unsupported(linearizability, 'the log does not tell real time');
   if (log.assumes !== undefined) findings.unjudged('no-order', 'ambiguous', openStart(log.assumes));
   const { anomalies, unknown } = judgeRegisters(log, 'strict-serializable', budget);
-  const violation = (_: string, summary: string, ...steps: Step[]) => findings.violation('no-order', summary, ...steps);
-  for (const anomaly of anomalies) tellAnomaly(anomaly, history, log, { violation });
+  for (const anomaly of anomalies)
+    tellAnomaly(anomaly, history, log, { tell: (_, argue) => findings.tell('no-order', argue) });
   if (unknown !== undefined) findings.unjudged('no-order', unknown.reason, unknown.why);
   const operations = log.outcome.reduce((count, outcome) => count + Number(outcome === OUTCOME.ok), 0);
   return findings.done({ operations, objects: log.keys });

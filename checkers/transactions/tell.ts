@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { MICRO, OUTCOME, type Transactions } from '../../src/history/transactions.js';
 import { whyStale } from '../causes/stale.js';
-import { type FindingsBuilder, step, withCause } from '../verdict/findings.js';
+import { type Argument, type FindingsBuilder, step, withCause } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 import { nameOfCycle } from './anomalies.js';
 import { lemmasOf } from './flat-cycle.js';
@@ -12,12 +12,14 @@ export function tellAnomaly(
   anomaly: Anomaly,
   history: History,
   transactions: Transactions,
-  findings: Pick<FindingsBuilder, 'violation'>,
+  { tell }: Pick<FindingsBuilder, 'tell'>,
 ): void {
-  const words = createWords(history, transactions);
-  if ('cycle' in anomaly) tellCycle(anomaly, history, words, transactions, findings);
-  else if ('operations' in anomaly) tellDirect(anomaly, words, findings);
-  else tellSearched(anomaly, words, findings);
+  const rule = 'cycle' in anomaly ? nameOfCycle(anomaly.cycle, transactions) : anomaly.rule;
+  tell(rule, () => {
+    const words = createWords(history, transactions);
+    if ('cycle' in anomaly) return argueCycle(rule, anomaly, history, words, transactions);
+    return 'operations' in anomaly ? argueDirect(anomaly, words) : argueSearched(anomaly, words);
+  });
 }
 
 interface Words {
@@ -82,45 +84,34 @@ function createWords(history: History, transactions: Transactions): Words {
   };
 }
 
-function tellDirect(
-  { rule, operations, says }: DirectAnomaly,
-  words: Words,
-  findings: Pick<FindingsBuilder, 'violation'>,
-): void {
+function argueDirect({ operations, says }: DirectAnomaly, words: Words): Argument {
   const [op, ...others] = operations as [number, ...number[]];
   const who = words.name(words.of(op));
-  findings.violation(
-    rule,
+  return [
     `${who} ${says} (${words.key(op)})`,
     ...others.map((other) => step(`${words.name(words.of(other))} ${words.did(other)}`, words.row(words.of(other)))),
     step(`${who} ${words.did(op)}`, words.row(words.of(op))),
-  );
+  ];
 }
 
-function tellSearched(
-  { rule, transactions }: SearchedAnomaly,
-  words: Words,
-  findings: Pick<FindingsBuilder, 'violation'>,
-): void {
+function argueSearched({ transactions }: SearchedAnomaly, words: Words): Argument {
   const names = transactions.map(words.name);
-  findings.violation(
-    rule,
+  return [
     `no order of ${names.length} transactions explains what they read: ${names.slice(0, 4).join(', ')}${names.length > 4 ? ', ...' : ''}`,
     step('every order of these was tried', ...transactions.map(words.row)),
-  );
+  ];
 }
 
 /** Steps of a cycle that are told. */
 const MOST_STEPS = 40;
 
-function tellCycle(
+function argueCycle(
+  rule: string,
   { cycle }: CycleAnomaly,
   history: History,
   words: Words,
   transactions: Transactions,
-  findings: Pick<FindingsBuilder, 'violation'>,
-): void {
-  const rule = nameOfCycle(cycle, transactions);
+): Argument {
   // First what had to be inferred, each after what it follows from.
   const all = [...lemmasOf(cycle).filter(({ because = [] }) => because.length > 0), ...cycle];
   // Of an argument that nobody will read to its end, how it begins and how it closes.
@@ -128,7 +119,7 @@ function tellCycle(
   const steps = told.map((edge, i) => stepOf(edge, i === told.length - 1, words, transactions));
   const [read, ...others] = cycle.filter(({ type }) => type === 'rw');
   const cause = read === undefined || others.length > 0 ? undefined : whyStale(history, words.row(read.from));
-  findings.violation(rule, ...withCause(cause, summaryOf(rule, cycle, words), ...steps));
+  return withCause(cause, summaryOf(rule, cycle, words), ...steps);
 }
 
 function summaryOf(rule: string, cycle: readonly Edge[], words: Words): string {
