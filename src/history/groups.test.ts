@@ -44,16 +44,20 @@ test.each([
   ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /the node n4 is in 0 groups/],
   ['a node in two groups', { groups: { ...TWO, g3: { nodes: ['n1'], accounts: [] } } }, /the node n1 is in 2 groups/],
   ['a node that there is not', { nodes: ['n1', 'n2'] }, /a group has n3, which is no node/],
-  ['an account in no group', { accounts: { 6001: 10 } }, /the account 6001 is not held by exactly one group/],
+  ['an account in no group', { accounts: { 6001: 10 } }, /the account 6001 is held by no group/],
   [
     'a name in two groups',
     { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['fees'] } } },
-    /the account fees is not/,
+    /the account fees is held by two groups/,
   ],
-  ['a name in a range', { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['17'] } } }, /the account 17 is not/],
+  [
+    'a name in a range',
+    { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['17'] } } },
+    /the account 17 is held by two groups/,
+  ],
   [
     'ranges that overlap',
     { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['2999..4000'] } } },
-    /the account 2999 is not/,
+    /the account 2999 is held by two groups/,
   ],
 ])('refused: %s', (_, header, message) => expect(() => headed(header)).toThrow(message));

@@ -66,7 +66,10 @@ export function groupsProblem({ format, groups, nodes, accounts }: Header): [str
   const account = ranges.shared ?? Object.keys(accounts).find((name) => ranges.find(name) < 0);
   return account === undefined
     ? undefined
-    : [`the account ${account} is not held by exactly one group`, 'every account is held by one group'];
+    : [
+        `the account ${account} is held by ${ranges.shared === undefined ? 'no group' : 'two groups'}`,
+        'every account is held by one group; a range reads 1..2500',
+      ];
 }
 
 /** A run of names that differ in the number at their end. */

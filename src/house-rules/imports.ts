@@ -11,7 +11,11 @@ export interface Room {
 export const ROOMS: readonly Room[] = [
   { name: 'house rules', files: /^src\/house-rules\//, may: ['package root', 'scenario'] },
   { name: 'package root', files: /^src\/package-root\.ts$/, may: [] },
-  { name: 'small tools', files: /^src\/(nearest|joined|ddmin|plain-text|not-text|fits|subset-sum)\.ts$/, may: [] },
+  {
+    name: 'small tools',
+    files: /^src\/(nearest|joined|ddmin|plain-text|not-text|fits|ranges|subset-sum)\.ts$/,
+    may: [],
+  },
   { name: 'history', files: /^src\/history\/(?!files\/|foreign\/)/, may: [] },
   { name: 'history files', files: /^src\/history\/files\//, may: ['history', 'small tools', 'package root'] },
   {

@@ -59,7 +59,12 @@ export function numbers(history: History, page: Page): string[] {
   const span = history.header.host === 'import' ? '' : ` in ${duration(tally.lasted)}`;
   const events = `${counted(tally.events, 'event')}${span}`;
   const messages = `${counted(tally.messages, 'message')}${trouble.length > 0 ? ` (${trouble.join(', ')})` : ''}`;
+  const groups = Object.entries(history.header.groups ?? {}).map(
+    ([name, { nodes, accounts }]) =>
+      `${name} (${nodes.join(', ')}) holds ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
+  );
   const lines = [
+    ...(groups.length === 0 ? [] : [forTerminal(groups.join('; '))]),
     `${counted(tally.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
     ...(history.header.nodes.length === 0 ? [] : [`${messages}, ${counted(tally.reported, 'local event')}`]),
     [...disturbed, events, end].filter((part) => part !== '').join(', '),

@@ -1,5 +1,6 @@
 import { nearest } from '../nearest.js';
 import { UNITS } from '../node/span.js';
+import { inRanges } from '../ranges.js';
 import type { Schema } from './grammar/definitions.js';
 
 /** Lists longer than this are cut in messages. */
@@ -44,6 +45,8 @@ export function oneOf_(words: readonly string[], like?: string): string {
   const akin = words.filter((word) => word.startsWith(`${start}/`));
   if (akin.length > 0 && akin.length < words.length) return oneOf_(akin);
   if (words.length <= MANY) return `one of ${either(words)}`;
+  const ranges = inRanges(words);
+  if (ranges.length <= MANY) return `one of ${ranges.join(', ')}`;
   return `one of ${words.slice(0, MANY).join(', ')} or ${words.length - MANY} more`;
 }
 

@@ -144,7 +144,9 @@ function put(parent: Open, child: Tree, text: string, complain: Complain): boole
     const [number = ''] = /\d+,$/.exec(text.slice(0, parent.key!.start)) ?? [];
     const written = `${number}${parent.key!.text}`;
     const message = `the comma of ${written} ends the entry before it`;
-    complain(parent.key!.start - number.length, message, `a point: ${written.replace(',', '.')}`);
+    const isThousands = /^[1-9]\d{0,2},\d{3}$/.test(written);
+    const mended = isThousands ? `digits alone: ${written.replace(',', '')}` : `a point: ${written.replace(',', '.')}`;
+    complain(parent.key!.start - number.length, message, mended);
     parent.key = undefined;
   } else putEntry(node, parent, child, complain);
   return true;
