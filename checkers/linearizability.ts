@@ -53,6 +53,8 @@ function check(history: History, { model }: Record<string, unknown>, patience?: 
     const parts = accountsOf(history);
     for (const part of parts) judge(part);
     const ended = parts.flatMap(({ tasks }) => tasks.filter(({ end }) => end !== undefined));
+    if (!ended.some(({ op }) => op.is === 'read'))
+      findings.warn('no balance was compared, as no read promises the latest one: only payments were put in order');
     return findings.done({ operations: ended.length, objects: parts.length });
   }
   if (log === undefined) {

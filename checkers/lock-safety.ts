@@ -51,7 +51,7 @@ function check(history: History): Findings {
   }
   const held = holdingsOf(history).filter(({ does }) => does === 'hold').length;
   const silent = nodes.filter((node) => !reportingNodes(history).has(node));
-  if (silent.length > 0 && held > 0) {
+  if (silent.length > 0 && (held > 0 || silent.length === nodes.length)) {
     const why = `no local events came from ${silent.join(', ')}`;
     findings.unjudged(['exclusive', 'owner', 'two-phase'], 'unsupported', why);
   }

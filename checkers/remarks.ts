@@ -61,14 +61,16 @@ function faultsWithoutEffect(history: History): { never: string[]; idle: string[
   const { faults } = (history.header.scenario ?? {}) as { faults?: unknown };
   const found = { never: [] as string[], idle: [] as string[] };
   if (!Array.isArray(faults)) return found;
-  const [begins, strikes, ends] = ['begin', 'strike', 'end'].map((k) => [...rowsOf(history, 'fault', k)]);
+  const [begins, strikes, ends, misses] = ['begin', 'strike', 'end', 'missed'].map((k) => [
+    ...rowsOf(history, 'fault', k),
+  ]);
   const kept = ['hold', 'drop'].flatMap((k) => [...rowsOf(history, 'relay', k)]);
   const cut = kept.filter((row) => history.why(row) === 'partition');
   const deliveries = rowsOf(history, 'relay', 'deliver');
   for (const [place, fault] of faults.entries()) {
     const kind = Object.keys(fault ?? {}).find((key) => !WHEN.includes(key)) ?? 'random';
-    const name = `fault ${place + 1} (${kind})`;
     const isOwn = (row: number) => history.seq[row] === place + 1;
+    const name = `fault ${place + 1} (${kind}${misses.some(isOwn) ? ', of a role that no node had reported' : ''})`;
     /** What was under way when it began is held without an event of its own: it comes after the end. */
     const hasMet = (begin: number) => {
       const end = ends.find((row) => row > begin && isOwn(row)) ?? history.length;

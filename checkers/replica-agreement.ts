@@ -1,7 +1,7 @@
 import type { History } from '../src/history/history.js';
 import { type Dump, finalPhase } from './evidence/final-phase.js';
 import { holdersIn } from './evidence/holders.js';
-import { kept } from './evidence/kept.js';
+import { grouped, kept } from './evidence/kept.js';
 import { livingNodes, nameOf, nodeAt, runCourse } from './evidence/lives.js';
 import { ordersOf, spellOrder } from './evidence/orders.js';
 import { blocksOf, entryOf, type Posting, postingsOf } from './evidence/postings.js';
@@ -55,7 +55,8 @@ function check(history: History): Findings {
   // What is wrong with these nodes has been told: here only like is compared with like.
   judgeFinalBalances(findings, whole, new Set([...apart, ...missing]));
   const counts = isLedger ? ledgers : { comparisons: nodes * writes, writes, nodes };
-  if (whole.length > 1) counts.comparisons += whole[0].accounts.size;
+  for (const copies of grouped(whole, ({ node }) => holdersIn(history).ofNode(node)).values())
+    if (copies.length > 1) counts.comparisons += copies[0].accounts.size;
   return findings.done({ ...counts, dumps: whole.length });
 }
 

@@ -31,12 +31,12 @@ inPython('nine of them lead in turn, and pay between their clusters', async () =
 
 inPython('a client coordinates payments between them', async () => {
   const scenario = withNodeCommand(open('scenarios/shard-bank/reference-two-nodes.yaml'), NODE);
-  expect(await outcomeOf(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual({ ...ALL_WELL, livesOfN2: 1 });
+  expect(await outcomeOf(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual(WITHOUT_COPIES);
 });
 
 inPython('clients fall between the phases of payments among reference nodes, and come back', async () => {
   const scenario = withClientCommand(open('examples/shard-bank/clients-fall.yaml'), [PYTHON, CLIENT]);
-  expect(await outcomeOf(scenario)).toEqual({ ...ALL_WELL, livesOfN2: 1 });
+  expect(await outcomeOf(scenario)).toEqual(WITHOUT_COPIES);
 });
 
 inPython('a client that commits with one vote is found out', async () => {
@@ -56,6 +56,9 @@ inPython('one falls among reference nodes, and comes back', async () => {
 
 /** Only a simulated disk can be looked at: durability is not judged here. */
 const ALL_WELL = { broken: undefined, rules: [], undecided: ['durability'], unmet: [], asExpected: true };
+
+/** Clusters of one node have no copies to compare. */
+const WITHOUT_COPIES = { ...ALL_WELL, undecided: ['durability', 'replica-agreement'], livesOfN2: 1 };
 
 const ON_BROKER = () => ({ host: { kind: 'nats', broker: 'embedded' }, out }) as const;
 
