@@ -138,6 +138,18 @@ test('a promise that only events can show is taken on trust where the nodes are 
   expect([found, onTrust]).toEqual(['pass', ['one node at a time is inside']]);
 });
 
+test.each([
+  [false, 'unknown'],
+  [true, 'pass'],
+])('money in no account of black boxes that let messages wait (%s): %s', (manual, outcome) => {
+  const unjudged = [{ rule: 'grand-total', reason: 'ambiguous' as const, why: '12 of 30 is in no account' }];
+  const checks = [{ ...silent, checker: 'money-conservation', coverage: { ...COVERAGE, unjudged } }, both[1]];
+  const promises = [{ ...PROMISE, rules: ['money-conservation/grand-total'] }];
+  const run = { ...RUN, header: { ...RUN.header, config: { manual } } };
+  const requests = checks.map(({ checker }) => request(checker, false));
+  expect(overallVerdict(checks, requests, run, { promises, blackBox: true }).verdict).toBe(outcome);
+});
+
 test('a promise that nothing put to the test is a remark', () => {
   const judged = overallVerdict(both, asked, RUN, { promises: [{ ...PROMISE, by: ['snapshot'] }] });
   expect([judged.verdict, judged.remarks]).toEqual(['pass', ['not put to the test: one node at a time is inside']]);

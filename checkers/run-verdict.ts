@@ -57,7 +57,7 @@ export function overallVerdict(
   if (failed.length > 0) return { verdict: 'fail', because: spellFailed(failed), ...told };
 
   // More events of the nodes would show what has no other remedy.
-  const trusted = open.filter(({ reason }) => blackBox && REMEDIES[reason] === undefined);
+  const trusted = open.filter(({ reason, isOutside }) => blackBox && !isOutside && REMEDIES[reason] === undefined);
   const isSafe = passed.some(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
   const because =
     spellUndecided(undecided.filter(({ reason }) => !blackBox || reason !== 'unsupported')) ??
@@ -109,7 +109,13 @@ function whyFruitless(history: History): string | undefined {
 }
 
 /** A promise of the system that the run put to the test and that could not be judged, and how its nodes would show it. */
-type OpenPromise = Pick<PromiseSpec, 'says' | 'evidence'> & Pick<Unjudged, 'reason' | 'why'>;
+type OpenPromise = Pick<PromiseSpec, 'says' | 'evidence'> & Lack;
+
+interface Lack extends Pick<Unjudged, 'reason' | 'why'> {
+  /** Whether answers, or money in them, are seen to be missing: that is never taken on trust. */
+  isOutside?: boolean;
+  evidence?: string;
+}
 
 function spellOpen([first, ...others]: readonly OpenPromise[]): string | undefined {
   if (first === undefined) return undefined;
@@ -135,14 +141,14 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
     const { says, evidence, rules } = promise;
     const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
     if (checks.length === 0 || (promise.betweenGroups && !isDone)) continue;
-    const left = isDone ? leftOpen(rules, checks) : undefined;
+    const left = isDone ? leftOpen(history, rules, checks) : undefined;
     const doubted = checks.find(({ verdict }) => verdict === 'unknown');
     if (!isDone && asked > 0 && isForWork) {
       const why =
         asked === 1
           ? 'the only operation that would show it was not carried out'
           : `none of the ${asked} operations that would show it was carried out`;
-      open.push({ says, evidence: 'some were', reason: 'precondition', why });
+      open.push({ says, evidence: 'one were', reason: 'vacuous', why, isOutside: true });
     } else if (!isDone || left?.reason === 'precondition') remarks.push(`not put to the test: ${says}`);
     else if (left !== undefined) open.push({ says, evidence, ...left });
     else if (doubted !== undefined)
@@ -151,7 +157,7 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
   for (const [kind, times] of isForWork && host !== 'import' ? neverSucceeded(history) : []) {
     const why = `${kind} was asked for ${often(times)}, and never succeeded`;
     if (times < FRUITLESS) remarks.push(why);
-    else open.push({ says: `${kind} works`, evidence: 'it did', reason: 'precondition', why });
+    else open.push({ says: `${kind} works`, evidence: 'it did', reason: 'vacuous', why, isOutside: true });
   }
   return { open, remarks };
 }
@@ -159,10 +165,24 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
 /** Fewer operations of a kind may all fail by bad luck. */
 const FRUITLESS = 10;
 
-function leftOpen(rules: readonly string[], checks: readonly Verdict[]): Pick<Unjudged, 'reason' | 'why'> | undefined {
+/** Rules for which nodes need only answer `dump`. */
+const BY_DUMPS = ['money-conservation/total', 'money-conservation/grand-total'];
+
+function leftOpen({ header }: History, rules: readonly string[], checks: readonly Verdict[]): Lack | undefined {
   for (const { checker, reason, coverage } of checks) {
-    const unjudged = coverage.unjudged.find(({ rule }) => rules.includes(`${checker}/${rule}`));
-    if (unjudged !== undefined) return unjudged;
+    const unjudged = coverage.unjudged.filter(({ rule }) => rules.includes(`${checker}/${rule}`));
+    const untold = unjudged.find(
+      (one) => REMEDIES[one.reason] === undefined && BY_DUMPS.includes(`${checker}/${one.rule}`),
+    );
+    // Where nodes take messages only when they are told to, money is meant to be left waiting.
+    if (untold?.reason === 'ambiguous')
+      return {
+        ...untold,
+        isOutside: header.config.manual !== true,
+        evidence: 'every node tells what it has taken, by Ts-Seen or recv',
+      };
+    if (untold !== undefined) return { ...untold, isOutside: true };
+    if (unjudged.length > 0) return unjudged[0];
     if (reason === 'vacuous') return { reason, why: `${checker} found nothing to judge` };
     if (reason === 'incomplete-history') return { reason, why: 'the history stops before its end' };
   }

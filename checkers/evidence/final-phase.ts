@@ -9,6 +9,8 @@ export interface Dump {
   rows: number[];
   /** Whether it has told all its accounts. */
   whole: boolean;
+  /** Whether its last page promises more, and has brought no new account. */
+  isStuck?: boolean;
   accounts: Map<string, Entry>;
   /** Changes that it holds for transactions of which it does not know the end. They are in no balance. */
   held: { tx: string; account: string; change: number }[];
@@ -81,6 +83,7 @@ function hasAll(history: History, { node, accounts }: Dump): boolean {
 }
 
 function addPage(dump: Dump, { accounts, more, held }: Record<string, unknown>, row: number): void {
+  const known = dump.accounts.size;
   dump.rows.push(row);
   dump.whole = more === false;
   for (const entry of Array.isArray(accounts) ? accounts : []) {
@@ -88,6 +91,7 @@ function addPage(dump: Dump, { accounts, more, held }: Record<string, unknown>, 
     if (typeof account !== 'string' || typeof version !== 'number' || typeof balance !== 'number') dump.whole = false;
     else dump.accounts.set(account, { version, balance, row, seen, also });
   }
+  dump.isStuck = more === true && dump.accounts.size === known;
   for (const one of Array.isArray(held) ? held : []) {
     const { tx, account, change } = (one ?? {}) as Record<string, unknown>;
     if (typeof tx !== 'string' || typeof account !== 'string' || typeof change !== 'number') dump.whole = false;

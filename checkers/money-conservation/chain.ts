@@ -16,6 +16,7 @@ import type { Bank } from './bank.js';
 import { judgeTerms } from './decision.js';
 import { judgeJourneys } from './in-flight.js';
 import { judgeCovered } from './overdraft.js';
+import { judgeStaleRefusals } from './refusal.js';
 import { judgeSilent } from './silent-nodes.js';
 import { judgeTotals } from './total.js';
 
@@ -36,6 +37,7 @@ export function judgeChain(bank: Bank): void {
   judgeAge(bank);
   judgeAsked(bank);
   if (transit !== undefined || postings !== undefined) judgeJourneys(bank);
+  if (transit === undefined) judgeStaleRefusals(bank);
   judgeTotals(bank);
 }
 
@@ -267,7 +269,7 @@ function judgeTelling(bank: Bank, copy: Copy, telling: Telling): void {
     one.process < 0 || (one.row < telling.asked && isAlive(bank.history, one.process, row));
   const oldest = isOfNow ? newest : bank.history.header.groups === undefined ? versions.findLastIndex(isKnown) : 0;
   const at = Math.min(Math.max(version, oldest), newest);
-  const since = (copy.agreed.get(account) ?? 0) + 1;
+  const since = Math.min(copy.agreed.get(account) ?? 0, Math.max(version, 0)) + 1;
   const changes = () => versions.slice(since, at + 1);
   const { balance, tx: maker, row: made } = versions[at];
   if (!judgeBalance(bank, telling, { balance, version: at, by: 'its transfers', changes })) return;

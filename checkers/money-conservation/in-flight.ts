@@ -216,7 +216,7 @@ function judgeAnswer(bank: Bank, { tx, order, debits, sends }: Journey, hasTraff
   if (left === undefined) {
     if (order?.applied === undefined || !hasTraffic) return;
     return bank.blame('debit', [], () => [
-      `a client was told that ${bank.spell(tx)} was done, but it was never debited or sent`,
+      `a client was told that ${bank.spell(tx)} was done, but it was never ${postingsOf(bank.history).reporting.has(order.account) ? 'debited or sent' : 'sent'}`,
       step('asked for', order.row),
       step('told to be done', order.applied),
     ]);

@@ -2,7 +2,7 @@ import { fatesOf, heldForDone } from '../evidence/fates.js';
 import { finalPhase } from '../evidence/final-phase.js';
 import { kept } from '../evidence/kept.js';
 import { sum } from '../evidence/numbers.js';
-import { changeOf } from '../evidence/orders.js';
+import { changeOf, deniedAt } from '../evidence/orders.js';
 import type { Telling } from '../evidence/tellings.js';
 import { step } from '../verdict/findings.js';
 import { whyNotFinal } from '../verdict/preconditions.js';
@@ -10,6 +10,7 @@ import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeDecision } from './decision.js';
 import { journeysOf } from './in-flight.js';
+import { judgeBelowZero, judgeUnanswered } from './overdraft.js';
 
 /**
  * What nodes tell that report no changes of accounts. Money that travels shows in their messages. Else all orders together
@@ -40,6 +41,9 @@ export function judgeSilent(bank: Bank, results: readonly Telling[], silent: rea
       judgeDecision(bank, as, telling);
     }
   }
+  // A network that repeats a message may bring money that nobody has asked for.
+  if (isFinal) judgeUnanswered(bank);
+  judgeBelowZero(bank, silent);
 }
 
 type DueOf = (telling: Telling) => Due | undefined;
@@ -74,24 +78,25 @@ function createResults(bank: Bank, results: readonly Telling[]): DueOf {
 /** At rest: by all that was carried out, and perhaps some of that of which nobody learnt the end. */
 export function createOrders({ history, orders }: Bank): (told: Pick<Telling, 'node' | 'account'>) => Due {
   const fates = fatesOf(history);
-  const known = new Map<string, { done: Change[]; perhaps: number[] }>();
+  const known = new Map<string, { done: Change[]; perhaps: number[]; denied: Change[] }>();
   for (const order of orders.values()) {
     const { tx, row, applied = row } = order;
     for (const account of new Set([order.account, order.to])) {
       const change = changeOf(order, account);
-      const { done, perhaps } = kept(known, account, () => ({ done: [], perhaps: [] }));
-      if (change === undefined || fates.get(tx) === 'never') continue;
-      if (fates.get(tx) === 'done') done.push({ change, tx, row: applied });
+      const { done, perhaps, denied } = kept(known, account, () => ({ done: [], perhaps: [], denied: [] }));
+      if (change === undefined) continue;
+      if (fates.get(tx) === 'never') denied.push({ change, tx, row: deniedAt(order) ?? row, isForeign: true });
+      else if (fates.get(tx) === 'done') done.push({ change, tx, row: applied });
       else perhaps.push(change);
     }
   }
   return ({ node, account }) => {
-    const { done, perhaps } = known.get(account) ?? { done: [], perhaps: [] };
+    const { done, perhaps, denied } = known.get(account) ?? { done: [], perhaps: [], denied: [] };
     const dump = finalPhase(history).dumps.find((one) => one.node === node);
     const held = dump === undefined ? 0 : heldForDone(history, dump, account);
     const start = (history.header.accounts[account] ?? 0) - held;
     const balance = start + sum(done.map(({ change }) => change));
-    return { balance, perhaps, by: 'the transfers that were carried out', changes: () => done };
+    return { balance, perhaps, by: 'the transfers that were carried out', changes: () => [...done, ...denied] };
   };
 }
 

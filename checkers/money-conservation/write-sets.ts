@@ -14,7 +14,7 @@ import { judgeAge } from './age.js';
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeDecision } from './decision.js';
-import { type Low, tellOverdrawn } from './overdraft.js';
+import { judgeUnanswered, type Low, tellOverdrawn } from './overdraft.js';
 import { createOrders } from './silent-nodes.js';
 import { judgeTotals } from './total.js';
 
@@ -86,6 +86,7 @@ function judgeEnd(bank: Bank): void {
       `at the end ${by.map(({ node }) => node).join(', ')} ${by.length > 1 ? 'say' : 'says'} that account ${account} holds ${balance}; the transfers that were said to be done make that ${spellDue(due)}`,
       ...by.map(({ node, row }) => step(`${node} says ${balance}`, row)),
     ]);
+  if (again.length === 0) judgeUnanswered(bank);
 }
 
 function spellDue({ balance, perhaps = [] }: Due): string {

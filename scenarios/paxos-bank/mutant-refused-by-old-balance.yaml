@@ -17,5 +17,5 @@ faults:
   - {when: {message: COMMIT, from: n1}, loss: 1}
   - {when: {message: NEW-VIEW, from: n2}, delay: 400ms}
   - {when: {message: NEW-VIEW, from: n3}, delay: 400ms}
-checks: [{serializability: {level: strict-serializable}}]
-expect: {fail: [serializability/G-single-realtime]}
+checks: [money-conservation, {serializability: {level: strict-serializable}}]
+expect: {fail: [money-conservation/refusal, serializability/G-single-realtime]}

@@ -1,3 +1,4 @@
+import { FINAL_SUM } from '../../checkers/money-conservation/total.js';
 import type { Unjudged, Verdict } from '../../checkers/verdict/verdict.js';
 import { paintOf } from './colour.js';
 import { forTerminal } from './escape.js';
@@ -38,7 +39,9 @@ function told(check: Verdict): string {
   const { counts, warnings, unjudged } = check.coverage;
   if (check.verdict === 'fail') {
     const rules = [...new Set(check.violations.map((violation) => violation.rule))];
-    return `${counted(violationsOf(check), 'violation')} of ${listed(rules)}`;
+    // Beside a violation only what it came to is of interest.
+    const sums = warnings.filter((one) => one.startsWith(FINAL_SUM));
+    return [`${counted(violationsOf(check), 'violation')} of ${listed(rules)}`, ...sums].join('; ');
   }
   if (check.verdict === 'unknown') return `${check.reason}: ${whyUnknown(check)}`;
   const seen = Object.entries(counts)

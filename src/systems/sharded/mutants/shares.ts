@@ -64,7 +64,7 @@ export const SHARE_BUGS: Record<string, Bug> = {
       src/replicated/participant.ts
       - if (!isAllowed) log!.propose({ ...command, never: 'allowed' }, items);
       + if (!isAllowed) store.refuse(command);`,
-    kills: ['serializability/G-single-realtime'],
+    kills: ['money-conservation/refusal', 'serializability/G-single-realtime'],
   },
   'exact-balance-refused': {
     bug: 'a payment of all that an item holds is refused: more is compared where as much would do',
