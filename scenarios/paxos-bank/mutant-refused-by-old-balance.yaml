@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # An item has been given money, and the leader falls before anybody else has heard that this was chosen. The next one looks at
-# the balance from before, and refuses to pay the money out.
+# the balance from before, and refuses to pay the money out, which is enough for both who ask.
 scenario: a new leader with an old balance
 system: paxos-bank
 host: sim
@@ -8,12 +8,13 @@ nodes: {count: 3, run: {mutant: refused-by-old-balance}}
 config: {items: 20, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 5}}}
+  - {client: c1, at: n1, do: {transfer: {from: 4, to: 1, amount: 10}}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 15}}}
   - together:
       - {client: c2, at: n2, do: {transfer: {from: 2, to: 3, amount: 12}}}
       - {client: c3, at: n3, do: {transfer: {from: 2, to: 3, amount: 12}}}
 faults:
-  - {when: {message: transfer_ok, nth: 1}, for: 2s, crash: n1}
+  - {when: {message: transfer_ok, nth: 2}, for: 2s, crash: n1}
   - {when: {message: COMMIT, from: n1}, loss: 1}
   - {when: {message: NEW-VIEW, from: n2}, delay: 400ms}
   - {when: {message: NEW-VIEW, from: n3}, delay: 400ms}

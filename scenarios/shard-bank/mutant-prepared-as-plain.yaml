@@ -11,5 +11,6 @@ steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}}
 faults:
   - {when: {message: COMMIT, from: n1}, loss: 1}
+  - {when: {message: 2PC-PREPARED, from: n1}, loss: 1}
   - {when: {event: accepted, node: n1, nth: 2}, for: 1s, crash: n1}
 expect: {fail: [atomic-commit/phases, consensus/agreement, consensus/new-view, money-conservation/credit]}
