@@ -1,3 +1,4 @@
+import { ERROR_CODES } from '../src/history/error-codes.js';
 import type { History } from '../src/history/history.js';
 import { isBetweenGroups } from './evidence/holders.js';
 import { runCourse } from './evidence/lives.js';
@@ -38,6 +39,15 @@ export function neverSucceeded(history: History): Map<string, number> {
     if (ending[i] !== OK && !isHarness(i)) times.set(kindOf(i), (times.get(kindOf(i)) ?? 0) + 1);
   for (let i = 0; i < count && times.size > 0; i++) if (ending[i] === OK) times.delete(kindOf(i));
   return times;
+}
+
+/** Who asks for a snapshot may come too early every time. Whether a node was right to say so, the rules of snapshots judge. */
+export function isTooEarly(history: History, kind: string): boolean {
+  const { end, ending, asked } = operationsOf(history);
+  const collect = history.header.spec.snapshots?.collect;
+  const isDenied = (row: number, i: number) =>
+    ending[i] === FAIL && history.body(row).code !== ERROR_CODES.notSupported.code;
+  return kind === `"${collect}"` && end.every((row, i) => asked(i).do !== collect || isDenied(row, i));
 }
 
 /** What a reader of a verdict should know of the run, though it changes no verdict. */

@@ -3,7 +3,7 @@ import type { History } from '../src/history/history.js';
 import { isBetweenGroups } from './evidence/holders.js';
 import { OK, operationsOf } from './evidence/operations.js';
 import { checkerFor, type Request } from './judge-all.js';
-import { mostFrequentReason, neverSucceeded, remarksOn, shareOf } from './remarks.js';
+import { isTooEarly, mostFrequentReason, neverSucceeded, remarksOn, shareOf } from './remarks.js';
 import { often } from './verdict/counted.js';
 import { clip } from './verdict/findings.js';
 import { REMEDIES } from './verdict/judge.js';
@@ -156,7 +156,7 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
   }
   for (const [kind, times] of isForWork && host !== 'import' ? neverSucceeded(history) : []) {
     const why = `${kind} was asked for ${often(times)}, and never succeeded`;
-    if (times < FRUITLESS) remarks.push(why);
+    if (times < FRUITLESS || isTooEarly(history, kind)) remarks.push(why);
     else open.push({ says: `${kind} works`, evidence: 'it did', reason: 'vacuous', why, isOutside: true });
   }
   return { open, remarks };

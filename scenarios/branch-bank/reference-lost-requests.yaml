@@ -5,7 +5,7 @@ scenario: requests and answers get lost
 system: branch-bank
 seed: 7
 config: {initialBalance: 10}
-workload: {clients: 3, operations: 36, mix: {deposit: 3, withdraw: 4, query: 1}, amount: [1, 5], route: any}
+workload: {clients: 3, operations: 48, mix: {deposit: 3, withdraw: 4, query: 4}, amount: [1, 5], route: any}
 network: {delay: {exponential: 5ms}}
 faults:
   - {at: 0ms, loss: 0.3, only: {from: c1}}

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { replayLives } from '../../src/explore/replay-lives.js';
 import { PACKAGE_ROOT } from '../../src/package-root.js';
 import { openScenario } from '../../src/run/open-scenario.js';
-import { programOf, runInSimulation } from '../../src/run/simulate.js';
+import { judgeInSimulation, programOf, runInSimulation } from '../../src/run/simulate.js';
+import { withSeed } from '../../src/scenario/overrides.js';
 import { SYSTEMS } from '../../src/systems/registry.js';
 import { snapshotBank } from '../../src/systems/snapshot-bank/system.js';
 import { testSystem } from '../system-contract.fixture.js';
@@ -68,4 +69,12 @@ test('a run of nodes that consume out of order replays word for word', () => {
   const { outputs, difference } = replayLives(log!, programs);
   expect(difference).toBeUndefined();
   expect(outputs).toBeGreaterThan(500);
+});
+
+test('clients that ask too early for every snapshot leave a run green', () => {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-snapshots.yaml'));
+  expect(judgeInSimulation(withSeed(scenario, 785216233)).verdict).toMatchObject({
+    verdict: 'pass',
+    remarks: ['"collect" was asked for 10 times, and never succeeded'],
+  });
 });
