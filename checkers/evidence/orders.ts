@@ -72,14 +72,17 @@ export function deniedAt({ refused, failed, info }: Order): number | undefined {
   return refused ?? (info === undefined ? failed : undefined);
 }
 
-/** What came when an operation had been given up tells its end all the same, if it is the answer to all that was asked. */
+/**
+ * What came when an operation had been given up tells its end all the same, if it is the answer to all that was asked, and
+ * tells a result: a client that falls after its first question of many may get a vote, which is none.
+ */
 function lateAnswers(history: History): ReadonlyMap<number, Answer> {
   const late = new Map<number, Answer>();
   for (const answer of answersOf(history)) {
     const { isExtra, requests, operation, row } = answer;
     if (!isExtra || requests !== 1 || operationsOf(history).ending[operation] !== INFO) continue;
-    const { type, code } = history.body(row);
-    if (type !== 'error' || isDefinite(code)) kept(late, operation, () => answer);
+    const { type, code, result } = history.body(row);
+    if (type === 'error' ? isDefinite(code) : result !== undefined) kept(late, operation, () => answer);
   }
   return late;
 }
