@@ -1,9 +1,11 @@
+import { broker } from './broker.js';
 import type { Campaign } from './campaign.js';
 import { checkers } from './checkers.js';
 import { consensus } from './consensus.js';
 import { damage } from './damage.js';
 import { disk } from './disk.js';
 import { explore } from './explore.js';
+import { falls } from './falls.js';
 import { hunt } from './hunt.js';
 import { mutants } from './mutants.js';
 import { outputs } from './outputs.js';
@@ -14,11 +16,13 @@ import { transactions } from './transactions.js';
 
 /** Every campaign, by the name that `npm run campaign -- NAME` takes. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
+  broker,
   checkers,
   consensus,
   damage,
   disk,
   explore,
+  falls,
   hunt,
   mutants,
   outputs,
