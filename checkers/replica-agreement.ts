@@ -57,6 +57,12 @@ function check(history: History): Findings {
   const counts = isLedger ? ledgers : { comparisons: nodes * writes, writes, nodes };
   for (const copies of grouped(whole, ({ node }) => holdersIn(history).ofNode(node)).values())
     if (copies.length > 1) counts.comparisons += copies[0].accounts.size;
+  if (holdersIn(history).nodes.every((nodes) => nodes.length === 1))
+    findings.unjudged(
+      Object.keys(replicaAgreement.rules),
+      'vacuous',
+      'it takes two nodes that hold the same accounts, and there are none',
+    );
   return findings.done({ ...counts, dumps: whole.length });
 }
 

@@ -234,3 +234,31 @@ test('a promise about payments between groups is put to the test by no other one
   );
   expect([within.verdict, within.remarks, between.verdict]).toEqual(['pass', [], 'unknown']);
 });
+
+test('a run whose clients never began shows nothing; a record that no scenario made may have no clients', () => {
+  const judged = (header: object) => overallVerdict(both, asked, historyFrom({ nodes: ['n1'], ...header }, []));
+  expect(judged({ host: 'sim', scenario: {} })).toMatchObject({
+    verdict: 'unknown',
+    because: 'nothing was put to the test, as no client began an operation',
+  });
+  expect([judged({ host: 'import', scenario: {} }).verdict, judged({ host: 'sim' }).verdict]).toEqual(['pass', 'pass']);
+});
+
+test('who expects all steps to fail is told how to say so', () => {
+  const run = runOf(1, 0);
+  const history = { ...run, header: { ...run.header, scenario: { steps: [{ together: [{ expect: 'fail' }] }] } } };
+  expect(overallVerdict(both, asked, history).because).toMatch(/add a step that succeeds, or "expect: unknown"$/);
+});
+
+test.each([
+  [['refused'], 'the only operation that would show it was refused for want of money; it would show if an amount were'],
+  [['refused', 'refused'], 'the 2 operations that would show it were refused for want of money'],
+  [['refused', 'fail'], 'the 2 operations that would show it were not carried out; it would show if one succeeded'],
+])('a promise that only %j put to the test is open, and that is the reason', (ends, why) => {
+  const lines = ends.flatMap((end) => [
+    { v: 'client' as const, k: 'invoke', node: 'c1', body: '{"do":"transfer"}' },
+    { v: 'client' as const, k: end === 'fail' ? end : 'ok', node: 'c1', body: JSON.stringify({ result: end }) },
+  ]);
+  const history = historyFrom({ host: 'sim', nodes: ['n1'], clients: ['c1'], scenario: {} }, lines);
+  expect(overallVerdict(both, asked, history, { promises: [PROMISE] }).because).toContain(why);
+});

@@ -98,14 +98,25 @@ function spellUndecided([first, ...others]: readonly Verdict[]): string | undefi
   return `${first.checker} is undecided (${first.reason})${why}${more}`;
 }
 
-/** Where operations were asked for and none succeeded: that, and how most of them ended. */
+/** Where no operation of a run succeeded: that, and how most of them ended. */
 function whyFruitless(history: History): string | undefined {
   const { operations, ok } = shareOf(history);
-  if (operations === 0 || ok > 0) return undefined;
+  const { host, scenario } = history.header;
+  if (ok > 0 || (operations === 0 && (host === 'import' || scenario === null))) return undefined;
+  if (operations === 0) return 'nothing was put to the test, as no client began an operation';
   const [reason, times] = mostFrequentReason(history) ?? [];
   const share = times === operations ? '' : ` (${times} of ${operations})`;
   const told = reason === undefined ? '' : `: ${clip(reason)}${share}`;
-  return `nothing was put to the test, as no operation succeeded${told}`;
+  const remedy = hasExpectations(history)
+    ? '; where that is meant, add a step that succeeds, or "expect: unknown"'
+    : '';
+  return `nothing was put to the test, as no operation succeeded${told}${remedy}`;
+}
+
+/** A scenario that says of its steps what is to come of them may want them to fail. */
+function hasExpectations({ header: { scenario } }: History): boolean {
+  const steps = [(scenario as { steps?: unknown } | null)?.steps ?? []].flat() as { together?: []; expect?: unknown }[];
+  return steps.flatMap((step) => step?.together ?? [step]).some((step) => step?.expect !== undefined);
 }
 
 /** A promise of the system that the run put to the test and that could not be judged, and how its nodes would show it. */
@@ -133,22 +144,15 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
   const { host, scenario } = history.header;
   const open: OpenPromise[] = [];
   const remarks: string[] = [];
-  // A scenario that says of its steps what is to come of them may want them to fail.
-  const steps = [(scenario as { steps?: unknown } | null)?.steps ?? []].flat() as { together?: []; expect?: unknown }[];
-  const isForWork =
-    scenario !== null && steps.flatMap((step) => step?.together ?? [step]).every((step) => step?.expect === undefined);
-  for (const { promise, asked, isDone } of host === 'import' ? [] : trialsOf(history, promises)) {
+  const isForWork = scenario !== null && !hasExpectations(history);
+  for (const { promise, asked, refused, isDone } of host === 'import' ? [] : trialsOf(history, promises)) {
     const { says, evidence, rules } = promise;
     const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
     if (checks.length === 0 || (promise.betweenGroups && !isDone)) continue;
     const left = isDone ? leftOpen(history, rules, checks) : undefined;
     const doubted = checks.find(({ verdict }) => verdict === 'unknown');
     if (!isDone && asked > 0 && isForWork) {
-      const why =
-        asked === 1
-          ? 'the only operation that would show it was not carried out'
-          : `none of the ${asked} operations that would show it was carried out`;
-      open.push({ says, evidence: 'one were', reason: 'vacuous', why, isOutside: true });
+      open.push({ says, reason: 'vacuous', isOutside: true, ...whyUntried(asked, refused) });
     } else if (!isDone || left?.reason === 'precondition') remarks.push(`not put to the test: ${says}`);
     else if (left !== undefined) open.push({ says, evidence, ...left });
     else if (doubted !== undefined)
@@ -160,6 +164,15 @@ function judgePromises(history: History, verdicts: readonly Verdict[], promises:
     else open.push({ says: `${kind} works`, evidence: 'it did', reason: 'vacuous', why, isOutside: true });
   }
   return { open, remarks };
+}
+
+/** Operations would have put a promise to the test, and none was carried out. */
+function whyUntried(asked: number, refused: number): Pick<OpenPromise, 'why' | 'evidence'> {
+  const which =
+    asked === 1 ? 'the only operation that would show it was' : `the ${asked} operations that would show it were`;
+  return refused === asked
+    ? { why: `${which} refused for want of money`, evidence: 'an amount were covered by its account' }
+    : { why: `${which} not carried out`, evidence: 'one succeeded' };
 }
 
 /** Fewer operations of a kind may all fail by bad luck. */
@@ -189,21 +202,29 @@ function leftOpen({ header }: History, rules: readonly string[], checks: readonl
   return undefined;
 }
 
-/** How a run puts promises to the test: how many operations would have done so, and whether one was carried out. */
+/** How a run puts promises to the test: how many operations would have done so, how many were refused, and whether one was carried out. */
 function trialsOf(history: History, promises: readonly PromiseSpec[]) {
   const operations = operationsOf(history);
   /** `prepared`: sessions in which one of the operations has been carried out that have to come first. */
-  const trials = promises.map((promise) => ({ promise, asked: 0, isDone: false, prepared: new Set<number>() }));
+  const trials = promises.map((promise) => ({
+    promise,
+    asked: 0,
+    refused: 0,
+    isDone: false,
+    prepared: new Set<number>(),
+  }));
   for (let i = 0; i < operations.count && trials.some(({ isDone }) => !isDone); i++) {
     if (operations.isHarness(i)) continue;
     const name = String(operations.asked(i).do);
     const session = operations.session[i];
-    const isCarriedOut = operations.ending[i] === OK && operations.result(i).result !== 'refused';
+    const isRefused = operations.result(i).result === 'refused';
+    const isCarriedOut = operations.ending[i] === OK && !isRefused;
     for (const trial of trials) {
       const { by, after, betweenGroups } = trial.promise;
       if (betweenGroups && !isBetweenGroups(history, operations.asked(i))) continue;
       if (by.includes(name) && (after === undefined || trial.prepared.has(session))) {
         trial.asked++;
+        trial.refused += Number(isRefused);
         trial.isDone ||= isCarriedOut;
       }
       if (isCarriedOut && after?.includes(name)) trial.prepared.add(session);

@@ -1,3 +1,4 @@
+import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { MICRO, OUTCOME, type Transactions } from '../../src/history/transactions.js';
 import { whyStale } from '../causes/stale.js';
@@ -74,6 +75,7 @@ function createWords(history: History, transactions: Transactions): Words {
       const row = invoked[t]! >= 0 ? invoked[t]! : completed[t]!;
       const process = history.process[row];
       const { participant = '' } = process === undefined || process < 0 ? {} : history.processes[process]!;
+      if (participant === HARNESS) return `the dump of ${history.body(row).at}`;
       const operation = history.seq[row] ?? -1;
       return operation >= 0 && participant !== '' ? `${participant}'s transaction ${operation}` : `transaction ${t}`;
     },

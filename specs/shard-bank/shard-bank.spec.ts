@@ -1,3 +1,7 @@
+import { whyUnknown } from '../../src/report/check-table.js';
+import { SCENARIO_WORLD } from '../../src/run/open-scenario.js';
+import { judgeInSimulation } from '../../src/run/simulate.js';
+import { parseScenario } from '../../src/scenario/parse.js';
 import { shardBank } from '../../src/systems/shard-bank/system.js';
 import { testSystem } from '../system-contract.fixture.js';
 
@@ -33,4 +37,32 @@ testSystem(shardBank, {
   'leaders-fall': ['gaps-passed-over'],
   'all-that-it-has': ['decision-under-a-new-number'],
   'clients-fall': ['held-by-client'],
+});
+
+/** c1 pays from the first cluster to the second, twice, after somebody has paid within the first. */
+function paying(more: object, faults: object[] = []) {
+  const between = { client: 'c1', do: { transfer: { from: 1, to: 11, amount: 4, ...more } } };
+  const steps = [{ client: 'c2', do: { transfer: { from: 2, to: 3, amount: 1 } } }, between, between];
+  const scenario = { scenario: 'x', system: 'shard-bank', nodes: { count: 6 }, config: { items: 20 }, steps, faults };
+  return parseScenario(JSON.stringify(scenario), 'x.yaml', SCENARIO_WORLD);
+}
+
+test("the receiver's contact server is of the receiver's cluster", () => {
+  expect(() => paying({ via: 'n2' })).toThrow(/n2 does not hold the account 11.*expected n4, n5 or n6, or no "via"/s);
+  expect(judgeInSimulation(paying({ via: 'n5' })).verdict.verdict).toBe('pass');
+});
+
+test('a client that falls when it has asked one cluster of two has not been told that all is done', () => {
+  const { verdict } = judgeInSimulation(
+    paying({}, [{ when: { message: '2PC-PREPARE', nth: 1 }, for: '2ms', crash: 'c1' }]),
+  );
+  expect(verdict).toMatchObject({ verdict: 'pass' });
+});
+
+test('what a client that stays down leaves in doubt, and what it leaves undone, is told', () => {
+  const { verdict, checks } = judgeInSimulation(
+    paying({}, [{ when: { message: '2PC-PREPARED', nth: 2 }, crash: 'c1' }]),
+  );
+  expect(verdict.remarks).toContain('1 of 3 operations never began, as their clients were down');
+  expect(whyUnknown(checks.find(({ checker }) => checker === 'atomic-commit')!)).toContain('c1-1 is in doubt');
 });

@@ -100,7 +100,8 @@ function addFindings(into: Record<string, Finding>, from: Readonly<Record<string
 function comparable(remark: string): [string, string][] {
   const [, faults, became] = /^(fault .*) of the scenario (.*)$/.exec(remark) ?? [];
   if (faults !== undefined) return faults.split(', ').map((fault) => [`${fault} ${became}`, `${fault} ${became}`]);
-  return [[remark.replace(/^only \d+ of \d+ operations/, 'fewer than half of the operations'), remark]];
+  const share = remark.startsWith('only') ? 'fewer than half of the operations' : 'some operations';
+  return [[remark.replace(/^(only )?\d+ of \d+ operations/, share), remark]];
 }
 
 function summaryOf(rule: string, checks: RunResult['checks']): string {

@@ -57,7 +57,7 @@ export function leftOpen(unjudged: readonly Unjudged[]): string[] {
   return [...byReason].map(([why, rules]) => `${listed(rules)} not judged: ${why}`);
 }
 
-/** Why a check cannot say, and what would decide it. */
-export function whyUnknown({ why, remedy }: Verdict): string {
-  return [why, remedy].filter((part) => part !== undefined).join('; ');
+/** Why a check cannot say, what would decide it, and what it has seen all the same. */
+export function whyUnknown({ why, remedy, coverage }: Verdict): string {
+  return [why, remedy, ...coverage.warnings].filter((part) => part !== undefined).join('; ');
 }

@@ -77,7 +77,12 @@ export function missedBy(report: Report): string | undefined {
   if (asExpected || !isWorst) return undefined;
   if (first === undefined) return `the scenario expects ${wordsFor(expected)}, and every check passed`;
   const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'thing')} more)`;
-  return `${first.where}: ${first.summary}${more}`;
+  return `${spellUnmet(report, first)}${more}`;
+}
+
+/** With its place: a line and a column alone look like a time of day. */
+export function spellUnmet({ file }: Report, { where, summary }: Report['unmet'][number]): string {
+  return `${file !== undefined && /^\d+:/.test(where) ? `${file.split(/[/\\]/).at(-1)}:` : ''}${where}: ${summary}`;
 }
 
 /** Whether the verdict, whatever the steps came to, is the one that the scenario expects. */

@@ -1,3 +1,4 @@
+import { historyFrom } from '../history/files/from-lines.js';
 import { COLOURS } from './colour.js';
 import { HOSTILE_STRINGS } from './hostile-strings.fixture.js';
 import { PAPER } from './page.js';
@@ -38,6 +39,18 @@ test.each([
   ['all together', { txn: 'c1-1', node: 'n1', events: [0, 10] }, [4]],
   ['a transaction that is not there', { txn: 'c1-10' }, []],
 ] as const)('selects %s', (_, selection, rows) => expect(select(history, selection)).toEqual(rows));
+
+test('a transaction is found within messages that carry it, and with what becomes of them', () => {
+  const send = (seq: number, body: string) =>
+    ({ v: 'relay', k: 'send', node: 'n1', seq, to: 'n2', type: 'M', body }) as const;
+  const lines = [
+    send(1, '{"command": {"tx": "c1-1"}}'),
+    send(2, '{"entries":[{"value":{"tx":"c1-10"}}],"note":"c1-1"}'),
+    send(3, '{"entries":[{"value":{"tx":"c2-1"}},{"value":{"tx":"c1-1"}}]}'),
+    { v: 'relay', k: 'drop', node: 'n2', from: 'n1', fromSeq: 1, why: 'loss' } as const,
+  ];
+  expect(select(historyFrom({ nodes: ['n1', 'n2'] }, lines), { txn: 'c1-1' })).toEqual([0, 2, 3]);
+});
 
 test('the story of a violation: the argument, then what happened around it', () => {
   const violation = sampleReport('n3 entered before n1 had left.').checks[1]!.violations[0]!;

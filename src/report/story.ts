@@ -145,7 +145,10 @@ function involved(history: History, rows: ReadonlySet<number>): string[] {
   return [...new Set(names.filter((name) => name !== undefined))].sort();
 }
 
-/** 1 for every row that belongs to a transaction: it names it, or it delivers, answers or completes one that does. */
+/**
+ * 1 for every row that belongs to a transaction: it names it, be it deep within, as a batch of proposals does, or it delivers,
+ * answers or completes one that does.
+ */
 function rowsOfTransaction(history: History, name: string): Uint8Array {
   const member = new Uint8Array(history.length);
   let key = -1;
@@ -153,7 +156,13 @@ function rowsOfTransaction(history: History, name: string): Uint8Array {
     const tx = history.tx[row]!;
     if (tx !== -1 && key === -1 && history.txName(tx) === name) key = tx;
     const cause = history.ref[row]!;
-    if ((key !== -1 && tx === key) || (cause >= 0 && member[cause] === 1 && (tx === -1 || tx === key))) member[row] = 1;
+    const isOf = tx === -1 ? member[cause] === 1 || namesWithin(history, row, name) : tx === key;
+    member[row] = Number(isOf);
   }
   return member;
+}
+
+function namesWithin(history: History, row: number, name: string): boolean {
+  const before = history.bodyText(row).split(JSON.stringify(name)).slice(0, -1);
+  return before.some((text) => /"tx"\s*:\s*$/.test(text));
 }

@@ -5,7 +5,7 @@ import { paintOf } from './colour.js';
 import { forShell, forTerminal } from './escape.js';
 import { eventLine } from './event-line.js';
 import { hung, hungOnScreen, PAPER, type Page } from './page.js';
-import { caveatsOf, isForeseen, missedBy, nameOf, type Report, rulesBroken, wordsFor } from './report.js';
+import { caveatsOf, isForeseen, missedBy, nameOf, type Report, rulesBroken, spellUnmet, wordsFor } from './report.js';
 import { tallyOf } from './tally.js';
 import { firstOfEachRule } from './violations.js';
 import { counted, duration, grouped, listed } from './words.js';
@@ -105,9 +105,9 @@ export function unmet(report: Report, history: History | undefined, page: Page):
   const title = 'not as the scenario says';
   const shown = report.unmet
     .slice(0, VIOLATIONS)
-    .flatMap(({ where, summary, events }) => [
-      ...hungOnScreen(`  ${page.paint.bad(title)}  `, 5, `${where}: ${summary}`, page, title.length + 4),
-      ...eventLines(history, events, page),
+    .flatMap((one) => [
+      ...hungOnScreen(`  ${page.paint.bad(title)}  `, 5, spellUnmet(report, one), page, title.length + 4),
+      ...eventLines(history, one.events, page),
     ]);
   const more = report.unmet.length - VIOLATIONS;
   return more > 0 ? [...shown, page.paint.faint(`  and ${more} more`)] : shown;

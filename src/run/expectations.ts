@@ -26,8 +26,8 @@ function unmetSteps(scenario: Scenario, history: History, stopped: boolean): Unm
     const wanted = allowed.map(spellAllowed).join(' or ');
     if (operation?.end === undefined) {
       if (stopped) continue;
-      const events = operation === undefined ? [] : [operation.invoke];
-      unmet.push({ where: step.where, summary: `${name} should have come to ${wanted}, but never ended`, events });
+      const [never, events] = operation === undefined ? ['began', []] : ['ended', [operation.invoke]];
+      unmet.push({ where: step.where, summary: `${name} should have come to ${wanted}, but never ${never}`, events });
     } else if (!allowed.some((one) => meets(one, operation, history))) {
       const summary = `${name} should have come to ${wanted}, but came to ${spellEnd(operation, history)}`;
       unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });

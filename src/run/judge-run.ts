@@ -8,6 +8,7 @@ import type { Expectation, Scenario } from '../scenario/scenario.js';
 import { SYSTEMS } from '../systems/registry.js';
 import { unmetExpectations } from './expectations.js';
 import type { RunResult, Unmet } from './result.js';
+import { plannedIn } from './standing.js';
 
 /**
  * What a recorded run comes to: every check, the scenario's own expectations, and whether all is as expected. A run that
@@ -28,10 +29,18 @@ export function judgeRun(
   const unmet = [...unmetExpectations(scenario, history, stopped !== undefined), ...unmetShare(history, minOk)];
   const { promises } = SYSTEMS[scenario.system]?.spec ?? {};
   const verdict = unlessStopped(stopped, overallVerdict(checks, requests, history, { promises, blackBox }));
+  if (stopped === undefined) verdict.remarks.push(...neverBegun(scenario, history));
   const isMet = isExpected(scenario.expect, verdict.verdict, brokenRules(checks));
   // A scenario that expects unknown does not mean this.
   const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
   return { checks, unmet, verdict, asExpected };
+}
+
+/** What is left to a client that is down for good is left undone, and shows in no count. */
+function neverBegun(scenario: Scenario, history: History): string[] {
+  const planned = plannedIn(scenario);
+  const left = planned - shareOf(history).operations;
+  return left > 0 ? [`${left} of ${planned} operations never began, as their clients were down`] : [];
 }
 
 /** A run that was `stopped` before its end, for the reason given, does not pass. */

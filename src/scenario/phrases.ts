@@ -37,7 +37,7 @@ function range(low: unknown, high: unknown): string {
   return top === undefined ? '' : ` of at most ${top}`;
 }
 
-/** "one of a, b or c"; of words such as checker/rule, those that begin as `like` does. */
+/** "one of a, b or c"; of words such as checker/rule, those that begin as `like` does; of too many, those first. */
 export function oneOf_(words: readonly string[], like?: string): string {
   if (words.length === 0) return 'nothing: there is none';
   if (words.length === 1) return words[0]!;
@@ -47,7 +47,9 @@ export function oneOf_(words: readonly string[], like?: string): string {
   if (words.length <= MANY) return `one of ${either(words)}`;
   const ranges = inRanges(words);
   if (ranges.length <= MANY) return `one of ${ranges.join(', ')}`;
-  return `one of ${words.slice(0, MANY).join(', ')} or ${words.length - MANY} more`;
+  const isAlike = (word: string) => Number(like !== undefined && word.startsWith(like.slice(0, 3)));
+  const shown = words.toSorted((a, b) => isAlike(b) - isAlike(a)).slice(0, MANY);
+  return `one of ${shown.join(', ')} or ${words.length - MANY} more`;
 }
 
 /** "a, b or c" */

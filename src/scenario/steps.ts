@@ -115,10 +115,9 @@ function operationOf(reading: Reading, step: Given, path: Path): OperationStep {
   const args = argumentsOf(known, operation, given, step.do, [...path, 'do']);
   const [account] = system === undefined ? [] : accountsIn(system.operations[operation]!, args);
   const holders = account === undefined ? nodes : reading.holders(account);
-  if (nodes.includes(step.at as string) && !holders.includes(step.at as string) && !reading.areNamesOpen) {
-    const expected = `${either(holders)}, or no "at"`;
-    draft.complain({ path: [...path, 'at'], message: `${step.at} does not hold the account ${account}`, expected });
-  }
+  checkHolder(reading, step.at, account, [...path, 'at']);
+  for (const [contact, held] of Object.entries(system?.operations[operation]?.contacts ?? {}))
+    checkHolder(reading, args[contact], args[held] as string | undefined, [...path, 'do', operation, contact]);
   const results = system === undefined || reading.areNamesOpen ? [] : resultsOf(system.spec, operation);
   return {
     client,
@@ -129,6 +128,24 @@ function operationOf(reading: Reading, step: Given, path: Path): OperationStep {
     ...(step.expect !== undefined && { expect: allowedOf(draft, step.expect, [...path, 'expect'], results) }),
     where: draft.where(path),
   };
+}
+
+/** A node that is asked for an account has to hold it. */
+function checkHolder(
+  { draft, nodes, holders, areNamesOpen }: Reading,
+  node: unknown,
+  account: string | undefined,
+  path: Path,
+): void {
+  if (
+    areNamesOpen ||
+    account === undefined ||
+    !nodes.includes(node as string) ||
+    holders(account).includes(node as string)
+  )
+    return;
+  const expected = `${either(holders(account))}, or no "${path.at(-1)}"`;
+  draft.complain({ path, message: `${node} does not hold the account ${account}`, expected });
 }
 
 /**

@@ -120,6 +120,13 @@ test('a checker that never speaks is shown to miss everything', async () => {
   expect(replicaAgreement!.found).toBe(replicaAgreement!.mistakes);
 });
 
+test('where each cluster has one node, nothing is the business of who compares copies', () => {
+  const history = ran(CLUSTERS.replace('count: 6', 'count: 2').replace('items: 6', 'items: 6, clusters: 2'));
+  const { rates, unjudged } = trying(history, ['replica-agreement']);
+  expect(rates).toEqual([]);
+  expect(unjudged['replica-agreement/final-balances']).toContain('two nodes that hold the same accounts');
+});
+
 test('a planted bug that breaks other rules than it is said to is shown', () => {
   const { bug, program } = SYSTEMS['mutex-ledger']!.mutants['credit-forgotten']!;
   const mutants = { 'credit-forgotten': { bug, program, kills: ['money-conservation/balance', 'hash-chain/hash'] } };

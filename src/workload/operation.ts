@@ -10,6 +10,8 @@ interface Described {
    * lists of them: they decide which node a workload asks, and who is asked at the end what became of the operation.
    */
   arguments: object;
+  /** Arguments that name a node to be asked, each with the one that names an account which it has to hold. */
+  contacts?: Readonly<Record<string, string>>;
   /** Draws arguments for a workload. */
   draw(choice: OperationChoice): Record<string, unknown>;
 }

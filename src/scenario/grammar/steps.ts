@@ -22,7 +22,7 @@ const outcome: Schema = {
 const expected: Schema = {
   description: 'The outcome that it must have, or {anyOf: [...]} to allow several.',
   anyOf: [{ title: 'outcome', enum: OUTCOMES }, record({ anyOf: listOf(outcome) }, ['anyOf']), values],
-  examples: [...OUTCOMES, '{anyOf: [ok, refused]}', '{balance: {between: [10, 19]}}'],
+  examples: [...OUTCOMES, '{anyOf: [ok, refused]}', '{result: applied}', '{balance: {between: [10, 19]}}'],
 };
 
 /** One operation of one client; its arguments are those of the system. */

@@ -7,6 +7,7 @@ const transfer: ClientProgram = {
   ...payment({
     via: { type: 'string', format: 'node', description: "the contact server of the receiver's cluster" },
   }),
+  contacts: { via: 'to' },
   *program({ from, to, amount, via }, client) {
     const asked = { tx: client.tx, from: String(from), to: String(to), amount: amount as number };
     const payer = contactsOf(client, asked.from, client.at);
