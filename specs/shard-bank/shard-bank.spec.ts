@@ -9,6 +9,7 @@ testSystem(shardBank, {
   'one-node': ['window-never-moves'],
   'two-nodes': ['credited-when-asked', 'exact-balance-refused', 'aborted-lock-kept', 'vote-before-agreed'],
   'back-from-absence': ['copy-told-as-latest'],
+  'replaced-contacts': ['commit-unknown-to-old-leader'],
   'half-way': ['held-item-read'],
   'same-item': ['held-by-two', 'abort-on-leader-only'],
   'in-doubt': [

@@ -104,8 +104,6 @@ export const program: NodeProgram<ShardedConfig> = (node, config) => {
     lead(() => {
       const known = outcome(tx);
       if (known !== undefined && answer(question, known)) return;
-      if (known === undefined && type === '2PC-COMMIT')
-        return node.reply(question, errorBody('preconditionFailed', `payment ${tx} is not prepared`));
       waiting.set(tx, [...(waiting.get(tx) ?? []), question]);
       if (type === '2PC-COMMIT') insist(payment, 'commit');
       else if (type === '2PC-ABORT') insist(payment, 'abort');
@@ -114,11 +112,15 @@ export const program: NodeProgram<ShardedConfig> = (node, config) => {
     });
   }
 
-  /** Who was told a decision sees to it that the cluster agrees on it: its client may have fallen, and tells nobody else. */
+  /**
+   * Who was told a decision sees to it that the cluster agrees on it: its client may have fallen, and tells nobody else. That
+   * the payment is not known here proves nothing, for this node may have been replaced as leader without knowing it.
+   */
   function insist(payment: Payment, decision: Decision): void {
     decide(payment, { decision });
     node.after(patienceMs, () => {
-      if (outcome(payment.tx)?.state === 'prepared') lead(() => insist(payment, decision));
+      const { state = 'prepared' } = outcome(payment.tx) ?? {};
+      if (state === 'prepared') lead(() => insist(payment, decision));
     });
   }
 

@@ -31,7 +31,7 @@ export const COORDINATION_BUGS: Record<string, Bug> = {
       +   node.reply(question, { type: '2PC-PREPARED', tx, leg });
       +   waiting.delete(tx);
       + }`,
-    kills: ['atomic-commit/phases', 'lock-safety/left'],
+    kills: ['atomic-commit/phases'],
   },
   'acknowledged-before-agreed': {
     bug: 'a contact server acknowledges a commit as soon as it is told, before its cluster has agreed on it',
@@ -41,6 +41,16 @@ export const COORDINATION_BUGS: Record<string, Bug> = {
       + if (type === '2PC-COMMIT') node.reply(question, { type: '2PC-ACK', tx });
       + if (type === '2PC-COMMIT') insist(payment, 'commit');`,
     kills: ['atomic-commit/phases'],
+  },
+  'commit-unknown-to-old-leader': {
+    bug: 'a leader that was replaced, and does not know it, turns a commit away because it has not prepared the payment itself',
+    diff: `
+      src/systems/shard-bank/node.ts
+      - if (known !== undefined && answer(question, known)) return;
+      + if (known !== undefined && answer(question, known)) return;
+      + if (known === undefined && type === '2PC-COMMIT')
+      +   return node.reply(question, errorBody('preconditionFailed', 'the payment is not prepared'));`,
+    kills: ['lock-safety/left'],
   },
   'held-item-read': {
     bug: 'a read tells what an item held before a payment that is in doubt here, and done in the other cluster',
