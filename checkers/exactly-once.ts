@@ -2,15 +2,16 @@ import type { History } from '../src/history/history.js';
 import { whyBehind } from './causes/behind.js';
 import { loggedBy, onceOnLeader } from './causes/logged.js';
 import { whyStuck } from './causes/stuck.js';
-import { resultsOf } from './evidence/answers.js';
+import { answersOf, isTurnedAway, resultsOf } from './evidence/answers.js';
 import { finalPhase, type OutcomeAnswer } from './evidence/final-phase.js';
 import { concerns } from './evidence/holders.js';
-import { isNew, kept } from './evidence/kept.js';
+import { grouped, isNew, kept } from './evidence/kept.js';
 import { reportingNodes } from './evidence/left-out.js';
-import { isAlive, livingNodes, nameOf, runCourse } from './evidence/lives.js';
+import { isAlive, livingNodes, nameOf, nodeAt, runCourse } from './evidence/lives.js';
 import { operationsOf } from './evidence/operations.js';
 import { changeOf, deniedAt, type Order, ordersOf, spellOrder, spellTerms } from './evidence/orders.js';
 import { entryOf, type Posting, postingsOf } from './evidence/postings.js';
+import { rowsOf } from './evidence/rows.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupported, withCause } from './verdict/findings.js';
 import { whyNotFinal } from './verdict/preconditions.js';
@@ -56,6 +57,7 @@ function check(history: History): Findings {
   }
   counts.decided = counts.applied + counts.refused + counts.failed;
   counts.answers = finalPhase(history).outcomes.length;
+  judgeTurnedAway(findings, held);
   judgeDenials(findings, held);
   judgeOutcomes(findings, held);
   const byReports = ['lost', 'twice', 'ghost', 'uninvited', ...(writeSets === undefined ? [] : ['identity'])];
@@ -204,6 +206,32 @@ function judgeDone({ history, tell }: FindingsBuilder, held: Held, order: Order,
       first === Infinity ? step('it never was') : step('it was applied only later', first),
     ),
   );
+}
+
+/**
+ * A definite error speaks for its request, also where the client asks again: whatever is carried out follows from a request that
+ * was not turned away. Where the network repeats messages, a copy may have done what the first one was refused.
+ */
+function judgeTurnedAway({ history, tell }: FindingsBuilder, held: Held): void {
+  const errors = answersOf(history).filter((answer) => isTurnedAway(history, answer));
+  if (errors.length === 0 || history.header.conditions.duplication) return;
+  const errorTo = new Map(errors.map(({ request, row }) => [request, row]));
+  const isRequest = (row: number) => history.tx[row] >= 0 && history.processes[history.process[row]].role === 'client';
+  for (const [key, requests] of grouped(rowsOf(history, 'relay', 'send').filter(isRequest), (row) => history.tx[row])) {
+    const order = errorTo.has(requests[0]) ? ordersOf(history).get(history.txName(key)) : undefined;
+    // What has failed for good is told by its order.
+    if (order === undefined || (order.applied === undefined && deniedAt(order) !== undefined)) continue;
+    const done = Math.min(...Array.from(held.values(), (known) => known.get(order.tx)?.row ?? Infinity));
+    const before = requests.filter((row) => row < done);
+    if (done === Infinity || before.length === 0 || !before.every((row) => errorTo.has(row))) continue;
+    const error = errorTo.get(before.at(-1)!)!;
+    tell('ghost', () => [
+      `${nodeAt(history, done)} applied ${spellOrder(order)}, although all requests for it until then were answered by errors that promise no effect, the last by error ${history.body(error).code} of ${nodeAt(history, error)}`,
+      step('the client asked', before.at(-1)),
+      step('and was told that this has no effect', error),
+      step(`${nodeAt(history, done)} applied it`, done),
+    ]);
+  }
 }
 
 /** Asked again for what it has carried out, a node answers as before. */

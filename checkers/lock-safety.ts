@@ -1,4 +1,5 @@
 import type { History } from '../src/history/history.js';
+import { whyUndecided } from './atomic-commit/coordinator.js';
 import { first, transactionsOf, undecidable } from './atomic-commit/transactions.js';
 import { whyBehind } from './causes/behind.js';
 import { finalPhase } from './evidence/final-phase.js';
@@ -119,7 +120,7 @@ function judgeLeft(findings: FindingsBuilder, lives: ReadonlyMap<number, Locks>)
     if (blocked.has(tx) || !isNew(told, `${node} ${tx} ${account}`)) return;
     findings.tell('left', () =>
       withCause(
-        whyBehind(history, node, tx),
+        whyUndecided(history, tx) ?? whyBehind(history, node, tx),
         `at rest ${name} still holds the lock on account ${account} for ${tx}`,
         step(`${account} is held for ${tx}`, row),
         step('the system has come to rest', settled),

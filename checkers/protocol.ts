@@ -24,7 +24,7 @@ export const protocol: Checker = {
     'unknown-type': 'messages and local events are of types that the contract names',
     malformed: 'a message or event has the fields that its type asks for, and only whole safe numbers',
     direction: 'a message goes from and to those whom its type allows',
-    reply: 'a reply answers a message that its sender got, of the type it is the answer to',
+    reply: 'a reply answers a message that its sender got, of the type it is the answer to, about the same transaction',
     contradiction: 'a node does not take back what it has answered to a request',
     'sequence-gap': 'nothing that a node numbered got lost or came twice',
     'impossible-seen':
@@ -182,6 +182,11 @@ function judgeReply(watch: Watch, row: number, node: string, answers: string | u
   const answered = history.ref[row];
   const answeredType = history.types[history.type[answered]] ?? '';
   if (answered >= 0 && answeredType !== 'init') judgeAnswered(watch, row, answered, node);
+  const [asked, told] = [history.tx[answered], history.tx[row]];
+  if (asked >= 0 && told >= 0 && asked !== told) {
+    const summary = `${node} answered a question about ${history.txName(asked)} by ${type} about ${history.txName(told)}`;
+    violation('reply', summary, step('the question', answered), step('the reply', row));
+  }
   if (answered >= 0 && (answers === undefined || answers === answeredType)) return;
   const why = Number.isNaN(number)
     ? 'it does not say which message it answers'

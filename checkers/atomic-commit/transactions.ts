@@ -1,4 +1,7 @@
+import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { answersOf } from '../evidence/answers.js';
+import { finalPhase } from '../evidence/final-phase.js';
 import { holdersIn } from '../evidence/holders.js';
 import { kept } from '../evidence/kept.js';
 import { isAlive, nodeAt } from '../evidence/lives.js';
@@ -27,7 +30,7 @@ export interface Transaction {
   tx: string;
   /** The groups that it is to change, by what its client asked for. */
   concerned: readonly number[];
-  /** First what is said, then what is done, each in the order of the history. */
+  /** First what is said, then what is done, each in the order of the history; last, votes that are taken back. */
   deeds: Deed[];
 }
 
@@ -84,16 +87,36 @@ export const transactionsOf: (history: History) => ReadonlyMap<string, Transacti
     const transaction = holding.does === 'hold' ? transactionOf(holding.tx) : all.get(holding.tx);
     transaction?.deeds.push(holding);
   }
+  addRetractions(history, all);
   return all;
 });
 
+const RETRACTIONS: readonly unknown[] = [ERROR_CODES.abort.code, ERROR_CODES.preconditionFailed.code];
+
+/** Who has voted, and then answers a prepare or a commit by one of these errors, says that it is aborted. */
+function addRetractions(history: History, all: ReadonlyMap<string, Transaction>): void {
+  for (const { row, request, node } of answersOf(history)) {
+    if (!RETRACTIONS.includes(history.body(row).code)) continue;
+    const { deeds = [] } = all.get(String(history.body(request).tx)) ?? {};
+    const asked = deeds.find((deed) => deed.row === request && (deed.does === 'prepare' || deed.does === 'commit'));
+    const [vote, release] = ['vote', 'release'].map((does) =>
+      deeds.find((one) => one.does === does && one.node === node),
+    );
+    // Where it has given the transaction up, what it did is judged.
+    if (asked && vote && vote.row < row && !release) deeds.push({ ...vote, does: 'abort', row, to: asked.node });
+  }
+}
+
 /**
  * Transactions between groups that nobody can decide any more: all groups have prepared them, and the client that was to
- * decide has fallen before anybody who lives had heard from it. Two-phase commit blocks then, through no mistake of a node.
+ * decide has fallen before anybody who lives had heard from it, and no node claims to know the end. Two-phase commit
+ * blocks then, through no mistake of a node.
  */
 export function undecidable(history: History): ReadonlySet<string> {
+  const known = new Set(finalPhase(history).outcomes.flatMap(({ tx, outcome }) => (outcome === 'unknown' ? [] : [tx])));
   const isLeft = (transaction: Transaction) => {
     const prepare = first(transaction, 'prepare');
+    if (known.has(transaction.tx)) return false;
     if (prepare === undefined || first(transaction, 'post') || first(transaction, 'release')) return false;
     const process = history.process[prepare.row];
     return (

@@ -22,10 +22,10 @@ export function loggedBy(
       step('it is proposed', begunAt(last)),
     ];
   const { decision } = chosen.value.fields ?? {};
-  const what =
-    typeof decision === 'string'
-      ? `the decision to ${decision} it`
-      : `it chosen as ${chosen.instance.key}, and nothing after that`;
+  const undecided = `it chosen as ${chosen.instance.key}, and nothing after that`;
+  // Votes alone tell the transaction, and not what is decided.
+  const untold = chosen.instance.phase === history.header.spec.consensus?.ordered ? undecided : 'a decision on it';
+  const what = typeof decision === 'string' ? `the decision to ${decision} it` : untold;
   return [`${log} ${what}`, step(`${chosen.instance.key} is chosen`, chosen.chosen)];
 }
 

@@ -1,3 +1,4 @@
+import { isDefinite } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { oncePerHistory } from './once-per-history.js';
 import { OK, operationsOf } from './operations.js';
@@ -57,6 +58,11 @@ export const answersOf: (history: History) => readonly Answer[] = oncePerHistory
   for (const answer of answers.values()) answer.requests = requests[answer.operation];
   return [...answers.values()];
 });
+
+/** Whether an answer says that its request has had no effect, and never will have one. */
+export function isTurnedAway(history: History, { row }: Answer): boolean {
+  return history.types[history.type[row]] === 'error' && isDefinite(history.body(row).code);
+}
 
 /** By the row at which an operation ended: the last answer that its client had been given by then. */
 export const lastAnswers: (history: History) => ReadonlyMap<number, Answer> = oncePerHistory((history) => {

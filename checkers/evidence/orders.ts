@@ -1,6 +1,6 @@
-import { isDefinite } from '../../src/history/error-codes.js';
+import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
-import { type Answer, answersOf } from './answers.js';
+import { type Answer, answersOf, isTurnedAway } from './answers.js';
 import { kept } from './kept.js';
 import { oncePerHistory } from './once-per-history.js';
 import { FAIL, INFO, OK, operationsOf } from './operations.js';
@@ -73,16 +73,22 @@ export function deniedAt({ refused, failed, info }: Order): number | undefined {
 }
 
 /**
- * What came when an operation had been given up tells its end all the same, if it is the answer to all that was asked, and
- * tells a result: a client that falls after its first question of many may get a vote, which is none.
+ * What came when an operation had been given up tells its end all the same: a result, which a vote is not, or the error by
+ * which the last of its requests was turned away for good. Where groups commit together, so does an abort, whenever it comes: that
+ * is said of the transaction, whatever became of other requests for it.
  */
 function lateAnswers(history: History): ReadonlyMap<number, Answer> {
   const late = new Map<number, Answer>();
+  const turnedAway = new Map<number, Set<number>>();
   for (const answer of answersOf(history)) {
-    const { isExtra, requests, operation, row } = answer;
-    if (!isExtra || requests !== 1 || operationsOf(history).ending[operation] !== INFO) continue;
-    const { type, code, result } = history.body(row);
-    if (type === 'error' ? isDefinite(code) : result !== undefined) kept(late, operation, () => answer);
+    const { isExtra, request, requests, operation, row } = answer;
+    if (operationsOf(history).ending[operation] !== INFO) continue;
+    const { code, result } = history.body(row);
+    const isAborted = history.header.spec.atomicCommit !== undefined && code === ERROR_CODES.abort.code;
+    const isEnd = isTurnedAway(history, answer)
+      ? kept(turnedAway, operation, () => new Set()).add(request).size === requests
+      : result !== undefined;
+    if (isAborted || (isEnd && isExtra)) kept(late, operation, () => answer);
   }
   return late;
 }

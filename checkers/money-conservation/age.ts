@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { first, shown, transactionsOf } from '../atomic-commit/transactions.js';
 import { kept } from '../evidence/kept.js';
 import { isAlive } from '../evidence/lives.js';
 import { firstAbove } from '../evidence/numbers.js';
@@ -12,7 +13,9 @@ import type { Bank } from './bank.js';
 
 /** Whatever is told of an account is as new as whoever tells it had shown to know, and no newer than what had been asked for. */
 export function judgeAge(bank: Bank): void {
-  judgeUnasked(bank);
+  const made = changesMade(bank);
+  judgeUnasked(bank, made);
+  if (bank.history.header.spec.atomicCommit !== undefined) judgeUndecided(bank, made);
   judgeOld(bank);
 }
 
@@ -20,9 +23,8 @@ export function judgeAge(bank: Bank): void {
  * Nobody knows of a change before a client has asked for it, whatever a read promises. Where several are told to have made
  * one version, the one that was asked for first counts. O(postings + tellings).
  */
-function judgeUnasked(bank: Bank): void {
+function judgeUnasked(bank: Bank, made: Made): void {
   const { history, holders, suspect } = bank;
-  const made = changesMade(bank);
   for (const telling of resultTellings(history)) {
     // Of whom something else is wrong already, that explains it.
     if (suspect.has(telling.node) || suspect.has(holders.names[holders.ofAccount(telling.account)])) continue;
@@ -38,6 +40,31 @@ function judgeUnasked(bank: Bank): void {
     }
   }
 }
+
+/**
+ * Nor does anybody know of a change between groups while it may still be aborted: who coordinates, not before the vote of the
+ * other group, and who does not, not before somebody has said that it is committed.
+ */
+function judgeUndecided(bank: Bank, made: Made): void {
+  const { history, holders, suspect } = bank;
+  for (const telling of ownTellings(history)) {
+    const { as, node, account, version, balance, row } = telling;
+    const known = as === 'made' || suspect.has(node) ? undefined : made.get(account);
+    const order = known?.latest[firstAbove(known.seqs, version) - 1];
+    const transaction = order && transactionsOf(history).get(order.tx);
+    if (transaction === undefined) continue;
+    const coordinates = first(transaction, 'prepare')?.group === holders.ofNode(node);
+    const word = first(transaction, coordinates ? 'vote' : 'commit');
+    if (word === undefined || word.row < row) continue;
+    tellBalance(bank, telling, () => [
+      `${node} says that account ${account} holds ${balance}, which reflects ${bank.spell(transaction.tx)} while that could still be aborted`,
+      step(`what ${node} tells`, row),
+      shown(word, 'only later '),
+    ]);
+  }
+}
+
+type Made = ReturnType<typeof changesMade>;
 
 /** By stream: the numbers of its changes, ascending, and which order was asked for last of all that made those up to there. */
 function changesMade({ history, orders }: Bank) {

@@ -2,10 +2,11 @@ import { createFieldScanner, integerAt } from '../../src/history/body-scan.js';
 import type { History } from '../../src/history/history.js';
 import { consumptionOf } from '../evidence/consumption.js';
 import { fatesOf } from '../evidence/fates.js';
+import { finalPhase } from '../evidence/final-phase.js';
 import { kept } from '../evidence/kept.js';
 import { nodeAt } from '../evidence/lives.js';
 import { oncePerHistory } from '../evidence/once-per-history.js';
-import { deniedAt, type Order, ordersOf } from '../evidence/orders.js';
+import { changeOf, deniedAt, type Order, ordersOf } from '../evidence/orders.js';
 import { type Posting, postingsOf } from '../evidence/postings.js';
 import { rowsOf } from '../evidence/rows.js';
 import { step } from '../verdict/findings.js';
@@ -103,6 +104,22 @@ export function judgeJourneys(bank: Bank): void {
     if (history.header.spec.transit === undefined) continue;
     judgeArrival(bank, journey);
     judgeAnswer(bank, journey, hasTraffic);
+  }
+  judgeHeld(bank);
+}
+
+/** What is held at the end is in no balance, and so no sum shows it if it is wrong. */
+function judgeHeld(bank: Bank): void {
+  for (const { node, rows, held } of finalPhase(bank.history).dumps) {
+    for (const { tx, account, change } of held) {
+      const order = bank.orders.get(tx);
+      if (order === undefined || [change, undefined].includes(changeOf(order, account))) continue;
+      bank.blame('changed-amount', [node], () => [
+        `at the end ${node} holds a change of ${change} to account ${account} for ${bank.spell(tx)}`,
+        step('the client asked', order.row),
+        step(`what ${node} holds`, ...rows),
+      ]);
+    }
   }
 }
 

@@ -1,11 +1,11 @@
 import { fatesOf, heldForDone } from '../evidence/fates.js';
-import { finalPhase } from '../evidence/final-phase.js';
+import { type Dump, type Entry, finalPhase } from '../evidence/final-phase.js';
 import { kept } from '../evidence/kept.js';
 import { sum } from '../evidence/numbers.js';
 import { changeOf, deniedAt } from '../evidence/orders.js';
 import type { Telling } from '../evidence/tellings.js';
 import { step } from '../verdict/findings.js';
-import { whyNotFinal } from '../verdict/preconditions.js';
+import { firstForgetting, whyBlocked, whyNotFinal } from '../verdict/preconditions.js';
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeDecision } from './decision.js';
@@ -16,7 +16,7 @@ import { judgeBelowZero, judgeUnanswered } from './overdraft.js';
  * What nodes tell that report no changes of accounts. Money that travels shows in their messages. Else all orders together
  * say what an account holds at rest, and before that what clients were told: a result names the version that it made, so
  * that each balance follows from the one before. A version that no client was told of leaves a hole, across which nothing is
- * judged. `results`: those of all nodes.
+ * judged, unless no copy has come further by the end. `results`: those of all nodes.
  */
 export function judgeSilent(bank: Bank, results: readonly Telling[], silent: readonly Telling[]): void {
   const { history, orders, rest, counts } = bank;
@@ -24,6 +24,7 @@ export function judgeSilent(bank: Bank, results: readonly Telling[], silent: rea
   const isFinal = whyNotFinal(history) === undefined && orders.size > 0;
   const byResults = createResults(bank, results);
   const byOrders = createOrders(bank);
+  const byEnd = isFinal && !whyBlocked(history) && !firstForgetting(history) ? createEnd(bank) : undefined;
   // Where the log tells of no messages, money has travelled unseen.
   const byMessages = transit && history.kindOf('relay', 'send') >= 0 ? createMessages(bank) : undefined;
   if (transit === undefined)
@@ -33,7 +34,7 @@ export function judgeSilent(bank: Bank, results: readonly Telling[], silent: rea
     if (Number.isNaN(version)) continue;
     bank.count('balances');
     const isAtRest = isFinal && as === 'dump' && row > rest;
-    const due = byMessages?.(telling) ?? (isAtRest ? byOrders(telling) : byResults(telling));
+    const due = byMessages?.(telling) ?? (isAtRest ? byOrders(telling) : (byResults(telling) ?? byEnd?.(telling)));
     if (due !== undefined) judgeBalance(bank, telling, due);
     else {
       const why = `no client was told what made version ${version} of account ${account}, or the one before`;
@@ -72,6 +73,20 @@ function createResults(bank: Bank, results: readonly Telling[]): DueOf {
     const balance = as !== 'made' ? at(version) : before === undefined ? undefined : before + known!.change;
     if (balance === undefined) return undefined;
     return { balance, by: 'the answers to clients', changes: () => (known === undefined ? [] : [known]) };
+  };
+}
+
+/** By the newest copy at rest: no account has had a later version than that, nor another balance with it. */
+function createEnd({ history, rest }: Bank): DueOf {
+  const newest = new Map<string, Entry & { dump: Dump }>();
+  for (const dump of finalPhase(history).dumps)
+    for (const [account, entry] of dump.accounts)
+      if (entry.row > rest && entry.version > (newest.get(account)?.version ?? -1))
+        newest.set(account, { ...entry, dump });
+  return ({ account, version }) => {
+    const end = newest.get(account);
+    if (end === undefined || version < end.version || heldForDone(history, end.dump, account) !== 0) return undefined;
+    return { balance: end.balance, version: end.version, by: 'the final balances', changes: () => [] };
   };
 }
 

@@ -11,4 +11,4 @@ steps:
   - {wait: 3s}
 faults:
   - {when: {message: 2PC-PREPARED, nth: 1}, for: 4s, partition: [[n1, n2, n3], [n4, n5, n6]]}
-expect: {fail: [atomic-commit/decision, atomic-commit/split, exactly-once/outcome, money-conservation/debit]}
+expect: {fail: [atomic-commit/decision, atomic-commit/split, exactly-once/ghost, exactly-once/outcome, money-conservation/debit]}

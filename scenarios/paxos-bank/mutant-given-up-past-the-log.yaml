@@ -11,4 +11,4 @@ steps:
   - {wait: 3s}
 faults:
   - {when: {message: 2PC-PREPARE, nth: 1}, for: 4s, partition: [[n1, n2, n3], [n4, n5, n6]]}
-expect: {fail: [atomic-commit/reversal]}
+expect: {fail: [atomic-commit/reversal, exactly-once/ghost]}

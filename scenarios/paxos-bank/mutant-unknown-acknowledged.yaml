@@ -8,4 +8,4 @@ nodes: {count: 6, run: {mutant: unknown-acknowledged}}
 config: {items: 20}
 steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}}
-expect: {fail: [atomic-commit/half, atomic-commit/phases, exactly-once/everywhere, money-conservation/credit]}
+expect: {fail: [atomic-commit/half, atomic-commit/phases, exactly-once/everywhere, money-conservation/credit, protocol/malformed]}

@@ -23,6 +23,7 @@ testSystem(paxosBank, {
     'other-amount-prepared',
     'unknown-acknowledged',
     'refusal-kept-back',
+    'conflict-and-kept',
   ],
   'coordinator-falls': [
     'elected-by-half',
@@ -35,6 +36,7 @@ testSystem(paxosBank, {
   'lost-proposal': ['gaps-left-open'],
   'replaced-reader': ['read-unconfirmed'],
   'lost-refusal': ['written-over', 'refused-past-the-log', 'failed-and-kept'],
+  'own-writes': ['held-money-read'],
   'late-vote': ['decided-twice', 'decision-under-a-new-number', 'abort-told-as-commit', 'given-up-past-the-log'],
   'large-clusters': ['majority-of-three', 'reads-wait-for-a-payment', 'exact-balance-refused'],
   'long-absence': ['checkpoint-without-balances'],

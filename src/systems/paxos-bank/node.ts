@@ -25,6 +25,8 @@ export const program: NodeProgram<ShardedConfig> = (node, config) => {
   const waiting = new Map<string, Question[]>();
   /** Questions that were passed on to a leader, by client and number. */
   const forwarded = new Set<string>();
+  /** Payments that others have passed on, likewise. The copy of one that was turned away for good must have no effect. */
+  const taken = new Set<string>();
   /** Reads that wait until an item is held by nobody. */
   let readers: (() => void)[] = [];
 
@@ -118,6 +120,8 @@ export const program: NodeProgram<ShardedConfig> = (node, config) => {
     balance: ask,
     FORWARD({ src, body }) {
       const { from, question } = body as Body & { from: string; question: Body };
+      if (taken.has(`${from} ${question.msg_id}`)) return;
+      if (question.type === 'transfer') taken.add(`${from} ${question.msg_id}`);
       ask({ src: from, dest: node.id, body: question, by: src });
     },
     ANSWER({ body }) {

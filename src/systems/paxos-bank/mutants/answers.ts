@@ -42,6 +42,27 @@ export const ANSWER_BUGS: Record<string, Bug> = {
       + if (begin({ tx, from, to, amount, ...clusters, askedAt: node.now() })) return;`,
     kills: ['exactly-once/everywhere', 'replica-agreement/final-balances'],
   },
+  'held-money-read': {
+    bug: 'a read tells an item as a prepared payment would leave it, which may still be aborted',
+    diff: `
+      src/systems/paxos-bank/node.ts
+      - const told = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };
+      + const told = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };
+      + for (const { change } of accounts.held().filter((one) => one.account === account))
+      +   Object.assign(told, { version: told.version + 1, balance: told.balance + change });`,
+    kills: ['money-conservation/balance'],
+  },
+  'conflict-and-kept': {
+    bug: 'a payment that finds its item held is told so, for good, and is begun all the same when the item is free',
+    diff: `
+      src/systems/paxos-bank/node.ts
+      - waiting.delete(tx);
+      - answer(question, errorBody('txnConflict', \`another payment holds \${from} or \${to}\`));
+      + waiting.delete(tx);
+      + readers.push(() => node.after(0, () => log.serves && !outcome(tx) && begin({ tx, from, to, amount, ...clusters })));
+      + answer(question, errorBody('txnConflict', 'another payment holds an item'));`,
+    kills: ['exactly-once/ghost'],
+  },
   'read-unconfirmed': {
     bug: 'a leader answers reads without asking whether it still leads: one that was replaced tells an old balance',
     diff: `

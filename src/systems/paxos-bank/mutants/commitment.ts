@@ -9,7 +9,7 @@ export const COMMITMENT_BUGS: Record<string, Bug> = {
       - else if (!begin(command)) refuse(command);
       + else if (begin(command)) say('2PC-PREPARED', command);
       + else refuse(command);`,
-    kills: ['atomic-commit/phases', 'serializability/thin-air'],
+    kills: ['atomic-commit/phases', 'protocol/malformed', 'serializability/thin-air'],
   },
   'other-amount-prepared': {
     bug: 'the coordinator asks the other cluster to prepare another amount than its client pays',
@@ -25,7 +25,13 @@ export const COMMITMENT_BUGS: Record<string, Bug> = {
       src/replicated/two-phase-commit.ts
       - const type = decision === 'commit' ? '2PC-COMMIT' : '2PC-ABORT';
       + const type = '2PC-COMMIT';`,
-    kills: ['atomic-commit/decision', 'atomic-commit/split', 'exactly-once/outcome', 'money-conservation/debit'],
+    kills: [
+      'atomic-commit/decision',
+      'atomic-commit/split',
+      'exactly-once/ghost',
+      'exactly-once/outcome',
+      'money-conservation/debit',
+    ],
   },
   'aborted-by-participant': {
     bug: 'a participant that has voted to commit waits a while, and aborts by itself',
@@ -41,7 +47,7 @@ export const COMMITMENT_BUGS: Record<string, Bug> = {
       src/replicated/two-phase-commit.ts
       - else if (times > attempts) decide(command, { decision: 'abort' });
       + else if (times > attempts) store.abort(command);`,
-    kills: ['atomic-commit/reversal'],
+    kills: ['atomic-commit/reversal', 'exactly-once/ghost'],
   },
   'decision-told-once': {
     bug: 'the coordinator tells its decision once, and a participant that hears nothing does not ask',
@@ -86,7 +92,13 @@ export const COMMITMENT_BUGS: Record<string, Bug> = {
 
       - else if (state === 'commit') say('2PC-ACK', command);
       + else say('2PC-ACK', command);`,
-    kills: ['atomic-commit/half', 'atomic-commit/phases', 'exactly-once/everywhere', 'money-conservation/credit'],
+    kills: [
+      'atomic-commit/half',
+      'atomic-commit/phases',
+      'exactly-once/everywhere',
+      'money-conservation/credit',
+      'protocol/malformed',
+    ],
   },
   'refusal-kept-back': {
     bug: 'a participant that finds its item held says nothing, and the coordinator waits for its vote for ever',
