@@ -3,7 +3,6 @@ import { whyRestless, whyWaiting } from './causes/stuck.js';
 import { transactionIn } from './causes/trail.js';
 import { answersOf } from './evidence/answers.js';
 import { finalPhase } from './evidence/final-phase.js';
-import { kept } from './evidence/kept.js';
 import { nameOf, runCourse } from './evidence/lives.js';
 import { INFO, OPEN, operationsOf } from './evidence/operations.js';
 import { rowsOf } from './evidence/rows.js';
@@ -37,7 +36,8 @@ function check(history: History): Findings {
   const isDisturbed = disturbances(history);
   /** By operation: the row at which its first answer came. */
   const came = new Map<number, number>();
-  for (const { operation, delivered } of answersOf(history)) if (delivered >= 0) kept(came, operation, () => delivered);
+  for (const { operation, delivered } of answersOf(history))
+    if (delivered >= 0) came.set(operation, Math.min(delivered, came.get(operation) ?? delivered));
   const isWord = (at: number, row: number) => at >= 0 && history.processes[history.process[row]].role === 'node';
   // After the last word of all nodes it may be the broker that is gone.
   const isGivenUp = unsettled >= 0 && history.why(unsettled) !== '';

@@ -13,6 +13,7 @@ import { reference } from './reference.js';
 import { replay } from './replay.js';
 import { scenarios } from './scenarios.js';
 import { transactions } from './transactions.js';
+import { weather } from './weather.js';
 
 /** Every campaign, by the name that `npm run campaign -- NAME` takes. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
@@ -30,4 +31,5 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   replay,
   scenarios,
   transactions,
+  weather,
 };

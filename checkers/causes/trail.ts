@@ -1,3 +1,4 @@
+import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { isChosen, type Poll, type Round } from '../consensus/watch.js';
 import { followPaxos } from '../consensus.js';
@@ -21,7 +22,8 @@ export const trailOf = oncePerHistory((history: History) => {
   const watch = followPaxos(history, spec, history.length);
   const polls = [...watch.polls.values()].flat().sort((a, b) => begunAt(a) - begunAt(b));
   const pollsByTx = grouped(polls, ({ value }) => value.tx);
-  const sends = grouped(rowsOf(history, 'relay', 'send'), (row) => transactionIn(history, row));
+  const said = rowsOf(history, 'relay', 'send').filter((row) => nodeAt(history, row) !== HARNESS);
+  const sends = grouped(said, (row) => transactionIn(history, row));
   const deliveries = grouped(rowsOf(history, 'relay', 'deliver'), (row) => history.ref[row]);
   const holdings = grouped(holdingsOf(history), ({ node, account }) => `${node} ${account}`);
   const executions = grouped(rowsOf(history, 'node', spec.events.execute), (row) => {

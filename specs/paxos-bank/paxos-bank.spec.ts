@@ -1,3 +1,7 @@
+import { rowsOf } from '../../checkers/evidence/rows.js';
+import { SCENARIO_WORLD } from '../../src/run/open-scenario.js';
+import { judgeInSimulation } from '../../src/run/simulate.js';
+import { parseScenario } from '../../src/scenario/parse.js';
 import { paxosBank } from '../../src/systems/paxos-bank/system.js';
 import { testSystem } from '../system-contract.fixture.js';
 
@@ -45,4 +49,63 @@ testSystem(paxosBank, {
   'leaders-fall': ['promise-forgotten', 'gaps-passed-over'],
   'clusters-apart': ['aborted-prepared-again'],
   'all-weather': ['sync-asked-again'],
+});
+
+function simulated(text: string) {
+  return judgeInSimulation(parseScenario(text, 'x.yaml', SCENARIO_WORLD));
+}
+
+test('a forwarded payment that comes three times is taken once, so that no copy does what the first one was refused', () => {
+  const log = simulated(`
+scenario: copies of a FORWARD
+system: paxos-bank
+steps:
+  - {until: settled}
+  - {client: c1, at: n2, do: {transfer: {from: 1, to: 2, amount: 1}}}
+faults:
+  - {when: {message: FORWARD}, duplicate: 1, copies: 2}`).log!;
+  const deliveries = rowsOf(log, 'relay', 'deliver');
+  const came = (type: string) => deliveries.filter((row) => log.type[log.ref[row]!] === log.typeOf(type)).length;
+  expect([came('FORWARD'), came('ANSWER')]).toEqual([3, 1]);
+});
+
+test('a node that is alone in its cluster is given the time to lead again, and to end what it had prepared', () => {
+  for (const seed of [1, 2, 3, 4]) {
+    const { verdict, unmet } = simulated(`
+scenario: alone, and back
+system: paxos-bank
+seed: ${seed}
+nodes: {count: 2}
+config: {clusters: 2, items: 20, patienceMs: 4000}
+steps:
+  - {client: c1, do: {transfer: {from: 2, to: 12, amount: 1}}}
+  - {client: c1, do: {transfer: {from: 1, to: 11, amount: 1}}}
+faults:
+  - {when: {message: 2PC-PREPARE, nth: 2}, loss: 1}
+  - {when: {event: hold, node: n1, nth: 2}, for: 10ms, crash: [n1, c1]}
+finally: {balances: {1: 9, 11: 11}}`);
+    expect([verdict.verdict, unmet]).toEqual(['pass', []]);
+  }
+});
+
+test('a leader whose refusal was lost with its ballot proposes it again when it leads again', () => {
+  const { checks } = simulated(`
+scenario: a refusal is lost with its ballot
+system: paxos-bank
+seed: 1
+host: sim
+nodes: {count: 6}
+config: {clusters: 3, items: 12, heartbeatMs: 50, patienceMs: 250, checkpointEvery: 2}
+steps:
+  - together:
+      - {client: c2, at: n2, after: 400ms, do: {transfer: {from: "2", to: "6", amount: 1}}}
+      - {client: c5, at: n5, after: 700ms, do: {transfer: {from: "11", to: "2", amount: 1}}}
+      - {client: c4, at: n4, after: 1000ms, do: {transfer: {from: "5", to: "2", amount: 1}}}
+      - {client: c1, at: n1, after: 1104.78184ms, do: {transfer: {from: "3", to: "9", amount: 3}}}
+      - {client: c3, at: n3, after: 1391.319914ms, do: {transfer: {from: "6", to: "3", amount: 5}}}
+network: {inbox: 0ms}
+faults:
+  - {at: 227ms, for: 2263ms, pause: leader of g1}
+limits: {timeout: 300ms, settle: 120s}`);
+  expect(checks.find(({ checker }) => checker === 'progress')).toMatchObject({ verdict: 'pass' });
 });

@@ -205,7 +205,8 @@ export function createRelay(options: RelayOptions): Relay {
       why: complaintOf(claims, order),
       body: said ?? claims.body,
     });
-    roles.reports(node, claims.kind!);
+    // Who comes to lead its group has things to take up, and has told nobody if it is alone there.
+    if (roles.reports(node, claims.kind!)) news = now();
     disturbances.onReport(node, claims.kind!);
     roles.reported(node, claims.kind!);
   }

@@ -85,7 +85,7 @@ export function createExecution(edge: Edge, log: AcceptLog, locks: Locks, machin
   }
 
   function keepLocks(): void {
-    for (const [, owner] of locks.all()) locks.free(owner);
+    for (const tx of locks.holders()) locks.free(tx);
     for (const { tx, on = {} } of open.values()) locks.take(tx, Object.keys(on));
   }
 

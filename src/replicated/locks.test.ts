@@ -6,11 +6,19 @@ test('a transaction takes all of its items or none, and only its own are freed w
   expect(locks.take('t2', ['c', 'b'])).toBe(false);
   expect(locks.owner('c')).toBeUndefined();
   locks.free('t2');
-  expect(locks.all()).toEqual([
-    ['a', 't1'],
-    ['b', 't1'],
-  ]);
+  expect([locks.holders(), locks.owner('a'), locks.owner('b')]).toEqual([['t1'], 't1', 't1']);
   expect(locks.take('t1', ['b', 'c'])).toBe(true);
   locks.free('t1');
-  expect({ all: locks.all(), holds: locks.holds('t1') }).toEqual({ all: [], holds: false });
+  expect([locks.holders(), locks.holds('t1'), locks.owner('a'), locks.owner('c')]).toEqual([
+    [],
+    false,
+    undefined,
+    undefined,
+  ]);
+});
+
+test('who has taken no item is among the holders, so that a leader that is replaced forgets it like any other', () => {
+  const locks = createLocks();
+  locks.take('refusal', []);
+  expect([locks.holds('refusal'), locks.holders()]).toEqual([true, ['refusal']]);
 });

@@ -8,8 +8,8 @@ export interface Locks {
   holds(tx: string): boolean;
   /** Frees whatever the transaction holds. */
   free(tx: string): void;
-  /** Every lock, as [item, owner]. */
-  all(): [item: string, owner: string][];
+  /** All transactions that have taken something, be it no item at all, as a refusal does. */
+  holders(): string[];
 }
 
 export function createLocks(): Locks {
@@ -29,6 +29,6 @@ export function createLocks(): Locks {
       for (const item of held.get(tx) ?? []) owners.delete(item);
       held.delete(tx);
     },
-    all: () => [...owners],
+    holders: () => [...held.keys()],
   };
 }

@@ -50,6 +50,8 @@ export function createTransactions<Result>(
   const participant = createParticipant(node, { ...options, members: clusters[own]! }, store, {
     serves() {
       waited.clear();
+      // What was left open has waited long enough.
+      for (const { tx } of log.open.values()) waited.set(tx, 1);
       unacknowledged.clear();
     },
     prepared(command, share) {

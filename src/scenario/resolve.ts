@@ -44,7 +44,7 @@ export function resolve(draft: Draft, world: WholeWorld): Scenario {
     clients,
     roles: system === undefined ? [] : Object.keys(rolesOf({ spec: system.spec, ...(groups && { groups }) })),
     areRolesOpen: system?.groups !== undefined && groups === undefined,
-    messages: Object.keys(system?.spec.messages ?? {}),
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
     events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
     host: value.host,
   };
