@@ -79,6 +79,7 @@ test.each<[string, string, string, object?]>([
     'unknown: nobody was told what 0, 1 held at one moment, so that no payment can be right or wrong',
     { model: 'bank' },
   ],
+  ['a bank whose log begins with its only read', logOf('0 read nil ok {0 1, 1 0}', paid), 'pass', { model: 'bank' }],
   [
     'an account that would have begun below zero',
     logOf('0 transfer {:from,1,:to,0,:amount,1} ok nil', '0 read nil ok {0 0, 1 1}'),

@@ -104,6 +104,18 @@ function of<State, Op>(model: Model<State, Op>, op: fc.Arbitrary<Op>) {
   return { model: model as Model<unknown, unknown>, op: op as fc.Arbitrary<unknown> };
 }
 
+test.each([
+  ['x', 'y'],
+  ['y', 'x'],
+])('of two writes without an end that would do, the search keeps either for later: %s, %s', (one, other) => {
+  const open = [one, other].map((leaves, k): Task<Access> => ({ operation: k, op: { leaves }, invoke: k }));
+  for (const finds of [one, other]) {
+    const ops: Access[] = [{ misses: 'z' }, { leaves: 'z' }, { finds }];
+    const tasks = ops.map((op, k) => ({ operation: 2 + k, op, invoke: 10 + 2 * k, end: 11 + 2 * k }));
+    expect(searchOrder(registerModel(['z']), [...open, ...tasks], createBudget())).toBeUndefined();
+  }
+});
+
 test('who waits no longer is told how far it came', () => {
   const at = (operation: number, op: Access, invoke: number, end: number) => ({ operation, op, invoke, end });
   const writes = Array.from({ length: 12 }, (_, i) => at(i, { leaves: String(i) }, i, 100 + i));

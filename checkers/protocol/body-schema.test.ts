@@ -1,0 +1,57 @@
+import { historyFrom, minimalHeader } from '../../src/history/files/from-lines.js';
+import { createFindings } from '../verdict/findings.js';
+import { contractOf, problemIn } from './body-schema.js';
+import { cut, essence } from './last-words.js';
+
+function problemOf(body: object, schema: object): string | undefined {
+  const history = historyFrom({}, [{ v: 'node', k: 'noted', node: 'n1', body: JSON.stringify(body) }]);
+  return problemIn(createFindings(history), 0, 'noted', schema);
+}
+
+const { events, messages } = contractOf(minimalHeader().spec);
+
+test.each([
+  ['recv', 'delivery', 1],
+  ['now', 'ns', 0],
+  ['synced', 'sync', 1],
+  ['timer', 'timer', 1],
+])('in every system the event %s counts %s from %i on', (kind, field, least) => {
+  const problems = [{ [field]: least }, { [field]: least - 1 }, {}].map((body) => problemOf(body, events.get(kind)!));
+  expect(problems).toEqual([undefined, `${field} must be >= ${least}`, `it must have required property '${field}'`]);
+});
+
+test('in every system an error has a code', () => {
+  const problems = [{ code: 11 }, { code: '11' }, { code: 11, text: 5 }, {}].map((body) =>
+    problemOf(body, messages.get('error')!.body),
+  );
+  expect(problems).toEqual([
+    undefined,
+    'code must be integer',
+    'text must be string',
+    "it must have required property 'code'",
+  ]);
+});
+
+test.each([{ additionalProperties: false }, { propertyNames: { enum: ['n'] } }, { maxProperties: 1 }])(
+  'a schema with %j does not meet the envelope',
+  (closing) => {
+    const schema = { type: 'object', properties: { n: {} }, ...closing };
+    const body = { type: 'x', kind: 'x', msg_id: 1, in_reply_to: 1, n: 1 };
+    expect([problemOf(body, schema), problemOf({ ...body, more: 1 }, schema)]).toEqual([undefined, expect.any(String)]);
+  },
+);
+
+test('a number is whole and safe, however deep it lies', () => {
+  expect(problemOf({ a: null, b: [{ c: 2 ** 53 - 1 }, { c: 2 ** 53 }] }, {})).toBe(
+    'the number at b.1.c is not a whole number below 2^53',
+  );
+});
+
+test('of last words the last line counts that tells of an error, or else the last, and 200 characters of it', () => {
+  expect(['code 1', 'code 1\none\ntwo\n', 'code 1\nError: one\n  Fatal: two\nthree'].map(essence)).toEqual([
+    'code 1',
+    'code 1 ... two',
+    'code 1 ... Fatal: two',
+  ]);
+  expect([200, 201].map((length) => cut('x'.repeat(length)))).toEqual(['x'.repeat(200), `${'x'.repeat(200)}...`]);
+});
