@@ -34,7 +34,7 @@ async function run(system: string, seed: number, out: string): Promise<Tally> {
     seed,
     nodes: { count: 9 },
     config: { items: 90 },
-    // Thinking alone takes each client that long.
+    // Thinking alone takes each client that long, however fast the nodes are.
     workload: {
       clients: 6,
       operations: 6 * 10 * SECONDS,

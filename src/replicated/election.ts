@@ -1,6 +1,6 @@
 import type { Accepted, Progress } from './accept-log.js';
 import type { Acceptor } from './acceptor.js';
-import { type Ballot, highest, isBelow, isSame } from './ballot.js';
+import { type Ballot, highest, isBelow, isSame, NO_BALLOT } from './ballot.js';
 import type { Edge } from './edge.js';
 
 /** Who leads, as far as this node knows, and how it comes to lead itself. */
@@ -56,6 +56,8 @@ export function createElection(ports: ElectionPorts): Election {
   let hasHeard = false;
   /** The highest ballot that anybody has spoken of. */
   let known = acceptor.promised;
+  /** The last ballot in which this node came to lead. */
+  let led = NO_BALLOT;
   let candidacy: { ballot: Ballot; acks: Map<string, Ack> } | undefined;
   /** The highest PREPARE that came while there was a leader. */
   let asked: Candidate | undefined;
@@ -140,6 +142,7 @@ export function createElection(ports: ElectionPorts): Election {
       acks.set(src, ack);
       if (acks.size < majority) return;
       candidacy = undefined;
+      led = ballot;
       follow(edge.id);
       lead(
         ballot,
@@ -149,8 +152,8 @@ export function createElection(ports: ElectionPorts): Election {
     onNack(ballot) {
       known = highest(known, ballot);
       // A leader that one node cannot listen to asks anew; the others promise at once, since it leads them. Where anybody
-      // may take over, somebody has.
-      if (leader !== edge.id) return;
+      // may take over, somebody has. What answers a message of an earlier ballot may name the one that leads now.
+      if (leader !== edge.id || !isBelow(led, ballot)) return;
       follow(undefined);
       if (!yields) stand();
     },

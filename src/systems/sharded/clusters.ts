@@ -57,9 +57,9 @@ export const CONFIG_SCHEMA = {
   },
 };
 
-/** Who hears nothing of a leader stands after twice its patience at most. */
+/** A node looks whether it has heard of a leader after twice its patience at most; when it has, it stands at the next look. */
 export function longestSilence({ patienceMs }: ShardedConfig): number {
-  return 2 * patienceMs;
+  return 4 * patienceMs;
 }
 
 /** Fills in defaults, and divides nodes and items among the clusters. Throws ConfigError where they cannot be. */
