@@ -12,7 +12,7 @@ steps:
   - {client: c1, at: n2, do: {transfer: {from: 3, to: 4, amount: 1}}}
 faults:
   - {when: {message: COMMIT, from: n1}, loss: 1}
-  - {at: 0ms, for: 2s, loss: 1, only: {message: PREPARE, from: n3}}
+  - {at: 0ms, for: 2500ms, loss: 1, only: {message: PREPARE, from: n3}}
   - {when: {event: accepted, node: n1, nth: 2}, for: 1500ms, crash: n1}
   - {when: {message: ACCEPT, from: n2, to: n1, nth: 1}, loss: 1}
   - {when: {message: ACCEPT, from: n2, to: n3, nth: 1}, loss: 1}

@@ -9,5 +9,5 @@ config: {items: 20}
 steps:
   - {until: settled}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}}
-limits: {settle: 1s}
+limits: {settle: 2s}
 expect: {fail: [progress/unsettled]}

@@ -109,3 +109,14 @@ faults:
 limits: {timeout: 300ms, settle: 120s}`);
   expect(checks.find(({ checker }) => checker === 'progress')).toMatchObject({ verdict: 'pass' });
 });
+
+test('patient nodes are given the time to come to rest, and a limit in which they cannot is refused', () => {
+  const text = `
+scenario: patient nodes
+system: paxos-bank
+config: {items: 2, heartbeatMs: 1000, patienceMs: 10000}
+steps:
+  - {client: c1, do: {transfer: {from: 1, to: 2, amount: 1}}}`;
+  expect(simulated(text).verdict.verdict).toBe('pass');
+  expect(() => simulated(`${text}\nlimits: {settle: 40s}`)).toThrow('may be silent for 40000 ms');
+});

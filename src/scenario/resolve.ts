@@ -127,10 +127,23 @@ function resolveNetwork(draft: Draft): Scenario['network'] {
 /** A system at rest is quiet for longer than one that is about to go on. */
 function resolveLimits(draft: Draft, longestSilence = 0): Limits {
   const given = (draft.value.limits ?? {}) as Record<string, unknown>;
-  const usual = { ...DEFAULT_LIMITS, quiet: Math.max(DEFAULT_LIMITS.quiet, longestSilence * 1e6) };
+  const silence = longestSilence * 1e6;
+  const usual = {
+    ...DEFAULT_LIMITS,
+    quiet: Math.max(DEFAULT_LIMITS.quiet, silence),
+    settle: Math.max(DEFAULT_LIMITS.settle, SILENCES_TO_SETTLE * silence),
+  };
   const limit = (name: keyof Limits): number => {
     if (given[name] === undefined) return usual[name];
     return positiveDurationAt(draft, ['limits', name], given[name]);
   };
-  return { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
+  const limits = { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
+  if (given.quiet === undefined && limits.settle <= silence) {
+    const message = `no run can settle in that time: its nodes may be silent for ${longestSilence} ms and then go on`;
+    draft.complain({ path: ['limits', 'settle'], message, expected: 'a longer time, or a "quiet" of your own' });
+  }
+  return limits;
 }
+
+/** A few elections and repeated questions, one after the other. */
+const SILENCES_TO_SETTLE = 10;
