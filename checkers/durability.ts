@@ -232,7 +232,9 @@ function createDisks(history: History, counts: { writes: number }) {
     if (kind === '' && !isOver) return;
     const disk = of(nodeAt(history, row));
     if (isOver) {
-      disk.safe = disk.open.at(-1)?.row ?? disk.safe;
+      // A failed sync loses what was appended. What was replaced is in the file system's journal, and the next life finds it.
+      const replaced = disk.lost.findLast(({ row }) => kinds[history.kind[row]] === 'replace');
+      disk.safe = disk.open.at(-1)?.row ?? Math.max(disk.safe, replaced?.row ?? disk.safe);
       disk.open = [];
       return;
     }
