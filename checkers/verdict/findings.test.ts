@@ -19,6 +19,12 @@ test('of many violations the first 20 are listed, all are counted, and it says s
   expect(warnings).toEqual(['late: 21 violations, of which the first 20 are listed']);
 });
 
+test('of exactly 20 none is left out, and nothing is said of that', () => {
+  const findings = createFindings(historyFrom({}, []));
+  for (let k = 0; k < 20; k++) findings.violation('late', `answer ${k} came late`, step('it came'));
+  expect(findings.done({}).warnings).toEqual([]);
+});
+
 test('a sentence of 400 characters is told as it is, a longer one is cut to that', () => {
   expect(clip('a'.repeat(400))).toBe('a'.repeat(400));
   expect(clip('a'.repeat(401))).toBe(`${'a'.repeat(397)}...`);
