@@ -2,16 +2,14 @@ import { runCourse } from '../../checkers/evidence/lives.js';
 import { rowsOf } from '../../checkers/evidence/rows.js';
 import { type Tally, tallyOf } from '../../src/explore/tally.js';
 import type { History } from '../../src/history/history.js';
-import { chanceOf, integerIn, sequence } from '../../src/node/chance.js';
 import { SCENARIO_WORLD } from '../../src/run/open-scenario.js';
 import { judgeInSimulation } from '../../src/run/simulate.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import { SYSTEMS } from '../../src/systems/registry.js';
 import { allPass } from './all-pass.js';
 import type { Campaign } from './campaign.js';
+import { createDice, messagesAtRisk } from './drawn.js';
 
-/** What only the harness asks, when all faults are over. */
-const AT_THE_END = /^(dump|outcome)/;
 /** Of so many runs, one at least comes to the rarest message. */
 const ENOUGH = 20;
 
@@ -24,10 +22,10 @@ export const falls: Campaign = {
   seeds: 100,
   cases: () =>
     ['paxos-bank', 'shard-bank'].flatMap((system) => {
-      const { events, messages } = SYSTEMS[system]!.spec;
+      const { events } = SYSTEMS[system]!.spec;
       return [
         ...Object.keys(events).map((kind) => `${system} event ${kind}`),
-        ...Object.keys(messages).flatMap((type) => (AT_THE_END.test(type) ? [] : [`${system} message ${type}`])),
+        ...messagesAtRisk(system).map((type) => `${system} message ${type}`),
       ];
     }),
   once: (name) => (seed) => fall(name, seed),
@@ -48,17 +46,16 @@ export const falls: Campaign = {
 
 function fall(name: string, seed: number): Tally {
   const [system, what, word] = name.split(' ') as [string, 'event' | 'message', string];
-  const draw = sequence(chanceOf(seed, name, 'falls'));
+  const { between, pick } = createDice('falls', name, seed);
   const undisturbed = run(system, seed, []);
   const all = momentsOf(undisturbed.log!, what, word);
   if (all.length === 0) return tallyOf(undisturbed);
-  const pick = <T>(from: readonly T[]): T => from[integerIn(draw(), 0, from.length - 1)]!;
   // The role first: backups are many, and would be most of the victims.
-  const role = pick([...new Set(all.map((one) => one.role))]);
-  const { who, nth } = pick(all.filter((one) => one.role === role));
+  const role = pick(...new Set(all.map((one) => one.role)));
+  const { who, nth } = pick(...all.filter((one) => one.role === role));
   const when = { [what]: word, [what === 'event' ? 'node' : 'from']: who, nth };
   // Back before anybody has missed it, or long after somebody else has taken over.
-  const result = run(system, seed, [{ when, crash: who, for: `${2 ** integerIn(draw(), 0, 9)}ms` }]);
+  const result = run(system, seed, [{ when, crash: who, for: `${2 ** between(0, 9)}ms` }]);
   const log = result.log!;
   if (![...rowsOf(log, 'fault', 'begin')].some((row) => log.seq[row] === WEATHER.length + 1))
     throw new Error(`${name}, seed ${seed}: the second run did not come to ${JSON.stringify(when)}`);

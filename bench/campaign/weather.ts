@@ -1,9 +1,9 @@
-import { chanceOf, integerIn, sequence } from '../../src/node/chance.js';
 import { SCENARIO_WORLD } from '../../src/run/open-scenario.js';
 import { parseScenario } from '../../src/scenario/parse.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 import { SYSTEMS } from '../../src/systems/registry.js';
 import type { Campaign } from './campaign.js';
+import { createDice, type Dice, messagesAtRisk } from './drawn.js';
 
 /** Clients that give up so soon have many programs at work at once. That answers come too late for them is no mistake. */
 const IMPATIENT = ' with impatient clients';
@@ -30,17 +30,9 @@ export const weather: Campaign = {
   },
 };
 
-type Dice = ReturnType<typeof createDice>;
-
-function createDice(name: string, seed: number) {
-  const draw = sequence(chanceOf(seed, name, 'weather'));
-  const between = (low: number, high: number) => integerIn(draw(), low, high);
-  return { between, pick: <T>(...from: readonly T[]): T => from[between(0, from.length - 1)]! };
-}
-
 function scenarioOf(name: string, seed: number): Scenario {
   const system = name.replace(IMPATIENT, '');
-  const dice = createDice(name, seed);
+  const dice = createDice('weather', name, seed);
   const { between, pick } = dice;
   const [size, clusters, clients] = [pick(1, 2, 3, 3, 3, 3, 5), pick(2, 2, 2, 3), between(2, 4)];
   // Above a client's own patience, a leader that was replaced is still asked.
@@ -90,9 +82,7 @@ function faultOf({ between, pick }: Dice, { system, size, clusters, clients }: B
   // Mostly those who lead at the start; the first and the last node keep both sides from being empty.
   const side = nodes.slice(0, -1).filter((_, i) => i === 0 || between(1, 12) <= (i % size === 0 ? 8 : 1));
   const sides = [side, nodes.filter((node) => !side.includes(node))];
-  const only = {
-    message: pick(...Object.keys(SYSTEMS[system]!.spec.messages).filter((type) => !/^(dump|outcome)/.test(type))),
-  };
+  const only = { message: pick(...messagesAtRisk(system)) };
   return pick<object>(
     { partition: sides },
     { partition: sides, drop: true },

@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
-import { answersOf } from '../evidence/answers.js';
+import { answersOf, isTurnedAway } from '../evidence/answers.js';
 import { finalPhase } from '../evidence/final-phase.js';
 import { holdersIn } from '../evidence/holders.js';
 import { kept } from '../evidence/kept.js';
@@ -95,7 +95,7 @@ const RETRACTIONS: readonly unknown[] = [ERROR_CODES.abort.code, ERROR_CODES.pre
 
 /** Who has voted, and then answers a prepare or a commit by one of these errors, says that it is aborted. */
 function addRetractions(history: History, all: ReadonlyMap<string, Transaction>): void {
-  for (const { row, request, node } of answersOf(history)) {
+  for (const { row, request, node } of answersOf(history).filter((answer) => isTurnedAway(history, answer))) {
     if (!RETRACTIONS.includes(history.body(row).code)) continue;
     const { deeds = [] } = all.get(String(history.body(request).tx)) ?? {};
     const asked = deeds.find((deed) => deed.row === request && (deed.does === 'prepare' || deed.does === 'commit'));
