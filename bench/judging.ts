@@ -2,6 +2,7 @@ import type { Checker } from '../checkers/verdict/checker.js';
 import { judge } from '../checkers/verdict/judge.js';
 import { readHistory } from '../src/history/files/read.js';
 import type { History } from '../src/history/history.js';
+import { benchBeside } from './judging/beside.js';
 import { parseLines, timed } from './parse-lines.js';
 
 const ROUNDS = 3;
@@ -14,6 +15,8 @@ export interface Judging {
   checkers: readonly Checker[];
   /** What several of the checkers stand on, and which is done once for all. */
   first: { name: string; read(history: History): unknown };
+  /** Another checkout, built, that is to do the same. */
+  beside: string | undefined;
 }
 
 /**
@@ -21,7 +24,7 @@ export interface Judging {
  * observed, events a second of each step and its share of the time of JSON.parse (the best of three rounds, in turns, in
  * one process), and the most memory that the process had.
  */
-export function benchJudging({ bytes, events, checkers, first }: Judging): void {
+export async function benchJudging({ bytes, events, checkers, first, beside }: Judging): Promise<void> {
   const best = new Map<string, number>();
   const note = (name: string, seconds: number) => best.set(name, Math.min(seconds, best.get(name) ?? seconds));
   const observed: string[] = [];
@@ -64,4 +67,6 @@ export function benchJudging({ bytes, events, checkers, first }: Judging): void 
   line('all together', all, ' (aim: at most 1)');
   const peak = process.resourceUsage().maxRSS / 1024;
   console.log(`  most memory of this process ${peak.toFixed(0)} MiB, generating included (aim: at most 1024)`);
+  const names = checkers.map(({ name }) => name);
+  if (beside !== undefined) await benchBeside(beside, bytes, names);
 }

@@ -17,10 +17,10 @@ const BENCHES: Readonly<Record<string, (chosen: Options) => Promise<void>>> = {
   linearizability: benchLinearizability,
   reading: () => benchReading(1_000_000),
   relaying: benchRelaying,
-  sessions: () => benchSessions(1_000_000),
+  sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: () => benchSharded(),
   simulating: benchSimulating,
-  snapshots: () => benchSnapshots(1_000_000),
+  snapshots: ({ beside }) => benchSnapshots(1_000_000, beside),
   transactions: benchTransactions,
 };
 
@@ -41,7 +41,10 @@ Only a whole run writes bench/results/transactions-bench.json.
 await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (all, unless named)`)
   .option('--only <words...>', 'of transactions: the rows that go by all of these words')
-  .option('--beside <folder>', 'of simulating: another checkout, built, that takes turns with this one')
+  .option(
+    '--beside <folder>',
+    'of simulating, sessions, snapshots: another checkout, built, that takes turns with this one',
+  )
   .option('--seed <n>', 'of transactions: the seed of the generated logs', wholeNumber, 1)
   .addHelpText('after', HELP)
   .action(async (names: string[], chosen: Options, program: Command) => {

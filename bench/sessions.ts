@@ -8,10 +8,11 @@ import { benchJudging } from './judging.js';
 import { generateBranches } from './sessions/generate.js';
 
 /** The session guarantees and Lamport clocks on a generated history. What clients did is read once for the guarantees. */
-export async function benchSessions(events: number): Promise<void> {
-  benchJudging({
+export async function benchSessions(events: number, beside?: string): Promise<void> {
+  await benchJudging({
     bytes: generateBranches(events),
     events,
+    beside,
     checkers: [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads, lamportClock],
     first: { name: 'what clients did', read: sessionLog },
   });

@@ -1,9 +1,9 @@
-import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { FOR_MANY_RUNS } from '../src/explore/pool.js';
-import { compiledEntry, PACKAGE_ROOT } from '../src/package-root.js';
+import { PACKAGE_ROOT } from '../src/package-root.js';
 import { spread } from './campaign/spread.js';
+import { openSide, quantile } from './in-turns.js';
 import type { Measured, Seeds } from './simulating/seeds.js';
 
 const SCENARIO = 'mutex-ledger/reference-contention.yaml';
@@ -12,15 +12,6 @@ const RUNS = 10;
 const WARM_UP = 10;
 const TURNS = 40;
 const SPREAD_RUNS = 1000;
-
-/** A checkout that is measured. */
-interface Side {
-  name: string;
-  child: ChildProcess;
-  /** Milliseconds of a core for a run, by turn. */
-  costs: number[];
-  events: number;
-}
 
 /**
  * Runs of the reference workload that one core simulates and judges in a second, as `explore` does it; `beside`: another
@@ -31,20 +22,20 @@ export async function benchSimulating({ beside }: { beside?: string }): Promise<
   if (beside !== undefined) sides.push(sideOf(beside, resolve(beside), []));
   for (let turn = 0; turn < WARM_UP + TURNS; turn++) {
     for (const side of sides) {
-      const { cost, events } = await ask(side.child, { first: turn * RUNS, count: RUNS });
+      const { cost, events } = await side.ask({ first: turn * RUNS, count: RUNS });
       if (turn >= WARM_UP) side.costs.push(cost / RUNS);
       side.events = events / RUNS;
     }
   }
   console.log(`${SCENARIO}: ${Math.round(sides[0]!.events)} events a run`);
-  for (const { name, child, costs } of sides) {
-    console.log(`  ${name}: ${rate(1, median(costs))} runs/s of one core`);
-    child.disconnect();
+  for (const { name, close, costs } of sides) {
+    console.log(`  ${name}: ${rate(1, quantile(costs))} runs/s of one core`);
+    close();
   }
   const [ours, theirs] = sides;
   if (theirs !== undefined) {
     const ratios = ours!.costs.map((cost, turn) => theirs.costs[turn]! / cost);
-    console.log(`  in the middle of ${TURNS} turns: ${median(ratios).toFixed(2)} times as many`);
+    console.log(`  in the middle of ${TURNS} turns: ${quantile(ratios).toFixed(2)} times as many`);
   }
 
   const t0 = performance.now();
@@ -55,25 +46,10 @@ export async function benchSimulating({ beside }: { beside?: string }): Promise<
   );
 }
 
-function sideOf(name: string, folder: string, execArgv: string[]): Side {
-  const child = fork(compiledEntry('bench/simulating/seeds.ts'), [folder, SCENARIO], { execArgv });
-  return { name, child, costs: [], events: 0 };
-}
-
-function ask(child: ChildProcess, seeds: Seeds): Promise<Measured> {
-  return new Promise((done, fail) => {
-    const ended = (code: number | null) => fail(new Error(`the process that simulates ended with code ${code}`));
-    child.once('exit', ended);
-    child.once('message', (measured: Measured) => {
-      child.off('exit', ended);
-      done(measured);
-    });
-    child.send(seeds);
-  });
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]!;
+function sideOf(name: string, folder: string, execArgv: string[]) {
+  const side = openSide<Seeds, Measured>('bench/simulating/seeds.ts', [folder, SCENARIO], execArgv);
+  /** `costs`: milliseconds of a core for a run, by turn. */
+  return { ...side, name, costs: [] as number[], events: 0 };
 }
 
 function rate(count: number, ms: number): string {

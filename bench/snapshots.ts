@@ -6,10 +6,11 @@ import { benchJudging } from './judging.js';
 import { generateSnapshots } from './snapshots/generate.js';
 
 /** What orders and cuts a generated history of 16 nodes. */
-export async function benchSnapshots(events: number): Promise<void> {
-  benchJudging({
+export async function benchSnapshots(events: number, beside?: string): Promise<void> {
+  await benchJudging({
     bytes: generateSnapshots(events),
     events,
+    beside,
     checkers: [snapshotConsistency, causalDelivery, vectorClock],
     first: { name: 'what was consumed when', read: consumptionOf },
   });

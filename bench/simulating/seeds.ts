@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { trySeeds as TrySeeds } from '../../src/explore/try-seeds.js';
 import type { openScenario as OpenScenario } from '../../src/run/open-scenario.js';
+import { costOf } from '../in-turns.js';
 
 /** What a child process is asked to run, and what that took: milliseconds of a core, and events. */
 export interface Seeds {
@@ -21,9 +22,9 @@ const { openScenario } = (await import(join(folder, 'dist/src/run/open-scenario.
 const scenario = openScenario(join(folder, 'scenarios', name));
 
 process.on('message', ({ first, count }: Seeds) => {
-  const before = process.cpuUsage();
-  const { tally } = trySeeds((seed) => ({ ...scenario, seed }), first, count);
-  const { user, system } = process.cpuUsage(before);
-  const measured: Measured = { cost: (user + system) / 1000, events: tally.covered.events };
-  process.send!(measured);
+  let events = 0;
+  const cost = costOf(() => {
+    events = trySeeds((seed) => ({ ...scenario, seed }), first, count).tally.covered.events;
+  });
+  process.send!({ cost, events } satisfies Measured);
 });
