@@ -136,7 +136,7 @@ function spellEntry({ by, seq, account, version, balance }: Posting): string {
 function whyUninvited({ row, change, account }: Posting, order: Order | undefined): string | undefined {
   if (order === undefined) return 'no client ever asked for it';
   if (order.row > row) return `its client asked for ${spellTerms(order)} only later`;
-  const due = changeOf(Object.assign({}, order, { account: order.account || account }), account);
+  const due = order.account === '' ? order.change : changeOf(order, account);
   if (due === change || (due === undefined && Math.abs(change) === order.amount)) return undefined;
   const where = order.to === '' && order.account !== '' ? ` in ${order.account}` : '';
   return `its client had asked for ${spellTerms(order)}${where}`;

@@ -111,7 +111,10 @@ interface Deed extends Pick<Posting, 'row' | 'node' | 'tx' | 'by' | 'seq'> {
 
 function deedsOf(history: History): Deed[] {
   if (history.header.spec.writeSets !== undefined)
-    return postingsOf(history).all.map((posting) => ({ ...posting, name: entryOf(posting) }));
+    return postingsOf(history).all.map((posting) => {
+      const { row, node, tx, by, seq } = posting;
+      return { row, node, tx, by, seq, name: entryOf(posting) };
+    });
   return blocksOf(history).flatMap(({ row, block }) => {
     if (block === undefined) return [];
     return { row, node: nodeAt(history, row), tx: block.tx, by: '', seq: block.height, name: block.height };

@@ -1,4 +1,4 @@
-import { createFieldScanner, skipValue } from '../../src/history/body-scan.js';
+import { createFieldScanner, skipValue, textIn } from '../../src/history/body-scan.js';
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { consumptionOf } from '../evidence/consumption.js';
@@ -115,9 +115,6 @@ function createIdentity(history: History, id: readonly string[]): (row: number) 
   return (row) => {
     if (!fields.scan(row)) return '';
     const bytes = fields.bytes();
-    const values = Array.from(fields.places, (p) =>
-      p < 0 ? '' : Buffer.from(bytes.buffer, bytes.byteOffset + p, skipValue(bytes, p) - p).toString(),
-    );
-    return values.join(' ');
+    return fields.places.reduce((name, p) => `${name} ${p < 0 ? '' : textIn(bytes, p, skipValue(bytes, p))}`, '');
   };
 }

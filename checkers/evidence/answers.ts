@@ -1,5 +1,6 @@
 import { isDefinite } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { nodeAt } from './lives.js';
 import { oncePerHistory } from './once-per-history.js';
 import { OK, operationsOf } from './operations.js';
 
@@ -30,33 +31,35 @@ export const answersOf: (history: History) => readonly Answer[] = oncePerHistory
   /** By process of a client: the operation that it is about. By operation: how many requests it made. */
   const current = new Int32Array(processes.length).fill(-1);
   const requests = new Int32Array(count);
-  /** By row of a request: its operation, and then whether it has been answered. */
-  const asked = new Map<number, { operation: number; isExtra: boolean }>();
-  const answers = new Map<number, Answer>();
+  /** By row of a request: its operation, and whether it has been answered. By row of an answer under way: its place. */
+  const operationOf = new Int32Array(history.length).fill(-1);
+  const isAnswered = new Uint8Array(history.length);
+  const placeOf = new Int32Array(history.length).fill(-1);
+  const answers: Answer[] = [];
   let next = 0;
   for (let row = 0; send >= 0 && row < history.length; row++) {
-    if (invoke[next] === row) current[process[row]] = next++;
+    const request = ref[row];
+    if (next < count && invoke[next] === row) current[process[row]] = next++;
     else if (kind[row] === deliver) {
-      const answer = answers.get(ref[row]);
-      if (answer === undefined || answer.delivered >= 0) continue;
+      if (placeOf[ref[row]] < 0) continue;
+      const answer = answers[placeOf[ref[row]]];
+      placeOf[answer.row] = -1;
       answer.delivered = row;
       answer.isExtra ||= end[answer.operation] >= 0 && end[answer.operation] < row;
     } else if (kind[row] !== send) continue;
     else if (processes[process[row]].role === 'client') {
       const operation = current[process[row]];
       if (operation < 0 || isHarness(operation)) continue;
-      asked.set(row, { operation, isExtra: false });
+      operationOf[row] = operation;
       requests[operation]++;
-    } else {
-      const request = asked.get(ref[row]);
-      if (request === undefined) continue;
-      const node = processes[process[row]].participant;
-      answers.set(row, { ...request, row, request: ref[row], delivered: -1, node, requests: 0 });
-      request.isExtra = true;
+    } else if (request >= 0 && operationOf[request] >= 0) {
+      const [node, operation, isExtra] = [nodeAt(history, row), operationOf[request], isAnswered[request] === 1];
+      placeOf[row] = answers.push({ row, request, delivered: -1, node, operation, requests: 0, isExtra }) - 1;
+      isAnswered[request] = 1;
     }
   }
-  for (const answer of answers.values()) answer.requests = requests[answer.operation];
-  return [...answers.values()];
+  for (const answer of answers) answer.requests = requests[answer.operation];
+  return answers;
 });
 
 /** Whether an answer says that its request has had no effect, and never will have one. */

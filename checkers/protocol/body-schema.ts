@@ -52,7 +52,7 @@ let ajv: Ajv | undefined;
 
 /** What judges by a schema, or why there is none. */
 function compile(schema: object): ValidateFunction | string {
-  ajv ??= createAjv({ strict: false, validateFormats: false });
+  ajv ??= createAjv({ strict: false, validateFormats: false, code: { optimize: false } });
   try {
     return ajv.compile(schema);
   } catch (error) {

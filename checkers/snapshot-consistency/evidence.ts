@@ -35,8 +35,8 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
     /** What it holds by its transfers so far, and how many it has sent and consumed. */
     balance: accounts[name] ?? Number.NaN,
     traffic: 0,
-    /** The numbers of the snapshots of which it has recorded all, in this order. */
-    over: [] as number[],
+    /** The snapshots of which it has recorded all, and the rows by which it had, in this order. */
+    over: { snapshots: [] as number[], rows: [] as number[] },
   }));
 }
 

@@ -220,7 +220,8 @@ function onChannel(evidence: Evidence, row: number): void {
 function notePart(snapshot: Snapshot, part: Part, row: number): void {
   if (++part.recorded < snapshot.parts.length) return;
   part.over = row;
-  part.node.over.push(snapshot.number);
+  part.node.over.snapshots.push(snapshot.number);
+  part.node.over.rows.push(row);
 }
 
 /** A report lacks the name of the snapshot, or of the channel: nobody knows what the node has recorded. */

@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import { isAlive } from '../evidence/lives.js';
-import { sum } from '../evidence/numbers.js';
+import { firstAbove, sum } from '../evidence/numbers.js';
 import { FAIL, OK, operationsOf } from '../evidence/operations.js';
 import { step } from '../verdict/findings.js';
 import type { Trial } from './evidence.js';
@@ -39,8 +39,8 @@ function noteWithheld(evidence: Evidence, operation: number, teller: number, tol
   const name = asked(operation).snapshot;
   const isNamed = name !== undefined;
   const wasOver = ({ parts }: Snapshot) => parts[teller].over >= 0 && parts[teller].over < invoke[operation];
-  const last = nodes[teller].over.findLast((number) => wasOver(snapshots[number]));
-  const due = isNamed ? byName.get(name) : snapshots[last ?? -1];
+  const { over } = nodes[teller];
+  const due = isNamed ? byName.get(name) : snapshots[over.snapshots[firstAbove(over.rows, invoke[operation]) - 1]];
   if (due === undefined || due === told || !wasOver(due)) return;
   const row = end[operation];
   const [part, other] = [due.parts[teller], told?.parts[teller]];

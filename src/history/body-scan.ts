@@ -108,7 +108,8 @@ export function valueAt(bytes: Uint8Array, p: number): unknown {
 }
 
 export function textIn(bytes: Uint8Array, from: number, to: number): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + from, to - from).toString();
+  const buffer = bytes instanceof Buffer ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return buffer.toString(undefined, from, to);
 }
 
 /** Whether these ASCII characters stand at `at`. */

@@ -38,7 +38,8 @@ export function createTexts(whole?: Uint8Array): Texts {
     const length = to - from;
     let chunk = chunks[chunks.length - 1];
     if (chunk === undefined || used + length > chunk.length) {
-      chunk = new Uint8Array(Math.max(CHUNK, length));
+      // Text is cut from a Buffer without a view for each piece.
+      chunk = Buffer.alloc(Math.max(CHUNK, length));
       chunks.push(chunk);
       firstRows.push(row);
       used = 0;

@@ -9,13 +9,15 @@ import { LineProblem } from './error.js';
 export interface Transactions {
   readonly prefixes: Spellings;
   readonly others: Spellings;
+  /** Prefixes as texts, of those that have been asked for. */
+  readonly clients: string[];
 }
 
 const PREFIX_UNIT = 2 ** 32;
 const MOST_PREFIXES = 2 ** 20;
 
 export function createTransactions(): Transactions {
-  return { prefixes: createSpellings(), others: createSpellings() };
+  return { prefixes: createSpellings(), others: createSpellings(), clients: [] };
 }
 
 /** The key of the id whose JSON string stands in [from, to). */
@@ -57,7 +59,7 @@ function transactionAt(all: Transactions, bytes: Uint8Array, from: number, to: n
 export function transactionName(all: Transactions, key: number): string {
   if (!(key >= 0)) return '';
   const prefix = Math.floor(key / PREFIX_UNIT);
-  const spelling =
-    prefix === 0 ? spelled(all.others, key) : `${spelled(all.prefixes, prefix - 1)}-${key % PREFIX_UNIT}`;
-  return JSON.parse(`"${spelling}"`);
+  if (prefix === 0) return JSON.parse(`"${spelled(all.others, key)}"`);
+  const client = (all.clients[prefix - 1] ??= JSON.parse(`"${spelled(all.prefixes, prefix - 1)}"`));
+  return `${client}-${key - prefix * PREFIX_UNIT}`;
 }
