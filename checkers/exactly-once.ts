@@ -88,24 +88,27 @@ function isIdle(history: History, node: string): boolean {
   );
 }
 
-/** By node and transaction: the first report that the node has carried it out, with the process of the last. */
-type Held = ReadonlyMap<string, ReadonlyMap<string, { row: number; process: number }>>;
+/**
+ * By node and transaction: the first report that the node has carried it out, with the process of the last; and of each
+ * account the posting that counts.
+ */
+type Held = ReadonlyMap<string, Map<string, { row: number; process: number; parts: Posting[] }>>;
 
 /** Reads what each node has carried out; tells what it did twice, and what nobody had asked for in these terms. */
 function readHeld(findings: FindingsBuilder): Held {
   const { history, told } = findings;
-  const held = new Map(history.header.nodes.map((node) => [node, new Map<string, { row: number; process: number }>()]));
-  /** By node, transaction and account. */
-  const parts = new Map<string, Posting>();
+  const held: Held = new Map(history.header.nodes.map((node) => [node, new Map()]));
+  const orders = ordersOf(history);
   for (const posting of postingsOf(history).all) {
     const { node, tx, account, change, row, process } = posting;
-    const order = ordersOf(history).get(tx);
-    kept(held.get(node)!, tx, () => ({ row, process })).process = process;
-    const key = `${node} ${tx} ${account}`;
-    const before = parts.get(key);
+    const order = orders.get(tx);
+    const known = kept(held.get(node)!, tx, () => ({ row, process, parts: [posting] }));
+    known.process = process;
+    const place = known.parts.findIndex((part) => part.account === account);
+    const before = place < 0 ? posting : known.parts[place];
     // A later life may learn the same again.
-    const isAgain = before !== undefined && (before.process === process || entryOf(before) !== entryOf(posting));
-    if (!isAgain) parts.set(key, posting);
+    const isAgain = before !== posting && (before.process === process || entryOf(before) !== entryOf(posting));
+    if (!isAgain) known.parts[place < 0 ? known.parts.length : place] = posting;
     else if (isNew(told, `twice ${tx}`))
       findings.tell('twice', () =>
         withCause(

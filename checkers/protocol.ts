@@ -59,6 +59,7 @@ function check(history: History): Findings {
       watch.violation('garbled', summary, step('the payload', row));
     }
   }
+  remarkOnNumbers(watch);
   judgeAnswers(watch);
   judgeReported(watch);
   return watch.done(counts);
@@ -91,7 +92,7 @@ function createWatch(history: History) {
     /** By row of a message: its first delivery to the life that it was handed to last; 0: none. */
     handed: new Int32Array(history.length),
     /** By process: the msg_ids of its messages. */
-    numbers: history.processes.map(() => new Set<number>()),
+    numbers: history.processes.map((): number[] => []),
   };
 }
 
@@ -117,7 +118,7 @@ function onMessage(watch: Watch, row: number, node: string): void {
   const problem = message && problemIn(watch, row, type, message.body);
   const tell = (rule: string, summary: string) => violation(rule, `${node} sent ${summary}`, step('the message', row));
   counts.messages++;
-  noteNumber(watch, row, node);
+  watch.numbers[history.process[row]].push(history.msgId[row]);
   judgeEnvelope(watch, row, problem, () => `${node} sent ${to} a message of type ${type}`);
   if (message === undefined) {
     const summary = `${node} sent ${to} a message of type "${type}", which the contract of ${spec.name} does not know`;
@@ -154,11 +155,12 @@ function noteDelivery({ history, deliveries, handed }: Watch, row: number): void
 }
 
 /** Answers are told apart by the numbers of what they answer: one that comes twice breaks no rule by itself. */
-function noteNumber({ history, numbers, warn }: Watch, row: number, node: string): void {
-  const used = numbers[history.process[row]];
-  const number = history.msgId[row];
-  if (used.has(number)) warn(`${node} gives several messages one msg_id, so that answers cannot be told apart`);
-  else if (!Number.isNaN(number)) used.add(number);
+function remarkOnNumbers({ history, numbers, warn }: Watch): void {
+  for (const [process, used] of numbers.entries()) {
+    const ascending = Float64Array.from(used).sort();
+    if (ascending.some((number, k) => k > 0 && number === ascending[k - 1]))
+      warn(`${nameOf(history, process)} gives several messages one msg_id, so that answers cannot be told apart`);
+  }
 }
 
 /** What the relay had to complain of, unless it is what is wrong with the body. */

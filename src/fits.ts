@@ -41,7 +41,8 @@ const ANNOTATIONS = new Set(
 
 const KEYWORDS: Record<string, (value: unknown, wanted: never, schema: Schema, root: Schema) => boolean> = {
   $ref: (value, pointer: string, _, root) => fits(value, referred(pointer, root), root),
-  type: (value, types: string | string[]) => (Array.isArray(types) ? types.some((type) => isOf(type, value)) : isOf(types, value)),
+  type: (value, types: string | string[]) =>
+    Array.isArray(types) ? types.some((type) => isOf(type, value)) : isOf(types, value),
   const: (value, only) => isSame(value, only),
   enum: (value, all: unknown[]) => all.some((one) => isSame(value, one)),
   minimum: (value, least: number) => typeof value !== 'number' || value >= least,

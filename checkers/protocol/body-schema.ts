@@ -1,5 +1,6 @@
 import type { Ajv, ErrorObject, ValidateFunction } from 'ajv';
 import { createAjv, surelyFits } from '../../src/fits.js';
+import { hasShape, type Shape, shapeOf } from '../../src/history/body-shape.js';
 import { NODE_KINDS } from '../../src/history/event.js';
 import type { MessageSpec, SystemSpec } from '../../src/history/header.js';
 import type { FindingsBuilder } from '../verdict/findings.js';
@@ -64,8 +65,13 @@ function judgeBy(schema: object) {
   // It speaks of fields that it does not name: those of the envelope must not meet it.
   const isClosed = CLOSING.some((keyword) => Object.hasOwn(schema, keyword));
   let compiled: ReturnType<typeof compile> | undefined;
+  let shape: Shape | undefined;
   let looked = 0;
   return ({ history, unjudged }: FindingsBuilder, row: number, type: string): string | undefined => {
+    if (typeof compiled === 'function' && !isClosed && !history.isParsed && history.bodyLength(row) > 0) {
+      shape ??= shapeOf(schema);
+      if (hasShape(shape, history.bodyBytes(row), history.bodyStart(row))) return undefined;
+    }
     const body = history.body(row);
     const path = unsafeNumber(body, '');
     if (path !== undefined) return `the number at ${path} is not a whole number below 2^53`;

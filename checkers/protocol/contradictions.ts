@@ -14,13 +14,14 @@ type Body = Record<string, unknown>;
  */
 export function judgeAnswers(findings: FindingsBuilder): void {
   const { history } = findings;
-  const operationOf = new Map(answersOf(history).map(({ row, operation }) => [row, operation]));
+  const operationOf = new Int32Array(history.length).fill(-1);
+  for (const { row, operation } of answersOf(history)) operationOf[row] = operation;
   const isFinal = history.types.map((type) => type === 'dump_ok' || type === 'outcome_ok');
   /** By request: the first answer that says something for certain, and -1 once there was a contradiction. */
   const first = new Map<number, number>();
   for (const row of rowsOf(history, 'relay', 'send')) {
     const request = history.ref[row];
-    if (request < 0 || !(isFinal[history.type[row]] || operationOf.has(row))) continue;
+    if (request < 0 || !(isFinal[history.type[row]] || operationOf[row] >= 0)) continue;
     const before = first.get(request) ?? row;
     if (before < 0) continue;
     const [was, is] = [before, row].map((answer) => (before === row ? undefined : factsIn(history.body(answer))));
@@ -28,10 +29,10 @@ export function judgeAnswers(findings: FindingsBuilder): void {
     const about = was && [...was.keys()].find((fact) => is!.has(fact) && is!.get(fact) !== was.get(fact));
     if (about === undefined) continue;
     first.set(request, -1);
-    const operation = operationOf.get(row);
+    const operation = operationOf[row];
     const node = nameOf(history, history.process[row]);
     const steps = [step('the first answer', before), step('the second one', row)];
-    if (operation === undefined) {
+    if (operation < 0) {
       const summary = `at the end ${node} answered one question twice: first that ${about} ${was!.get(about)}, then that it ${is!.get(about)}`;
       findings.violation('contradiction', summary, step('the harness asked', request), ...steps);
       continue;

@@ -75,7 +75,7 @@ export function findFields(bytes: Uint8Array, from: number, names: readonly Uint
 }
 
 /** Which of the names stands in [from, to), or -1. */
-function keyIn(bytes: Uint8Array, from: number, to: number, names: readonly Uint8Array[]): number {
+export function keyIn(bytes: Uint8Array, from: number, to: number, names: readonly Uint8Array[]): number {
   for (let n = 0; n < names.length; n++) {
     const name = names[n]!;
     if (name.length !== to - from || name[0] !== bytes[from]) continue;

@@ -63,6 +63,8 @@ export interface History {
   typeOf(name: string): number;
   participantOf(name: string): number;
   txName(key: number): string;
+  /** Whether bodies are at hand as objects, as a simulation leaves them: their bytes are made only for who asks. */
+  readonly isParsed?: boolean;
   /** The bytes in which a body lies, as UTF-8 and among others, for those who read millions; not to be changed. */
   bodyBytes(row: number): Uint8Array;
   /** Where in them it begins, and how long it is: 0 where there is none. */

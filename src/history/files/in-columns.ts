@@ -60,7 +60,7 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
   return recorder;
 }
 
-type Bodies = Pick<History, 'body' | 'bodyText' | 'bodyBytes' | 'bodyStart' | 'bodyLength'>;
+type Bodies = Pick<History, 'isParsed' | 'body' | 'bodyText' | 'bodyBytes' | 'bodyStart' | 'bodyLength'>;
 
 function readerOf(bodies: readonly NewEvent['body'][]): Bodies {
   const parsed: (Record<string, unknown> | undefined)[] = [];
@@ -79,6 +79,7 @@ function readerOf(bodies: readonly NewEvent['body'][]): Bodies {
     return bytes;
   }
   return {
+    isParsed: true,
     bodyText,
     body(row) {
       const body = bodies[row];
