@@ -14,7 +14,9 @@ export interface Judging {
   events: number;
   checkers: readonly Checker[];
   /** What several of the checkers stand on, and which is done once for all. */
-  first: { name: string; read(history: History): unknown };
+  first?: { name: string; read(history: History): unknown };
+  /** The most that all together should take, as a share of JSON.parse, and of memory, in MiB. */
+  aims?: { time: number; memory: number };
   /** Another checkout, built, that is to do the same. */
   beside: string | undefined;
 }
@@ -24,7 +26,7 @@ export interface Judging {
  * observed, events a second of each step and its share of the time of JSON.parse (the best of three rounds, in turns, in
  * one process), and the most memory that the process had.
  */
-export async function benchJudging({ bytes, events, checkers, first, beside }: Judging): Promise<void> {
+export async function benchJudging({ bytes, events, checkers, first, aims, beside }: Judging): Promise<void> {
   const best = new Map<string, number>();
   const note = (name: string, seconds: number) => best.set(name, Math.min(seconds, best.get(name) ?? seconds));
   const observed: string[] = [];
@@ -42,7 +44,7 @@ export async function benchJudging({ bytes, events, checkers, first, beside }: J
     step('into columns, verified', () => {
       history = readHistory(bytes, 'bench');
     });
-    step(first.name, () => void first.read(history!));
+    if (first !== undefined) step(first.name, () => void first.read(history!));
     for (const checker of checkers) {
       step(checker.name, () => {
         const { verdict, reason, coverage } = judge(checker, history!);
@@ -64,9 +66,10 @@ export async function benchJudging({ bytes, events, checkers, first, beside }: J
     console.log(`  ${name.padEnd(26)} ${rate.padStart(16)}   ${(seconds / parsing).toFixed(3)} of JSON.parse${aim}`);
   };
   for (const [name, seconds] of best) line(name, seconds);
-  line('all together', all, ' (aim: at most 1)');
+  const atMost = (aim?: number) => (aim === undefined ? '' : ` (aim: at most ${aim})`);
+  line('all together', all, atMost(aims?.time));
   const peak = process.resourceUsage().maxRSS / 1024;
-  console.log(`  most memory of this process ${peak.toFixed(0)} MiB, generating included (aim: at most 1024)`);
+  console.log(`  most memory of this process ${peak.toFixed(0)} MiB, generating included${atMost(aims?.memory)}`);
   const names = checkers.map(({ name }) => name);
   if (beside !== undefined) await benchBeside(beside, bytes, names);
 }

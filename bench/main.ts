@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { benchLinearizability } from './linearizability.js';
 import { benchReading } from './reading.js';
 import { benchRelaying } from './relaying.js';
+import { benchRuns } from './runs.js';
 import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
 import { benchSimulating } from './simulating.js';
@@ -17,6 +18,7 @@ const BENCHES: Readonly<Record<string, (chosen: Options) => Promise<void>>> = {
   linearizability: benchLinearizability,
   reading: () => benchReading(1_000_000),
   relaying: benchRelaying,
+  runs: ({ beside }) => benchRuns(beside),
   sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: () => benchSharded(),
   simulating: benchSimulating,
@@ -43,7 +45,7 @@ await new Command('npm run bench --')
   .option('--only <words...>', 'of transactions: the rows that go by all of these words')
   .option(
     '--beside <folder>',
-    'of simulating, sessions, snapshots: another checkout, built, that takes turns with this one',
+    'of runs, sessions, simulating, snapshots: another checkout, built, that takes turns with this one',
   )
   .option('--seed <n>', 'of transactions: the seed of the generated logs', wholeNumber, 1)
   .addHelpText('after', HELP)

@@ -12,6 +12,7 @@ export async function benchSessions(events: number, beside?: string): Promise<vo
   await benchJudging({
     bytes: generateBranches(events),
     events,
+    aims: { time: 1, memory: 1024 },
     beside,
     checkers: [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads, lamportClock],
     first: { name: 'what clients did', read: sessionLog },

@@ -10,6 +10,7 @@ export async function benchSnapshots(events: number, beside?: string): Promise<v
   await benchJudging({
     bytes: generateSnapshots(events),
     events,
+    aims: { time: 1, memory: 1024 },
     beside,
     checkers: [snapshotConsistency, causalDelivery, vectorClock],
     first: { name: 'what was consumed when', read: consumptionOf },

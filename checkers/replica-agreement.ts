@@ -104,37 +104,27 @@ function judgeForks(findings: FindingsBuilder) {
   return { apart, comparisons, blocks, nodes: nodes.size };
 }
 
-/** A block that a node has appended, or a write that it has applied. */
-interface Deed extends Pick<Posting, 'row' | 'node' | 'tx' | 'by' | 'seq'> {
-  name: string | number;
-}
-
-function deedsOf(history: History): Deed[] {
-  if (history.header.spec.writeSets !== undefined)
-    return postingsOf(history).all.map((posting) => {
-      const { row, node, tx, by, seq } = posting;
-      return { row, node, tx, by, seq, name: entryOf(posting) };
-    });
-  return blocksOf(history).flatMap(({ row, block }) => {
-    if (block === undefined) return [];
-    return { row, node: nodeAt(history, row), tx: block.tx, by: '', seq: block.height, name: block.height };
-  });
+/** Blocks that nodes have appended, each by its first posting, or writes that they have applied. */
+function deedsOf(history: History): readonly Posting[] {
+  const { writeSets, hashChain } = history.header.spec;
+  return postingsOf(history).all.filter(({ pays }) => writeSets !== undefined || (hashChain !== undefined && pays));
 }
 
 /**
  * At rest every living node has done the same. What it has done its own events say, or the set of writes that it tells at
  * the end. Answers the nodes that lack something. O(deeds x nodes).
  */
-function judgeMissing(findings: FindingsBuilder, rule: string, deeds: readonly Deed[], dumps: readonly Dump[]) {
+function judgeMissing(findings: FindingsBuilder, rule: string, deeds: readonly Posting[], dumps: readonly Dump[]) {
   const { history } = findings;
-  const all = new Map<string | number, Deed>();
+  const all = new Map<string | number, Posting>();
   const byNode = new Map<string, Set<string | number>>();
   /** By node: the height of its ledger. Who has appended a block has those before it. */
   const heights = new Map<string, number>();
   for (const deed of deeds) {
-    kept(all, deed.name, () => deed);
-    kept(byNode, deed.node, () => new Set()).add(deed.name);
+    const name = deed.by === '' ? deed.seq : entryOf(deed);
+    kept(all, name, () => deed);
     if (deed.by === '') heights.set(deed.node, deed.seq);
+    else kept(byNode, deed.node, () => new Set()).add(name);
   }
   const missing = new Set<string>();
   let nodes = 0;
@@ -142,23 +132,23 @@ function judgeMissing(findings: FindingsBuilder, rule: string, deeds: readonly D
   if (reason !== undefined) findings.unjudged(rule, ...reason);
   for (const node of reason === undefined && all.size > 0 ? livingNodes(history) : []) {
     const own = byNode.get(node);
-    const isReporting = own !== undefined || postingsOf(history).reporting.has(node);
+    const isReporting = own !== undefined || heights.has(node) || postingsOf(history).reporting.has(node);
     const told = isReporting ? undefined : toldAtTheEnd(history, dumps, node);
     if (!isReporting && told === undefined) {
       findings.unjudged(rule, 'unsupported', `${node} does not tell what it has applied`);
       continue;
     }
     nodes++;
-    const has = ({ name, by, seq }: Deed) =>
+    const has = (name: string | number, { by, seq }: Posting) =>
       by === '' ? seq <= (heights.get(node) ?? 0) : (told?.has(by, seq) ?? own?.has(name) === true);
-    const [deed, ...others] = [...all.values()].filter((one) => !has(one));
+    const [[name, deed] = [], ...others] = [...all].filter(([name, one]) => !has(name, one));
     if (deed === undefined) continue;
     missing.add(node);
     const order = ordersOf(history).get(deed.tx);
     const more = others.length === 0 ? '' : ` and ${others.length} more`;
     findings.tell(rule, () => [
       `${node} ended without ${order === undefined ? deed.tx : spellOrder(order)}${more}, which ${deed.node} has applied`,
-      step(`${deed.node} applied it as ${deed.by === '' ? 'block' : 'write'} ${deed.name}`, deed.row),
+      step(`${deed.node} applied it as ${deed.by === '' ? 'block' : 'write'} ${name}`, deed.row),
       step(`${node} does not count it among its writes`, told?.row),
       step('the system came to rest', runCourse(history).settled),
     ]);

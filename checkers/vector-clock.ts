@@ -1,5 +1,6 @@
 import { createFieldScanner } from '../src/history/body-scan.js';
 import type { History } from '../src/history/history.js';
+import { createVectorStore } from '../src/history/vector-store.js';
 import { createBroadcasts, spellEvent, stampedWith } from './evidence/clock-claims.js';
 import { consumptionOf, createInbox } from './evidence/consumption.js';
 import { createCountReader } from './evidence/counts.js';
@@ -64,9 +65,9 @@ function createWatch(history: History) {
     /** By participant: the latest of its lives that has claimed anything. */
     latest: new Map<string, Life>(),
     isMore: createBroadcasts(history),
-    /** By row of a send: its claim, until it is consumed; and those that are done with, to be filled again. */
-    claims: new Array<number[] | undefined>(history.length),
-    spare: [] as number[][],
+    /** The claims of messages until they are consumed; by row of a send: the place of its own, or -1. */
+    claims: createVectorStore(nodes.length, (length) => new Float64Array(length)),
+    places: new Int32Array(history.length).fill(-1),
   };
 }
 
@@ -89,31 +90,31 @@ function createLife(nodes: number) {
   };
 }
 
-function onMessage(watch: Watch, p: number, delivery: number, isCertain: boolean): void {
-  const { history, nodeOf, claims, lives, spare } = watch;
+function onMessage({ history, nodeOf, claims, places, lives }: Watch, p: number, delivery: number, isCertain: boolean) {
   const sent = history.ref[delivery];
-  const claim = claims[sent];
-  if (nodeOf[p] < 0 || claim === undefined) return;
+  if (nodeOf[p] < 0 || !(places[sent] >= 0)) return;
+  const life = lives[p];
+  const from = places[sent] * life.known.length;
   // A client may carry what nodes told it from one to another, and a node may go by it.
-  if (isCertain && nodeOf[history.process[sent]] >= 0) learn(lives[p], claim, sent);
-  else suspect(lives[p], claim);
-  lives[p].told++;
+  if (isCertain && nodeOf[history.process[sent]] >= 0) learn(life, claims.data, from, sent);
+  else suspect(life, claims.data.subarray(from));
+  life.told++;
   if (!isCertain) return;
-  claims[sent] = undefined;
-  spare.push(claim);
+  claims.release(places[sent]);
+  places[sent] = -1;
 }
 
-function learn({ known, by }: Life, claim: readonly number[], row: number): void {
-  for (let k = 0; k < claim.length; k++) {
-    if (claim[k] <= known[k]) continue;
-    known[k] = claim[k];
+function learn({ known, by }: Life, claims: Float64Array, from: number, row: number): void {
+  for (let k = 0; k < known.length; k++) {
+    if (claims[from + k] <= known[k]) continue;
+    known[k] = claims[from + k];
     by[k] = row;
   }
 }
 
-function suspect(life: Life, claim: ArrayLike<number>): void {
-  const most = (life.perhaps ??= new Float64Array(claim.length));
-  for (let k = 0; k < claim.length; k++) most[k] = Math.max(most[k], claim[k]);
+function suspect(life: Life, claim: Float64Array): void {
+  const most = (life.perhaps ??= new Float64Array(life.known.length));
+  for (let k = 0; k < most.length; k++) most[k] = Math.max(most[k], claim[k]);
 }
 
 function onOwnEvent(watch: Watch, row: number): void {
@@ -125,10 +126,7 @@ function onOwnEvent(watch: Watch, row: number): void {
   const place = fields.scan(row) ? fields.places[0] : -1;
   if (place >= 0 && reader.read(fields.bytes(), place)) {
     if (isNode) onClaim(watch, row, p, isSend);
-    if (!isSend) return;
-    const claim = watch.spare.pop() ?? [];
-    for (let k = 0; k < reader.counts.length; k++) claim[k] = reader.counts[k];
-    watch.claims[row] = claim;
+    if (isSend) watch.places[row] = watch.claims.put(reader.counts, 0, 1);
   } else if (isNode && place >= 0) {
     const summary = `${spellEvent(history, row)} carries a vector clock that is no object of whole numbers by node`;
     findings.violation('malformed', summary, step('the event', row));

@@ -77,13 +77,17 @@ function judgeVersions(bank: Bank): void {
   const timeOf = ({ node, row }: Telling) => (groups.includes(node) ? history.length : row);
   // Of the half that a node tells nobody can say what it then held.
   const changes = all.filter(({ node }) => transit === undefined || reporting.has(node));
-  // Of one row: what is done, and then what is said.
   const inTime = [
-    ...changes.map((posting) => ({ row: posting.row, act: () => take(bank, copies, posting) })),
     ...holders.moves.map((move) => ({ row: move.row, act: () => handOver(bank, copies, move) })),
     ...results.map((telling) => ({ row: timeOf(telling), act: () => judge(telling) })),
   ];
-  for (const { act } of inTime.sort((a, b) => a.row - b.row)) act();
+  let next = 0;
+  for (const { row, act } of inTime.sort((a, b) => a.row - b.row)) {
+    // Of one row: what is done, and then what is said.
+    while (changes[next]?.row <= row) take(bank, copies, changes[next++]);
+    act();
+  }
+  for (const posting of changes.slice(next)) take(bank, copies, posting);
   if (silent.length > 0) judgeSilent(bank, results, silent);
 }
 

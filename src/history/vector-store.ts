@@ -5,7 +5,7 @@
 export interface VectorStore<Vector extends Int32Array | Float64Array> {
   data: Vector;
   /** Keeps a copy of what stands from `start` on in `source`, and answers its place. */
-  put(source: Vector, start: number, uses: number): number;
+  put(source: ArrayLike<number>, start: number, uses: number): number;
   /** Counts one use less. */
   release(place: number): void;
 }

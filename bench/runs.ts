@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkerFor } from '../checkers/judge-all.js';
+import { PACKAGE_ROOT } from '../src/package-root.js';
+import { RECORDED_WORLD } from '../src/run/open-scenario.js';
+import { runScenario } from '../src/run/run.js';
+import { parseScenario } from '../src/scenario/parse.js';
+import { inFolder } from './in-folder.js';
+import { benchJudging } from './judging.js';
+
+/** By system: operations that make some 700,000 events. */
+const OPERATIONS = { 'mutex-ledger': 20_000, 'snapshot-bank': 40_000, 'branch-bank': 30_000 };
+
+/** Long runs of the references on rough links, judged by all their checkers: those of money and of the protocol, too. */
+export async function benchRuns(beside?: string): Promise<void> {
+  for (const [system, operations] of Object.entries(OPERATIONS)) {
+    const file = join(PACKAGE_ROOT, 'scenarios', system, 'reference-rough-links.yaml');
+    const text = readFileSync(file, 'utf8').replace(/operations: \d+/, `operations: ${operations}`);
+    const { log, bytes } = await inFolder(async (out) => {
+      const scenario = parseScenario(text, system, RECORDED_WORLD);
+      const { log, history } = await runScenario(scenario, { host: { kind: 'sim' }, out });
+      return { log: log!, bytes: readFileSync(history!) };
+    });
+    console.log(`  ${system}`);
+    const checkers = log.header.checks.map((request) => checkerFor(request)!);
+    await benchJudging({ bytes, events: log.length, checkers, beside });
+  }
+}
