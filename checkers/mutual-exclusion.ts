@@ -161,12 +161,12 @@ function judgeOutside(watch: Watch, row: number): void {
   const { role, participant } = history.processes[process];
   const tx = history.tx[row];
   if (role !== 'node') return void (tx >= 0 && kept(asked, tx, () => row));
-  const type = history.types[history.type[row]];
+  const type = history.type[row] < 0 ? undefined : history.types[history.type[row]];
   const does = watch.roles.get(type ?? history.kinds[history.kind[row]].k);
   if (does === undefined) return;
   if (!watch.telling.has(participant)) return void watch.silent.add(participant);
   const name = nameOf(history, process);
-  const since = asked.get(tx);
+  const since = does === 'answer' ? asked.get(tx) : undefined;
   const last = latest.get(participant);
   if (does === 'guarded' && reader.inside[process] === undefined) {
     const did = type !== undefined ? `sent ${type}` : `reported "${history.kinds[history.kind[row]].k}"`;
@@ -175,7 +175,7 @@ function judgeOutside(watch: Watch, row: number): void {
       step('it had left', last?.left),
       step(`it ${did} all the same`, row),
     ]);
-  } else if (does === 'answer' && since !== undefined && !(last !== undefined && last.entered! > since)) {
+  } else if (since !== undefined && !(last !== undefined && last.entered! > since)) {
     tell('outside', () => [
       `${name} decided ${history.txName(tx)} without entering the critical section for it`,
       step('the client asked', since),

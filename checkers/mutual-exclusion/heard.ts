@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import { consumptionOf, createInbox } from '../evidence/consumption.js';
+import { kept } from '../evidence/kept.js';
 import { nameOf } from '../evidence/lives.js';
 import { type FindingsBuilder, step } from '../verdict/findings.js';
 import type { Section } from './sections.js';
@@ -30,11 +31,12 @@ export function createHearing({ history, tell, unjudged }: FindingsBuilder, { me
   const inbox = createInbox(history, (p, delivery, isCertain) => {
     const message = ref[delivery];
     const sender = processes[process[message]].participant;
-    const highest = heard[p].get(sender)?.highest ?? Number.NEGATIVE_INFINITY;
-    heard[p].set(sender, { last: message, highest: clock[message] > highest ? clock[message] : highest });
+    const known = kept(heard[p], sender, () => ({ last: message, highest: Number.NEGATIVE_INFINITY }));
+    known.last = message;
+    if (clock[message] > known.highest) known.highest = clock[message];
     const asked = latest[p];
     if (asked === undefined) return;
-    if (requestOf.get(ref[message]) !== asked && !isLater(clock[message], sender, asked)) return;
+    if (!isLater(clock[message], sender, asked) && requestOf.get(ref[message]) !== asked) return;
     asked.perhaps.add(sender);
     if (isCertain) asked.surely.add(sender);
   });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { fieldNames, findFields, integerAt, valueAt } from './body-scan.js';
+import { fieldNames, findFields, fourDigits, integerAt, valueAt } from './body-scan.js';
 import { createByteNames } from './byte-names.js';
 
 const KEYS = ['a', 'at', 'ä', 'seen'];
@@ -41,4 +41,14 @@ test('a name has one number, however it is spelt', () => {
   expect(numbers(JSON.stringify)).toEqual(inOrder);
   expect(names.list).toEqual([...texts, ...many]);
   expect(names.at(Buffer.from('[1]'), 1)).toBe(-1);
+});
+
+test('four digits are read at once, and nothing else is taken for them', () => {
+  const read = (bytes: Buffer) => fourDigits(bytes.readInt32LE());
+  const all = Array.from({ length: 10_000 }, (_, number) => number);
+  expect(all.map((number) => read(Buffer.from(String(number).padStart(4, '0'))))).toEqual(all);
+  const others = all.slice(0, 256).filter((byte) => byte < 48 || byte > 57);
+  for (const digits of ['0000', '9999'])
+    for (const place of [0, 1, 2, 3])
+      expect(others.filter((byte) => read(Buffer.from(digits).fill(byte, place, place + 1)) !== -1)).toEqual([]);
 });

@@ -98,6 +98,15 @@ export function integerAt(bytes: Uint8Array, p: number): number {
   return negative ? -value : value;
 }
 
+/** The number that the four bytes of a little-endian word spell, or -1 unless all of them are digits. */
+export function fourDigits(word: number): number {
+  const digits = (word - 0x30303030) | 0;
+  // A byte below "0" has borrowed, and one above "9" overflows: either sets its highest bit.
+  if (((digits | (digits + 0x76767676)) & 0x80808080) !== 0) return -1;
+  const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
+  return (pairs & 255) * 100 + (pairs >>> 16);
+}
+
 function endsNumber(byte: number): boolean {
   return byte === COMMA || byte === 125 || byte === 93 || byte <= 32;
 }
