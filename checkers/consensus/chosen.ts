@@ -10,6 +10,7 @@ import {
   tellApart,
 } from '../evidence/paxos-words.js';
 import { holdingsOf, postingsOf } from '../evidence/postings.js';
+import { txAt } from '../evidence/rows.js';
 import { step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
 import { hasTold, isChosen, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
@@ -47,10 +48,9 @@ export function onCatchUp(watch: Watch, row: number): void {
 /** A node carries out what was chosen. */
 export function onExecute(watch: Watch, row: number): void {
   const { history } = watch;
-  const body = history.body(row);
-  const [[instance] = []] = instancesOf([body]) ?? [];
+  const [[instance] = []] = instancesOf([history.body(row)]) ?? [];
   if (instance === undefined) return;
-  const tx = history.tx[row] < 0 ? String(body.tx) : history.txName(history.tx[row]);
+  const tx = String(txAt(history, row));
   const group = watch.groupOf(nodeAt(history, row));
   if (instance.phase === watch.ordered) judgeOrder(watch, row, group, instance);
   const polls = watch.pollsOf(group, instance);

@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { isNew, kept } from './kept.js';
 import { oncePerHistory } from './once-per-history.js';
 import type { Terms } from './orders.js';
-import { rowsOf } from './rows.js';
+import { rowsOf, txAt } from './rows.js';
 
 /** An account goes from one group to another at this row. */
 export interface Move {
@@ -30,10 +30,9 @@ export const holdersIn: (history: History) => HoldersInTime = oncePerHistory((hi
   const known = new Set<string>();
   for (const row of rowsOf(history, 'node', history.header.spec.postings?.move)) {
     const body = history.body(row);
-    const tx = history.tx[row] < 0 ? body.tx : history.txName(history.tx[row]);
     const [account, to] = [String(body.account), start.names.indexOf(String(body.to))];
     // Every node of both groups may tell of a move, some of them late: the first one counts.
-    if (!isNew(known, JSON.stringify([tx, account])) || to < 0) continue;
+    if (!isNew(known, JSON.stringify([txAt(history, row), account])) || to < 0) continue;
     const one = { row, account, from: ofAccount(account), to };
     moves.push(one);
     kept(byAccount, account, () => []).push(one);

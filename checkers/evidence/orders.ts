@@ -141,3 +141,9 @@ export function spellTerms({ does, tx, account, to, amount }: Omit<Terms, 'chang
 export function spellOrder(order: Order): string {
   return order.to === '' ? `${order.client}'s ${spellTerms(order)}` : spellTerms(order);
 }
+
+/** A transfer as its client asked for it, as far as one did. */
+export function spellTransfer(history: History, tx: string): string {
+  const order = ordersOf(history).get(tx);
+  return order === undefined ? `transfer ${tx}` : spellOrder(order);
+}

@@ -1,5 +1,5 @@
 import type { Block } from '../../src/history/block-hash.js';
-import { createFieldScanner, integerAt, valueAt } from '../../src/history/body-scan.js';
+import { createFieldScanner, integerAt } from '../../src/history/body-scan.js';
 import { createByteNames } from '../../src/history/byte-names.js';
 import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
@@ -8,7 +8,7 @@ import { holdersIn } from './holders.js';
 import { leavingOut, reportingNodes, unlessTwinsReport } from './left-out.js';
 import { nodeAt } from './lives.js';
 import { oncePerHistory } from './once-per-history.js';
-import { rowsOf } from './rows.js';
+import { rowsOf, txAt } from './rows.js';
 import { resultTellings } from './tellings.js';
 
 /** A node's report that it has changed its copy of an account for good. Numbers are NaN where it does not tell them. */
@@ -112,7 +112,7 @@ function readBlocks(history: History): Omit<Postings, 'reporting'> {
   return { all, malformed: reports.find(({ block }) => block === undefined)?.row ?? -1 };
 }
 
-const FIELDS = ['account', 'amount', 'change', 'version', 'balance', 'by', 'seq', 'tx'];
+const FIELDS = ['account', 'amount', 'change', 'version', 'balance', 'by', 'seq'];
 
 /** Reads events off their bytes, for they are many. */
 function readPostings(history: History): Omit<Postings, 'reporting'> {
@@ -138,13 +138,13 @@ function readPostings(history: History): Omit<Postings, 'reporting'> {
     if (sign === undefined) continue;
     fields.scan(row);
     const bytes = fields.bytes();
-    const [account, amount, change, version, balance, by, seq, tx] = fields.places;
+    const [account, amount, change, version, balance, by, seq] = fields.places;
     const changed = sign === 0 ? integerAt(bytes, change) : sign * integerAt(bytes, amount);
     const posting: Posting = {
       row,
       process: history.process[row],
       node: nodeAt(history, row),
-      tx: history.tx[row] < 0 ? String(valueAt(bytes, tx) ?? '') : history.txName(history.tx[row]),
+      tx: String(txAt(history, row) ?? ''),
       account: nameAt(account),
       amount: sign === 0 ? Math.abs(changed) : sign * changed,
       pays: sign === 0 ? changed < 0 : sign < 0,
@@ -211,11 +211,8 @@ export const holdingsOf: (history: History) => readonly Holding[] = oncePerHisto
     holdings.push({ does, row, process: history.process[row], node, group, tx, account });
   };
   for (const { row, tx, account } of postingsOf(history).all) add('post', row, tx, account);
-  for (const does of ['hold', 'release'] as const) {
-    for (const row of rowsOf(history, 'node', history.header.spec.postings?.[does])) {
-      const { tx, account } = history.body(row);
-      add(does, row, history.tx[row] < 0 ? tx : history.txName(history.tx[row]), account);
-    }
-  }
+  for (const does of ['hold', 'release'] as const)
+    for (const row of rowsOf(history, 'node', history.header.spec.postings?.[does]))
+      add(does, row, txAt(history, row), history.body(row).account);
   return holdings.sort((a, b) => a.row - b.row);
 });

@@ -8,6 +8,11 @@ export function rowsOf(history: History, v: Vantage, k: string | undefined): Int
   return kind < 0 ? NONE : byKind(history)[kind];
 }
 
+/** The transaction of an event: as the recorder has noted it, or else as its body names it, which may be anything. */
+export function txAt(history: History, row: number): unknown {
+  return history.tx[row] < 0 ? history.body(row).tx : history.txName(history.tx[row]);
+}
+
 const NONE = new Int32Array(0);
 
 const byKind: (history: History) => readonly Int32Array[] = oncePerHistory(({ kind, kinds, length }) => {

@@ -7,7 +7,7 @@ import { firstAbove } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { operationsOf } from './operations.js';
 import { ordersOf } from './orders.js';
-import { rowsOf } from './rows.js';
+import { rowsOf, txAt } from './rows.js';
 
 /** A balance that a node tells somebody, wherever it says so. */
 export interface Telling {
@@ -49,9 +49,8 @@ export const ownTellings: (history: History) => readonly Telling[] = oncePerHist
 });
 
 function readTellings(history: History, { operation, row, node, result }: Told, tellings: Telling[]): void {
-  const operations = operationsOf(history);
-  const invoke = operations.invoke[operation];
-  const name = history.tx[invoke] < 0 ? operations.asked(operation).tx : history.txName(history.tx[invoke]);
+  const invoke = operationsOf(history).invoke[operation];
+  const name = txAt(history, invoke);
   const tx = typeof name === 'string' ? name : '';
   // Who is asked again for the same transaction may say again what he said.
   const order = ordersOf(history).get(tx);

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { holdersIn } from '../evidence/holders.js';
 import { runCourse } from '../evidence/lives.js';
-import { ordersOf, spellOrder } from '../evidence/orders.js';
+import { ordersOf, spellTransfer } from '../evidence/orders.js';
 import { type Argument, createFindings } from '../verdict/findings.js';
 import { firstLifeEnd, whyLifeEnd } from '../verdict/preconditions.js';
 
@@ -10,7 +10,6 @@ export type Bank = ReturnType<typeof openBank>;
 
 export function openBank(history: History, counters: readonly string[]) {
   const findings = createFindings(history);
-  const orders = ordersOf(history);
   /** Row from which on money on its way may be forgotten, since a node was started again; -1: there is none. */
   const lifeEnd = history.header.spec.transit === undefined ? -1 : firstLifeEnd(history);
   /** Nodes of which something is wrong that makes their balances and totals wrong as well. */
@@ -18,7 +17,7 @@ export function openBank(history: History, counters: readonly string[]) {
   const counts: Record<string, number> = Object.fromEntries(counters.map((counter) => [counter, 0]));
   return {
     ...findings,
-    orders,
+    orders: ordersOf(history),
     holders: holdersIn(history),
     /** Row at which the system had come to rest, or -1. */
     rest: runCourse(history).settled,
@@ -29,11 +28,7 @@ export function openBank(history: History, counters: readonly string[]) {
     count(what: string): void {
       if (counts[what] !== undefined) counts[what]++;
     },
-    /** A transfer as its client asked for it, as far as one did. */
-    spell(tx: string): string {
-      const order = orders.get(tx);
-      return order === undefined ? `transfer ${tx}` : spellOrder(order);
-    },
+    spell: (tx: string) => spellTransfer(history, tx),
     /**
      * Tells of a violation that makes the balances of these nodes wrong, unless it showed after a node was started again that
      * may have forgotten money.

@@ -41,6 +41,21 @@ test.each([{ additionalProperties: false }, { propertyNames: { enum: ['n'] } }, 
   },
 );
 
+test.each<[object, string, string]>([
+  [{ required: ['n'] }, '{"m":1}', "it must have required property 'n'"],
+  [{ required: ['n'] }, '', "it must have required property 'n'"],
+  [{ properties: { n: { minimum: 1 } } }, '{"n":1,"n":0}', 'n must be >= 1'],
+  [{ properties: { n: { multipleOf: 1, maximum: 1 } } }, '{"n":2}', 'n must be <= 1'],
+  [{ additionalProperties: false, properties: { n: {} } }, '{"m":1}', 'it must NOT have additional properties'],
+  [{}, '{"n":[0.5]}', 'the number at n.0 is not a whole number below 2^53'],
+])('what is wrong by %j with %s is found after many bodies that were right', (schema, wrong, problem) => {
+  const bodies = [...Array.from({ length: 1000 }, () => '{"n":1,"kind":"noted"}'), wrong];
+  const lines = bodies.map((body) => ({ v: 'node' as const, k: 'noted', node: 'n1', ...(body !== '' && { body }) }));
+  const findings = createFindings(historyFrom({}, lines));
+  const problems = bodies.map((_, row) => problemIn(findings, row, 'noted', schema));
+  expect([problems.findIndex((one) => one !== undefined), problems.at(-1)]).toEqual([1000, problem]);
+});
+
 test('a number is whole and safe, however deep it lies', () => {
   expect(problemOf({ a: null, b: [{ c: 2 ** 53 - 1 }, { c: 2 ** 53 }] }, {})).toBe(
     'the number at b.1.c is not a whole number below 2^53',

@@ -1,14 +1,13 @@
 import { valueAt } from '../../src/history/body-scan.js';
-import type { History } from '../../src/history/history.js';
 import { isNew, kept } from '../evidence/kept.js';
 import { runCourse } from '../evidence/lives.js';
 import { sum } from '../evidence/numbers.js';
-import { ordersOf, spellOrder } from '../evidence/orders.js';
+import { spellTransfer } from '../evidence/orders.js';
 import { postingsOf } from '../evidence/postings.js';
 import { step } from '../verdict/findings.js';
 import type { Step } from '../verdict/verdict.js';
-import type { Evidence, Node, Trial } from './evidence.js';
-import { crossingAt, type Link, mayBeAbsent, type Part, spellSend } from './evidence.js';
+import type { Evidence, Link, Node, Part, Trial } from './evidence.js';
+import { crossingAt, mayBeAbsent, spellSend } from './evidence.js';
 
 /** Transfers that the receiver had consumed when it recorded, and that were sent after the sender's record (`cut`). */
 function judgeCut({ evidence, snapshot, blame }: Trial, link: Link): void {
@@ -112,11 +111,6 @@ function misdeedsOf({ history, channels }: Evidence, node: Node): { did: string;
     const how = !isFirst ? ' twice' : pays ? ' and not sent it' : ', which nobody had sent';
     return [{ did: `${pays ? 'debited' : 'credited'} ${spellTransfer(history, tx)}${how}`, row, change }];
   });
-}
-
-function spellTransfer(history: History, tx: string): string {
-  const order = ordersOf(history).get(tx);
-  return order === undefined ? `transfer ${tx}` : spellOrder(order);
 }
 
 /**
