@@ -1,5 +1,6 @@
 import type { ConsensusSpec } from '../src/history/header.js';
 import type { History } from '../src/history/history.js';
+import { holdersIn } from './evidence/holders.js';
 import { kept } from './evidence/kept.js';
 import { lifeEnds, nameOf, nodeAt } from './evidence/lives.js';
 import { ballotOf, instancesOf } from './evidence/paxos-words.js';
@@ -143,7 +144,10 @@ function createRecoveries(findings: FindingsBuilder, disks: Disks, counts: { rec
     }
     for (const [account, { tx, version, row: at }] of owed.get(participant) ?? []) {
       const found = known.get(account);
-      if (!(version > (found?.version ?? 0))) continue;
+      const hasLeft = holdersIn(history)
+        .movesOf(account)
+        .some((move) => move.row > at && move.row < row);
+      if (hasLeft || !(version > (found?.version ?? 0))) continue;
       return findings.tell('lost', () => [
         `${name} does not know of ${tx} any more, which ${participant} had carried out and synced before it fell`,
         step(`${participant} carries out ${tx}`, at),

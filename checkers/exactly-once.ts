@@ -3,15 +3,15 @@ import { whyBehind } from './causes/behind.js';
 import { loggedBy, onceOnLeader } from './causes/logged.js';
 import { whyStuck } from './causes/stuck.js';
 import { answersOf, isTurnedAway, resultsOf } from './evidence/answers.js';
+import { concerns } from './evidence/concerned.js';
 import { finalPhase, type OutcomeAnswer } from './evidence/final-phase.js';
-import { concerns } from './evidence/holders.js';
 import { grouped, isNew, kept } from './evidence/kept.js';
 import { reportingNodes } from './evidence/left-out.js';
 import { isAlive, livingNodes, nameOf, nodeAt, runCourse } from './evidence/lives.js';
 import { operationsOf } from './evidence/operations.js';
 import { changeOf, deniedAt, type Order, ordersOf, spellOrder, spellTerms } from './evidence/orders.js';
 import { entryOf, type Posting, postingsOf } from './evidence/postings.js';
-import { rowsOf } from './evidence/rows.js';
+import { rowsOf, txAt } from './evidence/rows.js';
 import { type Checker, type Findings, liveness, safety } from './verdict/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupported, withCause } from './verdict/findings.js';
 import { whyNotFinal } from './verdict/preconditions.js';
@@ -120,13 +120,23 @@ function readHeld(findings: FindingsBuilder): Held {
       );
     const why = whyUninvited(posting, order);
     if (why === undefined || !isNew(told, `uninvited ${tx}`)) continue;
-    findings.tell('uninvited', () => [
-      `${nameOf(history, process)} changed ${account} by ${change} for ${tx}, but ${why}`,
-      step('what the client asked for', order?.row ?? -1),
-      step(`${node} applied a change of ${change}`, row),
-    ]);
+    findings.tell('uninvited', () => {
+      const asked = order?.row ?? invokeOf(history, tx);
+      const but = order === undefined && asked >= 0 ? 'its client had named no "amount"' : why;
+      return [
+        `${nameOf(history, process)} changed ${account} by ${change} for ${tx}, but ${but}`,
+        step('what the client asked for', asked),
+        step(`${node} applied a change of ${change}`, row),
+      ];
+    });
   }
   return held;
+}
+
+/** Row at which a client first asked for anything under this name, or -1. */
+function invokeOf(history: History, tx: string): number {
+  const { invoke, isHarness } = operationsOf(history);
+  return invoke.find((row, operation) => !isHarness(operation) && txAt(history, row) === tx) ?? -1;
 }
 
 function spellEntry({ by, seq, account, version, balance }: Posting): string {

@@ -1,6 +1,7 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { answersOf, isTurnedAway } from '../evidence/answers.js';
+import { groupsFor } from '../evidence/concerned.js';
 import { finalPhase } from '../evidence/final-phase.js';
 import { holdersIn } from '../evidence/holders.js';
 import { kept } from '../evidence/kept.js';
@@ -65,11 +66,11 @@ export const transactionsOf: (history: History) => ReadonlyMap<string, Transacti
   const all = new Map<string, Transaction>();
   const { atomicCommit } = history.header.spec;
   if (atomicCommit === undefined) return all;
-  const { ofAccount, ofNode } = holdersIn(history);
+  const { ofNode } = holdersIn(history);
   const transactionOf = (tx: string) => kept(all, tx, () => ({ tx, concerned: [], deeds: [] }));
-  for (const { tx, account, to, row } of ordersOf(history).values()) {
-    const concerned = [...new Set([account, to].map((name) => ofAccount(name, row)))].filter((group) => group >= 0);
-    if (concerned.length > 1) transactionOf(tx).concerned = concerned;
+  for (const order of ordersOf(history).values()) {
+    const concerned = groupsFor(history, order).filter((group) => group >= 0);
+    if (concerned.length > 1) transactionOf(order.tx).concerned = concerned;
   }
   const messages = new Map(MESSAGES.map((does) => [history.typeOf(atomicCommit[does] ?? ''), does]));
   messages.delete(-1);

@@ -1,6 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { type Deed, first, shown, type Transaction, transactionsOf } from '../atomic-commit/transactions.js';
 import { nameBallot, type Poll, stepOf } from '../consensus/watch.js';
+import { groupsFor } from '../evidence/concerned.js';
 import { holdersIn } from '../evidence/holders.js';
 import { nodeAt } from '../evidence/lives.js';
 import { operationsOf } from '../evidence/operations.js';
@@ -40,7 +41,7 @@ export function whyStuck(history: History, tx: string, end = history.length): Ar
   const [trail, order] = [trailOf(history), ordersOf(history).get(tx)];
   if (trail === undefined || order === undefined) return undefined;
   const { watch } = trail;
-  const groups = [...new Set([order.account, order.to].map((name) => holdersIn(history).ofAccount(name)))];
+  const groups = groupsFor(history, order);
   // Where leaders do not tell their own votes, nobody knows what was chosen.
   if (groups.some((group) => group < 0 || watch.silent.has(group))) return undefined;
   const deeds = (transactionsOf(history).get(order.tx)?.deeds ?? []).filter(({ row }) => row < end);
@@ -103,7 +104,7 @@ export function whyWaiting(history: History, operation: number, end: number): Ar
 function waitedFor(history: History, operation: number, end: number): Argument | undefined {
   const { tx, account, amount } = operationsOf(history).asked(operation);
   if (amount !== undefined) return whyStuck(history, String(tx), end);
-  const [trail, group] = [trailOf(history), holdersIn(history).ofAccount(String(account))];
+  const [trail, group] = [trailOf(history), holdersIn(history).ofAccount(String(account), end)];
   if (trail === undefined || group < 0 || trail.watch.silent.has(group)) return undefined;
   const leader = trail.leaderAt(group, end);
   if (leader === undefined) return [`nobody ever came to lead ${trail.watch.nameCluster(group)}`];

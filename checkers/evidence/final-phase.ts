@@ -9,8 +9,8 @@ export interface Dump {
   rows: number[];
   /** Whether it has told all its accounts. */
   whole: boolean;
-  /** Whether its last page promises more, and has brought no new account. */
-  isStuck?: boolean;
+  /** What is wrong with a page of it, as a clause. */
+  flaw?: string;
   accounts: Map<string, Entry>;
   /** Changes that it holds for transactions of which it does not know the end. They are in no balance. */
   held: { tx: string; account: string; change: number }[];
@@ -18,6 +18,7 @@ export interface Dump {
 
 /** An account as a node tells it at the end. */
 export interface Entry {
+  /** NaN in a bank that tells balances alone. */
   version: number;
   balance: number;
   row: number;
@@ -63,7 +64,7 @@ export const finalPhase = oncePerHistory((history) => {
     if (operations.ending[i] !== OK) {
       const why = end < 0 ? 'no answer' : history.why(end) || 'info';
       final.unanswered.push({ row, node, asked, why });
-    } else if (asked === 'dump') addPage(dumps.get(node)!, operations.result(i), end);
+    } else if (asked === 'dump') addPage(history, dumps.get(node)!, operations.result(i), end);
     else {
       const { tx, outcome } = operations.result(i);
       const known = outcome === 'applied' || outcome === 'never' ? outcome : 'unknown';
@@ -82,19 +83,31 @@ function hasAll(history: History, { node, accounts }: Dump): boolean {
   return own.length > 0 && own.every((account) => accounts.has(account));
 }
 
-function addPage(dump: Dump, { accounts, more, held }: Record<string, unknown>, row: number): void {
+function addPage(
+  { header }: History,
+  dump: Dump,
+  { accounts, more, held }: Record<string, unknown>,
+  row: number,
+): void {
   const known = dump.accounts.size;
-  dump.rows.push(row);
+  const page = `page ${dump.rows.push(row)} of ${dump.node}'s dump`;
+  const lacks = (fields: string) =>
+    Object.assign(dump, { whole: false, flaw: `${page} has an entry without ${fields}` });
+  const untold = header.spec.observation === 'balance-only' ? Number.NaN : undefined;
   dump.whole = more === false;
+  if (!Array.isArray(accounts)) dump.flaw = `${page} has no list of "accounts"`;
   for (const entry of Array.isArray(accounts) ? accounts : []) {
-    const { account, version, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
-    if (typeof account !== 'string' || typeof version !== 'number' || typeof balance !== 'number') dump.whole = false;
+    const { account, version = untold, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
+    if (typeof account !== 'string') lacks('a text as its "account"');
+    else if (typeof version !== 'number') lacks('a number as its "version"');
+    else if (typeof balance !== 'number') lacks('a number as its "balance"');
     else dump.accounts.set(account, { version, balance, row, seen, also });
   }
-  dump.isStuck = more === true && dump.accounts.size === known;
+  if (more === true && dump.accounts.size === known) dump.flaw ??= `${page} has no new account, and says "more"`;
   for (const one of Array.isArray(held) ? held : []) {
     const { tx, account, change } = (one ?? {}) as Record<string, unknown>;
-    if (typeof tx !== 'string' || typeof account !== 'string' || typeof change !== 'number') dump.whole = false;
-    else dump.held.push({ tx, account, change });
+    const isWhole = typeof tx === 'string' && typeof account === 'string' && typeof change === 'number';
+    if (isWhole) dump.held.push({ tx, account, change });
+    else lacks('"tx", "account" and "change" in what is "held"');
   }
 }

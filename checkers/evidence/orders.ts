@@ -44,6 +44,7 @@ export const ordersOf: (history: History) => ReadonlyMap<string, Order> = oncePe
   const orderOf: (Order | undefined)[] = [];
   for (let i = 0; i < operations.count; i++) {
     const terms = operations.isHarness(i) ? undefined : termsOf(history, operations.asked(i));
+    if (terms?.tx === '') terms.tx = history.txName(history.tx[operations.invoke[i]]);
     if (terms === undefined || terms.tx === '') continue;
     let order = orders.get(terms.tx);
     if (order === undefined) {

@@ -5,6 +5,7 @@ import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { finalPhase } from './final-phase.js';
 import { holdersIn } from './holders.js';
+import { isNew, kept } from './kept.js';
 import { leavingOut, reportingNodes, unlessTwinsReport } from './left-out.js';
 import { nodeAt } from './lives.js';
 import { oncePerHistory } from './once-per-history.js';
@@ -43,9 +44,23 @@ export interface Postings {
 
 /** All that nodes report of accounts, in whichever of the forms that a spec names. */
 export const postingsOf: (history: History) => Postings = oncePerHistory((history) => {
-  const { all, malformed } = history.header.spec.hashChain === undefined ? readPostings(history) : readBlocks(history);
-  return { all, malformed, reporting: reportingOf(history, all, malformed) };
+  const read = history.header.spec.hashChain === undefined ? readPostings(history) : readBlocks(history);
+  const all = withoutRetold(history, read.all);
+  return { all, malformed: read.malformed, reporting: reportingOf(history, all, read.malformed) };
 });
+
+/** Who is handed an account may tell how it has come to be as it is: that changes nothing a second time. */
+function withoutRetold(history: History, all: readonly Posting[]): readonly Posting[] {
+  const { moves, movesOf, ofNode } = holdersIn(history);
+  if (moves.length === 0) return all;
+  const made = new Map<string, { row: number; group: number; by: Set<string> }>();
+  return all.filter(({ row, node, tx, account, version, change, balance }) => {
+    const group = ofNode(node);
+    const first = kept(made, `${tx} ${account} ${version} ${change} ${balance}`, () => ({ row, group, by: new Set() }));
+    const isOwn = isNew(first.by, node) && first.group === group;
+    return isOwn || !movesOf(account).some((move) => move.to === group && move.row > first.row);
+  });
+}
 
 /**
  * Who never told of a change, and has other balances at the end than at the start, leaves these events out: local events are
@@ -58,12 +73,19 @@ function reportingOf(history: History, all: readonly Posting[], malformed: numbe
   if (all.length === 0) return new Set();
   if (malformed >= 0) return reportingNodes(history);
   const posting = new Set(all.map(({ node }) => node));
-  const idle = finalPhase(history).dumps.filter(({ node }) => !posting.has(node));
-  const changed = idle.filter(({ accounts }) => [...accounts.values()].some(({ version }) => version > 0));
+  const moved = all.filter(({ account }) => holdersIn(history).movesOf(account).length > 0);
+  /** What others have made of an account before they handed it over is no change of one's own. */
+  const handed = new Set(moved.map(({ account, version, balance }) => `${account} ${version} ${balance}`));
+  const idle = finalPhase(history).dumps.flatMap(({ node, accounts }) => {
+    if (posting.has(node)) return [];
+    const own = [...accounts].filter(([name, { version, balance }]) => !handed.has(`${name} ${version} ${balance}`));
+    return { node, accounts: own };
+  });
+  const changed = idle.filter(({ accounts }) => accounts.some(([, { version }]) => version > 0));
   const kind = spec.writeSets?.apply ?? spec.postings?.post ?? spec.hashChain?.append ?? '';
   const untold = unlessTwinsReport(history, kind, new Set(changed.map(({ node }) => node)));
   for (const { node, accounts } of idle)
-    if ([...accounts].some(([name, { balance }]) => balance !== (start[name] ?? 0))) untold.add(node);
+    if (accounts.some(([name, { balance }]) => balance !== (start[name] ?? 0))) untold.add(node);
   return new Set([...reportingNodes(history)].filter((node) => !untold.has(node)));
 }
 

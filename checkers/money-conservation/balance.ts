@@ -20,6 +20,8 @@ export interface Due {
   by: string;
   /** What may have gone wrong. */
   changes: () => readonly Change[];
+  /** Where so much that it lacks may have gone, as the end of a sentence. */
+  surplus?: (amount: number) => Argument | undefined;
 }
 
 /** A change of an account that may explain why its balance is wrong. */
@@ -56,13 +58,15 @@ export function judgeBalance(bank: Bank, telling: Told, due: Due): boolean {
   }
   tellBalance(bank, telling, () => {
     const [explained, ...steps] = perhaps.length > 0 ? [''] : explain(bank, balance - due.balance, due.changes(), tx);
+    const [there = '', ...shown] = due.surplus?.(due.balance - balance) ?? [];
     const possible = due.possible ?? sumsOf(perhaps, MOST_TOLD)?.map((sum) => due.balance + sum);
     const after = (as === 'made' || as === 'event') && tx !== '' ? ` after ${bank.spell(tx)}` : '';
     const at = (number: number | undefined, isTold: boolean) => (isTold ? ` at version ${number}` : '');
     const back = firstReturnOf(bank.history, node);
     return [
-      `${whoTells(bank, telling)} that account ${account} holds ${balance}${at(version, hasVersion)}${after}; ${due.by} make that ${possible?.join(' or ') ?? 'impossible'}${at(due.version, !isVersion)}${explained}`,
+      `${whoTells(bank, telling)} that account ${account} holds ${balance}${at(version, hasVersion)}${after}; ${due.by} make that ${possible?.join(' or ') ?? 'impossible'}${at(due.version, !isVersion)}${explained}${there}`,
       ...steps,
+      ...shown,
       step(`${node} began again, which its system does not promise to withstand`, back < row ? back : -1),
       step(`what ${node} tells`, row),
     ];

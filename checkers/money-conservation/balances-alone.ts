@@ -4,16 +4,22 @@ import { sum } from '../evidence/numbers.js';
 import { FAIL, OK, operationsOf } from '../evidence/operations.js';
 import { termsOf } from '../evidence/orders.js';
 import { rowsOf } from '../evidence/rows.js';
+import { resultTellings } from '../evidence/tellings.js';
+import { whyNotFinal } from '../verdict/preconditions.js';
 import { type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeCovered } from './overdraft.js';
 import { judgeRefused } from './refusal.js';
+import { createOrders } from './silent-nodes.js';
+import { judgeTotals } from './total.js';
 
 /** One operation of a bank as its client knows it. */
 interface BankOperation {
   /** The node asked. */
   node: string;
   account: string;
+  /** Who is paid, where it is a transfer; else ''. */
+  to: string;
   tx: string;
   /** What it was to change the account by; 0: it reads. */
   change: number;
@@ -38,7 +44,7 @@ interface Account {
 const MOST_SUSPECTS = 1000;
 
 /**
- * Replicas of one account each, of which a client learns nothing but balances. What a balance must contain is what had
+ * Replicas of accounts of which a client learns nothing but balances. What a balance must contain is what had
  * been written at that very replica, and what had been written anywhere before the system last came to rest; it may
  * contain whatever else was asked for by then. Whether some such choice gives the number is SUBSET-SUM: exact while the
  * choice is small, by bounds beyond that, and honestly ambiguous in between.
@@ -50,16 +56,34 @@ export function judgeBalancesAlone(bank: Bank): void {
     kept(accounts, name, () => ({ everywhere: history.header.accounts[name] ?? 0, known: [], recent: [] }));
   const operations = readOperations(history);
   const ended = operations.filter(({ row }) => row < history.length);
+  // No replica is known to have a credit before the system has come to rest.
+  const credits = operations
+    .filter(({ to }) => to !== '')
+    .map((one) => ({ ...one, node: '', account: one.to, change: -one.change }));
   const inTime = [
-    ...operations.map((one) => ({ row: one.begin, act: () => begin(accountOf(one.account), one) })),
+    ...[...operations, ...credits].map((one) => ({ row: one.begin, act: () => begin(accountOf(one.account), one) })),
     ...ended.map((one) => ({ row: one.row, act: () => judge(bank, accountOf(one.account), one) })),
     ...Array.from(rowsOf(history, 'run', 'settled'), (row) => ({ row, act: () => settle(accounts, row) })),
   ];
   for (const { act } of inTime.sort((a, b) => a.row - b.row)) act();
+  const changes = operations.filter(({ change }) => change !== 0);
+  if (changes.length > 0 && changes.every(({ tx, to }) => to !== '' && bank.orders.has(tx))) judgeEnd(bank);
   if (counts.transfers === 0 && counts.balances > 0)
     bank.unjudged('balance', 'vacuous', 'no money was moved: the balances are those of the start');
   if (counts.balances === 0 && counts.transfers > 0)
     bank.unjudged('balance', 'vacuous', 'no balance was told: that money was moved does not show');
+}
+
+/** Where all money goes from account to account, all of it is in the dumps. */
+function judgeEnd(bank: Bank): void {
+  const { history, rest } = bank;
+  const dueOf = createOrders(bank);
+  const told = resultTellings(history).filter(({ as, row }) => as === 'dump' && row > rest);
+  for (const telling of whyNotFinal(history) === undefined ? told : []) {
+    bank.count('balances');
+    judgeBalance(bank, telling, dueOf(telling));
+  }
+  judgeTotals(bank);
 }
 
 function begin({ recent }: Account, operation: BankOperation): void {
@@ -120,14 +144,16 @@ function readOperations(history: History): BankOperation[] {
   const [only = ''] = Object.keys(history.header.accounts);
   return Array.from(operations.invoke, (begin, i): BankOperation => {
     const { at, account, tx } = operations.asked(i);
+    const terms = termsOf(history, operations.asked(i));
     const told = operations.result(i);
     const ending = operations.ending[i];
     const word = told.result === 'refused' || told.result === 'read' ? told.result : 'applied';
     return {
       node: typeof at === 'string' ? at : '',
-      account: typeof account === 'string' ? account : only,
+      account: terms?.account || (typeof account === 'string' ? account : only),
+      to: terms?.to ?? '',
       tx: typeof tx === 'string' ? tx : `of event ${begin}`,
-      change: termsOf(history, operations.asked(i))?.change ?? 0,
+      change: terms?.change ?? 0,
       begin,
       row: ending === OK || ending === FAIL ? operations.end[i] : Number.POSITIVE_INFINITY,
       result: ending === OK ? word : ending === FAIL ? 'failed' : '',

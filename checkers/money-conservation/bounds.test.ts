@@ -87,7 +87,9 @@ describe('a payment that nobody answered', () => {
   });
 
   test('is named where it is denied and shows in a balance', () => {
-    expect(ends(3, 'never')[0]).toMatch(/as if transfer c2-1 \(a pays b 3\) had been debited as well$/);
+    expect(ends(3, 'never')[0]).toMatch(
+      /as if transfer c2-1 \(a pays b 3\) had been debited as well; account b holds 3 too much$/,
+    );
   });
 });
 

@@ -29,7 +29,8 @@ export function judgeChain(bank: Bank): void {
   const { transit, postings, hashChain } = history.header.spec;
   const { malformed } = postingsOf(history);
   if (malformed >= 0) {
-    const what = hashChain === undefined ? 'change' : 'block';
+    const fields = postings === undefined ? '' : ': texts "tx" and "account", whole numbers "change" and "version"';
+    const what = hashChain === undefined ? `change${fields}` : 'block';
     const why = `event ${malformed} of ${nodeAt(history, malformed)} does not have the fields of a ${what}`;
     bank.unjudged(BY_REPORTS, 'unsupported', why);
   }

@@ -1,5 +1,6 @@
 import { createFieldScanner, integerAt } from '../../src/history/body-scan.js';
 import type { History } from '../../src/history/history.js';
+import { groupFor } from '../evidence/concerned.js';
 import { consumptionOf } from '../evidence/consumption.js';
 import { fatesOf } from '../evidence/fates.js';
 import { finalPhase } from '../evidence/final-phase.js';
@@ -10,7 +11,7 @@ import { changeOf, deniedAt, type Order, ordersOf } from '../evidence/orders.js'
 import { type Posting, postingsOf } from '../evidence/postings.js';
 import { rowsOf } from '../evidence/rows.js';
 import { step } from '../verdict/findings.js';
-import { whyNotFinal } from '../verdict/preconditions.js';
+import { whyBlocked, whyNotFinal } from '../verdict/preconditions.js';
 import type { Bank } from './bank.js';
 
 /** One transfer on its way from account to account, by its name. Rows are in the order of the history. */
@@ -100,6 +101,7 @@ export function judgeJourneys(bank: Bank): void {
     judgeTwice(bank, 'sent', journey);
     judgeTwice(bank, 'credited', journey);
     judgeAccounts(bank, journey);
+    if (history.header.groups !== undefined) judgeGroups(bank, journey);
     judgeHalves(bank, journey);
     if (history.header.spec.transit === undefined) continue;
     judgeArrival(bank, journey);
@@ -184,6 +186,21 @@ function judgeAccounts(bank: Bank, { tx, order, debits, sends, credits }: Journe
   ]);
 }
 
+/** Only the group that holds an account changes it. */
+function judgeGroups(bank: Bank, { tx, order, debits, credits }: Journey): void {
+  if (order === undefined) return;
+  const { names, ofNode } = bank.holders;
+  const holderOf = ({ account }: Posting) => groupFor(bank.history, order, account);
+  const stray = [...debits, ...credits].find((one) => holderOf(one) >= 0 && holderOf(one) !== ofNode(one.node));
+  if (stray === undefined) return;
+  const { node, account, pays, row } = stray;
+  bank.blame(pays ? 'debit' : 'credit', [node], () => [
+    `${bank.spell(tx)} was ${pays ? 'debited' : 'credited'} at ${node} of ${names[ofNode(node)]}, but ${names[holderOf(stray)]} holds account ${account}`,
+    step('the client asked', order.row),
+    step(`${node} changes ${account}`, row),
+  ]);
+}
+
 /** At rest, what has happened to one half of a transfer has happened to the other. */
 function judgeHalves(bank: Bank, { tx, order, debits, sends, credits }: Journey): void {
   const { history, holders, rest } = bank;
@@ -207,10 +224,10 @@ function judgeHalves(bank: Bank, { tx, order, debits, sends, credits }: Journey)
       tell({ ...taken, node: taken.to, row: taken.consumed }, 'taken', 'credited', 'credit', 'there');
     return;
   }
-  if (order === undefined || order.to === '' || order.account === order.to || whyNotFinal(history) !== undefined)
-    return;
-  const isHeard = (account: string) => holders.nodes[holders.ofAccount(account)]?.some(reports);
-  const placeOf = (account: string) => `in ${holders.names[holders.ofAccount(account)] || 'any node'}`;
+  if (order === undefined || order.to === '' || order.account === order.to) return;
+  if (debits.length * credits.length > 0 || (whyNotFinal(history) ?? whyBlocked(history))) return;
+  const isHeard = (account: string) => holders.nodes[groupFor(history, order, account)]?.some(reports);
+  const placeOf = (account: string) => `in ${holders.names[groupFor(history, order, account)] || 'any node'}`;
   if (credits.length === 0 && isHeard(order.to)) tell(debits[0], 'debited', 'credited', 'credit', placeOf(order.to));
   if (debits.length === 0 && isHeard(order.account))
     tell(credits[0], 'credited', 'debited', 'debit', placeOf(order.account));

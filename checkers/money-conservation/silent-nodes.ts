@@ -4,7 +4,7 @@ import { kept } from '../evidence/kept.js';
 import { sum } from '../evidence/numbers.js';
 import { changeOf, deniedAt } from '../evidence/orders.js';
 import type { Telling } from '../evidence/tellings.js';
-import { step } from '../verdict/findings.js';
+import { type Argument, step } from '../verdict/findings.js';
 import { firstForgetting, whyBlocked, whyNotFinal } from '../verdict/preconditions.js';
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
@@ -105,14 +105,28 @@ export function createOrders({ history, orders }: Bank): (told: Pick<Telling, 'n
       else perhaps.push(change);
     }
   }
-  return ({ node, account }) => {
+  const { dumps } = finalPhase(history);
+  /** The first account that holds exactly so much too much. */
+  function surplus(amount: number): Argument | undefined {
+    for (const { node, accounts } of amount > 0 ? dumps : []) {
+      for (const [account, { balance, row }] of accounts) {
+        const due = dueOf({ node, account });
+        if (due.perhaps!.length === 0 && balance - due.balance === amount)
+          return [`; account ${account} holds ${amount} too much`, step(`${node} tells ${balance} of ${account}`, row)];
+      }
+    }
+    return undefined;
+  }
+  function dueOf({ node, account }: Pick<Telling, 'node' | 'account'>): Due {
     const { done, perhaps, denied } = known.get(account) ?? { done: [], perhaps: [], denied: [] };
-    const dump = finalPhase(history).dumps.find((one) => one.node === node);
+    const dump = dumps.find((one) => one.node === node);
     const held = dump === undefined ? 0 : heldForDone(history, dump, account);
     const start = (history.header.accounts[account] ?? 0) - held;
     const balance = start + sum(done.map(({ change }) => change));
-    return { balance, perhaps, by: 'the transfers that were carried out', changes: () => [...done, ...denied] };
-  };
+    const changes = () => [...done, ...denied];
+    return { balance, perhaps, by: 'the transfers that were carried out', changes, surplus };
+  }
+  return dueOf;
 }
 
 /** So many messages are gone through for each balance that is told before the end. */

@@ -1,6 +1,7 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import type { Checker, Findings, Patience } from './checker.js';
+import { NO_REST } from './preconditions.js';
 import type { Unjudged, UnknownReason, Verdict } from './verdict.js';
 
 /**
@@ -24,7 +25,7 @@ export function judge(
       ...(certificate !== undefined && { certificate }),
     };
   const { reason, because } = open;
-  const remedy = remedyFor(because.reason, checker, history.header, findings);
+  const remedy = remedyFor(because, checker, history.header, findings);
   return { ...base, verdict: 'unknown', reason, why: because.why, ...(remedy !== undefined && { remedy }) };
 }
 
@@ -65,11 +66,12 @@ export const REMEDIES: Partial<Record<UnknownReason, string>> = {
 
 /** The same for every reason. Of what never happened, the reason says it. */
 function remedyFor(
-  reason: UnknownReason,
+  { reason, why }: Undecided['because'],
   { evidence }: Checker,
   { system, host }: Header,
   { misplaced }: Findings,
 ): string | undefined {
+  if (host === 'import' && why === NO_REST) return 'it would show with {"v":"run","k":"settled"} before the dumps';
   if (reason === 'vacuous' || REMEDIES[reason] !== undefined) return REMEDIES[reason];
   if (reason === 'unsupported' && misplaced)
     return host === 'import' ? undefined : `leave this check out, it is not for ${system}`;

@@ -28,13 +28,13 @@ export function takenForGranted({ system }: Header, what: string, row: number): 
   return `${what} (event ${row}), and ${system} takes for granted that this does not happen`;
 }
 
+export const NO_REST = 'the history does not say that the system came to rest';
+
 /** Why nothing can be said about the state at rest, if so. */
 export function whyNotFinal(history: History): ['precondition' | 'incomplete-history', string] | undefined {
   const beyond = tolerancePrecondition(history.header);
   if (beyond !== undefined) return ['precondition', beyond];
-  if (runCourse(history).settled === -1)
-    return ['incomplete-history', 'the history does not say that the system came to rest'];
-  return undefined;
+  return runCourse(history).settled === -1 ? ['incomplete-history', NO_REST] : undefined;
 }
 
 /**

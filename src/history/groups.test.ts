@@ -41,23 +41,33 @@ test('each group has bearers of a role of its own', () => {
 test.each([
   ['format 1 with groups', { format: 1 as const }, /format 1 with groups/],
   ['format 2 without groups', { groups: undefined }, /format 2 without groups/],
-  ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /the node n4 is in 0 groups/],
-  ['a node in two groups', { groups: { ...TWO, g3: { nodes: ['n1'], accounts: [] } } }, /the node n1 is in 2 groups/],
+  ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /the node n4 is in no group/],
+  [
+    'a node in two groups',
+    { groups: { ...TWO, g3: { nodes: ['n1'], accounts: [] } } },
+    /the node n1 is in g1 and in g3/,
+  ],
   ['a node that there is not', { nodes: ['n1', 'n2'] }, /a group has n3, which is no node/],
   ['an account in no group', { accounts: { 6001: 10 } }, /the account 6001 is held by no group/],
   [
     'a name in two groups',
     { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['fees'] } } },
-    /the account fees is held by two groups/,
+    /the account fees is held twice, by g1 and by g2/,
   ],
   [
     'a name in a range',
     { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['17'] } } },
-    /the account 17 is held by two groups/,
+    /the account 17 is held twice, by g1 and by g2/,
   ],
   [
     'ranges that overlap',
     { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['2999..4000'] } } },
-    /the account 2999 is held by two groups/,
+    /the account 2999 is held twice, by g1 and by g2/,
   ],
+  ['a range among the accounts', { accounts: { '1..6': 10 } }, /"accounts" names each by itself/],
+  ...['3-4', '3...4', '4..3'].map((range): [string, Partial<Header>, RegExp] => [
+    `the range ${range}`,
+    { accounts: { 3: 10 }, groups: { g1: { nodes: ['n1', 'n2', 'n3'], accounts: ['1..2', range] } } },
+    new RegExp(`the account 3 is held by no group, and "${range}" is neither an account nor a range`),
+  ]),
 ])('refused: %s', (_, header, message) => expect(() => headed(header)).toThrow(message));

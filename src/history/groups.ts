@@ -52,24 +52,50 @@ export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' 
 export function groupsProblem({ format, groups, nodes, accounts }: Header): [string, string] | undefined {
   if ((groups === undefined) !== (format !== GROUPED_FORMAT))
     return groups === undefined
-      ? [`this is a history of format ${format} without groups`, 'its header should say who holds which accounts']
+      ? [
+          `this is a history of format ${format} without groups`,
+          'its header should say under "groups" who holds which accounts',
+        ]
       : [`this is a history of format ${format} with groups`, `with groups it has format ${GROUPED_FORMAT}`];
   if (groups === undefined) return undefined;
-  const places = new Map(nodes.map((name) => [name, 0]));
-  for (const name of Object.values(groups).flatMap((group) => group.nodes)) {
-    if (!places.has(name)) return [`a group has ${name}, which is no node`, 'every node is in one group'];
-    places.set(name, places.get(name)! + 1);
+  const all = Object.entries(groups);
+  const stranger = all.flatMap(([, group]) => group.nodes).find((name) => !nodes.includes(name));
+  if (stranger !== undefined) return [`a group has ${stranger}, which is no node`, 'every node is in one group'];
+  for (const node of nodes) {
+    const among = all.flatMap(([name, group]) => group.nodes.filter((one) => one === node).map(() => name));
+    const where = among.length === 0 ? 'no group' : among.join(' and in ');
+    if (among.length !== 1) return [`the node ${node} is in ${where}`, 'every node is in one group'];
   }
-  const node = nodes.find((name) => places.get(name) !== 1);
-  if (node !== undefined) return [`the node ${node} is in ${places.get(node)} groups`, 'every node is in one group'];
-  const ranges = createRanges(Object.values(groups).map((group) => group.accounts));
-  const account = ranges.shared ?? Object.keys(accounts).find((name) => ranges.find(name) < 0);
-  return account === undefined
-    ? undefined
-    : [
-        `the account ${account} is held by ${ranges.shared === undefined ? 'no group' : 'two groups'}`,
-        'every account is held by one group; a range reads 1..2500',
-      ];
+  return accountsProblem(all, Object.keys(accounts));
+}
+
+function accountsProblem(
+  groups: [string, { accounts: readonly string[] }][],
+  accounts: string[],
+): [string, string] | undefined {
+  const { shared, find } = createRanges(groups.map(([, group]) => group.accounts));
+  const hint = 'every account is held by one group; a range reads 1..2500';
+  if (shared !== undefined) {
+    const holders = groups
+      .filter(([, group]) => createRanges([group.accounts]).find(shared) >= 0)
+      .map(([name]) => name);
+    return [`the account ${shared} is held twice, by ${holders.join(' and by ')}`, hint];
+  }
+  const account = accounts.find((name) => find(name) < 0);
+  if (account === undefined) return undefined;
+  const problem = `the account ${account} is held by no group`;
+  if (rangeIn(account, 0) !== undefined)
+    return [problem, '"accounts" names each by itself; ranges stand in "groups" alone'];
+  const known = new Set(accounts);
+  const isOdd = (name: string) => {
+    const range = rangeIn(name, 0);
+    return range === undefined ? !known.has(name) : range.first > range.last;
+  };
+  const odd = groups.flatMap(([, group]) => group.accounts).find(isOdd);
+  return [
+    odd === undefined ? problem : `${problem}, and ${JSON.stringify(odd)} is neither an account nor a range`,
+    hint,
+  ];
 }
 
 /** A run of names that differ in the number at their end. */

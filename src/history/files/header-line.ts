@@ -30,7 +30,7 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
   const schema = historySchema();
   if (!surelyFits(header, schema.$defs.header!, schema)) {
     const check = headerCheck(schema);
-    if (!check(header)) throw invalid(check.errors![0]!);
+    if (!check(header)) throw invalid(check.errors![0]!, header);
   }
   const names = [...header.nodes, ...header.clients];
   const seen = new Set<string>();
@@ -50,10 +50,15 @@ function noHistory(): LineProblem {
   );
 }
 
-function invalid(error: ErrorObject): LineProblem {
+function invalid(error: ErrorObject, header: object): LineProblem {
   const { place, what } = schemaProblem(error);
+  // Who writes one by hand leaves out several keys at once.
+  const required =
+    place === '' && error.keyword === 'required' ? (historySchema().$defs.header!.required as string[]) : [];
+  const others = required.filter((key) => !Object.hasOwn(header, key) && key !== error.params.missingProperty);
+  const more = others.length === 0 ? '' : `, and ${others.map((key) => `'${key}'`).join(', ')}`;
   return new LineProblem(
-    `the header is not right: ${place === '' ? 'it' : JSON.stringify(place)} ${what}`,
+    `the header is not right: ${place === '' ? 'it' : JSON.stringify(place)} ${what}${more}`,
     'specs/history.schema.json says what a header holds',
   );
 }

@@ -349,7 +349,7 @@ test.each([
   ],
   [
     '{"touchstone":"history","format":1}\n',
-    "h:1: the header is not right: it must have required property 'tool'; specs/history.schema.json says what a header holds",
+    "h:1: the header is not right: it must have required property 'tool', and 'run', 'sealed', 'host', 'system', 'spec', 'config', 'accounts', 'nodes', 'clients', 'seed', 'checks', 'conditions', 'scenario', 'identities'; specs/history.schema.json says what a header holds",
   ],
 ])('no history: %j', (text, message) => {
   expect(errorOf(() => readHistory(Buffer.from(text), 'h'))).toBe(message);
