@@ -69,9 +69,11 @@ function judgeDuplicates(history: History, deliveries: Deliveries, findings: Fin
  */
 function judgeCausal(deliveries: Deliveries, order: DeliverySpec['order'], findings: FindingsBuilder): number {
   const { history } = findings;
-  const width = history.processes.length;
+  let width = 0;
+  /** Only the lives of nodes count here, and have numbers of their own: clients may have any number of lives. */
+  const lives = history.processes.map(({ role }) => (role === 'node' ? width++ : -1));
   const isCausal = order === 'causal';
-  const { process } = history;
+  const lifeAt = (row: number) => lives[history.process[row]];
   const uses = isCausal ? countUses(history, deliveries) : undefined;
   const store = createVectorStore(isCausal ? width : 1, (length) => new Int32Array(length));
   /** By row of a send: its number among its process's messages, from 1; and the place of what it knew. */
@@ -86,7 +88,7 @@ function judgeCausal(deliveries: Deliveries, order: DeliverySpec['order'], findi
   let next = 0;
 
   function onSend(row: number): void {
-    const p = process[row];
+    const p = lifeAt(row);
     number[row] = ++sends[p];
     if (uses === undefined || uses[row] === 0) return;
     // Of its own messages it knows all, whoever has heard of them.
@@ -99,8 +101,8 @@ function judgeCausal(deliveries: Deliveries, order: DeliverySpec['order'], findi
 
   function onDelivery(k: number): void {
     const sent = deliveries.sent[k];
-    const p = process[deliveries.at[k]];
-    const cell = p * width + process[sent];
+    const p = lifeAt(deliveries.at[k]);
+    const cell = p * width + lifeAt(sent);
     if (isCausal ? hasDelivered[p] === 1 : joined[cell] > 0) compared++;
     hasDelivered[p] = 1;
     const isLate = joined[cell] >= number[sent];

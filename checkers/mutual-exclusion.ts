@@ -1,6 +1,6 @@
 import { createHappensBefore } from '../src/history/happens-before.js';
 import type { MutualExclusionSpec } from '../src/history/header.js';
-import type { History } from '../src/history/history.js';
+import type { History, Process } from '../src/history/history.js';
 import { consumptionOf, possibleConsumptionOf } from './evidence/consumption.js';
 import { kept } from './evidence/kept.js';
 import { isAlive, nameOf, nodeAt, runCourse } from './evidence/lives.js';
@@ -75,6 +75,7 @@ function createWatch(history: History, spec: MutualExclusionSpec) {
   const leftOut = readLeftOut(findings, spec);
   const { messages = [], events = [], answers = [] } = spec.guards ?? {};
   const isSame = consumptionOf(history).exact.every((one) => one === 1) && history.processes.every((p) => p.life === 1);
+  const isNode = ({ role }: Process) => role === 'node';
   const telling = [spec.request, spec.enter].flatMap((k) =>
     Array.from(rowsOf(history, 'node', k), (row) => nodeAt(history, row)),
   );
@@ -83,8 +84,8 @@ function createWatch(history: History, spec: MutualExclusionSpec) {
     leftOut,
     reader: createSectionReader(findings, spec, leftOut),
     /** What certainly happened before, and what may have; undefined: the same. */
-    must: createHappensBefore(history, 'must', consumptionOf(history)),
-    may: isSame ? undefined : createHappensBefore(history, 'may', possibleConsumptionOf(history)),
+    must: createHappensBefore(history, 'must', consumptionOf(history), isNode),
+    may: isSame ? undefined : createHappensBefore(history, 'may', possibleConsumptionOf(history), isNode),
     /** Where grants follow the order of requests. */
     hearing: spec.order === 'lamport' ? createHearing(findings, spec) : undefined,
     latest: new Map<string, Section>(),

@@ -23,6 +23,10 @@ const { schema } = fc.letrec<{ schema: object; branches: object[] }>((tie) => ({
     fc.record({ enum: fc.uniqueArray(plain, { minLength: 1 }) }),
     fc.record({ const: plain }),
     fc.record(
+      { items: fc.boolean(), properties: fc.dictionary(key, fc.boolean()), not: fc.boolean() },
+      { requiredKeys: [] },
+    ),
+    fc.record(
       { minimum: size, maximum: size, minLength: size, pattern: fc.constantFrom('^a', 'b$') },
       { requiredKeys: [] },
     ),

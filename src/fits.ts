@@ -25,7 +25,8 @@ export function surelyFits(value: unknown, schema: Schema, root: Schema = schema
   }
 }
 
-function fits(value: unknown, schema: Schema, root: Schema): boolean {
+function fits(value: unknown, schema: Schema | boolean, root: Schema): boolean {
+  if (typeof schema === 'boolean') return schema;
   for (const keyword in schema) {
     if (ANNOTATIONS.has(keyword)) continue;
     if (!Object.hasOwn(KEYWORDS, keyword)) throw new Error(keyword);

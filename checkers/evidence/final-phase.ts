@@ -11,6 +11,8 @@ export interface Dump {
   whole: boolean;
   /** What is wrong with a page of it, as a clause. */
   flaw?: string;
+  /** An account that it lists once more, with another balance at the same version. */
+  torn?: { account: string; balances: number[]; row: number };
   accounts: Map<string, Entry>;
   /** Changes that it holds for transactions of which it does not know the end. They are in no balance. */
   held: { tx: string; account: string; change: number }[];
@@ -101,7 +103,12 @@ function addPage(
     if (typeof account !== 'string') lacks('a text as its "account"');
     else if (typeof version !== 'number') lacks('a number as its "version"');
     else if (typeof balance !== 'number') lacks('a number as its "balance"');
-    else dump.accounts.set(account, { version, balance, row, seen, also });
+    else {
+      const before = dump.accounts.get(account);
+      if (before?.version === version && before.balance !== balance)
+        dump.torn ??= { account, balances: [before.balance, balance], row };
+      dump.accounts.set(account, { version, balance, row, seen, also });
+    }
   }
   if (more === true && dump.accounts.size === known) dump.flaw ??= `${page} has no new account, and says "more"`;
   for (const one of Array.isArray(held) ? held : []) {

@@ -39,8 +39,8 @@ const asked = (question: object, answer: object) => [
   line('harness', 'invoke', question),
   line('harness', 'ok', answer),
 ];
-const dump = (account: string, balance: number) =>
-  asked({ do: 'dump', at: nodeOf(account) }, { accounts: [{ account, version: 1, balance }], more: false });
+const dump = (account: string, balance: number, version = 1) =>
+  asked({ do: 'dump', at: nodeOf(account) }, { accounts: [{ account, version, balance }], more: false });
 const REST: EventLine = { v: 'run', k: 'settled' };
 const PAID = [pays('c1', 'b', 5), applied('c1')];
 
@@ -73,8 +73,8 @@ describe('a payment that nobody answered', () => {
       pays('c2', 'a', amount),
       line('c2', 'info'),
       REST,
-      dump('a', 15 - amount),
-      dump('b', 5 + amount),
+      dump('a', 15 - amount, 2),
+      dump('b', 5 + amount, 2),
       asked({ do: 'outcome', at: 'n1', tx: 'c2-1' }, { tx: 'c2-1', outcome }),
     );
 

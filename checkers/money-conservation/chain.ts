@@ -37,6 +37,7 @@ export function judgeChain(bank: Bank): void {
   judgeVersions(bank);
   judgeAge(bank);
   judgeAsked(bank);
+  judgePrevious(bank);
   if (transit !== undefined || postings !== undefined) judgeJourneys(bank);
   if (transit === undefined) judgeStaleRefusals(bank);
   judgeTotals(bank);
@@ -125,6 +126,21 @@ function judgeAsked(bank: Bank): void {
       step('the client asked', operations.invoke[operation]),
       step(`it was told what ${result.account} held`, row),
     ]);
+  }
+}
+
+/** A change makes the next version of the one that it says it found. */
+function judgePrevious(bank: Bank): void {
+  for (const { row, node, result } of resultsOf(bank.history)) {
+    for (const leg of Array.isArray(result.legs) ? result.legs : [result]) {
+      const { account, previous, version } = leg ?? {};
+      if (!Number.isInteger(previous) || !Number.isInteger(version) || previous === version - 1) continue;
+      if (bank.suspect.has(node) || !isNew(bank.told, `previous ${account}`)) continue;
+      bank.blame('balance', [], () => [
+        `a client was told that ${bank.spell(String(result.tx))} made version ${version} of account ${account} out of version ${previous}`,
+        step('what the client was told', row),
+      ]);
+    }
   }
 }
 

@@ -4,7 +4,7 @@ import { groupFor } from '../evidence/concerned.js';
 import { consumptionOf } from '../evidence/consumption.js';
 import { fatesOf } from '../evidence/fates.js';
 import { finalPhase } from '../evidence/final-phase.js';
-import { kept } from '../evidence/kept.js';
+import { isNew, kept } from '../evidence/kept.js';
 import { nodeAt } from '../evidence/lives.js';
 import { oncePerHistory } from '../evidence/once-per-history.js';
 import { changeOf, deniedAt, type Order, ordersOf } from '../evidence/orders.js';
@@ -107,6 +107,7 @@ export function judgeJourneys(bank: Bank): void {
     judgeArrival(bank, journey);
     judgeAnswer(bank, journey, hasTraffic);
   }
+  if (history.header.spec.transit !== undefined && hasTraffic) judgeOutcomes(bank);
   judgeHeld(bank);
 }
 
@@ -266,4 +267,23 @@ function judgeAnswer(bank: Bank, { tx, order, debits, sends }: Journey, hasTraff
     step('it left', left.row),
     step(why, order && (deniedAt(order) ?? -1)),
   ]);
+}
+
+/** What any node says of a transfer at the end, against whether it has left. */
+function judgeOutcomes(bank: Bank): void {
+  for (const { tx, node, outcome, row } of finalPhase(bank.history).outcomes) {
+    const { order, debits = [], sends = [] } = journeysOf(bank.history).get(tx) ?? {};
+    const left: Station | undefined = debits[0] ?? sends[0];
+    // Where its client was told the same, or all say that it never was, that has been told.
+    const isTold = left === undefined ? order?.applied !== undefined : fatesOf(bank.history).get(tx) === 'never';
+    if (outcome !== (left === undefined ? 'applied' : 'never') || isTold || !isNew(bank.told, `outcome ${tx}`))
+      continue;
+    const [was, but] =
+      left === undefined ? ['done', 'it never left its account'] : ['never done', `it left ${left.node}`];
+    bank.blame('debit', [], () => [
+      `at the end ${node} says that ${bank.spell(tx)} was ${was}, but ${but}`,
+      step('it left', left?.row),
+      step(`${node} answers "${outcome}"`, row),
+    ]);
+  }
 }

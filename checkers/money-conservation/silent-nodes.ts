@@ -9,7 +9,7 @@ import { firstForgetting, whyBlocked, whyNotFinal } from '../verdict/preconditio
 import { type Change, type Due, judgeBalance } from './balance.js';
 import type { Bank } from './bank.js';
 import { judgeDecision } from './decision.js';
-import { journeysOf } from './in-flight.js';
+import { createMessages } from './messages.js';
 import { judgeBelowZero, judgeUnanswered } from './overdraft.js';
 
 /**
@@ -90,8 +90,10 @@ function createEnd({ history, rest }: Bank): DueOf {
   };
 }
 
+type Told = Pick<Telling, 'node' | 'account'> & Partial<Pick<Telling, 'version' | 'balance'>>;
+
 /** At rest: by all that was carried out, and perhaps some of that of which nobody learnt the end. */
-export function createOrders({ history, orders }: Bank): (told: Pick<Telling, 'node' | 'account'>) => Due {
+export function createOrders({ history, orders }: Bank): (told: Told) => Due {
   const fates = fatesOf(history);
   const known = new Map<string, { done: Change[]; perhaps: number[]; denied: Change[] }>();
   for (const order of orders.values()) {
@@ -117,48 +119,19 @@ export function createOrders({ history, orders }: Bank): (told: Pick<Telling, 'n
     }
     return undefined;
   }
-  function dueOf({ node, account }: Pick<Telling, 'node' | 'account'>): Due {
+  function dueOf({ node, account, ...told }: Told): Due {
     const { done, perhaps, denied } = known.get(account) ?? { done: [], perhaps: [], denied: [] };
     const dump = dumps.find((one) => one.node === node);
     const held = dump === undefined ? 0 : heldForDone(history, dump, account);
     const start = (history.header.accounts[account] ?? 0) - held;
     const balance = start + sum(done.map(({ change }) => change));
     const changes = () => [...done, ...denied];
-    return { balance, perhaps, by: 'the transfers that were carried out', changes, surplus };
+    // Each change makes a version; how one counts that changes nothing is the bank's affair.
+    const isCounted =
+      held === 0 && balance === told.balance && [...done.map(({ change }) => change), ...perhaps].every(Boolean);
+    const nearest = Math.min(Math.max(told.version ?? Number.NaN, done.length), done.length + perhaps.length);
+    const version = isCounted && Math.abs(nearest - told.version!) > 0 ? nearest : undefined;
+    return { balance, version, perhaps, by: 'the transfers that were carried out', changes, surplus };
   }
   return dueOf;
-}
-
-/** So many messages are gone through for each balance that is told before the end. */
-const MOST_MESSAGES = 30;
-
-/** Money that travels has left with its message, and has come if that was taken: versions say whether all has. */
-function createMessages({ history }: Bank): DueOf {
-  const changes: (Change & { node: string; taken: number })[] = [];
-  for (const { tx, sends } of journeysOf(history).values()) {
-    for (const { node, to, amount, row, delivered, consumed } of sends) {
-      changes.push({ node, change: -amount, tx, row, taken: row });
-      if (delivered.length > 0) changes.push({ node: to, change: amount, tx, row: delivered[0], taken: consumed });
-    }
-  }
-  changes.sort((a, b) => a.row - b.row);
-  const byNode = new Map(history.header.nodes.map((node) => [node, { all: [] as typeof changes, total: 0 }]));
-  let next = 0;
-  // Balances come in the order of the history.
-  return ({ node, account, version, asked, row, as }) => {
-    for (; next < changes.length && changes[next].row < row; next++) {
-      const known = byNode.get(changes[next].node)!;
-      known.all.push(changes[next]);
-      known.total += changes[next].change;
-    }
-    const { all, total } = byNode.get(node)!;
-    const start = history.header.accounts[account] ?? 0;
-    const due = { by: 'its messages', changes: () => all };
-    if (version >= all.length) return { ...due, balance: start + total };
-    if (all.length > MOST_MESSAGES && as !== 'dump') return undefined;
-    // A node may take a while to add what it has taken.
-    const open = all.filter(({ change, taken }) => taken < 0 || taken >= asked || (change > 0 && as !== 'dump'));
-    const perhaps = open.map(({ change }) => change);
-    return { ...due, balance: start + total - sum(perhaps), perhaps };
-  };
 }

@@ -26,6 +26,11 @@ export function judgeTotals(bank: Bank): void {
       'unsupported',
       'dumps stand as messages alone, and count as operations of the client "harness"',
     );
+  for (const { node, torn } of dumps) {
+    if (torn === undefined || bank.suspect.has(node)) continue;
+    const summary = `at the end ${node} lists account ${torn.account} twice, with ${torn.balances.join(' and with ')}`;
+    bank.blame('balance', [node], () => [summary, step(`what ${node} tells`, torn.row)]);
+  }
   if (transit !== undefined || bank.holders.names.length > 1) return judgeGrandTotal(bank, dumps);
   const initial = sum(Object.values(bank.history.header.accounts));
   for (const { node, rows, whole, accounts } of dumps) {

@@ -6,7 +6,7 @@ import { firstAbove, sum } from '../evidence/numbers.js';
 import { operationsOf } from '../evidence/operations.js';
 import { changeOf, type Order, ordersOf } from '../evidence/orders.js';
 import { entryOf, postingsOf } from '../evidence/postings.js';
-import { resultTellings } from '../evidence/tellings.js';
+import { resultTellings, type Telling } from '../evidence/tellings.js';
 import { contains, isNumber, streamsOf, type ToldSet, toldSet, writeOf } from '../evidence/told-set.js';
 import { step } from '../verdict/findings.js';
 import { whyNotFinal } from '../verdict/preconditions.js';
@@ -32,19 +32,22 @@ export function judgeWriteSets(bank: Bank, isStrict: boolean): void {
   for (const telling of resultTellings(history)) {
     const { node, account, balance, row } = telling;
     const set = toldSet(history, telling);
-    const due = set && books.balanceOf(set, account);
-    if (set === undefined)
+    if (set === undefined) {
       bank.unjudged('balance', 'unsupported', `${node} does not tell which writes a balance reflects: event ${row}`);
-    else if (due === undefined) {
+      continue;
+    }
+    if (telling.as === 'made') judgeOwnWrite(bank, telling, set);
+    // At the end a node tells besides how many writes it reflects.
+    const size = sum(set.upTo) + (set.beyond?.length ?? 0);
+    const version = Number.isNaN(telling.version) || telling.version === size ? undefined : size;
+    const due = books.balanceOf(set, account) ?? (version === undefined ? undefined : balance);
+    if (due === undefined) {
       const why = `${node} says that its balance reflects a write of which nobody else tells: event ${row}`;
       bank.unjudged('balance', 'ambiguous', why);
       judgeDecision(bank, telling.as, telling);
     } else {
       bank.count('balances');
       const changes = () => books.changesNear(set, account);
-      // At the end a node tells besides how many writes it reflects.
-      const size = sum(set.upTo) + (set.beyond?.length ?? 0);
-      const version = Number.isNaN(telling.version) || telling.version === size ? undefined : size;
       judgeBalance(bank, telling, { balance: due, version, by: 'the writes that it reflects', changes });
       if (balance < 0) low.push(telling);
     }
@@ -53,6 +56,18 @@ export function judgeWriteSets(bank: Bank, isStrict: boolean): void {
   judgeTotals(bank);
   judgeAge(bank);
   tellOverdrawn(bank, low, isStrict);
+}
+
+/** A write is in the set that its answer tells. Of a node that reports what it applies, other rules say more. */
+function judgeOwnWrite(bank: Bank, { node, tx, row }: Telling, set: ToldSet): void {
+  const { write, applied } = bank.orders.get(tx) ?? {};
+  if (applied !== row || !Array.isArray(write) || postingsOf(bank.history).reporting.has(node)) return;
+  const stream = streamsOf(bank.history).get(write[0]);
+  if (stream === undefined || contains(set, stream, write[1])) return;
+  bank.blame('balance', [node], () => [
+    `${node} says that ${bank.spell(tx)} is write ${write.join(' ')}, and does not count that among its writes`,
+    step(`what ${node} tells`, row),
+  ]);
 }
 
 /**

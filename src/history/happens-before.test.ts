@@ -144,3 +144,23 @@ test('what must be ordered may be ordered', () => {
     { seed: 1, numRuns: 200 },
   );
 });
+
+test.each(['must', 'may'] as const)('%s: of nodes as much is known where clients are not watched', (bound) => {
+  fc.assert(
+    fc.property(histories, (history) => {
+      const order = createHappensBefore(history, bound, undefined, ({ role }) => role === 'node');
+      const all = vectors(history, bound);
+      for (const [row, position] of history.position.entries()) {
+        order.step(row);
+        const p = history.process[row]!;
+        const counts = position < 0 ? [] : [...all[`${p}/${position}`]!.entries()];
+        for (const [other, count] of counts.filter(([q]) => history.processes[q]!.role === 'node'))
+          expect([count === 0 || order.knows(p, other, count - 1), order.knows(p, other, count)]).toEqual([
+            true,
+            false,
+          ]);
+      }
+    }),
+    { seed: 1, numRuns: 100 },
+  );
+});

@@ -1,20 +1,20 @@
 import { type Consumption, readConsumption } from './consumption.js';
-import type { History } from './history.js';
+import type { History, Process } from './history.js';
 import { createVectorStore } from './vector-store.js';
 
 /**
  * Happens-before (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978), recomputed by
- * vector clocks (Fidge 1988, Mattern 1989) in one forward pass: O(rows x processes) time.
+ * vector clocks (Fidge 1988, Mattern 1989) in one forward pass: O(rows x processes that are watched) time.
  */
 export interface HappensBefore {
   /** Goes on to `row`, included. Rows come in ascending order. */
   step(row: number): void;
   /**
-   * What the latest own event of `process` knows: for each process the number of its own events (position + 1) that
+   * What the latest own event of `process` knows: for each process that is watched the number of its own events (position + 1) that
    * happened before that event or are it; all 0 where there was none yet. A view: `step` changes it.
    */
   vector(process: number): Int32Array;
-  /** Whether the own event at `position` of `other` is the latest own event of `process`, or happened before it. */
+  /** Whether the own event at `position` of `other`, which is watched, is the latest own event of `process`, or happened before it. */
   knows(process: number, other: number, position: number): boolean;
 }
 
@@ -27,15 +27,20 @@ export interface HappensBefore {
  *
  * `must` promises: whatever it orders is ordered, whatever the node did inside. `may` promises: whatever it does not
  * order is not ordered.
+ *
+ * `isWatched`: the processes of which somebody will ask whether their events are known. Knowledge passes through all; but a
+ * client has a new life after each timeout, and a vector with room for each would grow with the history.
  */
 export function createHappensBefore(
   history: History,
   bound: 'must' | 'may',
   consumption: Consumption = readConsumption(history, bound),
+  isWatched: (process: Process) => boolean = () => true,
 ): HappensBefore {
   const { process, position, ref, processes } = history;
   const { at, delivery, count } = consumption;
-  const width = processes.length;
+  let width = 0;
+  const columns = processes.map((one) => (isWatched(one) ? width++ : -1));
   const earlier = bound === 'may' ? earlierLives(history) : processes.map(() => -1);
   const inherited = inheritedSends(history, consumption, earlier);
   const store = createVectorStore<Int32Array>(width, (length) => new Int32Array(length));
@@ -51,7 +56,7 @@ export function createHappensBefore(
     const p = process[row]!;
     const vector = (vectors[p] ??= firstVector(p));
     for (; consumed < count && at[consumed] === row; consumed++) use(ref[delivery[consumed]!]!, vector);
-    vector[p] = position[row]! + 1;
+    if (columns[p]! >= 0) vector[columns[p]!] = position[row]! + 1;
     places[row] = places[row]! > 0 ? store.put(vector, 0, places[row]!) : -1;
   }
 
@@ -76,7 +81,7 @@ export function createHappensBefore(
       for (; next <= row; next++) if (position[next]! >= 0) own(next);
     },
     vector: (p) => vectors[p] ?? new Int32Array(width),
-    knows: (p, other, position) => vectors[p] !== undefined && vectors[p]![other]! > position,
+    knows: (p, other, position) => vectors[p] !== undefined && vectors[p]![columns[other]!]! > position,
   };
 }
 
@@ -99,32 +104,25 @@ function inheritedSends(
   const consumedAt = new Int32Array(length).fill(length);
   for (let i = 0; i < count; i++) consumedAt[delivery[i]!] = at[i]!;
   const deliver = history.kindOf('relay', 'deliver');
-  const later = processes.map((_, q) => processes.flatMap((_, p) => (isLater(p, q) ? [p] : [])));
+  const later = processes.map(() => -1);
+  for (const [p, q] of earlier.entries()) if (q >= 0) later[q] = p;
   for (let row = 0; row < length; row++) {
     if (kind[row] !== deliver || ref[row]! < 0) continue;
-    for (const p of later[process[row]!]!) {
-      if (row < begins[p]! && begins[p]! < consumedAt[row]!) inherited[p]!.push(ref[row]!);
-    }
+    // The first one that begins after it hands it on to the others.
+    let heir = later[process[row]!]!;
+    while (heir >= 0 && begins[heir]! < row) heir = later[heir]!;
+    if (heir >= 0 && begins[heir]! < consumedAt[row]!) inherited[heir]!.push(ref[row]!);
   }
   return inherited;
-
-  function isLater(p: number, q: number): boolean {
-    let life = earlier[p]!;
-    while (life >= 0 && life !== q) life = earlier[life]!;
-    return life === q;
-  }
 }
 
 /** For each process the one of the same participant's life before it, or -1. */
 function earlierLives({ processes }: History): number[] {
-  const byParticipant = new Map<string, number[]>();
-  for (const [p, { participant }] of processes.entries()) {
-    byParticipant.set(participant, [...(byParticipant.get(participant) ?? []), p]);
-  }
   const earlier = processes.map(() => -1);
-  for (const lives of byParticipant.values()) {
-    lives.sort((a, b) => processes[a]!.life - processes[b]!.life);
-    for (let k = 1; k < lives.length; k++) earlier[lives[k]!] = lives[k - 1]!;
+  const latest = new Map<string, number>();
+  for (const p of [...processes.keys()].sort((a, b) => processes[a]!.life - processes[b]!.life)) {
+    earlier[p] = latest.get(processes[p]!.participant) ?? -1;
+    latest.set(processes[p]!.participant, p);
   }
   return earlier;
 }

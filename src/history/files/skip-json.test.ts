@@ -47,3 +47,12 @@ test('objects full of plain members, changed in one place, are passed over exact
   );
   expect(refused > 500 && refused < 1900).toBe(true);
 });
+
+test('a space may stand between any two tokens, whatever stands between the others', () => {
+  const tokens =
+    '{ "a" : 1 , "b" : { "n1" : 3 , "n2" : 30 , "n3" : [ 1 , { } , [ ] , "x" ] } , "c" : 2 , "d" : null }'.split(' ');
+  const texts = tokens
+    .slice(1)
+    .flatMap((_, k) => [' ', '\t'].map((space) => tokens.toSpliced(k + 1, 0, space).join('')));
+  expect(texts.filter((text) => !skips(text))).toEqual([]);
+});

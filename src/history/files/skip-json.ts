@@ -18,7 +18,7 @@ export function skipValue(b: Uint8Array, at: number): number {
       closers[depth++] = c + 2;
       p = skipSpace(b, p + 1);
       if (b[p] !== c + 2) {
-        if (c === 123) p = skipKey(b, skipPlainMembers(b, p));
+        if (c === 123) p = skipKey(b, skipSpace(b, skipPlainMembers(b, p)));
         continue;
       }
       depth--;
@@ -32,7 +32,7 @@ export function skipValue(b: Uint8Array, at: number): number {
       const next = b[p];
       if (next === 44) {
         p = skipSpace(b, p + 1);
-        if (closers[depth - 1] === 125) p = skipKey(b, skipPlainMembers(b, p));
+        if (closers[depth - 1] === 125) p = skipKey(b, skipSpace(b, skipPlainMembers(b, p)));
         break;
       }
       if (next !== closers[depth - 1])
