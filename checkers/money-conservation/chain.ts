@@ -132,12 +132,15 @@ function judgeAsked(bank: Bank): void {
 /** A change makes the next version of the one that it says it found. */
 function judgePrevious(bank: Bank): void {
   for (const { row, node, result } of resultsOf(bank.history)) {
+    const order = result.result === 'applied' ? bank.orders.get(String(result.tx)) : undefined;
+    // Whether who pays himself makes a version is the bank's affair.
+    if (order === undefined || order.account === order.to) continue;
     for (const leg of Array.isArray(result.legs) ? result.legs : [result]) {
       const { account, previous, version } = leg ?? {};
       if (!Number.isInteger(previous) || !Number.isInteger(version) || previous === version - 1) continue;
       if (bank.suspect.has(node) || !isNew(bank.told, `previous ${account}`)) continue;
       bank.blame('balance', [], () => [
-        `a client was told that ${bank.spell(String(result.tx))} made version ${version} of account ${account} out of version ${previous}`,
+        `a client was told that ${bank.spell(order.tx)} made version ${version} of account ${account} out of version ${previous}`,
         step('what the client was told', row),
       ]);
     }
