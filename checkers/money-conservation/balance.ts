@@ -12,6 +12,8 @@ export interface Due {
   balance: number;
   /** Of the account; undefined where versions say nothing. */
   version?: number;
+  /** The least and the most that its version can be, where the balance does not hang on it. */
+  versions?: readonly [number, number];
   /** Further changes, of which nobody can say whether the balance reflects them. */
   perhaps?: readonly number[];
   /** All that it can hold, where somebody knows better than that. */
@@ -47,6 +49,14 @@ export function judgeBalance(bank: Bank, telling: Told, due: Due): boolean {
   const hasVersion = due.version !== undefined;
   const isVersion = !hasVersion || due.version === version;
   const isRight = isVersion && canMake(balance - due.balance, perhaps);
+  const [least, most] = due.versions ?? [version, version];
+  if (isRight && (version < least || version > most))
+    return judgeBalance(bank, telling, {
+      balance,
+      version: version < least ? least : most,
+      by: due.by,
+      changes: () => [],
+    });
   if (isRight !== false) {
     if (isRight) bank.told.delete(`balance ${node} ${account}`);
     else {

@@ -90,10 +90,8 @@ function createEnd({ history, rest }: Bank): DueOf {
   };
 }
 
-type Told = Pick<Telling, 'node' | 'account'> & Partial<Pick<Telling, 'version' | 'balance'>>;
-
 /** At rest: by all that was carried out, and perhaps some of that of which nobody learnt the end. */
-export function createOrders({ history, orders }: Bank): (told: Told) => Due {
+export function createOrders({ history, orders }: Bank): (told: Pick<Telling, 'node' | 'account'>) => Due {
   const fates = fatesOf(history);
   const known = new Map<string, { done: Change[]; perhaps: number[]; denied: Change[] }>();
   for (const order of orders.values()) {
@@ -119,7 +117,7 @@ export function createOrders({ history, orders }: Bank): (told: Told) => Due {
     }
     return undefined;
   }
-  function dueOf({ node, account, ...told }: Told): Due {
+  function dueOf({ node, account }: Pick<Telling, 'node' | 'account'>): Due {
     const { done, perhaps, denied } = known.get(account) ?? { done: [], perhaps: [], denied: [] };
     const dump = dumps.find((one) => one.node === node);
     const held = dump === undefined ? 0 : heldForDone(history, dump, account);
@@ -127,11 +125,9 @@ export function createOrders({ history, orders }: Bank): (told: Told) => Due {
     const balance = start + sum(done.map(({ change }) => change));
     const changes = () => [...done, ...denied];
     // Each change makes a version; how one counts that changes nothing is the bank's affair.
-    const isCounted =
-      held === 0 && balance === told.balance && [...done.map(({ change }) => change), ...perhaps].every(Boolean);
-    const nearest = Math.min(Math.max(told.version ?? Number.NaN, done.length), done.length + perhaps.length);
-    const version = isCounted && Math.abs(nearest - told.version!) > 0 ? nearest : undefined;
-    return { balance, version, perhaps, by: 'the transfers that were carried out', changes, surplus };
+    const isCounted = held === 0 && done.every(({ change }) => change !== 0) && !perhaps.includes(0);
+    const versions = isCounted ? ([done.length, done.length + perhaps.length] as const) : undefined;
+    return { balance, versions, perhaps, by: 'the transfers that were carried out', changes, surplus };
   }
   return dueOf;
 }
