@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchReading } from './reading.js';
 import { benchRelaying } from './relaying.js';
@@ -7,14 +8,13 @@ import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
 import { benchSimulating } from './simulating.js';
 import { benchSnapshots } from './snapshots.js';
-import { benchTransactions, type Chosen } from './transactions.js';
-import { wholeNumber } from './whole-number.js';
+import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 
 /** What may be chosen; each benchmark takes what is its own. */
-type Options = Chosen & { beside?: string };
+type Options = TransactionBenchOptions & { beside?: string };
 
 /** Every benchmark, by the name that `npm run bench -- NAME` takes. */
-const BENCHES: Readonly<Record<string, (chosen: Options) => Promise<void>>> = {
+const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   linearizability: benchLinearizability,
   reading: () => benchReading(1_000_000),
   relaying: benchRelaying,
@@ -47,9 +47,9 @@ await new Command('npm run bench --')
     '--beside <folder>',
     'of runs, sessions, simulating, snapshots: another checkout, built, that takes turns with this one',
   )
-  .option('--seed <n>', 'of transactions: the seed of the generated logs', wholeNumber, 1)
+  .option('--seed <n>', 'of transactions: the seed of the generated logs', parseIntegerOption, 1)
   .addHelpText('after', HELP)
-  .action(async (names: string[], chosen: Options, program: Command) => {
+  .action(async (names: string[], options: Options, program: Command) => {
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
     if (unknown.length > 0)
       program.error(`no benchmark is named ${unknown.join(', ')}; there are ${Object.keys(BENCHES).join(', ')}`, {
@@ -57,7 +57,7 @@ await new Command('npm run bench --')
       });
     for (const name of names.length === 0 ? Object.keys(BENCHES) : names) {
       console.log(`\n${name}`);
-      await BENCHES[name]!(chosen);
+      await BENCHES[name]!(options);
     }
   })
   .parseAsync();

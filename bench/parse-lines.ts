@@ -1,5 +1,5 @@
 /** What everything else is measured against: each line to an object, a line at a time, as a reader without columns would. */
-export function parseLines(bytes: Uint8Array): void {
+export function parseJsonLines(bytes: Uint8Array): void {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   let lines = 0;
   for (let at = 0; at < buffer.length; lines++) {
@@ -12,7 +12,7 @@ export function parseLines(bytes: Uint8Array): void {
 }
 
 /** Seconds that an action takes. */
-export function timed(action: () => void): number {
+export function measureSeconds(action: () => void): number {
   const start = process.hrtime.bigint();
   action();
   return Number(process.hrtime.bigint() - start) / 1e9;

@@ -1,9 +1,9 @@
-import { bytesPerEvent } from '../src/history/files/columns.js';
-import { minimalHeader } from '../src/history/files/from-lines.js';
-import { readHistory } from '../src/history/files/read.js';
+import { bytesPerEvent } from '../src/history/io/builder/columns.js';
+import { minimalHeader } from '../src/history/io/hand-written.js';
+import { parseHistory } from '../src/history/io/read.js';
 import type { Recorder } from '../src/history/recorder.js';
-import { parseLines, timed } from './parse-lines.js';
-import { recorded } from './recorded.js';
+import { recordHistoryBytes } from '../test/generators/record-history.js';
+import { measureSeconds, parseJsonLines } from './parse-lines.js';
 
 /** What one round of reading and parsing gave. */
 interface Round {
@@ -19,7 +19,10 @@ export async function benchReading(events: number): Promise<void> {
   const bytes = generate(events);
   const rounds: Round[] = [];
   for (let n = 0; n < 3; n++)
-    rounds.push({ reading: timed(() => read(bytes, events)), parsing: timed(() => parseLines(bytes)) });
+    rounds.push({
+      reading: measureSeconds(() => read(bytes, events)),
+      parsing: measureSeconds(() => parseJsonLines(bytes)),
+    });
   const reading = Math.min(...rounds.map((round) => round.reading));
   const parsing = Math.min(...rounds.map((round) => round.parsing));
   const rate = (seconds: number) => `${(events / seconds / 1e6).toFixed(2)}M events/s`;
@@ -33,22 +36,22 @@ export async function benchReading(events: number): Promise<void> {
 function generate(events: number): Uint8Array {
   const header = { ...minimalHeader(), nodes: ['n1', 'n2', 'n3'], clients: ['c1'] };
   const counters = { seqs: [0, 0, 0, 0], deliveries: [0, 0, 0, 0], msgIds: [0, 0, 0, 0] };
-  return recorded(events, header, (recorder) => {
-    for (let round = 1; recorder.count + 24 <= events; round++) oneRound(recorder, round, counters);
+  return recordHistoryBytes(events, header, (recorder) => {
+    for (let round = 1; recorder.count + 24 <= events; round++) recordRound(recorder, round, counters);
   });
 }
 
 const NAMES = ['n1', 'n2', 'n3', 'c1'];
 const CLIENT = 3;
 
-function oneRound(
+function recordRound(
   recorder: Recorder,
   round: number,
   counters: Record<'seqs' | 'deliveries' | 'msgIds', number[]>,
 ): void {
   const { seqs, deliveries, msgIds } = counters;
-  const asker = round % 3;
-  const helper = (round + 1) % 3;
+  const requester = round % 3;
+  const peer = (round + 1) % 3;
   const tx = `c1-${round}`;
 
   function send(from: number, to: number, type: string, inReplyTo?: number, clock?: number): number {
@@ -85,28 +88,28 @@ function oneRound(
     return msgId;
   }
 
-  function local(who: number, k: string, body?: string): void {
-    const seq = ++seqs[who]!;
-    recorder.record({ v: 'node', k, node: NAMES[who]!, life: 1, seq, seen: deliveries[who]!, body });
+  function local(participant: number, k: string, body?: string): void {
+    const seq = ++seqs[participant]!;
+    recorder.record({ v: 'node', k, node: NAMES[participant]!, life: 1, seq, seen: deliveries[participant]!, body });
   }
 
   const body = '{"transfer":{"to":"n2","amount":4}}';
   recorder.record({ v: 'client', k: 'invoke', node: 'c1', life: 1, tx, op: round, body });
-  const asked = send(CLIENT, asker, 'transfer');
-  local(asker, 'request', `{"request":${round}}`);
-  const wanted = send(asker, helper, 'REQUEST', undefined, round * 4);
-  local(helper, 'timer');
-  local(helper, 'timer');
-  send(helper, asker, 'REPLY', wanted, round * 4 + 2);
-  local(asker, 'enter', `{"request":${round}}`);
-  local(asker, 'append', `{"request":${round}}`);
-  local(asker, 'leave');
-  send(asker, CLIENT, 'applied', asked);
+  const requestId = send(CLIENT, requester, 'transfer');
+  local(requester, 'request', `{"request":${round}}`);
+  const lockRequestId = send(requester, peer, 'REQUEST', undefined, round * 4);
+  local(peer, 'timer');
+  local(peer, 'timer');
+  send(peer, requester, 'REPLY', lockRequestId, round * 4 + 2);
+  local(requester, 'enter', `{"request":${round}}`);
+  local(requester, 'append', `{"request":${round}}`);
+  local(requester, 'leave');
+  send(requester, CLIENT, 'applied', requestId);
   recorder.record({ v: 'client', k: 'ok', node: 'c1', life: 1, tx, op: round, body: '{"result":"applied"}' });
   for (let n = 0; n < 6; n++) local((round + n) % 3, 'timer');
 }
 
 function read(bytes: Uint8Array, events: number): void {
-  const { length, ending } = readHistory(bytes, 'bench');
+  const { length, ending } = parseHistory(bytes, 'bench');
   if (length !== events || ending !== 'sealed') throw new Error(`read ${length} of ${events} events, ${ending}`);
 }

@@ -1,16 +1,16 @@
-import type { Broker } from '../src/wire/broker.js';
-import { findServer } from '../src/wire/find-server.js';
-import { openBroker } from '../src/wire/open-broker.js';
-import { bareRig, NODES, ourRig, type Rig, RUN } from './relaying/rigs.js';
+import type { Broker } from '../src/nats/broker.js';
+import { findNatsServer } from '../src/nats/find-server.js';
+import { openBroker } from '../src/nats/open-broker.js';
+import { createForwardingRig, createRelayRig, type RelayRig, RIG_NODES, RIG_RUN_ID } from './relaying/rigs.js';
 
 const MESSAGES = 64 * 1024;
 const ROUNDS = 3;
 
 /** What stands between the two nodes, in the order of the table. */
-const RIGS: readonly (readonly [string, (broker: Broker) => Promise<Rig>])[] = [
-  ['a relay that only forwards', bareRig],
-  ['ours', (broker) => ourRig(broker, false)],
-  ['ours, recording to a file', (broker) => ourRig(broker, true)],
+const RIGS: readonly (readonly [string, (broker: Broker) => Promise<RelayRig>])[] = [
+  ['a relay that only forwards', createForwardingRig],
+  ['ours', (broker) => createRelayRig(broker, false)],
+  ['ours, recording to a file', (broker) => createRelayRig(broker, true)],
 ];
 
 /**
@@ -18,7 +18,7 @@ const RIGS: readonly (readonly [string, (broker: Broker) => Promise<Rig>])[] = [
  * so that what else the machine does strikes them alike. Prints the best of each and what it is of the bare one.
  */
 export async function benchRelaying(): Promise<void> {
-  const kinds = findServer() === undefined ? (['embedded'] as const) : (['embedded', 'server'] as const);
+  const kinds = findNatsServer() === undefined ? (['embedded'] as const) : (['embedded', 'server'] as const);
   for (const kind of kinds) {
     const best = RIGS.map(() => 0);
     for (let round = 0; round < ROUNDS; round++) {
@@ -26,31 +26,31 @@ export async function benchRelaying(): Promise<void> {
     }
     console.log(`messages/s between two node processes, ${kind === 'server' ? 'nats-server' : 'embedded broker'}`);
     for (const [i, [name]] of RIGS.entries()) {
-      const before = i === 0 ? '' : `  ${percent(best[i]! / best[0]!)} of the bare one`;
-      const step = i === 2 ? `, ${percent(best[2]! / best[1]!)} of not recording` : '';
+      const before = i === 0 ? '' : `  ${formatPercent(best[i]! / best[0]!)} of the bare one`;
+      const step = i === 2 ? `, ${formatPercent(best[2]! / best[1]!)} of not recording` : '';
       console.log(`  ${name.padEnd(28)}${Math.round(best[i]!).toString().padStart(8)}${before}${step}`);
     }
   }
   console.log('  aim: ours within 20% of the bare one, recording within a further 15%');
 }
 
-async function measure(kind: 'embedded' | 'server', build: (broker: Broker) => Promise<Rig>): Promise<number> {
-  const broker = await openBroker(kind, { run: RUN, nodes: NODES });
+async function measure(kind: 'embedded' | 'server', build: (broker: Broker) => Promise<RelayRig>): Promise<number> {
+  const broker = await openBroker(kind, { run: RIG_RUN_ID, nodes: RIG_NODES });
   const rig = await build(broker);
   try {
-    await rig.ask('n1', { type: 'reset' });
-    await rig.ask('n2', { type: 'reset' });
-    await rig.ask('n1', { type: 'go', count: MESSAGES / 4 });
-    await rig.ask('n2', { type: 'reset' });
-    const begin = performance.now();
-    await rig.ask('n1', { type: 'go', count: MESSAGES });
-    return (MESSAGES * 1000) / (performance.now() - begin);
+    await rig.request('n1', { type: 'reset' });
+    await rig.request('n2', { type: 'reset' });
+    await rig.request('n1', { type: 'go', count: MESSAGES / 4 });
+    await rig.request('n2', { type: 'reset' });
+    const startedAt = performance.now();
+    await rig.request('n1', { type: 'go', count: MESSAGES });
+    return (MESSAGES * 1000) / (performance.now() - startedAt);
   } finally {
     await rig.close();
     await broker.stop();
   }
 }
 
-function percent(share: number): string {
-  return `${(share * 100).toFixed(0)}%`;
+function formatPercent(fraction: number): string {
+  return `${(fraction * 100).toFixed(0)}%`;
 }

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkerFor } from '../checkers/judge-all.js';
-import { PACKAGE_ROOT } from '../src/package-root.js';
-import { RECORDED_WORLD } from '../src/run/open-scenario.js';
+import { findChecker } from '../checkers/core/run-checkers.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../src/run/open-scenario.js';
 import { runScenario } from '../src/run/run.js';
 import { parseScenario } from '../src/scenario/parse.js';
-import { inFolder } from './in-folder.js';
-import { benchJudging } from './judging.js';
+import { PACKAGE_ROOT } from '../src/support/package-root.js';
+import { inTempDir } from '../test/campaigns/temp-dir.js';
+import { benchChecking } from './checking.js';
 
 /** By system: operations that make some 700,000 events. */
 const OPERATIONS = { 'mutex-ledger': 20_000, 'snapshot-bank': 40_000, 'branch-bank': 30_000 };
@@ -16,13 +16,13 @@ export async function benchRuns(beside?: string): Promise<void> {
   for (const [system, operations] of Object.entries(OPERATIONS)) {
     const file = join(PACKAGE_ROOT, 'scenarios', system, 'reference-rough-links.yaml');
     const text = readFileSync(file, 'utf8').replace(/operations: \d+/, `operations: ${operations}`);
-    const { log, bytes } = await inFolder(async (out) => {
-      const scenario = parseScenario(text, system, RECORDED_WORLD);
+    const { log, bytes } = await inTempDir(async (out) => {
+      const scenario = parseScenario(text, system, RECORDED_SCENARIO_CONTEXT);
       const { log, history } = await runScenario(scenario, { host: { kind: 'sim' }, out });
       return { log: log!, bytes: readFileSync(history!) };
     });
     console.log(`  ${system}`);
-    const checkers = log.header.checks.map((request) => checkerFor(request)!);
-    await benchJudging({ bytes, events: log.length, checkers, beside });
+    const checkers = log.header.checks.map((request) => findChecker(request)!);
+    await benchChecking({ bytes, events: log.length, checkers, beside });
   }
 }

@@ -1,20 +1,20 @@
-import { lamportClock } from '../checkers/lamport-clock.js';
-import { monotonicReads } from '../checkers/monotonic-reads.js';
-import { monotonicWrites } from '../checkers/monotonic-writes.js';
-import { readYourWrites } from '../checkers/read-your-writes.js';
-import { sessionLog } from '../checkers/sessions/log.js';
-import { writesFollowReads } from '../checkers/writes-follow-reads.js';
-import { benchJudging } from './judging.js';
-import { generateBranches } from './sessions/generate.js';
+import { sessionAnalysisOf } from '../checkers/analysis/sessions/log.js';
+import { lamportClock } from '../checkers/lamport-clock/checker.js';
+import { monotonicReads } from '../checkers/monotonic-reads/checker.js';
+import { monotonicWrites } from '../checkers/monotonic-writes/checker.js';
+import { readYourWrites } from '../checkers/read-your-writes/checker.js';
+import { writesFollowReads } from '../checkers/writes-follow-reads/checker.js';
+import { generateBranchBankHistory } from '../test/generators/branch-bank-history.js';
+import { benchChecking } from './checking.js';
 
 /** The session guarantees and Lamport clocks on a generated history. What clients did is read once for the guarantees. */
 export async function benchSessions(events: number, beside?: string): Promise<void> {
-  await benchJudging({
-    bytes: generateBranches(events),
+  await benchChecking({
+    bytes: generateBranchBankHistory(events),
     events,
-    aims: { time: 1, memory: 1024 },
+    targets: { time: 1, memory: 1024 },
     beside,
     checkers: [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads, lamportClock],
-    first: { name: 'what clients did', read: sessionLog },
+    shared: { name: 'what clients did', read: sessionAnalysisOf },
   });
 }

@@ -1,58 +1,71 @@
-import { chanceOf, integerIn, sequence } from '../src/node/chance.js';
-import { RECORDED_WORLD } from '../src/run/open-scenario.js';
+import { integerIn, keyedRandom, randomSequence } from '../src/node-api/random.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../src/run/open-scenario.js';
 import { runScenario } from '../src/run/run.js';
 import { parseScenario } from '../src/scenario/parse.js';
-import { inFolder } from './in-folder.js';
+import { inTempDir } from '../test/campaigns/temp-dir.js';
 
 const CLUSTERS = 3;
-const ITEMS = 3000;
+const ACCOUNTS_PER_CLUSTER = 3000;
 
 /** How clients load the bank: by the share of payments that go to another cluster, or with reads alone. */
-const LOADS: Readonly<Record<string, { across?: number; aim: number }>> = {
-  'payments within a cluster': { across: 0, aim: 3000 },
-  '20% between clusters': { across: 0.2, aim: 1500 },
-  '80% between clusters': { across: 0.8, aim: 500 },
-  'reads alone': { aim: 5000 },
+const LOADS: Readonly<Record<string, { crossCluster?: number; target: number }>> = {
+  'payments within a cluster': { crossCluster: 0, target: 3000 },
+  '20% between clusters': { crossCluster: 0.2, target: 1500 },
+  '80% between clusters': { crossCluster: 0.8, target: 500 },
+  'reads alone': { target: 5000 },
 };
 
 /** Transactions a second of paxos-bank's nine nodes on the embedded broker, recorded, and judged afterwards. */
-export async function benchSharded(clients = 100, each = 60): Promise<void> {
-  for (const [name, { across, aim }] of Object.entries(LOADS)) {
-    const scenario = parseScenario(documentFor(name, across, clients, each), name, RECORDED_WORLD);
-    await inFolder(async (out) => {
-      const begun = performance.now();
+export async function benchSharded(clients = 100, operationsPerClient = 60): Promise<void> {
+  for (const [name, { crossCluster, target }] of Object.entries(LOADS)) {
+    const scenario = parseScenario(
+      scenarioText(name, crossCluster, clients, operationsPerClient),
+      name,
+      RECORDED_SCENARIO_CONTEXT,
+    );
+    await inTempDir(async (out) => {
+      const startedAt = performance.now();
       const { log, verdict } = await runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out });
-      const whole = (performance.now() - begun) / 1000;
+      const totalSeconds = (performance.now() - startedAt) / 1000;
       if (log === undefined || verdict.verdict !== 'pass') throw new Error(`${name}: ${verdict.because}`);
       const rows = Array.from({ length: log.length }, (_, row) => row).filter((row) => {
         const { v } = log.kinds[log.kind[row]!]!;
         return v === 'client' && log.processes[log.process[row]!]!.participant !== 'harness';
       });
       const seconds = (log.time[rows.at(-1)!]! - log.time[rows[0]!]!) / 1e9;
-      const rate = Math.round((clients * each) / seconds);
+      const rate = Math.round((clients * operationsPerClient) / seconds);
       console.log(
-        `  ${name.padEnd(26)} ${String(rate).padStart(6)} transactions/s (aim: ${aim}); ${whole.toFixed(1)} s from start to verdict, ${log.length} events`,
+        `  ${name.padEnd(26)} ${String(rate).padStart(6)} transactions/s (aim: ${target}); ${totalSeconds.toFixed(1)} s from start to verdict, ${log.length} events`,
       );
     });
   }
 }
 
-function documentFor(name: string, across: number | undefined, clients: number, each: number): string {
-  const draw = sequence(chanceOf(1, name, 'sharded'));
-  const itemOf = (cluster: number) => cluster * ITEMS + integerIn(draw(), 1, ITEMS);
-  const together = Array.from({ length: clients * each }, (_, i) => {
-    const cluster = integerIn(draw(), 0, CLUSTERS - 1);
-    const from = itemOf(cluster);
-    const other = (cluster + integerIn(draw(), 1, CLUSTERS - 1)) % CLUSTERS;
-    const to = itemOf(draw() < (across ?? 0) ? other : cluster);
-    const pay = { transfer: { from, to: to === from ? 1 + (to % ITEMS) : to, amount: 1 } };
-    return { client: `c${1 + (i % clients)}`, do: across === undefined ? { balance: { account: from } } : pay };
+function scenarioText(
+  name: string,
+  crossCluster: number | undefined,
+  clients: number,
+  operationsPerClient: number,
+): string {
+  const random = randomSequence(keyedRandom(1, name, 'sharded'));
+  const randomAccount = (cluster: number) =>
+    cluster * ACCOUNTS_PER_CLUSTER + integerIn(random(), 1, ACCOUNTS_PER_CLUSTER);
+  const together = Array.from({ length: clients * operationsPerClient }, (_, i) => {
+    const cluster = integerIn(random(), 0, CLUSTERS - 1);
+    const from = randomAccount(cluster);
+    const other = (cluster + integerIn(random(), 1, CLUSTERS - 1)) % CLUSTERS;
+    const to = randomAccount(random() < (crossCluster ?? 0) ? other : cluster);
+    const transfer = { transfer: { from, to: to === from ? 1 + (to % ACCOUNTS_PER_CLUSTER) : to, amount: 1 } };
+    return {
+      client: `c${1 + (i % clients)}`,
+      do: crossCluster === undefined ? { balance: { account: from } } : transfer,
+    };
   });
   return JSON.stringify({
     scenario: name,
     system: 'paxos-bank',
     nodes: { count: 3 * CLUSTERS },
-    config: { items: CLUSTERS * ITEMS },
+    config: { items: CLUSTERS * ACCOUNTS_PER_CLUSTER },
     steps: [{ together }],
     limits: { timeout: '60s', settle: '120s' },
   });

@@ -1,18 +1,18 @@
-import { causalDelivery } from '../checkers/causal-delivery.js';
-import { consumptionOf } from '../checkers/evidence/consumption.js';
-import { snapshotConsistency } from '../checkers/snapshot-consistency.js';
-import { vectorClock } from '../checkers/vector-clock.js';
-import { benchJudging } from './judging.js';
-import { generateSnapshots } from './snapshots/generate.js';
+import { consumptionOf } from '../checkers/analysis/consumption.js';
+import { causalDelivery } from '../checkers/causal-delivery/checker.js';
+import { snapshotConsistency } from '../checkers/snapshot-consistency/checker.js';
+import { vectorClock } from '../checkers/vector-clock/checker.js';
+import { generateSnapshotBankHistory } from '../test/generators/snapshot-bank-history.js';
+import { benchChecking } from './checking.js';
 
 /** What orders and cuts a generated history of 16 nodes. */
 export async function benchSnapshots(events: number, beside?: string): Promise<void> {
-  await benchJudging({
-    bytes: generateSnapshots(events),
+  await benchChecking({
+    bytes: generateSnapshotBankHistory(events),
     events,
-    aims: { time: 1, memory: 1024 },
+    targets: { time: 1, memory: 1024 },
     beside,
     checkers: [snapshotConsistency, causalDelivery, vectorClock],
-    first: { name: 'what was consumed when', read: consumptionOf },
+    shared: { name: 'what was consumed when', read: consumptionOf },
   });
 }

@@ -1,23 +1,28 @@
 import { closeSync, openSync, statSync, writeSync } from 'node:fs';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
-import { LEVELS, type Level } from '../checkers/transactions/levels.js';
-import type { Sink } from '../src/history/recorder.js';
-import { USUAL } from './generate/generate.js';
-import { writeHistory } from './generate/jsonl.js';
-import type { Model } from './generate/log.js';
-import { inFolder } from './in-folder.js';
-import { AIMED, aimsOf } from './transactions/aims.js';
-import { HOSTILE, writeHostile } from './transactions/hostile.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../checkers/serializability/levels.js';
+import type { HistorySink } from '../src/history/recorder.js';
+import { currentCommit, writeResults } from '../test/campaigns/results.js';
+import { inTempDir } from '../test/campaigns/temp-dir.js';
+import { DEFAULT_GENERATOR_PLAN } from '../test/generators/transactions/generate.js';
+import { HOSTILE_LOGS, writeHostileLog } from '../test/generators/transactions/hostile-logs.js';
+import { writeGeneratedHistory } from '../test/generators/transactions/jsonl.js';
+import type { DataModel } from '../test/generators/transactions/log.js';
 import { measureInChild } from './transactions/in-child.js';
-import { HEADING, lineOf, type Row, short } from './transactions/table.js';
-import { commitNow, writeResults } from './write-results.js';
+import {
+  abbreviateCount,
+  BENCH_TABLE_HEADING,
+  formatBenchRow,
+  type TransactionBenchRow,
+} from './transactions/table.js';
+import { evaluateTargets, TARGET_LEVELS } from './transactions/targets.js';
 
-const MODELS: readonly Model[] = ['append', 'versioned', 'register'];
+const MODELS: readonly DataModel[] = ['append', 'versioned', 'register'];
 const SIZES = [10_000, 100_000, 1_000_000];
 
 /** What of it to run. */
-export interface Chosen {
+export interface TransactionBenchOptions {
   /** Only rows that go by all of these words, see `wordsOf`; absent: all, and the results are written. */
   only?: readonly string[];
   seed: number;
@@ -26,11 +31,11 @@ export interface Chosen {
 /** A log, and the levels at which it is judged. */
 interface Job {
   log: string;
-  about: string;
+  description: string;
   levels: readonly string[];
   /** Of a generated one. */
   size?: number;
-  write(sink: Sink, level: string): number;
+  write(sink: HistorySink, level: string): number;
 }
 
 /**
@@ -39,15 +44,16 @@ interface Job {
  * same lines in the same process, and peak memory as it goes, in the end whether the aims were met, and writes
  * bench/results/transactions-bench.json.
  */
-export async function benchTransactions({ only = [], seed }: Chosen): Promise<void> {
-  const jobs = [...SIZES.flatMap((size) => MODELS.map((model) => grown(model, size, seed))), ...hostileJobs()].flatMap(
-    (job) => {
-      const levels = job.levels.filter((level) =>
-        only.every((word) => wordsOf(job, level).includes(word.toLowerCase())),
-      );
-      return levels.length > 0 ? [{ ...job, levels }] : [];
-    },
-  );
+export async function benchTransactions({ only = [], seed }: TransactionBenchOptions): Promise<void> {
+  const jobs = [
+    ...SIZES.flatMap((size) => MODELS.map((model) => generatedJob(model, size, seed))),
+    ...hostileJobs(),
+  ].flatMap((job) => {
+    const levels = job.levels.filter((level) =>
+      only.every((word) => keywordsOf(job, level).includes(word.toLowerCase())),
+    );
+    return levels.length > 0 ? [{ ...job, levels }] : [];
+  });
   const count = jobs.reduce((sum, { levels }) => sum + levels.length, 0);
   if (count === 0) {
     process.stderr.write(
@@ -56,99 +62,105 @@ export async function benchTransactions({ only = [], seed }: Chosen): Promise<vo
     process.exitCode = 2;
     return;
   }
-  const begunOn = commitNow();
-  const begun = performance.now();
+  const commit = currentCommit();
+  const startedAt = performance.now();
   console.log(`  ${count} rows, seed ${seed}; all of them take about twenty minutes`);
-  const rows: Row[] = [];
-  await inFolder((folder) => {
+  const rows: TransactionBenchRow[] = [];
+  await inTempDir((folder) => {
     for (const job of jobs) {
-      console.log(`\n  ${job.log}: ${job.about} (from row ${rows.length + 1} of ${count} on)\n${HEADING}`);
-      rowsOf(job, folder, rows);
+      console.log(
+        `\n  ${job.log}: ${job.description} (from row ${rows.length + 1} of ${count} on)\n${BENCH_TABLE_HEADING}`,
+      );
+      measureJob(job, folder, rows);
     }
   });
-  const [ofModels, hostile] = [rows.filter(isOfModel), rows.filter((row) => !isOfModel(row))];
-  const aims = aimsOf(ofModels, hostile);
-  const seconds = (performance.now() - begun) / 1000;
+  const [generatedRows, hostile] = [rows.filter(isGenerated), rows.filter((row) => !isGenerated(row))];
+  const aims = evaluateTargets(generatedRows, hostile);
+  const seconds = (performance.now() - startedAt) / 1000;
   console.log(`\n  aims (${count} rows in ${(seconds / 60).toFixed(1)} minutes)`);
   for (const { says, met, worst } of aims)
     console.log(`  ${met ? 'met   ' : 'MISSED'}  ${says}\n          most: ${worst}`);
   if (only.length > 0) return;
   const machine = `${availableParallelism()} x ${cpus()[0]?.model ?? '?'}, Node ${process.version}`;
-  writeResults('transactions-bench', { commit: begunOn, seed, machine, seconds, aims, rows: ofModels, hostile });
+  writeResults('transactions-bench', { commit: commit, seed, machine, seconds, aims, rows: generatedRows, hostile });
 }
 
-function grown(model: Model, size: number, seed: number): Job {
-  const plan = { ...USUAL, model, seed, transactions: size, infos: 0.0001, fails: 0.01 };
+function generatedJob(model: DataModel, size: number, seed: number): Job {
+  const plan = { ...DEFAULT_GENERATOR_PLAN, model, seed, transactions: size, infos: 0.0001, fails: 0.01 };
   return {
     log: model,
-    about: `${size} transactions of ten sessions`,
-    levels: Object.keys(LEVELS),
+    description: `${size} transactions of ten sessions`,
+    levels: Object.keys(ISOLATION_LEVELS),
     size,
-    write: (sink, level) => writeHistory({ ...plan, strength: level as Level }, sink),
+    write: (sink, level) => writeGeneratedHistory({ ...plan, profile: level as IsolationLevel }, sink),
   };
 }
 
 function hostileJobs(): Job[] {
-  return Object.entries(HOSTILE).map(([name, hostile]) => ({
+  return Object.entries(HOSTILE_LOGS).map(([name, hostile]) => ({
     log: name,
-    about: hostile.says,
+    description: hostile.description,
     levels: hostile.levels,
-    write: (sink) => writeHostile(hostile, sink),
+    write: (sink) => writeHostileLog(hostile, sink),
   }));
 }
 
 /** The words that a row goes by: `append 1m causal`, `hostile giant-cycle serializable`; what an aim speaks of also `aims`. */
-function wordsOf({ log, size }: Job, level: string): string[] {
+function keywordsOf({ log, size }: Job, level: string): string[] {
   if (size === undefined) return ['hostile', log, level];
-  const isAimed = size > SIZES[0]! && (AIMED[log as Model] as readonly string[]).includes(level);
-  return [log, short(size).toLowerCase(), level, ...(isAimed ? ['aims'] : [])];
+  const hasTarget = size > SIZES[0]! && (TARGET_LEVELS[log as DataModel] as readonly string[]).includes(level);
+  return [log, abbreviateCount(size).toLowerCase(), level, ...(hasTarget ? ['aims'] : [])];
 }
 
-function isOfModel({ log }: Row): boolean {
+function isGenerated({ log }: TransactionBenchRow): boolean {
   return (MODELS as readonly string[]).includes(log);
 }
 
 /** Measures a log at its levels, tells each, and adds it to `rows`, in which the size before may be found. */
-function rowsOf(job: Job, folder: string, rows: Row[]): void {
+function measureJob(job: Job, folder: string, rows: TransactionBenchRow[]): void {
   const { log, levels, size } = job;
   const file = join(folder, 'log.jsonl');
   let written = 0;
   for (const [i, level] of levels.entries()) {
-    progress(`${log} ${level}: writing the log`);
+    showProgress(`${log} ${level}: writing the log`);
     // A generated log is another one at each level.
     if (i === 0 || size !== undefined) written = toFile(file, (sink) => job.write(sink, level));
-    progress(`${log} ${level}: judging ${(statSync(file).size / 2 ** 20).toFixed(0)} MiB`);
-    const found = measureInChild(file, level);
-    const before = rows.findLast((row) => row.log === log && row.level === level);
-    const row: Row = {
+    showProgress(`${log} ${level}: judging ${(statSync(file).size / 2 ** 20).toFixed(0)} MiB`);
+    const measurement = measureInChild(file, level);
+    const smaller = rows.findLast((row) => row.log === log && row.level === level);
+    const row: TransactionBenchRow = {
       log,
       transactions: size ?? written,
       level,
-      ...found,
-      ...(before && growthOf(before, found, size!)),
+      ...measurement,
+      ...(smaller && growthOf(smaller, measurement, size!)),
     };
     rows.push(row);
-    progress('');
-    console.log(lineOf(row));
+    showProgress('');
+    console.log(formatBenchRow(row));
   }
 }
 
-function growthOf(before: Row, after: ReturnType<typeof measureInChild>, size: number): Partial<Row> {
-  const power = (a: number, b: number) => Math.log(b / a) / Math.log(size / before.transactions);
-  if (before.checking === undefined || after.checking === undefined) return {};
+function growthOf(
+  smaller: TransactionBenchRow,
+  after: ReturnType<typeof measureInChild>,
+  size: number,
+): Partial<TransactionBenchRow> {
+  const exponent = (a: number, b: number) => Math.log(b / a) / Math.log(size / smaller.transactions);
+  if (smaller.checking === undefined || after.checking === undefined) return {};
   return {
-    growth: power(before.reading! + before.checking, after.reading! + after.checking),
-    ...(before.verifying && after.verifying && { growthVerifying: power(before.verifying, after.verifying) }),
+    growth: exponent(smaller.reading! + smaller.checking, after.reading! + after.checking),
+    ...(smaller.verifying && after.verifying && { growthVerifying: exponent(smaller.verifying, after.verifying) }),
   };
 }
 
 /** What is being done, where somebody looks on. */
-function progress(what: string): void {
+function showProgress(what: string): void {
   if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${what && `  ${what} ...`}`);
 }
 
-function toFile(file: string, write: (sink: Sink) => number): number {
+function toFile(file: string, write: (sink: HistorySink) => number): number {
   const descriptor = openSync(file, 'w');
-  const sink: Sink = { write: (bytes) => void writeSync(descriptor, bytes), close: () => closeSync(descriptor) };
+  const sink: HistorySink = { write: (bytes) => void writeSync(descriptor, bytes), close: () => closeSync(descriptor) };
   return write(sink);
 }

@@ -2,49 +2,55 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { EventLine } from '../../src/history/event.js';
-import { minimalHeader } from '../../src/history/files/from-lines.js';
-import { createRecorder } from '../../src/history/files/recorder.js';
-import { fileSink } from '../../src/history/files/sinks.js';
-import { type LifeProcess, startProcess } from '../../src/hosts/nats/life-process.js';
-import { createNatsHost } from '../../src/hosts/nats/nats-host.js';
-import { compiledEntry } from '../../src/package-root.js';
-import { createRelay, type Relay } from '../../src/relay/relay.js';
-import type { Broker } from '../../src/wire/broker.js';
-import { connectNats, headerBytes, headerText } from '../../src/wire/nats-client.js';
-import { eventSubject, inSubject, outSubject } from '../../src/wire/subjects.js';
+import { minimalHeader } from '../../src/history/io/hand-written.js';
+import { createRecorder } from '../../src/history/io/recorder/jsonl-recorder.js';
+import { fileSink } from '../../src/history/io/recorder/sinks.js';
+import { createNatsHost } from '../../src/hosts/process/nats-host.js';
+import { type NodeProcess, startProcess } from '../../src/hosts/process/node-process.js';
+import type { Broker } from '../../src/nats/broker.js';
+import { connectNats, encodeHeaders, headerText } from '../../src/nats/client.js';
+import { eventSubject, inSubject, outSubject } from '../../src/nats/subjects.js';
+import { createRelay, type Relay } from '../../src/network/relay.js';
+import { compiledEntry } from '../../src/support/package-root.js';
 
 /** Two node processes and what stands between them. */
-export interface Rig {
+export interface RelayRig {
   /** Says something to a node, and resolves when a node says `done` to the harness. */
-  ask(node: string, body: object): Promise<void>;
+  request(node: string, body: object): Promise<void>;
   /** Events recorded so far. */
   events(): number;
   close(): Promise<void>;
 }
 
-export const RUN = 'bench';
-export const NODES = ['n1', 'n2'];
-const COMMAND = [process.execPath, compiledEntry('bench/relaying/endpoint.ts')];
+export const RIG_RUN_ID = 'bench';
+export const RIG_NODES = ['n1', 'n2'];
+const COMMAND = [process.execPath, compiledEntry('bench/relaying/load-node.ts')];
 
 const STATUS_LINE = 'NATS/1.0';
 const END = '\r\n\r\n';
 
 /** A relay that only forwards, headers and payload as they come: one connection, no checks, no numbers, no history. */
-export async function bareRig(broker: Broker): Promise<Rig> {
+export async function createForwardingRig(broker: Broker): Promise<RelayRig> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bench-'));
   const client = await connectNats(broker.url, broker.harness, 'bare');
-  const inbox: Record<string, string> = Object.fromEntries(NODES.map((node) => [node, inSubject(RUN, node, 1)]));
+  const inbox: Record<string, string> = Object.fromEntries(
+    RIG_NODES.map((node) => [node, inSubject(RIG_RUN_ID, node, 1)]),
+  );
   let done = () => {};
-  client.subscribe(`ts.${RUN}.out.*.*.*`, (message) => {
+  client.subscribe(`ts.${RIG_RUN_ID}.out.*.*.*`, (message) => {
     const to = message.subject.slice(message.subject.lastIndexOf('.') + 1);
     if (to === 'harness') done();
     else
-      client.publish(inbox[to]!, message.data, headerBytes(headerText(message).slice(STATUS_LINE.length, -END.length)));
+      client.publish(
+        inbox[to]!,
+        message.data,
+        encodeHeaders(headerText(message).slice(STATUS_LINE.length, -END.length)),
+      );
   });
   await client.flush();
   const ended: Promise<void>[] = [];
-  const processes: LifeProcess[] = [];
-  for (const node of NODES) {
+  const processes: NodeProcess[] = [];
+  for (const node of RIG_NODES) {
     const { user, password } = (await broker.credentialsFor(node, 1))!;
     const environment = {
       TOUCHSTONE_NATS_URL: broker.url,
@@ -52,8 +58,8 @@ export async function bareRig(broker: Broker): Promise<Rig> {
       TOUCHSTONE_NATS_PASSWORD: password!,
       TOUCHSTONE_NODE: node,
       TOUCHSTONE_IN: inbox[node]!,
-      TOUCHSTONE_OUT: outSubject(RUN, node, 1),
-      TOUCHSTONE_EVENTS: eventSubject(RUN, node, 1),
+      TOUCHSTONE_OUT: outSubject(RIG_RUN_ID, node, 1),
+      TOUCHSTONE_EVENTS: eventSubject(RIG_RUN_ID, node, 1),
     };
     ended.push(
       new Promise((resolve) => {
@@ -63,24 +69,24 @@ export async function bareRig(broker: Broker): Promise<Rig> {
   }
   return {
     events: () => 0,
-    ask(node, body) {
+    request(node, body) {
       return new Promise((resolve) => {
         const text = JSON.stringify({ src: 'harness', dest: node, body });
         // Nobody listens yet when a process has only just begun: it is said again until it is answered.
-        const again = setInterval(() => client.publish(inbox[node]!, text), 200);
+        const retry = setInterval(() => client.publish(inbox[node]!, text), 200);
         if ('count' in body) {
-          clearInterval(again);
+          clearInterval(retry);
           client.publish(inbox[node]!, text);
         }
         done = () => {
-          clearInterval(again);
+          clearInterval(retry);
           done = () => {};
           resolve();
         };
       });
     },
     async close() {
-      for (const one of processes) one.kill();
+      for (const child of processes) child.kill();
       await Promise.all(ended);
       await client.close();
       rmSync(folder, { recursive: true });
@@ -89,20 +95,20 @@ export async function bareRig(broker: Broker): Promise<Rig> {
 }
 
 /** Our host and relay; `recording`: with the history written to a file, as in a run. */
-export async function ourRig(broker: Broker, recording: boolean): Promise<Rig> {
+export async function createRelayRig(broker: Broker, recording: boolean): Promise<RelayRig> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bench-'));
   let relay: Relay;
   let done = () => {};
   let events = 0;
-  const begun = new Set<string>();
-  let allBegun = () => {};
-  const nodes = NODES.map((id) => ({ id, run: { command: COMMAND } }));
+  const started = new Set<string>();
+  let onAllStarted = () => {};
+  const nodes = RIG_NODES.map((id) => ({ id, run: { command: COMMAND } }));
   const host = await createNatsHost(
-    { broker, run: RUN, system: 'none', nodes, out: folder },
+    { broker, run: RIG_RUN_ID, system: 'none', nodes, out: folder },
     {
       started(node) {
-        begun.add(node);
-        if (begun.size === NODES.length) allBegun();
+        started.add(node);
+        if (started.size === RIG_NODES.length) onAllStarted();
       },
       published: (node, life, to, payload, claims) => relay.publish(node, life, to, payload, claims),
       reported: (node, life, payload, claims) => relay.report(node, life, payload, claims),
@@ -112,37 +118,37 @@ export async function ourRig(broker: Broker, recording: boolean): Promise<Rig> {
       },
     },
   );
-  const header = { ...minimalHeader(), sealed: true, host: 'nats' as const, run: RUN, nodes: NODES };
+  const header = { ...minimalHeader(), sealed: true, host: 'nats' as const, run: RIG_RUN_ID, nodes: RIG_NODES };
   const recorder = recording ? createRecorder(header, fileSink(join(folder, 'history.jsonl')), host.now) : undefined;
   relay = createRelay({
     seed: 1,
-    nodes: NODES,
+    nodes: RIG_NODES,
     clients: [],
     network: { delay: { constant: 0 }, order: 'fifo', loss: 0, duplicate: 0 },
     faults: [],
     background: [],
     now: host.now,
     schedule: host.schedule,
-    act() {},
+    applyFault() {},
     record(event: EventLine) {
       events++;
       recorder?.record(event);
     },
     deliver: (to, life, delivery, payload) => (to === 'harness' ? done() : host.deliver(to, life, delivery, payload)),
   });
-  relay.begins('harness', 1);
+  relay.started('harness', 1);
   const ready = new Promise<void>((resolve) => {
-    allBegun = resolve;
+    onAllStarted = resolve;
   });
-  for (const node of NODES) {
-    relay.begins(node, 1);
+  for (const node of RIG_NODES) {
+    relay.started(node, 1);
     relay.ready(node);
     host.start(node, 1);
   }
   await ready;
   return {
     events: () => events,
-    ask(node, body) {
+    request(node, body) {
       return new Promise((resolve) => {
         done = resolve;
         relay.publish('harness', 1, node, Buffer.from(JSON.stringify({ src: 'harness', dest: node, body })), {});

@@ -1,22 +1,24 @@
 import { spawnSync } from 'node:child_process';
-import { compiledEntry } from '../../src/package-root.js';
-import type { Measured, Verified } from './measure.js';
+import { compiledEntry } from '../../src/support/package-root.js';
+import type { CheckMeasurement, VerifyMeasurement } from './measure.js';
 
 /** Seconds after which a process is given up: reading, judging, parsing and verifying together. */
-export const PATIENCE = 240;
+export const TIMEOUT_SECONDS = 240;
 
 /** What was measured of one row; of what did not end in time, or for want of memory, nothing but why. */
-export type Outcome = Partial<Measured & Verified> & { problem?: string };
+export type ChildMeasurement = Partial<CheckMeasurement & VerifyMeasurement> & { problem?: string };
 
 /** Measures one file at one level, in a process of its own. */
-export function measureInChild(file: string, level: string): Outcome {
+export function measureInChild(file: string, level: string): ChildMeasurement {
   const entry = compiledEntry('bench/transactions/measure.ts');
-  const options = { encoding: 'utf8', timeout: PATIENCE * 1000, killSignal: 'SIGKILL' } as const;
+  const options = { encoding: 'utf8', timeout: TIMEOUT_SECONDS * 1000, killSignal: 'SIGKILL' } as const;
   const { stdout, stderr, signal, status } = spawnSync(process.execPath, [entry, file, level], options);
-  const told: Outcome[] = stdout.split('\n').flatMap((line) => (line.endsWith('}') ? [JSON.parse(line)] : []));
-  const found: Outcome = Object.assign({}, ...told);
-  if (status === 0) return found;
-  const without = told.length === 0 ? 'no verdict' : 'not verified';
-  const why = signal === null ? `ended with ${status}: ${stderr.slice(0, 300)}` : `within ${PATIENCE} s`;
-  return { ...found, problem: `${without} (${why})` };
+  const lines: ChildMeasurement[] = stdout
+    .split('\n')
+    .flatMap((line) => (line.endsWith('}') ? [JSON.parse(line)] : []));
+  const measurement: ChildMeasurement = Object.assign({}, ...lines);
+  if (status === 0) return measurement;
+  const missing = lines.length === 0 ? 'no verdict' : 'not verified';
+  const why = signal === null ? `ended with ${status}: ${stderr.slice(0, 300)}` : `within ${TIMEOUT_SECONDS} s`;
+  return { ...measurement, problem: `${missing} (${why})` };
 }

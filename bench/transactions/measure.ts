@@ -1,15 +1,15 @@
 import { readFileSync, writeSync } from 'node:fs';
-import { serializability } from '../../checkers/serializability.js';
-import { judge } from '../../checkers/verdict/judge.js';
+import { runChecker } from '../../checkers/core/run-checker.js';
+import { serializability } from '../../checkers/serializability/checker.js';
 import type { Certificate } from '../../src/history/certificate.js';
-import { readHistoryFile } from '../../src/history/files/read.js';
-import { transactionsOf } from '../../src/history/transactions/of-history.js';
-import type { Transactions } from '../../src/history/transactions.js';
-import { whyRefused } from '../../src/verify/verify.js';
-import { parseLines, timed } from '../parse-lines.js';
+import { readHistoryFile } from '../../src/history/io/read.js';
+import { transactionsOf } from '../../src/history/transactions/from-history.js';
+import type { Transactions } from '../../src/history/transactions/model.js';
+import { findCertificateFlaw } from '../../src/verify/verify.js';
+import { measureSeconds, parseJsonLines } from '../parse-lines.js';
 
 /** What one file at one level costs. Seconds and MiB. */
-export interface Measured {
+export interface CheckMeasurement {
   verdict: string;
   /** JSON.parse of every line, for comparison. */
   parsing: number;
@@ -25,7 +25,7 @@ export interface Measured {
 }
 
 /** What it costs to verify the certificate: its text parsed, and held against the columns, which are there already. */
-export interface Verified {
+export interface VerifyMeasurement {
   verifying: number;
   answer: string;
   /** The most memory the process ever had until the answer. */
@@ -35,47 +35,47 @@ export interface Verified {
 // A process of its own for every file and level, so that its memory is nobody else's: node measure.js FILE LEVEL. It prints
 // one line when it has the verdict, and another when that is verified.
 const [file, level] = process.argv.slice(2) as [string, string];
-const idle = peak();
-const begun = performance.now();
+const idle = peakMiB();
+const startedAt = performance.now();
 const history = readHistoryFile(file);
 const transactions = transactionsOf(history);
 if ('unsupported' in transactions) throw new Error(transactions.unsupported);
-const read = performance.now();
-const { verdict, reason, ...proof } = judge(serializability, history, { level });
-const done = performance.now();
+const readAt = performance.now();
+const { verdict, reason, ...proof } = runChecker(serializability, history, { level });
+const checkedAt = performance.now();
 const certificate = (proof.certificate ?? { kind: 'none', level, why: 'there is none' }) as Certificate;
-const most = peak();
-tell<Measured>({
+const peakAtVerdict = peakMiB();
+printJson<CheckMeasurement>({
   verdict: reason === undefined ? verdict : `${verdict} (${reason})`,
-  reading: (read - begun) / 1000,
-  checking: (done - read) / 1000,
-  peak: most,
+  reading: (readAt - startedAt) / 1000,
+  checking: (checkedAt - readAt) / 1000,
+  peak: peakAtVerdict,
   idle,
-  parsing: parsingOfFile(),
+  parsing: timeJsonParse(),
   certificate: certificate.kind,
 });
-tell<Verified>(verified(JSON.stringify(certificate), transactions));
+printJson<VerifyMeasurement>(measureVerification(JSON.stringify(certificate), transactions));
 
-function parsingOfFile(): number {
+function timeJsonParse(): number {
   const bytes = readFileSync(file);
-  return timed(() => parseLines(bytes));
+  return measureSeconds(() => parseJsonLines(bytes));
 }
 
-function verified(text: string, log: Transactions): Verified {
+function measureVerification(text: string, log: Transactions): VerifyMeasurement {
   let answer = '';
-  const verifying = timed(() => {
-    const given = JSON.parse(text) as Certificate;
-    const why = given.kind === 'none' ? undefined : whyRefused(given, log);
-    answer = given.kind === 'none' ? '-' : why === undefined ? 'holds' : `DOES NOT HOLD: ${why}`;
+  const verifying = measureSeconds(() => {
+    const certificateRead = JSON.parse(text) as Certificate;
+    const rejection = certificateRead.kind === 'none' ? undefined : findCertificateFlaw(certificateRead, log);
+    answer = certificateRead.kind === 'none' ? '-' : rejection === undefined ? 'holds' : `DOES NOT HOLD: ${rejection}`;
   });
-  return { verifying, answer, peakVerified: peak() };
+  return { verifying, answer, peakVerified: peakMiB() };
 }
 
-function tell<What>(what: What): void {
-  writeSync(1, `${JSON.stringify(what)}\n`);
+function printJson<What>(value: What): void {
+  writeSync(1, `${JSON.stringify(value)}\n`);
 }
 
 /** MiB. */
-function peak(): number {
+function peakMiB(): number {
   return process.resourceUsage().maxRSS / 1024;
 }

@@ -1,16 +1,16 @@
-import { createFieldScanner, skipValue, textIn } from '../../src/history/body-scan.js';
 import type { DeliverySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { consumptionOf } from '../evidence/consumption.js';
-import { nameOf } from '../evidence/lives.js';
-import { rowsOf } from '../evidence/rows.js';
-import type { FindingsBuilder } from '../verdict/findings.js';
+import { createFieldScanner, skipJsonValue, sliceText } from '../../src/history/json/field-scanner.js';
+import { consumptionOf } from '../analysis/consumption.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { formatIncarnation } from '../analysis/incarnations.js';
+import type { FindingsBuilder } from '../core/findings.js';
 
 /** Messages as they reached the application, first deliveries only, in the order of the history. */
-export type Deliveries = NonNullable<ReturnType<typeof deliveriesOf>>;
+export type ApplicationDeliveries = NonNullable<ReturnType<typeof readApplicationDeliveries>>;
 
 /** Reads the deliveries that the spec speaks of; undefined where it names an event and not by what messages are known. */
-export function deliveriesOf(history: History, spec: DeliverySpec, findings: FindingsBuilder) {
+export function readApplicationDeliveries(history: History, spec: DeliverySpec, findings: FindingsBuilder) {
   const { deliver, id } = spec;
   if (deliver !== undefined && id === undefined) return undefined;
   const sends = readMessages(history, spec);
@@ -18,20 +18,20 @@ export function deliveriesOf(history: History, spec: DeliverySpec, findings: Fin
   const [at, sent, before] = Array.from({ length: 3 }, () => new Int32Array(history.length));
   let count = 0;
   /** Further deliveries to the application: rows of the second one, the first one, and the message's send. */
-  const again: { row: number; before: number; sent: number }[] = [];
+  const duplicates: { row: number; before: number; sent: number }[] = [];
 
   /** Of several deliveries of one message to one process the first one counts. */
   function add(message: number, row: number): void {
     let same = last[message];
     while (same >= 0 && history.process[at[same]] !== history.process[row]) same = before[same];
-    if (same >= 0) return void again.push({ row, before: at[same], sent: message });
+    if (same >= 0) return void duplicates.push({ row, before: at[same], sent: message });
     at[count] = row;
     sent[count] = message;
     before[count] = last[message];
     last[message] = count++;
   }
 
-  if (deliver !== undefined) addReported(rowsOf(history, 'node', deliver), sends, add, findings);
+  if (deliver !== undefined) addReported(rowsOfKind(history, 'node', deliver), sends, add, findings);
   else addConsumed(spec, sends.messageOf, add, findings);
   return {
     count,
@@ -45,7 +45,7 @@ export function deliveriesOf(history: History, spec: DeliverySpec, findings: Fin
     /** By row of a send: the send that began the message, which is itself unless it repeats one; -1: no message. */
     messageOf: sends.messageOf,
     messages: sends.messages,
-    again,
+    duplicates,
   };
 }
 
@@ -79,12 +79,12 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
     if (message >= 0 && isNode[process] && exact[process] === 1) add(message, at[k]);
   }
   if (!exact.includes(0)) return;
-  const got = new Int32Array(history.processes.length);
-  for (const row of rowsOf(history, 'relay', 'deliver'))
-    if (messageOf[history.ref[row]] === history.ref[row]) got[history.process[row]]++;
-  for (const [process, messages] of got.entries()) {
+  const received = new Int32Array(history.processes.length);
+  for (const row of rowsOfKind(history, 'relay', 'deliver'))
+    if (messageOf[history.ref[row]] === history.ref[row]) received[history.process[row]]++;
+  for (const [process, messages] of received.entries()) {
     if (!isNode[process] || exact[process] === 1 || messages < 2) continue;
-    const why = `${nameOf(history, process)} does not tell in which order it takes what is delivered to it`;
+    const why = `${formatIncarnation(history, process)} does not tell in which order it takes what is delivered to it`;
     findings.unjudged(order === 'causal' ? ['fifo', 'causal'] : [order], 'ambiguous', why);
   }
 }
@@ -92,14 +92,14 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
 /** All sends by nodes of the types that the spec names. With an id the first of equal ones is the message. */
 function readMessages(history: History, { messages: types, id }: DeliverySpec) {
   const send = history.kindOf('relay', 'send');
-  const counts = history.types.map((type) => types.includes(type));
+  const isTracked = history.types.map((type) => types.includes(type));
   const isNode = history.processes.map(({ role }) => role === 'node');
   const identify = createIdentity(history, id ?? []);
   const byId = new Map<string, number>();
   const messageOf = new Int32Array(history.length).fill(-1);
   let messages = 0;
   for (let row = 0; row < history.length; row++) {
-    if (history.kind[row] !== send || !counts[history.type[row]] || !isNode[history.process[row]]) continue;
+    if (history.kind[row] !== send || !isTracked[history.type[row]] || !isNode[history.process[row]]) continue;
     const name = id === undefined ? undefined : identify(row);
     const message = (name === undefined ? undefined : byId.get(name)) ?? row;
     messageOf[row] = message;
@@ -115,6 +115,9 @@ function createIdentity(history: History, id: readonly string[]): (row: number) 
   return (row) => {
     if (!fields.scan(row)) return '';
     const bytes = fields.bytes();
-    return fields.places.reduce((name, p) => `${name} ${p < 0 ? '' : textIn(bytes, p, skipValue(bytes, p))}`, '');
+    return fields.offsets.reduce(
+      (name, p) => `${name} ${p < 0 ? '' : sliceText(bytes, p, skipJsonValue(bytes, p))}`,
+      '',
+    );
   };
 }

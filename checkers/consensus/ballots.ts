@@ -1,32 +1,47 @@
-import { isNew } from '../evidence/kept.js';
-import { nameOf } from '../evidence/lives.js';
-import { differ, isBelow, nameValue, proposedOf, tellApart, type Value, votedOf } from '../evidence/paxos-words.js';
-import { step } from '../verdict/findings.js';
-import { judgeProposal } from './new-view.js';
-import { hasTold, nameBallot, type Poll, stepOf, type Told, type Watch } from './watch.js';
+import { addIfAbsent } from '../analysis/collections.js';
+import { formatIncarnation } from '../analysis/incarnations.js';
+import {
+  formatDifferingValues,
+  formatPaxosValue,
+  isLowerBallot,
+  type PaxosValue,
+  parseProposedValue,
+  parseVotedValue,
+  valuesDiffer,
+} from '../analysis/paxos-fields.js';
+import { step } from '../core/findings.js';
+import { checkNewLeaderProposal } from './new-view.js';
+import {
+  formatBallot,
+  type PaxosEvent,
+  type PaxosState,
+  promiseReportsVote,
+  quorumStep,
+  type VoteTally,
+} from './state.js';
 
 /** A node leads a ballot: it says so, or proposes in it. */
-export function onLead(watch: Watch, { row, node, group, ballot }: Told): void {
-  const round = watch.roundOf(group, ballot);
-  const { leader, promises } = round;
-  const [cluster, name] = [watch.nameCluster(group), nameBallot(ballot)];
+export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEvent): void {
+  const ballotState = state.ballotStateOf(group, ballot);
+  const { leader, promises } = ballotState;
+  const [cluster, name] = [state.formatCluster(group), formatBallot(ballot)];
   if (leader?.node === node) return;
   if (leader !== undefined) {
-    if (!isNew(watch.told, `two leaders ${group} ${ballot.key}`)) return;
-    return watch.tell('leader', () => [
+    if (!addIfAbsent(state.told, `two leaders ${group} ${ballot.key}`)) return;
+    return state.tell('leader', () => [
       `${leader.node} and ${node} both led ${cluster} in ${name}: their votes cannot be told apart`,
       step(`${leader.node} leads in ${name}`, leader.row),
       step(`${node} leads in the same ballot`, row),
     ]);
   }
-  round.leader = { node, row };
-  if (watch.untold.has(node)) watch.silent.set(group, node);
+  ballotState.leader = { node, row };
+  if (state.withoutVoteEvents.has(node)) state.silentLeaders.set(group, node);
   // Its own promise is no message.
   const promised = promises.size + Number(!promises.has(node));
-  if (watch.isMajority(promised, group)) return;
-  watch.tell('leader', () => [
-    `${node} led ${cluster} in ${name} when only ${watch.shareOf(promised, group)} had promised it that ballot`,
-    stepOf(
+  if (state.isMajority(promised, group)) return;
+  state.tell('leader', () => [
+    `${node} led ${cluster} in ${name} when only ${state.formatFraction(promised, group)} had promised it that ballot`,
+    quorumStep(
       'promises',
       Array.from(promises.values(), (one) => one.row),
     ),
@@ -34,60 +49,66 @@ export function onLead(watch: Watch, { row, node, group, ballot }: Told): void {
   ]);
 }
 
-export function onProposals(watch: Watch, told: Told): void {
-  const { row, node, group, ballot, instances } = told;
-  onLead(watch, told);
+export function onProposals(state: PaxosState, event: PaxosEvent): void {
+  const { row, node, group, ballot, instances } = event;
+  onLead(state, event);
   for (const [instance, entry] of instances) {
-    const value = proposedOf(entry.value);
-    const poll = watch.pollOf(group, instance, ballot, value);
-    if (!isOfPoll(watch, told, poll, value, ['proposed', 'proposes'])) poll.isDisputed = true;
-    if (poll.proposal !== undefined) continue;
-    Object.assign(poll, { proposal: { node, row }, value });
-    judgeProposal(watch, told, poll);
+    const value = parseProposedValue(entry.value);
+    const tally = state.getOrCreateTally(group, instance, ballot, value);
+    if (!checkSingleValue(state, event, tally, value, ['proposed', 'proposes'])) tally.isDisputed = true;
+    if (tally.proposal !== undefined) continue;
+    Object.assign(tally, { proposal: { node, row }, value });
+    checkNewLeaderProposal(state, event, tally);
   }
 }
 
 /** Whether a value is the one of its poll: a ballot has one for each instance. */
-function isOfPoll(watch: Watch, { row, node }: Told, poll: Poll, value: Value, [did, does]: [string, string]): boolean {
-  const { group, instance, ballot, votes, proposal } = poll;
-  if (!differ(poll.value, value)) return true;
-  if (!isNew(watch.told, `${did} ${group} ${instance.key} ${ballot.key}`)) return false;
-  const [first, second] = tellApart(poll.value, value);
-  const name = nameBallot(ballot);
-  const by = proposal === undefined ? '' : `, by its ${watch.history.types[watch.history.type[proposal.row]]}`;
-  watch.tell('value', () => [
-    `${node} ${did} ${second} as ${watch.nameInstance(group, instance)} in ${name}, which had ${first} for it already${by}`,
+function checkSingleValue(
+  state: PaxosState,
+  { row, node }: PaxosEvent,
+  tally: VoteTally,
+  value: PaxosValue,
+  [pastVerb, presentVerb]: [string, string],
+): boolean {
+  const { group, instance, ballot, votes, proposal } = tally;
+  if (!valuesDiffer(tally.value, value)) return true;
+  if (!addIfAbsent(state.told, `${pastVerb} ${group} ${instance.key} ${ballot.key}`)) return false;
+  const [first, second] = formatDifferingValues(tally.value, value);
+  const name = formatBallot(ballot);
+  const by = proposal === undefined ? '' : `, by its ${state.history.types[state.history.type[proposal.row]]}`;
+  state.tell('value', () => [
+    `${node} ${pastVerb} ${second} as ${state.formatSlot(group, instance)} in ${name}, which had ${first} for it already${by}`,
     step(`${name} has ${first}`, proposal?.row ?? [...votes.values()][0]),
-    step(`${node} ${does} ${second} in the same ballot`, row),
+    step(`${node} ${presentVerb} ${second} in the same ballot`, row),
   ]);
   return false;
 }
 
 /** An acceptor votes, for a leader who has to be of its own cluster for the vote to count. */
-export function onVotes(watch: Watch, told: Told, leader: string): void {
-  const { history } = watch;
-  const { row, node, group, ballot, instances } = told;
-  const promise = watch.promised.get(node);
-  const isLate = promise !== undefined && isBelow(ballot, promise.ballot);
-  const led = watch.groupOf(leader);
+export function onVotes(state: PaxosState, event: PaxosEvent, leader: string): void {
+  const { history } = state;
+  const { row, node, group, ballot, instances } = event;
+  const promise = state.promised.get(node);
+  const isLate = promise !== undefined && isLowerBallot(ballot, promise.ballot);
+  const leaderGroup = state.groupOf(leader);
   for (const [instance, { tx }] of instances) {
-    const value = votedOf(tx);
-    const poll = watch.pollOf(led, instance, ballot, value);
-    if (!isOfPoll(watch, told, poll, value, ['voted for', 'votes for'])) continue;
+    const value = parseVotedValue(tx);
+    const tally = state.getOrCreateTally(leaderGroup, instance, ballot, value);
+    if (!checkSingleValue(state, event, tally, value, ['voted for', 'votes for'])) continue;
     // A vote that was given before the promise, and told with it, may be sent after it.
-    const isBroken = isLate && !hasTold(promise, instance, ballot);
-    if (isBroken && isNew(watch.told, `late ${node} ${promise.row}`)) {
-      const higher = nameBallot(promise.ballot);
+    const breaksPromise = isLate && !promiseReportsVote(promise, instance, ballot);
+    if (breaksPromise && addIfAbsent(state.told, `late ${node} ${promise.row}`)) {
+      const higher = formatBallot(promise.ballot);
       const when = history.process[promise.row] === history.process[row] ? '' : ' before it was started again';
-      const what = `${nameValue(value)} as ${watch.nameInstance(led, instance)} in ${nameBallot(ballot)}`;
-      watch.tell('promise', () => [
-        `${nameOf(history, history.process[row])} voted for ${what}, although it had promised the higher ${higher}${when}`,
+      const what = `${formatPaxosValue(value)} as ${state.formatSlot(leaderGroup, instance)} in ${formatBallot(ballot)}`;
+      state.tell('promise', () => [
+        `${formatIncarnation(history, history.process[row])} voted for ${what}, although it had promised the higher ${higher}${when}`,
         step(`${node} promises ${promise.to} to vote in no ballot below ${higher}`, promise.row),
-        step(`${node} votes in ${nameBallot(ballot)}`, row),
+        step(`${node} votes in ${formatBallot(ballot)}`, row),
       ]);
     }
-    if (led !== group || poll.votes.has(node)) continue;
-    poll.votes.set(node, row);
-    if (watch.isMajority(poll.votes.size, group)) poll.chosen ??= row;
+    if (leaderGroup !== group || tally.votes.has(node)) continue;
+    tally.votes.set(node, row);
+    if (state.isMajority(tally.votes.size, group)) tally.chosen ??= row;
   }
 }

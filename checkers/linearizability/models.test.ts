@@ -1,17 +1,24 @@
-import { type Access, bankModel, type Payment, type QueueOp, queueModel, registerModel } from './models.js';
+import {
+  createBankModel,
+  createRegisterModel,
+  type QueueOp,
+  queueModel,
+  type RegisterOp,
+  type TransferOp,
+} from './models.js';
 
 // The search and its twin step through the same models: what is wrong here, they agree on.
 
-test.each<[held: string | null, Access, next: (string | null)[]]>([
-  [null, { finds: null }, [null]],
-  ['x', { finds: null }, []],
-  ['x', { finds: 'x', leaves: 'y' }, ['y']],
-  ['x', { finds: 'y', leaves: 'z' }, []],
-  ['x', { misses: 'x' }, []],
-  ['x', { misses: 'y' }, ['x']],
-  ['x', { adds: 'y' }, ['xy']],
-  [null, { adds: 'y' }, ['y']],
-])('a register that holds %j: %j', (held, op, next) => expect(registerModel([]).step(held, op)).toEqual(next));
+test.each<[held: string | null, RegisterOp, next: (string | null)[]]>([
+  [null, { expected: null }, [null]],
+  ['x', { expected: null }, []],
+  ['x', { expected: 'x', written: 'y' }, ['y']],
+  ['x', { expected: 'y', written: 'z' }, []],
+  ['x', { unexpected: 'x' }, []],
+  ['x', { unexpected: 'y' }, ['x']],
+  ['x', { appended: 'y' }, ['xy']],
+  [null, { appended: 'y' }, ['y']],
+])('a register that holds %j: %j', (value, op, next) => expect(createRegisterModel([]).step(value, op)).toEqual(next));
 
 test.each<[values: string[], QueueOp, next: string[][]]>([
   [['x'], { is: 'enqueue', value: 'y' }, [['x', 'y']]],
@@ -22,25 +29,25 @@ test.each<[values: string[], QueueOp, next: string[][]]>([
   [['x', 'y'], { is: 'take' }, [['y']]],
 ])('a queue of %j: %j', (values, op, next) => expect(queueModel.step(values, op)).toEqual(next));
 
-const [UNCHANGED, ALL_PAID] = [
+const [UNCHANGED, ALL_TRANSFERRED] = [
   [3, 1],
   [0, 4],
 ];
 
-test.each<[Pick<Payment, 'amount' | 'result' | 'mayFail'>, next: number[][]]>([
-  [{ amount: 3, result: 'applied' }, [ALL_PAID]],
+test.each<[Pick<TransferOp, 'amount' | 'result' | 'mayFail'>, next: number[][]]>([
+  [{ amount: 3, result: 'applied' }, [ALL_TRANSFERRED]],
   [{ amount: 4, result: 'applied' }, []],
   [{ amount: 3, result: 'refused' }, []],
   [{ amount: 4, result: 'refused' }, [UNCHANGED]],
-  [{ amount: 3, result: 'untold' }, [ALL_PAID]],
+  [{ amount: 3, result: 'untold' }, [ALL_TRANSFERRED]],
   [{ amount: 4, result: 'untold' }, [UNCHANGED]],
-  [{ amount: 3, result: 'untold', mayFail: true }, [UNCHANGED, ALL_PAID]],
-  [{ amount: 3, result: 'applied', mayFail: true }, [ALL_PAID]],
-])('an account that holds 3 pays %j', (payment, next) => {
-  expect(bankModel(['a', 'b'], []).step(UNCHANGED, { is: 'pay', from: 'a', to: 'b', ...payment })).toEqual(next);
+  [{ amount: 3, result: 'untold', mayFail: true }, [UNCHANGED, ALL_TRANSFERRED]],
+  [{ amount: 3, result: 'applied', mayFail: true }, [ALL_TRANSFERRED]],
+])('an account that holds 3 pays %j', (transfer, next) => {
+  expect(createBankModel(['a', 'b'], []).step(UNCHANGED, { is: 'pay', from: 'a', to: 'b', ...transfer })).toEqual(next);
 });
 
 test('an account that may owe money pays whatever it holds', () => {
-  const payment: Payment = { is: 'pay', from: 'a', to: 'b', amount: 4, result: 'applied' };
-  expect(bankModel(['a', 'b'], [], true).step(UNCHANGED, payment)).toEqual([[-1, 5]]);
+  const transfer: TransferOp = { is: 'pay', from: 'a', to: 'b', amount: 4, result: 'applied' };
+  expect(createBankModel(['a', 'b'], [], true).step(UNCHANGED, transfer)).toEqual([[-1, 5]]);
 });

@@ -1,33 +1,38 @@
-import type { Model } from './search.js';
+import type { SequentialModel } from './search.js';
 
 /** What an operation does to a register; values are texts, null: there is none yet. */
-export interface Access {
+export interface RegisterOp {
   /** What is there, and what is not. */
-  finds?: string | null;
-  misses?: string;
+  expected?: string | null;
+  unexpected?: string;
   /** What is put in its place, or behind it. */
-  leaves?: string;
-  adds?: string;
+  written?: string;
+  appended?: string;
 }
 
 /** One value that is read, replaced and made longer. */
-export function registerModel(starts: readonly (string | null)[]): Model<string | null, Access> {
-  const isRead = ({ leaves, adds }: Access) => leaves === undefined && adds === undefined;
+export function createRegisterModel(
+  initialStates: readonly (string | null)[],
+): SequentialModel<string | null, RegisterOp> {
+  const isRead = ({ written, appended }: RegisterOp) => written === undefined && appended === undefined;
   return {
-    starts,
+    initialStates,
     isRead,
-    step(held, { finds, misses, leaves, adds }) {
-      if ((finds !== undefined && finds !== held) || misses === held) return [];
-      return [adds === undefined ? (leaves ?? held) : `${held ?? ''}${adds}`];
+    step(value, { expected, unexpected, written, appended }) {
+      if ((expected !== undefined && expected !== value) || unexpected === value) return [];
+      return [appended === undefined ? (written ?? value) : `${value ?? ''}${appended}`];
     },
     /**
      * What is put there hides all before it, so that one without an end comes in only to leave what somebody has found, or before
      * something that is put behind it.
      */
-    precedes(_, open, { finds, misses, adds }, isPossible) {
-      if (isRead(open)) return false;
-      if (isPossible) return adds !== undefined;
-      return open.adds !== undefined || (misses === undefined ? open.leaves === finds : open.leaves !== misses);
+    precedes(_, pending, { expected, unexpected, appended }, isPossible) {
+      if (isRead(pending)) return false;
+      if (isPossible) return appended !== undefined;
+      return (
+        pending.appended !== undefined ||
+        (unexpected === undefined ? pending.written === expected : pending.written !== unexpected)
+      );
     },
   };
 }
@@ -40,8 +45,8 @@ export type QueueOp =
   | { is: 'take' };
 
 /** First in, first out. */
-export const queueModel: Model<readonly string[], QueueOp> = {
-  starts: [[]],
+export const queueModel: SequentialModel<readonly string[], QueueOp> = {
+  initialStates: [[]],
   isRead: (op) => op.is === 'dequeue' && op.value === undefined,
   step(values, op) {
     if (op.is === 'enqueue') return [[...values, op.value]];
@@ -53,14 +58,14 @@ export const queueModel: Model<readonly string[], QueueOp> = {
    * What is put in before somebody else's value comes out before it; who takes something helps whoever finds it in his way, and leaves
    * something else to who takes whatever there is.
    */
-  precedes(_, open, op, isPossible) {
-    if (op.is === 'enqueue') return open.is === 'enqueue';
-    return op.is === 'take' ? open.is === 'dequeue' : !isPossible;
+  precedes(_, pending, op, isPossible) {
+    if (op.is === 'enqueue') return pending.is === 'enqueue';
+    return op.is === 'take' ? pending.is === 'dequeue' : !isPossible;
   },
 };
 
 /** A payment, as far as it is known. */
-export interface Payment {
+export interface TransferOp {
   is: 'pay';
   from: string;
   to: string;
@@ -71,52 +76,57 @@ export interface Payment {
   mayFail?: boolean;
 }
 
-export type BankOp = Payment | { is: 'read'; balances: readonly (readonly [account: string, balance: number])[] };
+export type BankOp = TransferOp | { is: 'read'; balances: readonly (readonly [account: string, balance: number])[] };
 
 /** Balances in the order of the accounts. */
-export type Balances = readonly number[];
+export type BalanceVector = readonly number[];
 
 /** What a payment makes of balances; `times` -1 takes it back. */
-export function paid(accounts: readonly string[], balances: Balances, { from, to, amount }: Payment, times = 1) {
+export function applyTransferOp(
+  accounts: readonly string[],
+  balances: BalanceVector,
+  { from, to, amount }: TransferOp,
+  direction = 1,
+) {
   const next = [...balances];
-  next[accounts.indexOf(from)] -= times * amount;
-  next[accounts.indexOf(to)] += times * amount;
+  next[accounts.indexOf(from)] -= direction * amount;
+  next[accounts.indexOf(to)] += direction * amount;
   return next;
 }
 
 /** Accounts that pay each other, never more than they hold unless they may owe money; with what they can hold at the start. */
-export function bankModel(
+export function createBankModel(
   accounts: readonly string[],
-  starts: readonly Balances[],
-  canOwe = false,
-): Model<Balances, BankOp> {
-  const places = new Map(accounts.map((account, place) => [account, place]));
-  const held = (balances: Balances, account: string) => balances[places.get(account)!];
+  initialStates: readonly BalanceVector[],
+  allowsOverdraft = false,
+): SequentialModel<BalanceVector, BankOp> {
+  const indexes = new Map(accounts.map((account, index) => [account, index]));
+  const balanceOf = (balances: BalanceVector, account: string) => balances[indexes.get(account)!];
   return {
-    starts,
+    initialStates,
     isRead: (op) => op.is === 'read' || op.result === 'refused',
     step(balances, op) {
       if (op.is === 'read')
-        return op.balances.every(([account, balance]) => held(balances, account) === balance) ? [balances] : [];
-      const isCovered = canOwe || held(balances, op.from) >= op.amount;
+        return op.balances.every(([account, balance]) => balanceOf(balances, account) === balance) ? [balances] : [];
+      const isCovered = allowsOverdraft || balanceOf(balances, op.from) >= op.amount;
       if (op.result === 'refused') return isCovered ? [] : [balances];
       if (!isCovered) return op.result === 'applied' ? [] : [balances];
-      const next = paid(accounts, balances, op);
+      const next = applyTransferOp(accounts, balances, op);
       return op.result === 'untold' && op.mayFail ? [balances, next] : [next];
     },
     /**
      * Payments that are possible in either order come to the same, so one without an end comes in only for a balance that is
      * not as it was told: every other account has to be right as well, so that one wrong account says which to try.
      */
-    precedes(balances, open, op, isPossible) {
-      if (open.is === 'read') return false;
+    precedes(balances, pending, op, isPossible) {
+      if (pending.is === 'read') return false;
       if (op.is === 'read') {
-        const wrong = op.balances.find(([account, balance]) => held(balances, account) !== balance);
-        return wrong !== undefined && (open.from === wrong[0] || open.to === wrong[0]);
+        const wrong = op.balances.find(([account, balance]) => balanceOf(balances, account) !== balance);
+        return wrong !== undefined && (pending.from === wrong[0] || pending.to === wrong[0]);
       }
-      if (op.result === 'untold') return open.to === op.from || open.from === op.from;
+      if (op.result === 'untold') return pending.to === op.from || pending.from === op.from;
       if (isPossible) return false;
-      return op.result === 'applied' ? open.to === op.from : open.from === op.from;
+      return op.result === 'applied' ? pending.to === op.from : pending.from === op.from;
     },
   };
 }

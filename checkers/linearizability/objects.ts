@@ -1,101 +1,108 @@
 import type { History } from '../../src/history/history.js';
-import { DOES, type ObjectLog } from '../../src/history/objects.js';
-import { tokenName, tokenSpelling } from '../../src/history/transactions/tokens.js';
-import { nodeAt } from '../evidence/lives.js';
-import { type Argument, step } from '../verdict/findings.js';
-import { type Access, type QueueOp, queueModel, registerModel } from './models.js';
-import type { Model, Part, Stuck, Task } from './search.js';
+import { OBJECT_OP, type ObjectLog } from '../../src/history/object-log.js';
+import { formatToken, tokenText } from '../../src/history/transactions/tokens.js';
+import { nodeAt } from '../analysis/incarnations.js';
+import { type Explanation, step } from '../core/findings.js';
+import { createRegisterModel, type QueueOp, queueModel, type RegisterOp } from './models.js';
+import type { LinearizationFailure, ObjectPartition, SequentialModel, TimedOp } from './search.js';
 
 /** An object that clients use by itself: `places` are those of its operations in the log. */
-export function partOfObject(history: History, log: ObjectLog, object: number, places: readonly number[]) {
+export function createObjectPartition(history: History, log: ObjectLog, object: number, indexes: readonly number[]) {
   const { kind, keys, tokens, invoke, end } = log;
   const noun = kind === 'map' ? 'key' : kind;
-  const about = Number.isNaN(keys[object]) ? `the ${noun}` : `the ${noun} ${tokenName(tokens, keys[object])}`;
-  function partOf<State, Op>(
-    model: Model<State, Op>,
-    opOf: (log: ObjectLog, place: number) => Op,
-    spellOp: (op: Op) => string,
-    spellState: (state: State) => string,
-  ): Part<unknown, unknown> {
-    const tasks = places.map((place): Task<Op> => {
-      const ended = end[place] < 0 ? {} : { end: end[place] };
-      return { operation: place, op: opOf(log, place), invoke: invoke[place], ...ended };
+  const subject = Number.isNaN(keys[object]) ? `the ${noun}` : `the ${noun} ${formatToken(tokens, keys[object])}`;
+  function createPartition<State, Op>(
+    model: SequentialModel<State, Op>,
+    opOf: (log: ObjectLog, index: number) => Op,
+    formatOp: (op: Op) => string,
+    formatState: (state: State) => string,
+  ): ObjectPartition<unknown, unknown> {
+    const tasks = indexes.map((index): TimedOp<Op> => {
+      const ended = end[index] < 0 ? {} : { end: end[index] };
+      return { operation: index, op: opOf(log, index), invoke: invoke[index], ...ended };
     });
-    const explain = ({ task, states }: Stuck<State, Op>): Argument => {
-      const found = [...new Set(states.map(spellState))];
-      const others = found.length > MANY ? ` or ${found.length - MANY} others` : '';
-      const was = `${found.slice(0, MANY).join(' or ')}${others}`;
+    const explain = ({ task, states }: LinearizationFailure<State, Op>): Explanation => {
+      const found = [...new Set(states.map(formatState))];
+      const others = found.length > MAX_STATES_SHOWN ? ` or ${found.length - MAX_STATES_SHOWN} others` : '';
+      const possibleStates = `${found.slice(0, MAX_STATES_SHOWN).join(' or ')}${others}`;
       const steps = [step('this fits nowhere between its question and its answer', task.invoke, task.end ?? -1)];
-      return [`${nodeAt(history, task.invoke)} ${spellOp(task.op)}, and ${about} was ${was}`, ...steps];
+      return [`${nodeAt(history, task.invoke)} ${formatOp(task.op)}, and ${subject} was ${possibleStates}`, ...steps];
     };
-    const part: Part<State, Op> = { about, model, tasks, explain, spell: ({ op }) => spellOp(op) };
-    return part as Part<unknown, unknown>;
+    const partition: ObjectPartition<State, Op> = { subject, model, tasks, explain, format: ({ op }) => formatOp(op) };
+    return partition as ObjectPartition<unknown, unknown>;
   }
 
   if (kind === 'queue') {
-    const spell = (op: QueueOp) => (op.is === 'take' ? 'dequeues something' : `${op.is}s ${op.value ?? 'nothing'}`);
-    return partOf(queueModel, queueOp, spell, (held) => `[${held.join(', ')}]`);
+    const format = (op: QueueOp) => (op.is === 'take' ? 'dequeues something' : `${op.is}s ${op.value ?? 'nothing'}`);
+    return createPartition(queueModel, queueOpAt, format, (held) => `[${held.join(', ')}]`);
   }
-  const named = (value: string | null) => (kind === 'map' ? JSON.stringify(value) : (value ?? 'nothing'));
-  const spell = (access: Access) =>
-    kind === 'mutex' ? `${access.leaves === 'held' ? 'acquires' : 'releases'} it` : spellAccess(access, named);
-  return partOf(registerModel(startsOf(log, places)), accessOf, spell, named);
+  const formatValue = (value: string | null) => (kind === 'map' ? JSON.stringify(value) : (value ?? 'nothing'));
+  const format = (op: RegisterOp) =>
+    kind === 'mutex' ? `${op.written === 'held' ? 'acquires' : 'releases'} it` : formatRegisterOp(op, formatValue);
+  return createPartition(createRegisterModel(initialStatesOf(log, indexes)), registerOpAt, format, formatValue);
 }
 
 /** States of an object that an explanation names. */
-const MANY = 4;
+const MAX_STATES_SHOWN = 4;
 
 /** By object: the places of its operations. */
-export function placesByObject({ object, keys, count }: ObjectLog): number[][] {
-  const places = keys.map((): number[] => []);
-  for (let place = 0; place < count; place++) places[object[place]].push(place);
-  return places;
+export function groupOperationsByObject({ object, keys, count }: ObjectLog): number[][] {
+  const indexes = keys.map((): number[] => []);
+  for (let index = 0; index < count; index++) indexes[object[index]].push(index);
+  return indexes;
 }
 
 /** What an object can have held at the start: of a register nothing, or what was found before the first write was over. */
-function startsOf(log: ObjectLog, places: readonly number[]): (string | null)[] {
-  const { kind, does, invoke, end } = log;
+function initialStatesOf(log: ObjectLog, indexes: readonly number[]): (string | null)[] {
+  const { kind, operation: does, invoke, end } = log;
   if (kind !== 'register') return [kind === 'mutex' ? 'free' : ''];
-  const writes = places.filter((place) => end[place] >= 0 && (does[place] === DOES.write || does[place] === DOES.cas));
-  const over = writes.reduce((first, place) => Math.min(first, end[place]), Number.POSITIVE_INFINITY);
-  const early = places.filter((place) => end[place] >= 0 && invoke[place] < over);
-  return [...new Set([null, ...early.map((place) => accessOf(log, place).finds ?? null)])];
+  const writes = indexes.filter(
+    (index) => end[index] >= 0 && (does[index] === OBJECT_OP.write || does[index] === OBJECT_OP.cas),
+  );
+  const firstWriteEnd = writes.reduce((first, index) => Math.min(first, end[index]), Number.POSITIVE_INFINITY);
+  const early = indexes.filter((index) => end[index] >= 0 && invoke[index] < firstWriteEnd);
+  return [...new Set([null, ...early.map((index) => registerOpAt(log, index).expected ?? null)])];
 }
 
-function valueAt({ kind, tokens, value }: ObjectLog, place: number): string | undefined {
-  const spelling = Number.isNaN(value[place]) ? undefined : tokenSpelling(tokens, value[place]);
-  return kind === 'map' && spelling?.startsWith('"') ? (JSON.parse(spelling) as string) : spelling;
+function valueAt({ kind, tokens, value }: ObjectLog, index: number): string | undefined {
+  const text = Number.isNaN(value[index]) ? undefined : tokenText(tokens, value[index]);
+  return kind === 'map' && text?.startsWith('"') ? (JSON.parse(text) as string) : text;
 }
 
-function accessOf(log: ObjectLog, place: number): Access {
-  const value = valueAt(log, place);
-  switch (log.does[place]) {
-    case DOES.read:
-      return { finds: value ?? (log.kind === 'map' ? '' : null) };
-    case DOES.write:
-      return { leaves: value };
-    case DOES.cas:
-      return { finds: value, leaves: tokenSpelling(log.tokens, log.left[place]) };
-    case DOES['failed-cas']:
-      return { misses: value };
-    case DOES.append:
-      return { adds: value };
+function registerOpAt(log: ObjectLog, index: number): RegisterOp {
+  const value = valueAt(log, index);
+  switch (log.operation[index]) {
+    case OBJECT_OP.read:
+      return { expected: value ?? (log.kind === 'map' ? '' : null) };
+    case OBJECT_OP.write:
+      return { written: value };
+    case OBJECT_OP.cas:
+      return { expected: value, written: tokenText(log.tokens, log.newValue[index]) };
+    case OBJECT_OP['failed-cas']:
+      return { unexpected: value };
+    case OBJECT_OP.append:
+      return { appended: value };
     default: {
-      const [finds, leaves] = log.does[place] === DOES.acquire ? ['free', 'held'] : ['held', 'free'];
-      return { finds, leaves };
+      const [expected, written] = log.operation[index] === OBJECT_OP.acquire ? ['free', 'held'] : ['held', 'free'];
+      return { expected, written };
     }
   }
 }
 
-function queueOp(log: ObjectLog, place: number): QueueOp {
-  const value = valueAt(log, place);
-  if (log.does[place] === DOES.enqueue) return { is: 'enqueue', value: value! };
-  return log.end[place] < 0 ? { is: 'take' } : { is: 'dequeue', value };
+function queueOpAt(log: ObjectLog, index: number): QueueOp {
+  const value = valueAt(log, index);
+  if (log.operation[index] === OBJECT_OP.enqueue) return { is: 'enqueue', value: value! };
+  return log.end[index] < 0 ? { is: 'take' } : { is: 'dequeue', value };
 }
 
-function spellAccess({ finds, misses, leaves, adds }: Access, named: (value: string | null) => string): string {
-  if (misses !== undefined) return `is told that it is not ${named(misses)}`;
-  if (adds !== undefined) return `appends ${named(adds)}`;
-  if (leaves === undefined) return `reads ${named(finds!)}`;
-  return finds === undefined ? `writes ${named(leaves)}` : `replaces ${named(finds)} by ${named(leaves)}`;
+function formatRegisterOp(
+  { expected, unexpected, written, appended }: RegisterOp,
+  formatValue: (value: string | null) => string,
+): string {
+  if (unexpected !== undefined) return `is told that it is not ${formatValue(unexpected)}`;
+  if (appended !== undefined) return `appends ${formatValue(appended)}`;
+  if (written === undefined) return `reads ${formatValue(expected!)}`;
+  return expected === undefined
+    ? `writes ${formatValue(written)}`
+    : `replaces ${formatValue(expected)} by ${formatValue(written)}`;
 }

@@ -1,15 +1,22 @@
 import fc from 'fast-check';
-import { createBudget } from '../transactions/budget.js';
-import { type Access, type BankOp, bankModel, type QueueOp, queueModel, registerModel } from './models.js';
-import { type Model, searchOrder, type Task } from './search.js';
-import { hasOrder } from './twin.fixture.js';
+import { isLinearizableByBruteForce } from '../../test/support/linearizability/brute-force.js';
+import { createSearchBudget } from '../core/search-budget.js';
+import {
+  type BankOp,
+  createBankModel,
+  createRegisterModel,
+  type QueueOp,
+  queueModel,
+  type RegisterOp,
+} from './models.js';
+import { type SequentialModel, searchLinearization, type TimedOp } from './search.js';
 
 const amount = fc.integer({ min: 1, max: 4 });
 const account = fc.constantFrom('a', 'b', 'c');
 const letter = fc.constantFrom('x', 'y', 'z');
-const MODELS: Record<string, { model: Model<unknown, unknown>; op: fc.Arbitrary<unknown> }> = {
-  bank: of(
-    bankModel(['a', 'b', 'c'], [[3, 2, 0]]),
+const MODELS: Record<string, { model: SequentialModel<unknown, unknown>; op: fc.Arbitrary<unknown> }> = {
+  bank: modelCase(
+    createBankModel(['a', 'b', 'c'], [[3, 2, 0]]),
     fc.oneof(
       fc.record({
         is: fc.constant('pay' as const),
@@ -32,22 +39,22 @@ const MODELS: Record<string, { model: Model<unknown, unknown>; op: fc.Arbitrary<
       fc.tuple(account, fc.integer({ min: 0, max: 5 })).map((one): BankOp => ({ is: 'read', balances: [one] })),
     ),
   ),
-  register: of(
-    registerModel([null]),
+  register: modelCase(
+    createRegisterModel([null]),
     fc
       .oneof(
-        fc.record({ finds: fc.option(letter) }),
-        fc.record({ leaves: letter }),
-        fc.record({ finds: letter, leaves: letter }),
-        fc.record({ misses: letter }),
+        fc.record({ expected: fc.option(letter) }),
+        fc.record({ written: letter }),
+        fc.record({ expected: letter, written: letter }),
+        fc.record({ unexpected: letter }),
       )
-      .map((one): Access => one),
+      .map((one): RegisterOp => one),
   ),
-  mutex: of(
-    registerModel(['free']),
-    fc.constantFrom<Access>({ finds: 'free', leaves: 'held' }, { finds: 'held', leaves: 'free' }),
+  mutex: modelCase(
+    createRegisterModel(['free']),
+    fc.constantFrom<RegisterOp>({ expected: 'free', written: 'held' }, { expected: 'held', written: 'free' }),
   ),
-  queue: of(
+  queue: modelCase(
     queueModel,
     fc.oneof(
       fc.record({ is: fc.constant('enqueue' as const), value: letter }),
@@ -55,20 +62,20 @@ const MODELS: Record<string, { model: Model<unknown, unknown>; op: fc.Arbitrary<
       fc.constant({ is: 'take' as const }),
     ) as fc.Arbitrary<QueueOp>,
   ),
-  'a text': of(
-    registerModel(['']),
+  'a text': modelCase(
+    createRegisterModel(['']),
     fc
       .oneof(
-        fc.record({ finds: fc.constantFrom('', 'x', 'y', 'xy') }),
-        fc.record({ leaves: letter }),
-        fc.record({ adds: letter }),
+        fc.record({ expected: fc.constantFrom('', 'x', 'y', 'xy') }),
+        fc.record({ written: letter }),
+        fc.record({ appended: letter }),
       )
-      .map((one): Access => one),
+      .map((one): RegisterOp => one),
   ),
 };
 
 /** Operations at random times, some without an end; few of them can be right by chance, so half are drawn from a real run. */
-function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<Task<Op>[]> {
+function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<TimedOp<Op>[]> {
   const span = fc.record({
     op,
     from: fc.integer({ min: 0, max: 20 }),
@@ -76,11 +83,11 @@ function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<Task<Op>[]> {
     ends: fc.integer({ min: 0, max: 4 }),
   });
   return fc.array(span, { minLength: 1, maxLength: 6 }).map((spans) =>
-    spans.map(({ op, from, lasts, ends }, operation) => ({
+    spans.map(({ op, from, lasts: duration, ends }, operation) => ({
       operation,
       op,
       invoke: from * 10 + operation / 10,
-      ...(ends > 0 && { end: (from + lasts) * 10 + operation / 10 + 0.05 }),
+      ...(ends > 0 && { end: (from + duration) * 10 + operation / 10 + 0.05 }),
     })),
   );
 }
@@ -90,38 +97,38 @@ test.each(Object.entries(MODELS))('%s: every order was tried, and the search say
   let failed = 0;
   fc.assert(
     fc.property(tasksOf(op), (tasks) => {
-      const isRight = searchOrder(model, tasks, createBudget()) === undefined;
-      if (isRight) passed++;
+      const isLinearizable = searchLinearization(model, tasks, createSearchBudget()) === undefined;
+      if (isLinearizable) passed++;
       else failed++;
-      expect(isRight).toBe(hasOrder(model, tasks));
+      expect(isLinearizable).toBe(isLinearizableByBruteForce(model, tasks));
     }),
     { numRuns: 3000, seed: 7 },
   );
   expect(Math.min(passed, failed)).toBeGreaterThan(300);
 });
 
-function of<State, Op>(model: Model<State, Op>, op: fc.Arbitrary<Op>) {
-  return { model: model as Model<unknown, unknown>, op: op as fc.Arbitrary<unknown> };
+function modelCase<State, Op>(model: SequentialModel<State, Op>, op: fc.Arbitrary<Op>) {
+  return { model: model as SequentialModel<unknown, unknown>, op: op as fc.Arbitrary<unknown> };
 }
 
 test.each([
   ['x', 'y'],
   ['y', 'x'],
 ])('of two writes without an end that would do, the search keeps either for later: %s, %s', (one, other) => {
-  const open = [one, other].map((leaves, k): Task<Access> => ({ operation: k, op: { leaves }, invoke: k }));
-  for (const finds of [one, other]) {
-    const ops: Access[] = [{ misses: 'z' }, { leaves: 'z' }, { finds }];
+  const open = [one, other].map((written, k): TimedOp<RegisterOp> => ({ operation: k, op: { written }, invoke: k }));
+  for (const expected of [one, other]) {
+    const ops: RegisterOp[] = [{ unexpected: 'z' }, { written: 'z' }, { expected }];
     const tasks = ops.map((op, k) => ({ operation: 2 + k, op, invoke: 10 + 2 * k, end: 11 + 2 * k }));
-    expect(searchOrder(registerModel(['z']), [...open, ...tasks], createBudget())).toBeUndefined();
+    expect(searchLinearization(createRegisterModel(['z']), [...open, ...tasks], createSearchBudget())).toBeUndefined();
   }
 });
 
 test('who waits no longer is told how far it came', () => {
-  const at = (operation: number, op: Access, invoke: number, end: number) => ({ operation, op, invoke, end });
-  const writes = Array.from({ length: 12 }, (_, i) => at(i, { leaves: String(i) }, i, 100 + i));
-  const tasks = [at(20, { finds: '0' }, -2, -1), ...writes];
+  const at = (operation: number, op: RegisterOp, invoke: number, end: number) => ({ operation, op, invoke, end });
+  const writes = Array.from({ length: 12 }, (_, i) => at(i, { written: String(i) }, i, 100 + i));
+  const tasks = [at(20, { expected: '0' }, -2, -1), ...writes];
   const isOver = () => true;
-  expect(() => searchOrder(registerModel(['0']), tasks, createBudget(undefined, undefined, isOver))).toThrow(
-    'the first 1 of 13 have an order, and to try more takes too long',
-  );
+  expect(() =>
+    searchLinearization(createRegisterModel(['0']), tasks, createSearchBudget(undefined, undefined, isOver)),
+  ).toThrow('the first 1 of 13 have an order, and to try more takes too long');
 });

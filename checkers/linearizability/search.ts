@@ -1,14 +1,14 @@
-import { kept } from '../evidence/kept.js';
-import { type Budget, OutOfBudget, spend } from '../transactions/budget.js';
-import type { Argument } from '../verdict/findings.js';
+import { getOrCreate } from '../analysis/collections.js';
+import type { Explanation } from '../core/findings.js';
+import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../core/search-budget.js';
 
 /**
  * An object as one client at a time would find it: what it is at the start, and what each operation with its answer makes of it.
  * Pure; states are never changed. States and operations are equal if JSON spells them alike.
  */
-export interface Model<State, Op> {
+export interface SequentialModel<State, Op> {
   /** What it can be at the start. */
-  starts: readonly State[];
+  initialStates: readonly State[];
   /** The states in which it can be afterwards; none: the operation cannot have come to this answer here. */
   step(state: State, op: Op): readonly State[];
   /** Whether it leaves every state as it is. */
@@ -21,7 +21,7 @@ export interface Model<State, Op> {
 }
 
 /** One operation on the object. */
-export interface Task<Op> {
+export interface TimedOp<Op> {
   /** Its place among the operations of the history. */
   operation: number;
   op: Op;
@@ -31,29 +31,29 @@ export interface Task<Op> {
 }
 
 /** Operations that can be judged by themselves: no other one has to do with them. */
-export interface Part<State, Op> {
+export interface ObjectPartition<State, Op> {
   /** What they are about. */
-  about: string;
-  model: Model<State, Op>;
-  tasks: Task<Op>[];
+  subject: string;
+  model: SequentialModel<State, Op>;
+  tasks: TimedOp<Op>[];
   /** Where the model has no start: why, and the events that show that there can be none. */
-  unfounded?: { why: string; rows: number[] } | undefined;
+  noInitialState?: { why: string; rows: number[] } | undefined;
   /** Where the model has only some of the starts that there may have been: why. No order from these proves nothing. */
-  doubt?: string | undefined;
+  ambiguity?: string | undefined;
   /** Why the operation that is stuck fits nowhere: one sentence, and the argument. */
-  explain(stuck: Stuck<State, Op>): Argument;
+  explain(stuck: LinearizationFailure<State, Op>): Explanation;
   /** What an operation did or found, as the rest of a sentence. */
-  spell(task: Task<Op>): string;
+  format(task: TimedOp<Op>): string;
 }
 
 /** The operation that fits nowhere, and the states in which the object could be when it ended. */
-export interface Stuck<State, Op> {
-  task: Task<Op>;
+export interface LinearizationFailure<State, Op> {
+  task: TimedOp<Op>;
   states: State[];
   /** All states in which the object may ever have been up to then. */
   seen: readonly State[];
   /** Whether ways were left aside that might have led further: it is stuck in those that were tried. */
-  isUnsure: boolean;
+  wasPruned: boolean;
 }
 
 /**
@@ -69,65 +69,75 @@ export interface Stuck<State, Op> {
  * end comes in only where it may have to. And of two ways that differ in these alone, the one that has used fewer is enough.
  * `beam`: how many ways are kept that differ in nothing else. Throws OutOfBudget.
  */
-export function searchOrder<State, Op>(
-  model: Model<State, Op>,
-  tasks: readonly Task<Op>[],
-  budget: Budget,
+export function searchLinearization<State, Op>(
+  model: SequentialModel<State, Op>,
+  tasks: readonly TimedOp<Op>[],
+  budget: SearchBudget,
   beam = Number.POSITIVE_INFINITY,
-): Stuck<State, Op> | undefined {
+): LinearizationFailure<State, Op> | undefined {
   const table = createTable(model);
-  const search: Search = { table, budget, beam, isUnsure: false, howFar: '', ending: [], endless: new Map() };
-  let ways = model.starts.map((state): Way => ({ state: table.numberOfState(state), done: 0, used: [] }));
+  const search: Search = {
+    table,
+    budget,
+    beam,
+    wasPruned: false,
+    progressMessage: '',
+    pending: [],
+    indeterminate: new Map(),
+  };
+  let configs = model.initialStates.map(
+    (state): Configuration => ({ state: table.numberOfState(state), done: 0, used: [] }),
+  );
   let ended = 0;
   const total = tasks.filter(({ end }) => end !== undefined).length;
-  for (const { task, isEnd } of inTime(tasks)) {
+  for (const { task, isEnd } of eventsInTimeOrder(tasks)) {
     if (!isEnd) {
       begin(search, task, table.numberOf(task.op));
       continue;
     }
-    search.howFar = `the first ${ended++} of ${total} have an order, and to try more takes too long`;
-    const own = search.ending.find((one) => one.task === task)!;
-    const next = waysPast(search, own.bit, ways);
+    search.progressMessage = `the first ${ended++} of ${total} have an order, and to try more takes too long`;
+    const own = search.pending.find((one) => one.task === task)!;
+    const next = advancePast(search, own.bit, configs);
     if (next.length === 0) {
-      const states = [...new Set(ways.map(({ state }) => state))].map((state) => table.states[state]);
-      return { task, states, seen: table.states, isUnsure: search.isUnsure };
+      const states = [...new Set(configs.map(({ state }) => state))].map((state) => table.states[state]);
+      return { task, states, seen: table.states, wasPruned: search.wasPruned };
     }
-    search.ending = search.ending.filter((one) => one !== own);
-    ways = next;
+    search.pending = search.pending.filter((one) => one !== own);
+    configs = next;
   }
   return undefined;
 }
 
 /** More clients than that at the same object are too many to try. */
-const MOST_AT_ONCE = 30;
+const MAX_CONCURRENT = 30;
 
 interface Search {
   table: Omit<ReturnType<typeof createTable>, 'states' | 'numberOf' | 'numberOfState'>;
-  budget: Budget;
+  budget: SearchBudget;
   beam: number;
-  isUnsure: boolean;
+  wasPruned: boolean;
   /** For who runs out of steps. */
-  howFar: string;
+  progressMessage: string;
   /** The operations that are going on and will end, each with a bit of its own. */
-  ending: { task: unknown; bit: number; op: number }[];
+  pending: { task: unknown; bit: number; op: number }[];
   /** Those that never do: how many there are of each. */
-  endless: Map<number, number>;
+  indeterminate: Map<number, number>;
 }
 
-function begin<Op>({ ending, endless }: Search, task: Task<Op>, op: number): void {
+function begin<Op>({ pending, indeterminate }: Search, task: TimedOp<Op>, op: number): void {
   if (task.end === undefined) {
-    endless.set(op, (endless.get(op) ?? 0) + 1);
+    indeterminate.set(op, (indeterminate.get(op) ?? 0) + 1);
     return;
   }
   let bit = 1;
-  while (ending.some((one) => one.bit === bit)) bit *= 2;
-  if (bit === 2 ** MOST_AT_ONCE)
-    throw new OutOfBudget(`more than ${MOST_AT_ONCE} went on at the same time, which are too many to try`);
-  ending.push({ task, bit, op });
+  while (pending.some((one) => one.bit === bit)) bit *= 2;
+  if (bit === 2 ** MAX_CONCURRENT)
+    throw new BudgetExhaustedError(`more than ${MAX_CONCURRENT} went on at the same time, which are too many to try`);
+  pending.push({ task, bit, op });
 }
 
 /** One way in which all that has ended can have taken effect. */
-interface Way {
+interface Configuration {
   state: number;
   /** Those of the open operations that have taken effect already, as bits. */
   done: number;
@@ -136,57 +146,62 @@ interface Way {
 }
 
 /** All ways in which the operation of this bit has taken effect. */
-function waysPast(search: Search, bit: number, ways: readonly Way[]): Way[] {
-  const seen = createWays(search);
-  const past = createWays(search);
-  const toDo: Way[] = [];
+function advancePast(search: Search, bit: number, configs: readonly Configuration[]): Configuration[] {
+  const seen = createConfigurationSet(search);
+  const past = createConfigurationSet(search);
+  const stack: Configuration[] = [];
   // Few ways need more than one operation without an end before the next one that has one.
-  const most = search.beam === Number.POSITIVE_INFINITY ? search.beam : 1;
-  const reach = (way: Way): void => {
-    const settled = withReads(search, way);
-    if ((settled.done & bit) !== 0) past.add({ ...settled, done: settled.done & ~bit });
-    else if (seen.add(settled)) toDo.push(settled);
+  const maxIndeterminate = search.beam === Number.POSITIVE_INFINITY ? search.beam : 1;
+  const reach = (config: Configuration): void => {
+    const withReadsApplied = applyPossibleReads(search, config);
+    if ((withReadsApplied.done & bit) !== 0) past.add({ ...withReadsApplied, done: withReadsApplied.done & ~bit });
+    else if (seen.add(withReadsApplied)) stack.push(withReadsApplied);
   };
-  for (const way of ways) reach(way);
-  for (let way = toDo.pop(); way !== undefined; way = toDo.pop()) {
-    for (const { bit: one, op } of search.ending) {
-      if ((way.done & one) !== 0) continue;
-      const done = way.done | one;
-      for (const { state, used } of waysWith(search, most, op, way)) reach({ state, done, used });
+  for (const config of configs) reach(config);
+  for (let config = stack.pop(); config !== undefined; config = stack.pop()) {
+    for (const { bit: one, op } of search.pending) {
+      if ((config.done & one) !== 0) continue;
+      const done = config.done | one;
+      for (const { state, used } of linearizeNext(search, maxIndeterminate, op, config)) reach({ state, done, used });
     }
   }
   return past.all();
 }
 
 /** A read that is possible now loses nothing by it, and need not be thought of any more. */
-function withReads({ table, ending }: Search, way: Way): Way {
-  let { done } = way;
-  for (const { bit, op } of ending) {
-    if ((done & bit) === 0 && table.isRead(op) && table.step(way.state, op).length > 0) done |= bit;
+function applyPossibleReads({ table, pending }: Search, config: Configuration): Configuration {
+  let { done } = config;
+  for (const { bit, op } of pending) {
+    if ((done & bit) === 0 && table.isRead(op) && table.step(config.state, op).length > 0) done |= bit;
   }
-  return done === way.done ? way : { ...way, done };
+  return done === config.done ? config : { ...config, done };
 }
 
-type Place = Pick<Way, 'state' | 'used'>;
+type PartialConfiguration = Pick<Configuration, 'state' | 'used'>;
 
 /** The ways in which an operation can take effect next, with at most so many before it that have no end. */
-function waysWith(search: Search, most: number, op: number, from: Place): Place[] {
-  const { table, endless } = search;
-  spend(search.budget, 1, search.howFar);
+function linearizeNext(
+  search: Search,
+  maxIndeterminate: number,
+  op: number,
+  from: PartialConfiguration,
+): PartialConfiguration[] {
+  const { table, indeterminate } = search;
+  spendSteps(search.budget, 1, search.progressMessage);
   const after = table.step(from.state, op);
-  const ways = after.map((state) => ({ state, used: from.used }));
-  for (const [other, count] of endless) {
+  const configs = after.map((state) => ({ state, used: from.used }));
+  for (const [other, count] of indeterminate) {
     if (countOf(other, from.used) >= count || !table.precedes(from.state, other, op, after.length > 0)) continue;
-    if (most === 0) {
-      search.isUnsure = true;
+    if (maxIndeterminate === 0) {
+      search.wasPruned = true;
       break;
     }
     const used = [...from.used, other].sort((a, b) => a - b);
     // That one may need another one before it.
-    for (const way of waysWith(search, most - 1, other, { state: from.state, used }))
-      ways.push(...waysWith(search, most - 1 - (way.used.length - used.length), op, way));
+    for (const config of linearizeNext(search, maxIndeterminate - 1, other, { state: from.state, used }))
+      configs.push(...linearizeNext(search, maxIndeterminate - 1 - (config.used.length - used.length), op, config));
   }
-  return ways;
+  return configs;
 }
 
 function countOf(op: number, used: readonly number[]): number {
@@ -196,32 +211,32 @@ function countOf(op: number, used: readonly number[]): number {
 }
 
 /** Ways without those that have used more for the same. */
-function createWays(search: Search) {
-  const byPlace = new Map<number, Way[]>();
+function createConfigurationSet(search: Search) {
+  const byKey = new Map<number, Configuration[]>();
   return {
     /** Whether it brings anything new. */
-    add(way: Way): boolean {
-      const place = way.state * 2 ** MOST_AT_ONCE + way.done;
-      const known = byPlace.get(place);
+    add(config: Configuration): boolean {
+      const key = config.state * 2 ** MAX_CONCURRENT + config.done;
+      const known = byKey.get(key);
       if (known === undefined) {
-        byPlace.set(place, [way]);
+        byKey.set(key, [config]);
         return true;
       }
-      if (known.some(({ used }) => isWithin(used, way.used))) return false;
-      const kept = [...known.filter(({ used }) => !isWithin(way.used, used)), way];
-      byPlace.set(place, kept);
+      if (known.some(({ used }) => isSubMultiset(used, config.used))) return false;
+      const kept = [...known.filter(({ used }) => !isSubMultiset(config.used, used)), config];
+      byKey.set(key, kept);
       if (kept.length <= search.beam) return true;
       // Who has used the fewest has the most left.
-      search.isUnsure = true;
+      search.wasPruned = true;
       kept.sort((a, b) => a.used.length - b.used.length);
-      return kept.pop() !== way;
+      return kept.pop() !== config;
     },
-    all: () => [...byPlace.values()].flat(),
+    all: () => [...byKey.values()].flat(),
   };
 }
 
 /** Whether all of the first stand in the second, as often; both ascending. */
-function isWithin(some: readonly number[], all: readonly number[]): boolean {
+function isSubMultiset(some: readonly number[], all: readonly number[]): boolean {
   let at = 0;
   for (const one of some) {
     while (at < all.length && all[at] < one) at++;
@@ -231,9 +246,9 @@ function isWithin(some: readonly number[], all: readonly number[]): boolean {
 }
 
 /** States and operations by number, so that equal ones are compared and stepped once. */
-function createTable<State, Op>(model: Model<State, Op>) {
-  const states = createNumbers<State>();
-  const ops = createNumbers<Op>();
+function createTable<State, Op>(model: SequentialModel<State, Op>) {
+  const states = createInterner<State>();
+  const ops = createInterner<Op>();
   /** By operation, then by state. */
   const steps: (readonly number[])[][] = [];
   const reads: boolean[] = [];
@@ -253,14 +268,14 @@ function createTable<State, Op>(model: Model<State, Op>) {
   };
 }
 
-function createNumbers<T>() {
+function createInterner<T>() {
   const numbers = new Map<string, number>();
   const all: T[] = [];
-  return { all, numberOf: (thing: T) => kept(numbers, JSON.stringify(thing), () => all.push(thing) - 1) };
+  return { all, numberOf: (value: T) => getOrCreate(numbers, JSON.stringify(value), () => all.push(value) - 1) };
 }
 
 /** Beginnings and ends in their order. */
-function inTime<Op>(tasks: readonly Task<Op>[]): { task: Task<Op>; isEnd: boolean }[] {
+function eventsInTimeOrder<Op>(tasks: readonly TimedOp<Op>[]): { task: TimedOp<Op>; isEnd: boolean }[] {
   const moments = tasks.flatMap((task) => [
     { at: task.invoke, task, isEnd: false },
     ...(task.end === undefined ? [] : [{ at: task.end, task, isEnd: true }]),

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
-import { DOES, type ObjectLog } from '../../src/history/objects.js';
-import { createTokens } from '../../src/history/transactions/tokens.js';
-import { createBudget } from '../transactions/budget.js';
-import { type Access, registerModel } from './models.js';
-import { searchOrder, type Task } from './search.js';
-import { hasOrder } from './twin.fixture.js';
-import { clashesOf } from './zones.js';
+import { OBJECT_OP, type ObjectLog } from '../../src/history/object-log.js';
+import { createTokenTable } from '../../src/history/transactions/tokens.js';
+import { isLinearizableByBruteForce } from '../../test/support/linearizability/brute-force.js';
+import { createSearchBudget } from '../core/search-budget.js';
+import { createRegisterModel, type RegisterOp } from './models.js';
+import { searchLinearization, type TimedOp } from './search.js';
+import { findZoneConflicts } from './zones.js';
 
 interface Span {
   object: number;
@@ -61,30 +61,30 @@ const runs: fc.Arbitrary<Span[]> = fc
   });
 
 test('registers have a clash exactly if they have no order', () => {
-  let clashing = 0;
+  let conflicting = 0;
   fc.assert(
     fc.property(spans, (all) => {
       const log = logOf(all);
-      const objects = new Set(clashesOf(log).clashes.map((places) => log.object[places[0]!]));
+      const objects = new Set(findZoneConflicts(log).conflicts.map((indexes) => log.object[indexes[0]!]));
       for (const object of [0, 1]) {
         const tasks = tasksOf(log, object);
-        const isRight = hasOrder(modelFor(tasks), tasks);
-        if (!isRight) clashing++;
-        expect([object, objects.has(object)]).toEqual([object, !isRight]);
+        const isLinearizable = isLinearizableByBruteForce(modelFor(tasks), tasks);
+        if (!isLinearizable) conflicting++;
+        expect([object, objects.has(object)]).toEqual([object, !isLinearizable]);
       }
     }),
     { numRuns: 3000, seed: 5 },
   );
-  expect(clashing).toBeGreaterThan(300);
+  expect(conflicting).toBeGreaterThan(300);
 });
 
 test('what a clash names has no order by itself', () => {
   fc.assert(
     fc.property(spans, (all) => {
       const log = logOf(all);
-      for (const places of clashesOf(log).clashes) {
-        const tasks = tasksOf(log, log.object[places[0]!]!).filter(({ operation }) => places.includes(operation));
-        expect(hasOrder(modelFor(tasks), tasks)).toBe(false);
+      for (const indexes of findZoneConflicts(log).conflicts) {
+        const tasks = tasksOf(log, log.object[indexes[0]!]!).filter(({ operation }) => indexes.includes(operation));
+        expect(isLinearizableByBruteForce(modelFor(tasks), tasks)).toBe(false);
       }
     }),
     { numRuns: 1000, seed: 6 },
@@ -92,86 +92,97 @@ test('what a clash names has no order by itself', () => {
 });
 
 test('registers of many operations are judged as the general search does', () => {
-  let clashing = 0;
+  let conflicting = 0;
   fc.assert(
     fc.property(runs, (all) => {
       const log = logOf(all);
       const tasks = tasksOf(log, 0);
-      const isRight = searchOrder(modelFor(tasks), tasks, createBudget()) === undefined;
-      if (!isRight) clashing++;
-      expect(clashesOf(log).clashes.length === 0).toBe(isRight);
+      const isLinearizable = searchLinearization(modelFor(tasks), tasks, createSearchBudget()) === undefined;
+      if (!isLinearizable) conflicting++;
+      expect(findZoneConflicts(log).conflicts.length === 0).toBe(isLinearizable);
     }),
     { numRuns: 500, seed: 8 },
   );
-  expect(clashing).toBeGreaterThan(50);
-  expect(clashing).toBeLessThan(450);
+  expect(conflicting).toBeGreaterThan(50);
+  expect(conflicting).toBeLessThan(450);
 });
 
 test('of values that several may have written, what a clash names has no order either', () => {
-  let clashing = 0;
+  let conflicting = 0;
   const isCas = fc.array(fc.boolean(), { minLength: 7, maxLength: 7 });
   fc.assert(
     fc.property(anySpans, isCas, (all, cas) => {
       const log = logOf(all);
-      for (let place = 0; place < log.count; place++) {
-        if (log.does[place] !== DOES.write || !cas[place]) continue;
-        log.does[place] = DOES.cas;
-        log.left[place] = log.value[place]!;
-        log.value[place] = (log.left[place]! + 1) % 4;
+      for (let index = 0; index < log.count; index++) {
+        if (log.operation[index] !== OBJECT_OP.write || !cas[index]) continue;
+        log.operation[index] = OBJECT_OP.cas;
+        log.newValue[index] = log.value[index]!;
+        log.value[index] = (log.newValue[index]! + 1) % 4;
       }
-      const { clashes, isExact } = clashesOf(log);
-      const written = log.does.map((does, place) =>
-        does === DOES.read ? -1 - place : log.object[place]! * 9 + log.value[place]!,
+      const { conflicts, isExact } = findZoneConflicts(log);
+      const written = log.operation.map((does, index) =>
+        does === OBJECT_OP.read ? -1 - index : log.object[index]! * 9 + log.value[index]!,
       );
-      expect(isExact).toBe(!log.does.includes(DOES.cas) && new Set(written).size === log.count);
-      for (const places of clashes) {
-        clashing++;
-        const tasks = tasksOf(log, log.object[places[0]!]!);
-        const few = tasks.filter(({ operation }) => places.includes(operation));
-        expect([hasOrder(modelFor(tasks), few), hasOrder(modelFor(tasks), tasks)]).toEqual([false, false]);
+      expect(isExact).toBe(!log.operation.includes(OBJECT_OP.cas) && new Set(written).size === log.count);
+      for (const indexes of conflicts) {
+        conflicting++;
+        const tasks = tasksOf(log, log.object[indexes[0]!]!);
+        const few = tasks.filter(({ operation }) => indexes.includes(operation));
+        expect([
+          isLinearizableByBruteForce(modelFor(tasks), few),
+          isLinearizableByBruteForce(modelFor(tasks), tasks),
+        ]).toEqual([false, false]);
       }
     }),
     { numRuns: 3000, seed: 9 },
   );
-  expect(clashing).toBeGreaterThan(300);
+  expect(conflicting).toBeGreaterThan(300);
 });
 
 /** What nobody has written may have been there at the start. */
-function modelFor(tasks: readonly Task<Access>[]) {
-  const written = tasks.map(({ op }) => op.leaves);
-  return registerModel(['0', '1', '2', '3'].filter((value) => !written.includes(value)));
+function modelFor(tasks: readonly TimedOp<RegisterOp>[]) {
+  const written = tasks.map(({ op }) => op.written);
+  return createRegisterModel(['0', '1', '2', '3'].filter((value) => !written.includes(value)));
 }
 
 /** A read without an end has found nothing, and is in no log. */
 function logOf(all: readonly Span[]): ObjectLog {
   const kept = all.filter(({ isWrite, ends }) => isWrite || ends);
   const rows = kept
-    .flatMap(({ from, lasts, ends }, place) => [
-      { place, at: from + place / 100, isEnd: false },
-      ...(ends ? [{ place, at: from + lasts + place / 100, isEnd: true }] : []),
+    .flatMap(({ from, lasts, ends }, index) => [
+      { place: index, at: from + index / 100, isEnd: false },
+      ...(ends ? [{ place: index, at: from + lasts + index / 100, isEnd: true }] : []),
     ])
     .sort((a, b) => a.at - b.at);
-  const rowOf = (place: number, isEnd: boolean) => rows.findIndex((row) => row.place === place && row.isEnd === isEnd);
+  const rowOf = (index: number, isEnd: boolean) => rows.findIndex((row) => row.place === index && row.isEnd === isEnd);
   return {
     kind: 'register',
     count: kept.length,
     object: Int32Array.from(kept, ({ object }) => object),
     keys: [7, 8],
-    does: Uint8Array.from(kept, ({ isWrite }) => (isWrite ? DOES.write : DOES.read)),
+    operation: Uint8Array.from(kept, ({ isWrite }) => (isWrite ? OBJECT_OP.write : OBJECT_OP.read)),
     value: Float64Array.from(kept, ({ value }) => value),
-    left: new Float64Array(kept.length).fill(Number.NaN),
-    invoke: Int32Array.from(kept, (_, place) => rowOf(place, false)),
-    end: Int32Array.from(kept, (_, place) => rowOf(place, true)),
-    tokens: createTokens(),
+    newValue: new Float64Array(kept.length).fill(Number.NaN),
+    invoke: Int32Array.from(kept, (_, index) => rowOf(index, false)),
+    end: Int32Array.from(kept, (_, index) => rowOf(index, true)),
+    tokens: createTokenTable(),
   };
 }
 
-function tasksOf({ count, object, does, value, left, invoke, end }: ObjectLog, of: number): Task<Access>[] {
-  const places = Array.from({ length: count }, (_, place) => place).filter((place) => object[place] === of);
-  return places.map((operation) => {
-    const [finds, leaves] = [String(value[operation]), String(left[operation])];
+function tasksOf(
+  { count, object, operation: does, value, newValue: left, invoke, end }: ObjectLog,
+  objectId: number,
+): TimedOp<RegisterOp>[] {
+  const indexes = Array.from({ length: count }, (_, index) => index).filter((index) => object[index] === objectId);
+  return indexes.map((operation) => {
+    const [expected, written] = [String(value[operation]), String(left[operation])];
     const what = does[operation];
-    const access = what === DOES.write ? { leaves: finds } : what === DOES.cas ? { finds, leaves } : { finds };
+    const access =
+      what === OBJECT_OP.write
+        ? { written: expected }
+        : what === OBJECT_OP.cas
+          ? { finds: expected, written }
+          : { finds: expected };
     return {
       operation,
       op: access,

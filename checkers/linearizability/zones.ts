@@ -1,11 +1,11 @@
-import { DOES, type ObjectLog } from '../../src/history/objects.js';
-import { kept } from '../evidence/kept.js';
+import { OBJECT_OP, type ObjectLog } from '../../src/history/object-log.js';
+import { getOrCreate } from '../analysis/collections.js';
 
 /** The operations that show that a register has no order: those of one value, or of two. */
-export type Clash = readonly number[];
+export type ZoneConflict = readonly number[];
 
 /** When a value is in its register: from the first end to the last beginning among its operations. */
-interface Spans {
+interface Zones {
   count: number;
   object: Int32Array;
   /** Places of operations: the write, -1 for none; the one that ended first, and the one that began last. */
@@ -25,85 +25,85 @@ interface Spans {
  * Taken for granted is that nothing was there at the start that somebody writes. `isExact`: registers without a clash have an
  * order, for all values are written once at most, and there is no `cas`.
  */
-export function clashesOf(log: ObjectLog): { clashes: Clash[]; isExact: boolean } {
-  const { spans, isExact } = spansOf(log);
-  if (spans.count > MOST_SPANS) return { clashes: [], isExact: false };
-  const { object, write, first, last } = spans;
-  const endOf = (place: number) => (log.end[place] < 0 ? Number.POSITIVE_INFINITY : log.end[place]);
-  const clashes = new Map<number, Clash>();
-  const note = (...places: number[]) => {
-    const present = [...new Set(places)].filter((place) => place >= 0);
-    kept(clashes, log.object[present[0]], () => present);
+export function findZoneConflicts(log: ObjectLog): { conflicts: ZoneConflict[]; isExact: boolean } {
+  const { spans: zones, isExact } = computeZones(log);
+  if (zones.count > MAX_ZONES) return { conflicts: [], isExact: false };
+  const { object, write, first, last } = zones;
+  const endOf = (index: number) => (log.end[index] < 0 ? Number.POSITIVE_INFINITY : log.end[index]);
+  const conflicts = new Map<number, ZoneConflict>();
+  const addConflict = (...indexes: number[]) => {
+    const present = [...new Set(indexes)].filter((index) => index >= 0);
+    getOrCreate(conflicts, log.object[present[0]], () => present);
   };
-  const from = new Float64Array(spans.count);
-  const to = new Float64Array(spans.count);
-  for (let v = 0; v < spans.count; v++) {
+  const from = new Float64Array(zones.count);
+  const to = new Float64Array(zones.count);
+  for (let v = 0; v < zones.count; v++) {
     // What was there at the start was there before all.
     from[v] = write[v] < 0 ? -1 : endOf(first[v]);
     to[v] = log.invoke[last[v]];
-    if (write[v] >= 0 && from[v] < log.invoke[write[v]]) note(first[v], write[v]);
+    if (write[v] >= 0 && from[v] < log.invoke[write[v]]) addConflict(first[v], write[v]);
   }
   /** By object: the span that reaches furthest of those that have begun. */
   const widest = new Int32Array(log.keys.length).fill(-1);
-  for (const v of inTime(from, to)) {
+  for (const v of sortZones(from, to)) {
     const before = widest[object[v]];
-    const isSpan = from[v] < to[v];
-    const isClash = before >= 0 && from[v] < to[before] && (isSpan || to[v] > from[before]);
-    if (isClash) note(...[before, v].flatMap((one) => [write[one], first[one], last[one]]));
-    if (isSpan && (before < 0 || to[v] > to[before])) widest[object[v]] = v;
+    const isForwardZone = from[v] < to[v];
+    const isConflict = before >= 0 && from[v] < to[before] && (isForwardZone || to[v] > from[before]);
+    if (isConflict) addConflict(...[before, v].flatMap((one) => [write[one], first[one], last[one]]));
+    if (isForwardZone && (before < 0 || to[v] > to[before])) widest[object[v]] = v;
   }
-  return { clashes: [...clashes.values()], isExact };
+  return { conflicts: [...conflicts.values()], isExact };
 }
 
 /** All spans by the earlier of their two times. Both stand in one number, which sorts many times faster than a comparison. */
-function inTime(from: Float64Array, to: Float64Array): Float64Array {
-  const order = from.map((time, v) => (Math.min(time, to[v]) + 1) * MOST_SPANS + v);
-  return order.sort().map((both) => both % MOST_SPANS);
+function sortZones(from: Float64Array, to: Float64Array): Float64Array {
+  const order = from.map((time, v) => (Math.min(time, to[v]) + 1) * MAX_ZONES + v);
+  return order.sort().map((both) => both % MAX_ZONES);
 }
 
 /** Rows are below 2^31, and both have to fit into 53 bits. */
-const MOST_SPANS = 2 ** 22;
+const MAX_ZONES = 2 ** 22;
 
-function spansOf({ count, object, does, value, left, invoke, end, keys }: ObjectLog) {
+function computeZones({ count, object, operation: does, value, newValue: left, invoke, end, keys }: ObjectLog) {
   const byObject = keys.map(() => new Map<number, number>());
   const column = () => new Int32Array(count).fill(-1);
-  const spans: Spans = { count: 0, object: column(), write: column(), first: column(), last: column() };
-  const { write, first, last } = spans;
+  const zones: Zones = { count: 0, object: column(), write: column(), first: column(), last: column() };
+  const { write, first, last } = zones;
   /** By place: the number of the value that it finds or leaves. By that: whether several operations may have put it there. */
   const values = column();
-  const isManifold = new Uint8Array(count);
+  const hasManyWriters = new Uint8Array(count);
   let isExact = true;
-  let all = 0;
-  for (let place = 0; place < count; place++) {
-    const what = does[place];
-    if (what !== DOES.read && what !== DOES.write) isExact = false;
-    if (what === DOES['failed-cas']) continue;
+  let valueCount = 0;
+  for (let index = 0; index < count; index++) {
+    const action = does[index];
+    if (action !== OBJECT_OP.read && action !== OBJECT_OP.write) isExact = false;
+    if (action === OBJECT_OP['failed-cas']) continue;
     // NaN is a key like any other: nothing was found.
-    const there = what === DOES.cas ? left[place] : value[place];
-    const known = byObject[object[place]];
-    let v = known.get(there);
-    if (v === undefined) known.set(there, (v = all++));
-    values[place] = v;
-    spans.object[v] = object[place];
-    if (what === DOES.cas || (what === DOES.write && write[v] >= 0)) isManifold[v] = 1;
-    if (what === DOES.write) write[v] = place;
-    if (end[place] >= 0 && (first[v] < 0 || end[place] < end[first[v]])) first[v] = place;
-    if (last[v] < 0 || invoke[place] > invoke[last[v]]) last[v] = place;
+    const resultingValue = action === OBJECT_OP.cas ? left[index] : value[index];
+    const known = byObject[object[index]];
+    let v = known.get(resultingValue);
+    if (v === undefined) known.set(resultingValue, (v = valueCount++));
+    values[index] = v;
+    zones.object[v] = object[index];
+    if (action === OBJECT_OP.cas || (action === OBJECT_OP.write && write[v] >= 0)) hasManyWriters[v] = 1;
+    if (action === OBJECT_OP.write) write[v] = index;
+    if (end[index] >= 0 && (first[v] < 0 || end[index] < end[first[v]])) first[v] = index;
+    if (last[v] < 0 || invoke[index] > invoke[last[v]]) last[v] = index;
   }
-  const add = (of: number, written: number, begun: number, over: number) => {
-    spans.object[spans.count] = of;
-    write[spans.count] = written;
-    first[spans.count] = begun;
-    last[spans.count++] = over;
+  const add = (objectId: number, written: number, firstEnded: number, lastInvoked: number) => {
+    zones.object[zones.count] = objectId;
+    write[zones.count] = written;
+    first[zones.count] = firstEnded;
+    last[zones.count++] = lastInvoked;
   };
-  for (let v = 0; v < all; v++) {
+  for (let v = 0; v < valueCount; v++) {
     // A write without an end that nobody has read has perhaps never happened.
-    const isOpen = write[v] >= 0 && end[write[v]] < 0 && first[v] < 0;
-    if (isManifold[v] === 0 && !isOpen) add(spans.object[v], write[v], first[v], last[v]);
+    const mayNotHaveHappened = write[v] >= 0 && end[write[v]] < 0 && first[v] < 0;
+    if (hasManyWriters[v] === 0 && !mayNotHaveHappened) add(zones.object[v], write[v], first[v], last[v]);
   }
-  if (!isManifold.includes(1)) return { spans, isExact };
+  if (!hasManyWriters.includes(1)) return { spans: zones, isExact };
   // Of such a value each operation shows no more than that it was there at some moment.
-  for (let place = 0; place < count; place++)
-    if (end[place] >= 0 && isManifold[values[place]] === 1) add(object[place], place, place, place);
-  return { spans, isExact: false };
+  for (let index = 0; index < count; index++)
+    if (end[index] >= 0 && hasManyWriters[values[index]] === 1) add(object[index], index, index, index);
+  return { spans: zones, isExact: false };
 }

@@ -1,37 +1,41 @@
-import { isNew } from '../evidence/kept.js';
-import type { Telling } from '../evidence/tellings.js';
-import { step } from '../verdict/findings.js';
-import type { Bank, Decision } from './bank.js';
-import { judgeCovered } from './overdraft.js';
-import { judgeRefused } from './refusal.js';
+import { addIfAbsent } from '../analysis/collections.js';
+import type { ObservedBalance } from '../analysis/observed-balances.js';
+import { step } from '../core/findings.js';
+import type { MoneyContext, TransferDecision } from './context.js';
+import { checkSufficientFunds } from './overdraft.js';
+import { checkRefusal } from './refusal.js';
 
 /** A balance that a node tells. */
-type Told = Pick<Telling, 'node' | 'tx' | 'account' | 'balance' | 'row'>;
+type DecisionBalance = Pick<ObservedBalance, 'node' | 'tx' | 'account' | 'balance' | 'row'>;
 
 /** What a node decided about a transfer on a balance that it tells with its answer. */
-export function judgeDecision(bank: Bank, as: Telling['as'], { node, tx, account, balance, row }: Told): void {
-  const order = bank.orders.get(tx);
-  if (order === undefined || order.account !== account || (as !== 'made' && as !== 'refused')) return;
-  const { amount, change = 0 } = order;
-  const held = as === 'made' ? balance - change : balance;
-  const decision = { node, tx, account, amount, least: held, most: held, row };
-  if (as === 'refused') judgeRefused(bank, decision);
-  else if (judgeTerms(bank, decision) && change < 0) judgeCovered(bank, decision);
+export function checkTransferDecision(
+  bank: MoneyContext,
+  source: ObservedBalance['source'],
+  { node, tx, account, balance, row }: DecisionBalance,
+): void {
+  const request = bank.requests.get(tx);
+  if (request === undefined || request.account !== account || (source !== 'made' && source !== 'refused')) return;
+  const { amount, change = 0 } = request;
+  const held = source === 'made' ? balance - change : balance;
+  const decision = { node, tx, account, amount, min: held, max: held, row };
+  if (source === 'refused') checkRefusal(bank, decision);
+  else if (checkTransferIsValid(bank, decision) && change < 0) checkSufficientFunds(bank, decision);
 }
 
 /** Whether a transfer that was carried out could be carried out at all; else it is told. */
-export function judgeTerms(
-  bank: Bank,
-  { node, tx, account, amount, row }: Omit<Decision, 'least' | 'most'>,
+export function checkTransferIsValid(
+  bank: MoneyContext,
+  { node, tx, account, amount, row }: Omit<TransferDecision, 'min' | 'max'>,
   to = '',
 ): boolean {
   const unknown = [account, to].find((name) => name !== '' && !Object.hasOwn(bank.history.header.accounts, name));
   if (unknown === undefined && Number.isSafeInteger(amount) && amount > 0) return true;
-  bank.suspect.add(node);
+  bank.suspects.add(node);
   const why = unknown === undefined ? `${amount} is no positive whole number` : `there is no account ${unknown}`;
-  if (isNew(bank.told, `impossible ${tx}`))
-    bank.blame('impossible-transfer', [], () => [
-      `${node} carried out ${bank.spell(tx)}, although ${why}`,
+  if (addIfAbsent(bank.told, `impossible ${tx}`))
+    bank.report('impossible-transfer', [], () => [
+      `${node} carried out ${bank.formatTransfer(tx)}, although ${why}`,
       step('it was carried out', row),
     ]);
   return false;

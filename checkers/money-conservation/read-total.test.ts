@@ -1,7 +1,7 @@
 import fc from 'fast-check';
-import { type HandWritten, historyFrom, minimalHeader } from '../../src/history/files/from-lines.js';
-import { moneyConservation } from '../money-conservation.js';
-import { judge } from '../verdict/judge.js';
+import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { runChecker } from '../core/run-checker.js';
+import { moneyConservation } from './checker.js';
 
 /** A bank that does one thing after the other, in the words of Jepsen's: transfers, and reads of all accounts. */
 const ACCOUNTS = 4;
@@ -18,19 +18,19 @@ function historyOf(
   wrong?: { read: number; account: number; by: number },
 ) {
   const balances = [20, 0, 0, 0];
-  const events: HandWritten[] = [];
+  const events: HandWrittenEvent[] = [];
   const add = (k: string, body: unknown) => events.push({ v: 'client', k, node: 'c1', body: JSON.stringify(body) });
   let reads = 0;
   let isNegative = false;
   for (const one of ['read' as const, ...steps]) {
     if (one === 'read') {
-      const told = balances.map((balance, n) =>
+      const observed = balances.map((balance, n) =>
         reads === wrong?.read && n === wrong.account ? balance + wrong.by : balance,
       );
       reads++;
-      isNegative ||= told.some((balance) => balance < 0);
+      isNegative ||= observed.some((balance) => balance < 0);
       add('invoke', { do: 'read' });
-      add('ok', { do: 'read', balances: Object.fromEntries(told.entries()) });
+      add('ok', { do: 'read', balances: Object.fromEntries(observed.entries()) });
     } else {
       balances[one.from]! -= one.amount;
       balances[one.to]! += one.amount;
@@ -39,7 +39,7 @@ function historyOf(
     }
   }
   const spec = { ...minimalHeader().spec, totals: { read: 'read', transfer: 'transfer' } };
-  return { history: historyFrom({ spec, config: { negativeBalances } }, events), reads, isNegative };
+  return { history: historyFromEvents({ spec, config: { negativeBalances } }, events), reads, isNegative };
 }
 
 const seed = { seed: 11, numRuns: 150 };
@@ -48,7 +48,7 @@ test('a bank that loses nothing passes, unless somebody owes it something', () =
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), fc.boolean(), (steps, negativeBalances) => {
       const { history, isNegative } = historyOf(steps, negativeBalances);
-      const { verdict, violations } = judge(moneyConservation, history, {});
+      const { verdict, violations } = runChecker(moneyConservation, history, {});
       const rules = [...new Set(violations.map(({ rule }) => rule))];
       expect(rules).toEqual(isNegative && !negativeBalances ? ['negative-balance'] : []);
       if (rules.length === 0) expect(verdict).toBe(steps.some((one) => one !== 'read') ? 'pass' : 'unknown');
@@ -64,12 +64,12 @@ test('one wrong balance is found, wherever it is', () => {
     by: fc.integer({ min: 1, max: 9 }),
   });
   fc.assert(
-    fc.property(fc.array(step, { minLength: 10, maxLength: 20 }), wrong, (steps, mistake) => {
-      const { history, reads } = historyOf(steps, true, mistake);
-      fc.pre(mistake.read < reads);
-      const { violations } = judge(moneyConservation, history, {});
+    fc.property(fc.array(step, { minLength: 10, maxLength: 20 }), wrong, (steps, error) => {
+      const { history, reads } = historyOf(steps, true, error);
+      fc.pre(error.read < reads);
+      const { violations } = runChecker(moneyConservation, history, {});
       expect(violations.map(({ rule, summary }) => [rule, summary.slice(0, 40)])).toEqual([
-        ['read-total', `c1 found ${20 + mistake.by} in all accounts together, ${mistake.by} too much`.slice(0, 40)],
+        ['read-total', `c1 found ${20 + error.by} in all accounts together, ${error.by} too much`.slice(0, 40)],
       ]);
     }),
     seed,

@@ -1,20 +1,20 @@
-import { sum } from '../evidence/numbers.js';
-import { OK, operationsOf } from '../evidence/operations.js';
-import { step } from '../verdict/findings.js';
-import type { Bank } from './bank.js';
+import { sum } from '../analysis/numbers.js';
+import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { step } from '../core/findings.js';
+import type { MoneyContext } from './context.js';
 
 /**
  * Banks of which clients see nothing but all balances at once: the property of Jepsen's bank test. Whoever reads inside of
  * a transaction finds the same money in all, wherever the transfers have put it.
  */
-export function judgeReads(bank: Bank): void {
+export function checkReadTotals(bank: MoneyContext): void {
   const { config, spec } = bank.history.header;
-  const operations = operationsOf(bank.history);
+  const operations = clientOperationsOf(bank.history);
   const accounts = new Set<string>();
   const reads: number[] = [];
   for (let i = 0; i < operations.count; i++) {
-    const { do: what, from, to } = operations.asked(i);
-    if (what === spec.totals!.read && operations.ending[i] === OK) reads.push(i);
+    const { do: what, from, to } = operations.args(i);
+    if (what === spec.totals!.read && operations.ending[i] === ENDED_OK) reads.push(i);
     if (what !== spec.totals!.transfer) continue;
     bank.count('transfers');
     accounts.add(String(from)).add(String(to));
@@ -25,8 +25,8 @@ export function judgeReads(bank: Bank): void {
   const total = isKnown ? (config.totalAmount as number) : (first?.total ?? 0);
   for (const [account] of first?.balances ?? []) accounts.add(account);
   for (const read of all) {
-    judgeAccounts(bank, read, accounts, config.negativeBalances === true);
-    judgeTotal(bank, read, total, isKnown ? undefined : first);
+    checkAccounts(bank, read, accounts, config.negativeBalances === true);
+    checkTotal(bank, read, total, isKnown ? undefined : first);
   }
   Object.assign(bank.counts, { balances: all.length, accounts: accounts.size });
 }
@@ -34,24 +34,24 @@ export function judgeReads(bank: Bank): void {
 /** One `ok` read. */
 type Read = ReturnType<typeof readOf>;
 
-function readOf(operations: ReturnType<typeof operationsOf>, i: number) {
+function readOf(operations: ReturnType<typeof clientOperationsOf>, i: number) {
   const balances = Object.entries((operations.result(i).balances ?? {}) as Record<string, number | null>);
   const total = sum(balances.map(([, balance]) => balance ?? 0));
   return { row: operations.end[i], client: operations.client(i), balances, total };
 }
 
-function judgeAccounts(
-  { violation }: Bank,
+function checkAccounts(
+  { violation }: MoneyContext,
   { row, client, balances }: Read,
   accounts: ReadonlySet<string>,
-  mayOwe: boolean,
+  allowNegative: boolean,
 ) {
-  const faults: [rule: string, why: string, isWrong: (account: string, balance: number | null) => boolean][] = [
+  const checks: [rule: string, why: string, isWrong: (account: string, balance: number | null) => boolean][] = [
     ['unknown-account', 'and nobody else knows that account', (account) => !accounts.has(account)],
     ['unknown-account', 'which is no balance', (_, balance) => balance === null],
-    ['negative-balance', 'and nobody may owe the bank anything', (_, balance) => !mayOwe && Number(balance) < 0],
+    ['negative-balance', 'and nobody may owe the bank anything', (_, balance) => !allowNegative && Number(balance) < 0],
   ];
-  for (const [rule, why, isWrong] of faults) {
+  for (const [rule, why, isWrong] of checks) {
     const [account, balance] = balances.find((one) => isWrong(...one)) ?? [];
     if (account === undefined) continue;
     const summary = `${client} was told that account ${account} holds ${balance ?? 'nil'}, ${why}`;
@@ -59,14 +59,14 @@ function judgeAccounts(
   }
 }
 
-function judgeTotal(bank: Bank, read: Read, total: number, first: Read | undefined): void {
+function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read | undefined): void {
   if (read.total === total) return;
   const difference = read.total > total ? `${read.total - total} too much` : `${total - read.total} too little`;
   const against = first === undefined ? `there are ${total} in all` : `${first.client} found ${total} in all before`;
-  const told = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
+  const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
   bank.tell('read-total', () => [
     `${read.client} found ${read.total} in all accounts together, ${difference}: ${against}`,
     step(`the accounts hold ${total} in all`, first?.row),
-    step(`${read.client} reads ${told}, which makes ${read.total}`, read.row),
+    step(`${read.client} reads ${listed}, which makes ${read.total}`, read.row),
   ]);
 }

@@ -1,23 +1,23 @@
-import { whyStale } from '../causes/stale.js';
-import { lastAnswers } from '../evidence/answers.js';
-import { isNew } from '../evidence/kept.js';
-import { resultTellings } from '../evidence/tellings.js';
-import { step, withCause } from '../verdict/findings.js';
-import { firstForgetting, tolerancePrecondition } from '../verdict/preconditions.js';
-import { type Bank, type Decision, spellPlace } from './bank.js';
-import { createSums } from './bounds.js';
+import { addIfAbsent } from '../analysis/collections.js';
+import { observedBalancesOf } from '../analysis/observed-balances.js';
+import { lastRepliesOf } from '../analysis/replies.js';
+import { step, withCause } from '../core/findings.js';
+import { firstStateLoss, whyFaultsNotTolerated } from '../core/preconditions.js';
+import { explainStaleRead } from '../diagnosis/stale-read.js';
+import { createRunningTotals } from './bounds.js';
+import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 
 /** No transfer is refused that its account covers. */
-export function judgeRefused(bank: Bank, { node, tx, account, amount, least, most, row }: Decision): void {
-  if (!(amount > 0) || !isNew(bank.told, `refusal ${tx}`)) return;
+export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, min, max, row }: TransferDecision): void {
+  if (!(amount > 0) || !addIfAbsent(bank.told, `refusal ${tx}`)) return;
   bank.count('refusals');
-  if (least < amount) return;
-  const held = least === most ? `held ${least}` : `held at least ${least}`;
-  const answer = lastAnswers(bank.history).get(row);
-  bank.blame('refusal', [], () => [
-    `${bank.spell(tx)} was refused, although ${account} ${held}${spellPlace(bank, node)}`,
-    step('a client had asked for it', bank.orders.get(tx)?.row),
-    step(`${answer?.node} answered`, answer?.row),
+  if (min < amount) return;
+  const held = min === max ? `held ${min}` : `held at least ${min}`;
+  const reply = lastRepliesOf(bank.history).get(row);
+  bank.report('refusal', [], () => [
+    `${bank.formatTransfer(tx)} was refused, although ${account} ${held}${formatDecidingNode(bank, node)}`,
+    step('a client had asked for it', bank.requests.get(tx)?.row),
+    step(`${reply?.node} answered`, reply?.row),
     step('it was refused', row),
   ]);
 }
@@ -26,25 +26,28 @@ export function judgeRefused(bank: Bank, { node, tx, account, amount, least, mos
  * Where a transfer is done in both accounts when its client is told so, an old balance is no reason: an account holds at least
  * all that it was known to have been paid before the question, less all that was asked of it before the answer.
  */
-export function judgeStaleRefusals(bank: Bank): void {
-  const { history, orders } = bank;
-  const refusals = resultTellings(history).filter(({ as }) => as === 'refused');
-  const excuse = tolerancePrecondition(history.header) ?? firstForgetting(history);
-  if (refusals.length === 0 || bank.suspect.size > 0 || excuse !== undefined) return;
-  const credits = createSums(history, 1, ({ applied }) => applied);
-  const debits = createSums(history, -1, ({ row }) => row);
-  for (const { tx, account, balance, asked, row } of refusals) {
-    const order = orders.get(tx);
-    if (order?.account !== account || balance >= order.amount) continue;
-    const paid = credits(account, asked);
-    const least = history.header.accounts[account] + paid.sum + debits(account, row).sum;
-    if (!(least >= order.amount) || !isNew(bank.told, `stale ${tx}`)) continue;
+export function checkStaleRefusals(bank: MoneyContext): void {
+  const { history, requests } = bank;
+  const refusals = observedBalancesOf(history).filter(({ source }) => source === 'refused');
+  const brokenAssumption = whyFaultsNotTolerated(history.header) ?? firstStateLoss(history);
+  if (refusals.length === 0 || bank.suspects.size > 0 || brokenAssumption !== undefined) return;
+  const credits = createRunningTotals(history, 1, ({ applied }) => applied);
+  const debits = createRunningTotals(history, -1, ({ row }) => row);
+  for (const { tx, account, balance, requestedAt, row } of refusals) {
+    const request = requests.get(tx);
+    if (request?.account !== account || balance >= request.amount) continue;
+    const credited = credits(account, requestedAt);
+    const min = history.header.accounts[account] + credited.sum + debits(account, row).sum;
+    if (!(min >= request.amount) || !addIfAbsent(bank.told, `stale ${tx}`)) continue;
     bank.tell('refusal', () =>
       withCause(
-        whyStale(history, row),
-        `${bank.spell(tx)} was refused for a balance of ${balance}, although ${account} held at least ${least} from the question to the answer`,
-        step(`a client was told that ${bank.spell(paid.order?.tx ?? '')} was done`, paid.order?.applied),
-        step(`${order.client} asked`, asked),
+        explainStaleRead(history, row),
+        `${bank.formatTransfer(tx)} was refused for a balance of ${balance}, although ${account} held at least ${min} from the question to the answer`,
+        step(
+          `a client was told that ${bank.formatTransfer(credited.request?.tx ?? '')} was done`,
+          credited.request?.applied,
+        ),
+        step(`${request.client} asked`, requestedAt),
         step('it was refused', row),
       ),
     );

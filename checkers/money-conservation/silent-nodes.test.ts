@@ -1,32 +1,32 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { EventLine } from '../../src/history/event.js';
-import { historyFrom, minimalHeader } from '../../src/history/files/from-lines.js';
-import { readHistory } from '../../src/history/files/read.js';
 import type { Header } from '../../src/history/header.js';
-import { PACKAGE_ROOT } from '../../src/package-root.js';
-import { type Mistake, twoGroupsHistory } from '../../src/run/two-groups.fixture.js';
-import { exactlyOnce } from '../exactly-once.js';
-import { moneyConservation } from '../money-conservation.js';
-import { replicaAgreement } from '../replica-agreement.js';
-import { judge } from '../verdict/judge.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { parseHistory } from '../../src/history/io/read.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { type TwoClusterBug, twoClusterHistory } from '../../test/support/run/two-cluster-bank.js';
+import { runChecker } from '../core/run-checker.js';
+import { exactlyOnce } from '../exactly-once/checker.js';
+import { replicaAgreement } from '../replica-agreement/checker.js';
+import { moneyConservation } from './checker.js';
 
 const SEEDS = [1, 2, 3, 4, 5];
 
-function found(mistake: Mistake | undefined, tellsEvents: boolean, seed: number) {
-  const history = twoGroupsHistory(mistake, tellsEvents, seed);
-  const verdicts = [moneyConservation, exactlyOnce, replicaAgreement].map((checker) => judge(checker, history));
-  return { verdicts, money: verdicts[0]!, names: verdicts[0]!.violations.map(({ summary }) => summary).join('\n') };
+function checkRun(bug: TwoClusterBug | undefined, reportsEvents: boolean, seed: number) {
+  const history = twoClusterHistory(bug, reportsEvents, seed);
+  const verdicts = [moneyConservation, exactlyOnce, replicaAgreement].map((checker) => runChecker(checker, history));
+  return { verdicts, money: verdicts[0]!, summaries: verdicts[0]!.violations.map(({ summary }) => summary).join('\n') };
 }
 
 test.each(SEEDS)('transfers between two groups keep the money, seed %i', (seed) => {
-  expect(found(undefined, true, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
+  expect(checkRun(undefined, true, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
   // Nodes that report nothing are judged by what clients and the harness were told.
-  expect(found(undefined, false, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'unknown', 'pass']);
+  expect(checkRun(undefined, false, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'unknown', 'pass']);
 });
 
 /** n4 makes its mistake with the third payment that it is brought: what the report must say of it. */
-const SAID: Record<Mistake, { events: RegExp; silent: RegExp }> = {
+const EXPECTED_MESSAGES: Record<TwoClusterBug, { events: RegExp; silent: RegExp }> = {
   lost: {
     events: /^transfer (c\d-\d+) \(\d+ pays \d+ \d+\) was debited at n\d and never credited in g2$/m,
     silent: /as if .*had never been credited\b.*/m,
@@ -41,16 +41,20 @@ const SAID: Record<Mistake, { events: RegExp; silent: RegExp }> = {
   },
 };
 
-test.each(Object.keys(SAID) as Mistake[])(
+test.each(Object.keys(EXPECTED_MESSAGES) as TwoClusterBug[])(
   'a transfer that is %s is found and named, with events and without',
-  (mistake) => {
+  (bug) => {
     for (const seed of SEEDS) {
-      const [told, silent] = [found(mistake, true, seed), found(mistake, false, seed)];
-      expect([told.money.verdict, silent.money.verdict]).toEqual(['fail', 'fail']);
-      const culprit = SAID[mistake].events.exec(told.names)?.[1];
-      expect({ seed, culprit, names: told.names }).toEqual({ seed, culprit: expect.any(String), names: told.names });
+      const [reporting, silent] = [checkRun(bug, true, seed), checkRun(bug, false, seed)];
+      expect([reporting.money.verdict, silent.money.verdict]).toEqual(['fail', 'fail']);
+      const culprit = EXPECTED_MESSAGES[bug].events.exec(reporting.summaries)?.[1];
+      expect({ seed, culprit, summaries: reporting.summaries }).toEqual({
+        seed,
+        culprit: expect.any(String),
+        summaries: reporting.summaries,
+      });
       // Without events, others may have the same amount.
-      expect({ seed, culprit, said: SAID[mistake].silent.exec(silent.names)?.[0] }).toEqual({
+      expect({ seed, culprit, said: EXPECTED_MESSAGES[bug].silent.exec(silent.summaries)?.[0] }).toEqual({
         seed,
         culprit,
         said: expect.stringContaining(`transfer ${culprit} `),
@@ -77,31 +81,31 @@ function heldBack(held: object[]): EventLine[] {
 test('money that is held for a transaction that is done elsewhere is there', () => {
   const groups = { g1: { nodes: ['n1'], accounts: ['a'] }, g2: { nodes: ['n2'], accounts: ['b'] } };
   const spec = { ...minimalHeader().spec, postings: { post: 'post' } };
-  const judged = (held: object[]) =>
-    judge(
+  const verdictFor = (held: object[]) =>
+    runChecker(
       moneyConservation,
-      historyFrom(
+      historyFromEvents(
         { format: 2, spec, groups, accounts: { a: 10, b: 10 }, nodes: ['n1', 'n2'], clients: ['c1', 'harness'] },
         heldBack(held),
       ),
     );
-  expect(judged([{ tx: 't1', account: 'b', change: 3 }])).toMatchObject({ verdict: 'pass' });
-  expect(judged([]).violations[0]!.summary).toMatch(
+  expect(verdictFor([{ tx: 't1', account: 'b', change: 3 }])).toMatchObject({ verdict: 'pass' });
+  expect(verdictFor([]).violations[0]!.summary).toMatch(
     /^n2 says .* as if transfer t1 \(a pays b 3\) had never been credited$/,
   );
 });
 
 test('where the log tells of no messages, the transfer that explains a wrong balance is named all the same', () => {
   const name = 'pass-transit-no-messages-told.jsonl';
-  const text = readFileSync(join(PACKAGE_ROOT, 'checkers', 'money-conservation.histories', name), 'utf8');
-  const { violations } = judge(moneyConservation, readHistory(Buffer.from(text.replace('14}', '18}')), name));
+  const text = readFileSync(join(PACKAGE_ROOT, 'checkers', 'money-conservation', 'testdata', name), 'utf8');
+  const { violations } = runChecker(moneyConservation, parseHistory(Buffer.from(text.replace('14}', '18}')), name));
   expect(violations.map(({ summary }) => summary)).toEqual([
     expect.stringMatching(/as if transfer t1 \(n1 pays n2 4\) had been credited twice$/),
   ]);
 });
 
 /** Account a goes to the other group and back, and is paid from at each place. */
-function wandering(lastVersion: number): EventLine[] {
+function movedAndBack(lastVersion: number): EventLine[] {
   const post = (node: string, tx: string, account: string, change: number, version: number, balance: number) =>
     ({ v: 'node', k: 'post', node, body: JSON.stringify({ tx, account, change, version, balance }) }) as EventLine;
   const move = (node: string, tx: string, to: string, k = 'move'): EventLine => ({
@@ -132,7 +136,8 @@ test('an account that goes to another group is gone on with as it was', () => {
   const groups = { g1: { nodes: ['n1'], accounts: ['a'] }, g2: { nodes: ['n2', 'n3'], accounts: ['b'] } };
   const spec = { ...minimalHeader().spec, postings: { post: 'post', move: 'move' } };
   const header: Partial<Header> = { format: 2, spec, groups, accounts: { a: 10, b: 10 }, nodes: ['n1', 'n2', 'n3'] };
-  const judged = (lastVersion: number) => judge(moneyConservation, historyFrom(header, wandering(lastVersion)));
-  expect(judged(3).violations).toEqual([]);
-  expect(judged(2).violations).toMatchObject([{ rule: 'balance', summary: expect.stringMatching(/version/) }]);
+  const verdictFor = (lastVersion: number) =>
+    runChecker(moneyConservation, historyFromEvents(header, movedAndBack(lastVersion)));
+  expect(verdictFor(3).violations).toEqual([]);
+  expect(verdictFor(2).violations).toMatchObject([{ rule: 'balance', summary: expect.stringMatching(/version/) }]);
 });

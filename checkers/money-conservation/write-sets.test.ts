@@ -2,54 +2,59 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import type { EventLine } from '../../src/history/event.js';
-import { historyFrom } from '../../src/history/files/from-lines.js';
-import { readHistory } from '../../src/history/files/read.js';
-import { PACKAGE_ROOT } from '../../src/package-root.js';
-import { BRANCHES } from '../branches.fixture.js';
-import { moneyConservation } from '../money-conservation.js';
+import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { parseHistory } from '../../src/history/io/read.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { BRANCH_BANK_SPEC } from '../../test/support/checkers/branch-bank-spec.js';
+import { moneyConservation } from './checker.js';
 
 const NODES = ['n1', 'n2'];
 const INITIAL = 10;
 
 const choice = fc.record({
   at: fc.nat(1),
-  does: fc.nat(5),
+  action: fc.nat(5),
   amount: fc.integer({ min: 1, max: 9 }),
   lacks: fc.oneof({ weight: 3, arbitrary: fc.constant(99) }, fc.nat(5)),
-  lie: fc.oneof({ weight: 6, arbitrary: fc.constant(0) }, fc.constantFrom(-1, 1)),
+  error: fc.oneof({ weight: 6, arbitrary: fc.constant(0) }, fc.constantFrom(-1, 1)),
 });
 
 test('books are found in order exactly where each balance is the plain sum of its writes and each withdrawal was covered', () => {
-  let wrong = 0;
+  let invalidRuns = 0;
   const runs = 600;
   fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 10 }), (choices) => {
       const writes: { id: [string, number]; change: number }[] = [];
       const lines: EventLine[] = [];
-      let inOrder = true;
+      let isValid = true;
       /** By node: up to where it has told that it has the writes of each. */
       const shown: Record<string, Record<string, number>> = { n1: {}, n2: {} };
-      const tell = (node: string, { seen }: ReturnType<typeof spell>) => {
+      const observe = (node: string, { seen }: ReturnType<typeof encodeWriteSet>) => {
         for (const by of NODES) {
-          inOrder &&= (seen[by] ?? 0) >= (shown[node]![by] ?? 0);
+          isValid &&= (seen[by] ?? 0) >= (shown[node]![by] ?? 0);
           shown[node]![by] = Math.max(shown[node]![by] ?? 0, seen[by] ?? 0);
         }
       };
-      for (const [n, { at, does, amount, lacks, lie }] of choices.entries()) {
+      for (const [n, { at, action, amount, lacks, error }] of choices.entries()) {
         const node = NODES[at]!;
         // A node has all its own writes, and mostly the others'.
         const set = writes.filter(({ id: [by, seq] }) => by === node || seq % 6 !== lacks);
         const held = set.reduce((sum, { change }) => sum + change, INITIAL);
-        const kind = does < 2 ? 'query' : does < 4 ? 'deposit' : 'withdraw';
+        const kind = action < 2 ? 'query' : action < 4 ? 'deposit' : 'withdraw';
         const tx = `t${n}`;
-        const isRefused = kind === 'withdraw' && held - lie < amount;
+        const isRefused = kind === 'withdraw' && held - error < amount;
         const body = { do: kind, at: node, ...(kind !== 'query' && { amount, tx }) };
         lines.push({ v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify(body) });
         if (kind === 'query' || isRefused) {
-          inOrder &&= lie === 0;
-          tell(node, spell(set));
-          const told = { result: isRefused ? 'refused' : 'read', account: 'bank', balance: held + lie, ...spell(set) };
-          lines.push({ v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(told) });
+          isValid &&= error === 0;
+          observe(node, encodeWriteSet(set));
+          const result = {
+            result: isRefused ? 'refused' : 'read',
+            account: 'bank',
+            balance: held + error,
+            ...encodeWriteSet(set),
+          };
+          lines.push({ v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(result) });
           continue;
         }
         const change = kind === 'deposit' ? amount : -amount;
@@ -58,22 +63,22 @@ test('books are found in order exactly where each balance is the plain sum of it
         writes.push(write);
         set.push(write);
         const balance = held + change;
-        inOrder &&= balance >= 0 || change > 0;
-        tell(node, spell(set));
-        const told = { result: 'applied', account: 'bank', write: write.id, balance, ...spell(set) };
-        lines.push({ v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(told) });
+        isValid &&= balance >= 0 || change > 0;
+        observe(node, encodeWriteSet(set));
+        const result = { result: 'applied', account: 'bank', write: write.id, balance, ...encodeWriteSet(set) };
+        lines.push({ v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(result) });
       }
-      wrong += Number(!inOrder);
-      const header = { spec: BRANCHES as never, accounts: { bank: INITIAL }, nodes: NODES, clients: ['c1'] };
-      const { violations, unjudged } = moneyConservation.check(historyFrom(header, lines), {});
-      expect({ inOrder: violations.length === 0, unjudged }).toEqual({ inOrder, unjudged: [] });
+      invalidRuns += Number(!isValid);
+      const header = { spec: BRANCH_BANK_SPEC as never, accounts: { bank: INITIAL }, nodes: NODES, clients: ['c1'] };
+      const { violations, unjudged } = moneyConservation.check(historyFromEvents(header, lines), {});
+      expect({ inOrder: violations.length === 0, unjudged }).toEqual({ inOrder: isValid, unjudged: [] });
     }),
     { seed: 1, numRuns: runs },
   );
-  expect(wrong > runs * 0.1 && wrong < runs * 0.9).toBe(true);
+  expect(invalidRuns > runs * 0.1 && invalidRuns < runs * 0.9).toBe(true);
 });
 
-function spell(set: readonly { id: [string, number] }[]) {
+function encodeWriteSet(set: readonly { id: [string, number] }[]) {
   const seen: Record<string, number> = {};
   const also: [string, number][] = [];
   for (const node of NODES) {
@@ -86,15 +91,15 @@ function spell(set: readonly { id: [string, number] }[]) {
 
 test('a replica below zero through withdrawals elsewhere is a remark, and a violation where one is strict', () => {
   const name = 'pass-overdrawn-replica-not-strict.jsonl';
-  const file = join(PACKAGE_ROOT, 'checkers/money-conservation.histories', name);
-  const history = readHistory(readFileSync(file), name);
-  const remark =
+  const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', name);
+  const history = parseHistory(readFileSync(file), name);
+  const message =
     'n1 holds -200 in bank: withdrawals that were each covered where they were accepted took it below zero together';
-  expect(moneyConservation.check(history, {}).warnings).toEqual([`${remark} (event 5)`]);
+  expect(moneyConservation.check(history, {}).warnings).toEqual([`${message} (event 5)`]);
   expect(moneyConservation.check(history, { strict: true }).violations).toEqual([
     {
       rule: 'overdrawn-replica',
-      summary: remark,
+      summary: message,
       vantage: 'client',
       events: [5],
       steps: [{ why: 'n1 tells -200', events: [5] }],
@@ -112,7 +117,7 @@ test.each([
     "n2 says that account bank holds 470; the writes that it reflects make that 330, as if c1's withdraw c1-3 of 70 had been credited instead",
   ],
 ])('%s: the write behind a wrong balance is named', (name, summary) => {
-  const file = join(PACKAGE_ROOT, 'checkers/money-conservation.histories', `${name}.jsonl`);
-  const { violations } = moneyConservation.check(readHistory(readFileSync(file), name), {});
+  const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', `${name}.jsonl`);
+  const { violations } = moneyConservation.check(parseHistory(readFileSync(file), name), {});
   expect(violations.map((violation) => violation.summary)).toEqual([summary]);
 });

@@ -1,10 +1,10 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
-import { leavingOut } from '../evidence/left-out.js';
-import { nameOf } from '../evidence/lives.js';
-import { type FindingsBuilder, step } from '../verdict/findings.js';
+import { formatIncarnation } from '../analysis/incarnations.js';
+import { nodesOmittingEvent } from '../analysis/omitted-events.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
 
 /** One request for the critical section and what became of it. Rows are missing where it did not come to that. */
-export interface Section {
+export interface CriticalSection {
   process: number;
   node: string;
   request: number;
@@ -16,7 +16,7 @@ export interface Section {
 }
 
 /** Rules that need to know when a node asks, and when it leaves. */
-const NEEDING = {
+const RULES_NEEDING = {
   enter: [],
   request: ['request-order', 'stale-reply', 'request-enter-leave', 'stuck'],
   leave: ['overlap', 'physical-overlap', 'request-enter-leave', 'outside', 'stuck'],
@@ -26,15 +26,15 @@ const NEEDING = {
  * Nodes that never report one of the events, although their messages show that they did what it tells of. What cannot be
  * judged of them is noted. Those that do not tell when they enter take no part.
  */
-export function readLeftOut(findings: FindingsBuilder, spec: MutualExclusionSpec) {
-  const of = (event: 'request' | 'enter' | 'leave') => {
+export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: MutualExclusionSpec) {
+  const nodesOmitting = (event: 'request' | 'enter' | 'leave') => {
     const sent = event === 'request' ? spec.messages.request : spec.messages.release;
-    const nodes = leavingOut(findings.history, spec[event], { sent: [sent] });
+    const nodes = nodesOmittingEvent(findings.history, spec[event], { sent: [sent] });
     const why = `${[...nodes].join(', ')} sent ${sent} and never reported the local event "${spec[event]}"`;
-    if (nodes.size > 0) findings.unjudged(NEEDING[event], 'unsupported', why);
+    if (nodes.size > 0) findings.unjudged(RULES_NEEDING[event], 'unsupported', why);
     return nodes;
   };
-  return { enter: of('enter'), request: of('request'), leave: of('leave') };
+  return { enter: nodesOmitting('enter'), request: nodesOmitting('request'), leave: nodesOmitting('leave') };
 }
 
 /**
@@ -44,38 +44,38 @@ export function readLeftOut(findings: FindingsBuilder, spec: MutualExclusionSpec
 export function createSectionReader(
   { history, tell }: FindingsBuilder,
   spec: MutualExclusionSpec,
-  leftOut: ReturnType<typeof readLeftOut>,
+  unreported: ReturnType<typeof findUnreportedSectionEvents>,
 ) {
   const [request, enter, leave] = [spec.request, spec.enter, spec.leave].map((k) => history.kindOf('node', k));
-  const sections: Section[] = [];
+  const sections: CriticalSection[] = [];
   /** By process: its sections by number, and the one it is in. */
-  const byNumber = history.processes.map(() => new Map<number, Section>());
-  const inside: (Section | undefined)[] = [];
+  const byNumber = history.processes.map(() => new Map<number, CriticalSection>());
+  const inside: (CriticalSection | undefined)[] = [];
 
-  function misstep(row: number, what: string, before?: number): void {
-    const node = nameOf(history, history.process[row]);
+  function reportMisstep(row: number, what: string, before?: number): void {
+    const node = formatIncarnation(history, history.process[row]);
     const steps = [step('the event before', before), step(what, row)];
     tell('request-enter-leave', () => [`${node} ${what}`, ...steps]);
   }
 
-  function open(process: number, number: number): Section {
+  function open(process: number, number: number): CriticalSection {
     const node = history.processes[process].participant;
-    const section: Section = { process, node, request: number, clock: Number.NaN };
+    const section: CriticalSection = { process, node, request: number, clock: Number.NaN };
     sections.push(section);
     byNumber[process].set(number, section);
     return section;
   }
 
-  function onEnter(process: number, number: number, row: number): Section {
+  function onEnter(process: number, number: number, row: number): CriticalSection {
     const { participant } = history.processes[process];
-    const asked = byNumber[process].get(number);
-    if (inside[process] !== undefined && !leftOut.leave.has(participant))
-      misstep(row, 'entered although it was inside', inside[process].entered);
-    else if (asked?.entered !== undefined)
-      misstep(row, `entered a second time for its request ${number}`, asked.entered);
-    else if (asked === undefined && !leftOut.request.has(participant))
-      misstep(row, `entered for a request ${number} that it had not made`);
-    const section = asked === undefined || asked.entered !== undefined ? open(process, number) : asked;
+    const requested = byNumber[process].get(number);
+    if (inside[process] !== undefined && !unreported.leave.has(participant))
+      reportMisstep(row, 'entered although it was inside', inside[process].entered);
+    else if (requested?.entered !== undefined)
+      reportMisstep(row, `entered a second time for its request ${number}`, requested.entered);
+    else if (requested === undefined && !unreported.request.has(participant))
+      reportMisstep(row, `entered for a request ${number} that it had not made`);
+    const section = requested === undefined || requested.entered !== undefined ? open(process, number) : requested;
     section.entered = row;
     inside[process] = section;
     return section;
@@ -84,26 +84,26 @@ export function createSectionReader(
   function onLeave(process: number, number: number, row: number): void {
     const current = inside[process];
     inside[process] = undefined;
-    if (current === undefined) return misstep(row, 'left although it was not inside');
+    if (current === undefined) return reportMisstep(row, 'left although it was not inside');
     current.left = row;
     if (current.request !== number)
-      misstep(row, `left for request ${number}, having entered for ${current.request}`, current.entered);
+      reportMisstep(row, `left for request ${number}, having entered for ${current.request}`, current.entered);
   }
 
   return {
     sections,
     inside,
     /** Takes in the next row. Answers the section that is requested or entered there, if one is. */
-    step(row: number): Section | undefined {
+    step(row: number): CriticalSection | undefined {
       const kind = history.kind[row];
       if (kind !== request && kind !== enter && kind !== leave) return undefined;
       const process = history.process[row];
-      if (leftOut.enter.has(history.processes[process].participant)) return undefined;
+      if (unreported.enter.has(history.processes[process].participant)) return undefined;
       const number = Number(history.body(row).request);
       if (kind === enter) return onEnter(process, number, row);
       if (kind === leave) return void onLeave(process, number, row);
       const known = byNumber[process].get(number);
-      if (known !== undefined) misstep(row, `made its request ${number} a second time`, known.requested);
+      if (known !== undefined) reportMisstep(row, `made its request ${number} a second time`, known.requested);
       return Object.assign(open(process, number), { requested: row, clock: history.clock[row] });
     },
   };

@@ -1,14 +1,14 @@
-import { historyFrom, minimalHeader } from '../../src/history/files/from-lines.js';
-import { createFindings } from '../verdict/findings.js';
-import { contractOf, problemIn } from './body-schema.js';
-import { cut, essence } from './last-words.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { createFindings } from '../core/findings.js';
+import { findBodyProblem, messageContractOf } from './body-schema.js';
+import { summarizeExit, truncateNodeText } from './exit-summary.js';
 
 function problemOf(body: object, schema: object): string | undefined {
-  const history = historyFrom({}, [{ v: 'node', k: 'noted', node: 'n1', body: JSON.stringify(body) }]);
-  return problemIn(createFindings(history), 0, 'noted', schema);
+  const history = historyFromEvents({}, [{ v: 'node', k: 'noted', node: 'n1', body: JSON.stringify(body) }]);
+  return findBodyProblem(createFindings(history), 0, 'noted', schema);
 }
 
-const { events, messages } = contractOf(minimalHeader().spec);
+const { events, messages } = messageContractOf(minimalHeader().spec);
 
 test.each([
   ['recv', 'delivery', 1],
@@ -51,8 +51,8 @@ test.each<[object, string, string]>([
 ])('what is wrong by %j with %s is found after many bodies that were right', (schema, wrong, problem) => {
   const bodies = [...Array.from({ length: 1000 }, () => '{"n":1,"kind":"noted"}'), wrong];
   const lines = bodies.map((body) => ({ v: 'node' as const, k: 'noted', node: 'n1', ...(body !== '' && { body }) }));
-  const findings = createFindings(historyFrom({}, lines));
-  const problems = bodies.map((_, row) => problemIn(findings, row, 'noted', schema));
+  const findings = createFindings(historyFromEvents({}, lines));
+  const problems = bodies.map((_, row) => findBodyProblem(findings, row, 'noted', schema));
   expect([problems.findIndex((one) => one !== undefined), problems.at(-1)]).toEqual([1000, problem]);
 });
 
@@ -63,10 +63,13 @@ test('a number is whole and safe, however deep it lies', () => {
 });
 
 test('of last words the last line counts that tells of an error, or else the last, and 200 characters of it', () => {
-  expect(['code 1', 'code 1\none\ntwo\n', 'code 1\nError: one\n  Fatal: two\nthree'].map(essence)).toEqual([
+  expect(['code 1', 'code 1\none\ntwo\n', 'code 1\nError: one\n  Fatal: two\nthree'].map(summarizeExit)).toEqual([
     'code 1',
     'code 1 ... two',
     'code 1 ... Fatal: two',
   ]);
-  expect([200, 201].map((length) => cut('x'.repeat(length)))).toEqual(['x'.repeat(200), `${'x'.repeat(200)}...`]);
+  expect([200, 201].map((length) => truncateNodeText('x'.repeat(length)))).toEqual([
+    'x'.repeat(200),
+    `${'x'.repeat(200)}...`,
+  ]);
 });

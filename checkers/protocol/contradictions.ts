@@ -1,9 +1,9 @@
-import { isDefinite } from '../../src/history/error-codes.js';
-import { answersOf } from '../evidence/answers.js';
-import { nameOf } from '../evidence/lives.js';
-import { operationsOf } from '../evidence/operations.js';
-import { rowsOf } from '../evidence/rows.js';
-import { type FindingsBuilder, step } from '../verdict/findings.js';
+import { isDefiniteError } from '../../src/history/error-codes.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { formatIncarnation } from '../analysis/incarnations.js';
+import { clientOperationsOf } from '../analysis/operations.js';
+import { clientRepliesOf } from '../analysis/replies.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
 
 type Body = Record<string, unknown>;
 
@@ -12,35 +12,39 @@ type Body = Record<string, unknown>;
  * A node may repeat itself, may say that it does not know, and may find another state when it looks again. Judged are the
  * answers that clients got, and those by which nodes tell the harness at the end what they hold and know.
  */
-export function judgeAnswers(findings: FindingsBuilder): void {
+export function checkContradictoryReplies(findings: FindingsBuilder): void {
   const { history } = findings;
   const operationOf = new Int32Array(history.length).fill(-1);
-  for (const { row, operation } of answersOf(history)) operationOf[row] = operation;
+  for (const { row, operation } of clientRepliesOf(history)) operationOf[row] = operation;
   const isFinal = history.types.map((type) => type === 'dump_ok' || type === 'outcome_ok');
   /** By request: the first answer that says something for certain, and -1 once there was a contradiction. */
   const first = new Map<number, number>();
-  for (const row of rowsOf(history, 'relay', 'send')) {
+  for (const row of rowsOfKind(history, 'relay', 'send')) {
     const request = history.ref[row];
     if (request < 0 || !(isFinal[history.type[row]] || operationOf[row] >= 0)) continue;
     const before = first.get(request) ?? row;
     if (before < 0) continue;
-    const [was, is] = [before, row].map((answer) => (before === row ? undefined : factsIn(history.body(answer))));
-    if (!was?.size) first.set(request, row);
-    const about = was && [...was.keys()].find((fact) => is!.has(fact) && is!.get(fact) !== was.get(fact));
-    if (about === undefined) continue;
+    const [firstFacts, secondFacts] = [before, row].map((reply) =>
+      before === row ? undefined : factsIn(history.body(reply)),
+    );
+    if (!firstFacts?.size) first.set(request, row);
+    const subject =
+      firstFacts &&
+      [...firstFacts.keys()].find((fact) => secondFacts!.has(fact) && secondFacts!.get(fact) !== firstFacts.get(fact));
+    if (subject === undefined) continue;
     first.set(request, -1);
     const operation = operationOf[row];
-    const node = nameOf(history, history.process[row]);
+    const node = formatIncarnation(history, history.process[row]);
     const steps = [step('the first answer', before), step('the second one', row)];
     if (operation < 0) {
-      const summary = `at the end ${node} answered one question twice: first that ${about} ${was!.get(about)}, then that it ${is!.get(about)}`;
+      const summary = `at the end ${node} answered one question twice: first that ${subject} ${firstFacts!.get(subject)}, then that it ${secondFacts!.get(subject)}`;
       findings.violation('contradiction', summary, step('the harness asked', request), ...steps);
       continue;
     }
-    const { asked, client, invoke } = operationsOf(history);
+    const { args: asked, client, invoke } = clientOperationsOf(history);
     const { do: does, tx } = asked(operation);
     const name = typeof tx === 'string' ? `${does} ${tx}` : does;
-    const [one, other] = [before, row].map((answer) => spell(history.body(answer)));
+    const [one, other] = [before, row].map((reply) => formatReply(history.body(reply)));
     const summary = `${node} answered ${client(operation)}'s ${name} twice: first ${one}, then ${other}`;
     findings.violation('contradiction', summary, step('the client asked', invoke[operation]), ...steps);
   }
@@ -50,7 +54,7 @@ export function judgeAnswers(findings: FindingsBuilder): void {
 function factsIn(body: Body): Map<string, string> {
   const { type, code, result, outcome, tx, accounts = [body] } = body;
   const facts = new Map<string, string>();
-  if (type === 'error' && isDefinite(code)) facts.set('it', 'had no effect');
+  if (type === 'error' && isDefiniteError(code)) facts.set('it', 'had no effect');
   if (result === 'applied' || result === 'refused') facts.set('it', `was ${result}`);
   if (outcome === 'applied' || outcome === 'never') facts.set(String(tx), `was ${outcome}`);
   for (const entry of Array.isArray(accounts) ? accounts : []) {
@@ -61,7 +65,7 @@ function factsIn(body: Body): Map<string, string> {
   return facts;
 }
 
-function spell({ type, code, text, result, balance }: Body): string {
+function formatReply({ type, code, text, result, balance }: Body): string {
   if (type === 'error') return `that it had no effect (error ${code}${typeof text === 'string' ? `: ${text}` : ''})`;
   if (result === 'read') return `that there is ${balance}`;
   return `that it was ${result === 'applied' ? 'done' : result}${typeof balance === 'number' ? `, with ${balance} left` : ''}`;

@@ -1,4 +1,4 @@
-import { argumentIn, findingsIn } from '../argument.fixture.js';
+import { explainTestHistory, findingsForTestHistory } from '../../test/support/checkers/explanations.js';
 
 test.each<[string, string[]]>([
   [
@@ -261,18 +261,18 @@ test.each<[string, string[]]>([
       '  what clients were told: 5, 7',
     ],
   ],
-])('tells who recorded what, what is wrong with it, and where that stands: %s', (name, argument) => {
-  expect(argumentIn(name)).toEqual(argument);
+])('tells who recorded what, what is wrong with it, and where that stands: %s', (name, explanation) => {
+  expect(explainTestHistory(name)).toEqual(explanation);
 });
 
 test('warns where no transfer crossed a cut, and leaves open only what the receiver does not tell', () => {
-  const told = (name: string) => {
-    const { warnings, unjudged } = findingsIn(`snapshot-consistency/${name}`);
+  const coverageOf = (name: string) => {
+    const { warnings, unjudged } = findingsForTestHistory(`snapshot-consistency/${name}`);
     return [warnings!.length, unjudged!.map(({ rule }) => rule)];
   };
-  expect(told('pass-in-flight')).toEqual([0, []]);
-  expect(told('pass-joining-untold')).toEqual([0, []]);
-  expect(told('pass-asked-too-early')).toEqual([1, []]);
-  expect(told('unknown-ambiguous')).toEqual([0, ['state', 'channel']]);
-  expect(told('unknown-ambiguous-cut')).toEqual([1, ['cut', 'state', 'channel']]);
+  expect(coverageOf('pass-in-flight')).toEqual([0, []]);
+  expect(coverageOf('pass-joining-untold')).toEqual([0, []]);
+  expect(coverageOf('pass-asked-too-early')).toEqual([1, []]);
+  expect(coverageOf('unknown-ambiguous')).toEqual([0, ['state', 'channel']]);
+  expect(coverageOf('unknown-ambiguous-cut')).toEqual([1, ['cut', 'state', 'channel']]);
 });

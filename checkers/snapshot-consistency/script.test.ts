@@ -1,13 +1,13 @@
 import fc from 'fast-check';
-import { historyFrom } from '../../src/history/files/from-lines.js';
-import { createFindings } from '../verdict/findings.js';
-import { judgeScript } from './script.js';
+import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { createFindings } from '../core/findings.js';
+import { checkSnapshotScript } from './script.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const START = 4;
 
 /** A world of the twin: everything that matters, small enough to be written down as a key. */
-interface World {
+interface Model {
   balances: number[];
   /** By receiver * 3 + sender; -1: a marker. */
   queues: number[][];
@@ -16,7 +16,7 @@ interface World {
   open: boolean[];
 }
 
-function newWorld(): World {
+function createModel(): Model {
   return {
     balances: NODES.map(() => START),
     queues: Array.from({ length: 9 }, () => []),
@@ -26,33 +26,33 @@ function newWorld(): World {
   };
 }
 
-const copy = (world: World): World => structuredClone(world);
+const copy = (model: Model): Model => structuredClone(model);
 
-function record(world: World, node: number, first?: number): void {
-  world.recorded[node] = world.balances[node]!;
+function record(model: Model, node: number, first?: number): void {
+  model.recorded[node] = model.balances[node]!;
   for (const other of [0, 1, 2].filter((one) => one !== node)) {
-    world.open[node * 3 + other] = other !== first;
-    world.queues[other * 3 + node]!.push(-1);
+    model.open[node * 3 + other] = other !== first;
+    model.queues[other * 3 + node]!.push(-1);
   }
 }
 
-function receive(world: World, node: number, from: number): number {
-  const message = world.queues[node * 3 + from]!.shift()!;
+function receive(model: Model, node: number, from: number): number {
+  const message = model.queues[node * 3 + from]!.shift()!;
   if (message === -1) {
-    if (world.recorded[node] === undefined) record(world, node, from);
-    else world.open[node * 3 + from] = false;
+    if (model.recorded[node] === undefined) record(model, node, from);
+    else model.open[node * 3 + from] = false;
   } else {
-    world.balances[node]! += message;
-    if (world.open[node * 3 + from]) world.contents[node * 3 + from]! += message;
+    model.balances[node]! += message;
+    if (model.open[node * 3 + from]) model.contents[node * 3 + from]! += message;
   }
   return message;
 }
 
 /** Every world in which everything has been consumed, in any order. */
-function drained(world: World): World[] {
-  const ends = new Map<string, World>();
+function drained(model: Model): Model[] {
+  const ends = new Map<string, Model>();
   const seen = new Set<string>();
-  const todo = [world];
+  const todo = [model];
   for (let next = todo.pop(); next !== undefined; next = todo.pop()) {
     const key = JSON.stringify(next);
     if (seen.has(key)) continue;
@@ -68,7 +68,7 @@ function drained(world: World): World[] {
   return [...ends.values()];
 }
 
-const cutOf = ({ recorded, contents }: World) => JSON.stringify([recorded, contents]);
+const cutOf = ({ recorded, contents }: Model) => JSON.stringify([recorded, contents]);
 
 interface Script {
   before: { kind: number; a: number; b: number; amount: number }[];
@@ -103,34 +103,34 @@ const scripts: fc.Arbitrary<Script> = fc.record({
 
 /** Runs a script with one of the orders that draining may take; the told cut may have one number changed. */
 function play({ before, starter, within, pick, change }: Script) {
-  const world = newWorld();
+  const model = createModel();
   const lines: object[] = [];
   let op = 0;
-  const tell = (asked: object, told: object) => {
-    lines.push({ v: 'client', k: 'invoke', node: 'c1', op: ++op, body: JSON.stringify(asked) });
-    lines.push({ v: 'client', k: 'ok', node: 'c1', op, body: JSON.stringify(told) });
+  const addOperation = (args: object, result: object) => {
+    lines.push({ v: 'client', k: 'invoke', node: 'c1', op: ++op, body: JSON.stringify(args) });
+    lines.push({ v: 'client', k: 'ok', node: 'c1', op, body: JSON.stringify(result) });
   };
   const act = ({ kind, a, b, amount }: Script['before'][number]) => {
     if (a === b) return;
     if (kind < 2) {
-      const isRefused = amount > world.balances[a]!;
+      const isRefused = amount > model.balances[a]!;
       if (!isRefused) {
-        world.balances[a]! -= amount;
-        world.queues[b * 3 + a]!.push(amount);
+        model.balances[a]! -= amount;
+        model.queues[b * 3 + a]!.push(amount);
       }
-      tell({ do: 'send', at: NODES[a], to: NODES[b], amount }, { result: isRefused ? 'refused' : 'applied' });
-    } else if (world.queues[a * 3 + b]!.length > 0) {
-      const message = receive(world, a, b);
+      addOperation({ do: 'send', at: NODES[a], to: NODES[b], amount }, { result: isRefused ? 'refused' : 'applied' });
+    } else if (model.queues[a * 3 + b]!.length > 0) {
+      const message = receive(model, a, b);
       const what = message < 0 ? { message: 'TOKEN' } : { message: 'PAY', amount: message };
-      tell({ do: 'receive', at: NODES[a] }, { from: NODES[b], ...what });
+      addOperation({ do: 'receive', at: NODES[a] }, { from: NODES[b], ...what });
     }
   };
   before.forEach(act);
-  record(world, starter);
-  tell({ do: 'snapshot', at: NODES[starter], snapshot: 's' }, {});
+  record(model, starter);
+  addOperation({ do: 'snapshot', at: NODES[starter], snapshot: 's' }, {});
   within.forEach(act);
-  tell({ do: 'drain', at: 'n1' }, {});
-  const ends = drained(world);
+  addOperation({ do: 'drain', at: 'n1' }, {});
+  const ends = drained(model);
   const { recorded, contents } = ends[pick % ends.length]!;
   const numbers = [...(recorded as number[]), ...contents];
   // The diagonal of the channels is no channel.
@@ -142,13 +142,13 @@ function play({ before, starter, within, pick, change }: Script) {
     const channels = [0, 1, 2]
       .filter((other) => other !== n)
       .map((other) => ({ from: NODES[other], amount: numbers[3 + n * 3 + other] }));
-    tell({ do: 'collect', at: node, snapshot: 's' }, { snapshot: 's', balance: numbers[n], channels });
+    addOperation({ do: 'collect', at: node, snapshot: 's' }, { snapshot: 's', balance: numbers[n], channels });
   }
   const isPossible = ends.some((end) => cutOf(end) === JSON.stringify([numbers.slice(0, 3), numbers.slice(3)]));
   return { lines, isPossible };
 }
 
-function judged(lines: object[]) {
+function checkLines(lines: object[]) {
   const tolerates = { loss: false, duplication: false, reordering: false, crashes: false };
   const snapshots = { begin: 'snapshot', marker: 'TOKEN', record: 'record', channel: 'channel', collect: 'collect' };
   const script = { send: 'send', receive: 'receive', drain: 'drain' };
@@ -158,16 +158,16 @@ function judged(lines: object[]) {
     transit: { message: 'PAY', debit: 'debit', credit: 'credit' },
   };
   const accounts = Object.fromEntries(NODES.map((node) => [node, START]));
-  const history = historyFrom({ spec, accounts, nodes: NODES, clients: ['c1'] }, lines as never);
+  const history = historyFromEvents({ spec, accounts, nodes: NODES, clients: ['c1'] }, lines as never);
   const findings = createFindings(history);
-  const counts = judgeScript(history, findings);
+  const counts = checkSnapshotScript(history, findings);
   const { violations, unjudged } = findings.done({});
   return {
     counts,
     rules: violations.map(({ rule }) => rule),
     summaries: violations.map(({ summary }) => summary),
     reasons: unjudged!.map(({ reason }) => reason),
-    whys: unjudged!.map(({ why }) => why),
+    details: unjudged!.map(({ why }) => why),
   };
 }
 
@@ -177,7 +177,7 @@ test('accepts what some order gives, and nothing else', () => {
     fc.property(scripts, (script) => {
       const { lines, isPossible } = play(script);
       seen[isPossible ? 'possible' : 'impossible']++;
-      const { rules, counts } = judged(lines);
+      const { rules, counts } = checkLines(lines);
       for (const rule of rules) seen.orders.add(rule);
       expect({ accepted: rules.length === 0, snapshots: counts!.snapshots }).toEqual({
         accepted: isPossible,
@@ -202,7 +202,7 @@ test('the first marker must have come by a channel that was taken whole', () => 
     pick: 0,
   };
   const { lines } = play(script);
-  const told = [
+  const collected = [
     {
       snapshot: 's',
       balance: 1,
@@ -228,15 +228,15 @@ test('the first marker must have come by a channel that was taken whole', () => 
       ],
     },
   ];
-  for (const [n, part] of told.entries()) Object.assign(lines.at(2 * n - 5)!, { body: JSON.stringify(part) });
-  expect(judged(lines).rules).toEqual(['script-cut']);
+  for (const [n, part] of collected.entries()) Object.assign(lines.at(2 * n - 5)!, { body: JSON.stringify(part) });
+  expect(checkLines(lines).rules).toEqual(['script-cut']);
 });
 
 /** Commands and what their client was told, one after another. */
-function told(...commands: [asked: object, result: object][]) {
-  return judged(
-    commands.flatMap(([asked, result]) => [
-      { v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify(asked) },
+function checkCommands(...commands: [asked: object, result: object][]) {
+  return checkLines(
+    commands.flatMap(([args, result]) => [
+      { v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify(args) },
       { v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(result) },
     ]),
   );
@@ -246,7 +246,7 @@ const sent = (at: string, to: string, amount: number, result = 'applied'): [obje
   { do: 'send', at, to, amount },
   { result },
 ];
-const received = (asked: object, result: object): [object, object] => [{ do: 'receive', at: 'n2', ...asked }, result];
+const received = (args: object, result: object): [object, object] => [{ do: 'receive', at: 'n2', ...args }, result];
 const pay = (from: string, amount: number) => ({ from, message: 'PAY', amount });
 
 test.each<[string, string | undefined, [object, object][]]>([
@@ -300,8 +300,8 @@ test.each<[string, string | undefined, [object, object][]]>([
     'n2 is told to have received PAY 3 from n1, but next from there comes PAY 1 from n1',
     [sent('n1', 'n2', 1), received({}, pay('n1', 3)), sent('n1', 'n2', 4)],
   ],
-])('judges by what was told before: %s', (_, mistake, commands) => {
-  expect(told(...commands).summaries).toEqual(mistake === undefined ? [] : [mistake]);
+])('judges by what was told before: %s', (_, summary, commands) => {
+  expect(checkCommands(...commands).summaries).toEqual(summary === undefined ? [] : [summary]);
 });
 
 test.each<[string, [object, object]]>([
@@ -312,20 +312,20 @@ test.each<[string, [object, object]]>([
   ['half a coin', sent('n1', 'n2', 0.5)],
   ['at a stranger', received({ at: 'n9' }, {})],
 ])('a command that no node could carry out ends the judgement: %s', (_, command) => {
-  expect(told(command, sent('n1', 'n2', 9)).summaries).toEqual([]);
-  expect(new Set(told(command).reasons)).toEqual(new Set(['unsupported']));
+  expect(checkCommands(command, sent('n1', 'n2', 9)).summaries).toEqual([]);
+  expect(new Set(checkCommands(command).reasons)).toEqual(new Set(['unsupported']));
 });
 
 test('says what there was to compare where no snapshot was told', () => {
   const some = 'no snapshot was told: only receipts and refusals were compared';
   const none = 'nothing that was told can be compared: no snapshot, no receipt, no refusal';
-  expect(told(sent('n1', 'n2', 0)).whys).toEqual([none]);
-  expect(told(received({}, {})).whys).toEqual([none]);
-  expect(told(sent('n1', 'n2', 5, 'refused')).whys).toEqual([some]);
-  expect(told(sent('n1', 'n2', 1), received({}, pay('n1', 1))).whys).toEqual([some]);
+  expect(checkCommands(sent('n1', 'n2', 0)).details).toEqual([none]);
+  expect(checkCommands(received({}, {})).details).toEqual([none]);
+  expect(checkCommands(sent('n1', 'n2', 5, 'refused')).details).toEqual([some]);
+  expect(checkCommands(sent('n1', 'n2', 1), received({}, pay('n1', 1))).details).toEqual([some]);
 });
 
 test('counts what was compared', () => {
   const counts = { commands: 2, receipts: 1, snapshots: 0, crossing: 0 };
-  expect(told(sent('n1', 'n2', 1), received({}, pay('n1', 1))).counts).toEqual(counts);
+  expect(checkCommands(sent('n1', 'n2', 1), received({}, pay('n1', 1))).counts).toEqual(counts);
 });

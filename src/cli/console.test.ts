@@ -1,6 +1,6 @@
-import { type Console, pageFor, progressOn } from './console.js';
+import { type CliConsole, createProgressLine, layoutFor } from './console.js';
 
-function consoleOf(columns: number | undefined, env = {}): { console: Console; written: string[] } {
+function fakeConsole(columns: number | undefined, env = {}): { console: CliConsole; written: string[] } {
   const written: string[] = [];
   const err = (text: string): void => void written.push(text);
   return {
@@ -10,9 +10,9 @@ function consoleOf(columns: number | undefined, env = {}): { console: Console; w
 }
 
 test('colours only for somebody who looks, and wants them', () => {
-  const coloured = (columns?: number, env = {}) =>
-    pageFor(consoleOf(columns, env).console, 'out').paint.bad('x') !== 'x';
-  expect([coloured(80), coloured(), coloured(80, { NO_COLOR: '1' }), coloured(80, { TERM: 'dumb' })]).toEqual([
+  const usesColor = (columns?: number, env = {}) =>
+    layoutFor(fakeConsole(columns, env).console, 'out').palette.bad('x') !== 'x';
+  expect([usesColor(80), usesColor(), usesColor(80, { NO_COLOR: '1' }), usesColor(80, { TERM: 'dumb' })]).toEqual([
     true,
     false,
     false,
@@ -21,8 +21,8 @@ test('colours only for somebody who looks, and wants them', () => {
 });
 
 test('on a terminal, progress is one line, which fits and goes away', () => {
-  const { console, written } = consoleOf(40);
-  const progress = progressOn(console);
+  const { console, written } = fakeConsole(40);
+  const progress = createProgressLine(console);
   progress.show('a scenario with a long title, and a\nbreak', '122 of 600 operations, and more');
   progress.clear();
   progress.clear();
@@ -30,11 +30,11 @@ test('on a terminal, progress is one line, which fits and goes away', () => {
 });
 
 test('elsewhere it is a plain line once in a while', () => {
-  for (const surroundings of [consoleOf(undefined), consoleOf(80, { TERM: 'dumb' })]) {
+  for (const fake of [fakeConsole(undefined), fakeConsole(80, { TERM: 'dumb' })]) {
     let now = 0;
-    const progress = progressOn(surroundings.console, () => now);
+    const progress = createProgressLine(fake.console, () => now);
     for (; now <= 130_000; now += 10_000) progress.show('slow replies', `${now / 1000} s`);
     progress.clear();
-    expect(surroundings.written).toEqual(['slow replies: 60 s\n', 'slow replies: 120 s\n']);
+    expect(fake.written).toEqual(['slow replies: 60 s\n', 'slow replies: 120 s\n']);
   }
 });

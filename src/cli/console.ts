@@ -1,9 +1,9 @@
-import { COLOURS, PLAIN } from '../report/colour.js';
-import { forTerminal } from '../report/escape.js';
-import { fitted, PAPER, type Page } from '../report/page.js';
+import { escapeTerminal } from '../report/escape.js';
+import { PLAIN_LAYOUT, type TextLayout, truncateToWidth } from '../report/terminal/layout.js';
+import { ANSI_COLORS, NO_COLORS } from '../report/terminal/palette.js';
 
 /** The world outside a command: where it writes, and what it may know of its surroundings. */
-export interface Console {
+export interface CliConsole {
   /** Results, for people and pipes. */
   out(text: string): void;
   /** Everything else. */
@@ -18,46 +18,46 @@ export interface Console {
 }
 
 /** What a stream is written on. Colours are for people who look, and did not ask for none (https://no-color.org). */
-export function pageFor(console: Console, stream: 'out' | 'err'): Page {
+export function layoutFor(console: CliConsole, stream: 'out' | 'err'): TextLayout {
   const width = console.columns(stream);
-  if (width === undefined) return PAPER;
+  if (width === undefined) return PLAIN_LAYOUT;
   const isPlain = (console.env.NO_COLOR ?? '') !== '' || console.env.TERM === 'dumb';
-  return { paint: isPlain ? PLAIN : COLOURS, width, isScreen: true };
+  return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true };
 }
 
 /** What is going on while something takes long. */
-export interface Progress {
+export interface ProgressLine {
   /** `about`: what it is that takes long. */
-  show(about: string, text: string): void;
+  show(label: string, text: string): void;
   clear(): void;
 }
 
 /** In a log, where nothing can be overwritten, a line is worth its while so many ms after the last one. */
-const RARELY = 60_000;
+const LOG_INTERVAL_MS = 60_000;
 
 /** On a terminal a line that overwrites itself; elsewhere a line now and then, so that nobody thinks it hangs. */
-export function progressOn(console: Console, now: () => number = () => performance.now()): Progress {
+export function createProgressLine(console: CliConsole, now: () => number = () => performance.now()): ProgressLine {
   const isDumb = console.env.TERM === 'dumb';
-  let last = now();
-  let shown = false;
+  let lastWrittenAt = now();
+  let isVisible = false;
   return {
-    show(about, text) {
+    show(label, text) {
       const columns = isDumb ? undefined : console.columns('err');
-      const name = forTerminal(about);
+      const name = escapeTerminal(label);
       if (columns !== undefined) {
         // A line that is folded could not be overwritten.
         console.err(
-          `\r\u001b[K${fitted(`${fitted(name, Math.floor(columns / 2))}: ${forTerminal(text)}`, columns - 1)}`,
+          `\r\u001b[K${truncateToWidth(`${truncateToWidth(name, Math.floor(columns / 2))}: ${escapeTerminal(text)}`, columns - 1)}`,
         );
-        shown = true;
-      } else if (now() - last >= RARELY) {
-        console.err(`${name}: ${forTerminal(text)}\n`);
-        last = now();
+        isVisible = true;
+      } else if (now() - lastWrittenAt >= LOG_INTERVAL_MS) {
+        console.err(`${name}: ${escapeTerminal(text)}\n`);
+        lastWrittenAt = now();
       }
     },
     clear() {
-      if (shown) console.err('\r\u001b[K');
-      shown = false;
+      if (isVisible) console.err('\r\u001b[K');
+      isVisible = false;
     },
   };
 }

@@ -1,4 +1,4 @@
-import { exitCodeOf, worstOf } from './exit-code.js';
+import { exitCodeOf, worstExitCode } from './exit-code.js';
 
 const unmet = [{ where: 'step 1', summary: 'was refused', events: [] }];
 
@@ -23,4 +23,4 @@ test.each([
   [[3, 4, 1], 1],
   [[1, 2, 4], 2],
   [[1, 130, 2], 130],
-])('of %j the worst is %d', (codes, worst) => expect(worstOf(codes)).toBe(worst));
+])('of %j the worst is %d', (codes, worst) => expect(worstExitCode(codes)).toBe(worst));

@@ -19,8 +19,8 @@ export function exitCodeOf(report: Pick<Report, 'asExpected' | 'verdict' | 'brok
 }
 
 /** The code of several runs. */
-export function worstOf(codes: readonly number[]): number {
+export function worstExitCode(codes: readonly number[]): number {
   const { interrupted, badInput, notAsExpected, broken, undecided, asExpected } = EXIT;
-  const order = [interrupted, badInput, notAsExpected, broken, undecided];
-  return order.find((code) => codes.includes(code)) ?? asExpected;
+  const bySeverity = [interrupted, badInput, notAsExpected, broken, undecided];
+  return bySeverity.find((code) => codes.includes(code)) ?? asExpected;
 }

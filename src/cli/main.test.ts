@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compiledEntry, PACKAGE_ROOT } from '../package-root.js';
+import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
 
 /** The program as a process: what only shows there. `npm test` builds it first. */
 const MAIN = compiledEntry('src/cli/main.ts');
@@ -23,10 +23,10 @@ test('a reader who goes away is no crash', async () => {
   expect(await shell('$T list scenarios | head -n 1 | wc -l')).toEqual({ code: 0, out: '1\n', err: '' });
 });
 
-const FULL = existsSync('/dev/full') ? test : test.skip;
+const testWithDevFull = existsSync('/dev/full') ? test : test.skip;
 
-FULL.each(['list scenarios', '--help'])('results that cannot be written are an error: %s', async (words) => {
-  const { code, err } = await shell(`$T ${words} > /dev/full`);
+testWithDevFull.each(['list scenarios', '--help'])('results that cannot be written are an error: %s', async (args) => {
+  const { code, err } = await shell(`$T ${args} > /dev/full`);
   expect([code, err]).toEqual([2, expect.stringContaining('cannot write standard output: there is no space left')]);
 });
 

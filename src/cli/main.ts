@@ -1,21 +1,21 @@
 #!/usr/bin/env node
 import { realpathSync } from 'node:fs';
-import { calledAs } from './called-as.js';
-import type { Console } from './console.js';
+import type { CliConsole } from './console.js';
+import { handleCliError } from './error-handler.js';
 import { EXIT } from './exit-code.js';
-import { explain } from './failure.js';
-import { touchstone } from './program.js';
+import { detectInvocation } from './invocation.js';
+import { runCommandLine } from './program.js';
 
 // What goes wrong is then told with its place in the sources, not in what the build has made of them.
 if ((process.env.TOUCHSTONE_DEBUG ?? '') !== '') process.setSourceMapsEnabled(true);
 
 /** What kept a result from being written. */
-let unwritten: Error | undefined;
+let writeError: Error | undefined;
 
 /** The entry of the command line: gives the program this process's streams, and this process its exit code. */
-const console: Console = {
-  out: writerTo(process.stdout, 'standard output'),
-  err: writerTo(process.stderr, 'standard error'),
+const console: CliConsole = {
+  out: createWriter(process.stdout, 'standard output'),
+  err: createWriter(process.stderr, 'standard error'),
   columns(stream) {
     const { isTTY, columns } = stream === 'out' ? process.stdout : process.stderr;
     // A terminal may not know how wide it is.
@@ -23,20 +23,20 @@ const console: Console = {
   },
   env: process.env,
   interruptible,
-  program: calledAs(process.cwd(), process.env.PATH, realpathSync(process.argv[1]!)),
+  program: detectInvocation(process.cwd(), process.env.PATH, realpathSync(process.argv[1]!)),
 };
 
-process.on('uncaughtException', (error) => process.exit(explain(error, console)));
-process.on('unhandledRejection', (error) => process.exit(explain(error, console)));
+process.on('uncaughtException', (error) => process.exit(handleCliError(error, console)));
+process.on('unhandledRejection', (error) => process.exit(handleCliError(error, console)));
 
-const code = await touchstone(process.argv.slice(2), console);
+const code = await runCommandLine(process.argv.slice(2), console);
 process.exitCode = code;
 // What was written must be out before the process ends, also where stdout is a pipe.
-for (const stream of [process.stdout, process.stderr]) await written(stream);
-process.exit(unwritten === undefined ? code : explain(unwritten, console));
+for (const stream of [process.stdout, process.stderr]) await flush(stream);
+process.exit(writeError === undefined ? code : handleCliError(writeError, console));
 
 /** Resolves when all that was written has left, or cannot; errors of the stream have been told by then. */
-function written(stream: NodeJS.WriteStream): Promise<void> {
+function flush(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => stream.write('', () => setImmediate(resolve)));
 }
 
@@ -60,10 +60,10 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
  * Writes until nobody reads any more (`touchstone list | head -1`): then it goes on in silence, for the exit code. What else
  * keeps a result from being written is told in the end.
  */
-function writerTo(stream: NodeJS.WriteStream, name: string): (text: string) => void {
+function createWriter(stream: NodeJS.WriteStream, name: string): (text: string) => void {
   let closed = false;
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE' && !closed) unwritten ??= Object.assign(error, { path: name });
+    if (error.code !== 'EPIPE' && !closed) writeError ??= Object.assign(error, { path: name });
     closed = true;
   });
   return (text) => {

@@ -1,28 +1,28 @@
 import { Command } from 'commander';
-import { VERSION } from '../package-root.js';
+import { VERSION } from '../support/package-root.js';
 import type { AddCommand } from './command.js';
-import type { Console } from './console.js';
+import type { CliConsole } from './console.js';
+import { handleCliError } from './error-handler.js';
 import { EXIT } from './exit-code.js';
-import { explain } from './failure.js';
 
 /** Each brings all that it works with, so that only what is asked for is read. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  init: async () => (await import('./init.js')).addInit,
-  run: async () => (await import('./run.js')).addRun,
-  check: async () => (await import('./check.js')).addCheck,
-  show: async () => (await import('./show.js')).addShow,
-  report: async () => (await import('./report.js')).addReport,
-  verify: async () => (await import('./verify.js')).addVerify,
-  conform: async () => (await import('./conform.js')).addConform,
-  explore: async () => (await import('./explore.js')).addExplore,
-  replay: async () => (await import('./replay.js')).addReplay,
-  selftest: async () => (await import('./selftest.js')).addSelftest,
-  list: async () => (await import('./list.js')).addList,
-  completion: async () => (await import('./completion.js')).addCompletion,
+  init: async () => (await import('./commands/init.js')).addInitCommand,
+  run: async () => (await import('./commands/run.js')).addRunCommand,
+  check: async () => (await import('./commands/check.js')).addCheckCommand,
+  show: async () => (await import('./commands/show.js')).addShowCommand,
+  report: async () => (await import('./commands/report.js')).addReportCommand,
+  verify: async () => (await import('./commands/verify.js')).addVerifyCommand,
+  conform: async () => (await import('./commands/conform.js')).addConformCommand,
+  explore: async () => (await import('./commands/explore.js')).addExploreCommand,
+  replay: async () => (await import('./commands/replay.js')).addReplayCommand,
+  selftest: async () => (await import('./commands/selftest.js')).addSelftestCommand,
+  list: async () => (await import('./commands/list.js')).addListCommand,
+  completion: async () => (await import('./commands/completion.js')).addCompletionCommand,
 };
 
 /** Runs one command line (the words after the program's name) and returns its exit code. Throws nothing. */
-export async function touchstone(words: readonly string[], console: Console): Promise<number> {
+export async function runCommandLine(args: readonly string[], console: CliConsole): Promise<number> {
   let code: number = EXIT.asExpected;
   const program = new Command('touchstone')
     .description('A test oracle for distributed banks: runs a scenario, records every event, and judges the record.')
@@ -32,23 +32,23 @@ export async function touchstone(words: readonly string[], console: Console): Pr
     .configureOutput({ writeOut: console.out, writeErr: console.err })
     .addHelpText('after', HELP);
   try {
-    for (const command of commandsFor(words)) {
+    for (const command of commandsToLoad(args)) {
       const add = await COMMANDS[command]!();
       add(program, console, (finished) => void (code = finished));
     }
-    if (words.length === 0) {
+    if (args.length === 0) {
       program.outputHelp({ error: true });
       return EXIT.badInput;
     }
-    await program.parseAsync([...words], { from: 'user' });
+    await program.parseAsync([...args], { from: 'user' });
     return code;
   } catch (error) {
-    return explain(error, console);
+    return handleCliError(error, console);
   }
 }
 
 /** The commands that a command line may be about: help, messages and completion speak of all. */
-function commandsFor([first]: readonly string[]): string[] {
+function commandsToLoad([first]: readonly string[]): string[] {
   if (first === '--version' || first === '-V') return [];
   return first !== undefined && first !== 'completion' && Object.hasOwn(COMMANDS, first)
     ? [first]

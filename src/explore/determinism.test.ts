@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import type { NodeProgram } from '../node/program.js';
-import { PACKAGE_ROOT } from '../package-root.js';
+import type { NodeProgram } from '../node-api/program.js';
 import { openScenario } from '../run/open-scenario.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
 import { mutexLedger } from '../systems/mutex-ledger/system.js';
 import { firstDivergence, runTwice } from './determinism.js';
 
@@ -10,8 +10,8 @@ type Program = NodeProgram<never>;
 const reference = mutexLedger.program as Program;
 
 /** The reference, but n2 runs a toy around it. */
-function withToy(toy: Program): Scenario {
-  mutexLedger.mutants.toy = { program: toy as never, bug: 'a toy', kills: [] };
+function scenarioWith(program: Program): Scenario {
+  mutexLedger.mutants.toy = { program: program as never, bug: 'a toy', kills: [] };
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
   return {
     ...scenario,
@@ -24,7 +24,7 @@ afterEach(() => {
 });
 
 /** The reference, which adds what `extra` gives to all messages from the third on. */
-const talkative =
+const withExtraField =
   (extra: () => unknown): Program =>
   (node, config) => {
     let sent = 0;
@@ -37,13 +37,13 @@ const talkative =
 let ticks = 0;
 const order = new Set(['n1', 'n3', 'n5', 'n7', 'n9']);
 
-const CHEATS: [string, Program][] = [
-  ['looks at the real clock', talkative(() => process.hrtime.bigint().toString())],
-  ['throws dice of its own', talkative(() => Math.random())],
-  ['keeps a count from run to run', talkative(() => ++ticks)],
+const NONDETERMINISTIC: [string, Program][] = [
+  ['looks at the real clock', withExtraField(() => process.hrtime.bigint().toString())],
+  ['throws dice of its own', withExtraField(() => Math.random())],
+  ['keeps a count from run to run', withExtraField(() => ++ticks)],
   [
     'goes through a set whose order the last run has changed',
-    talkative(() => {
+    withExtraField(() => {
       const [first] = order;
       order.delete(first!);
       return [...order.add(first!)];
@@ -59,19 +59,19 @@ const CHEATS: [string, Program][] = [
   ],
 ];
 
-test.each(CHEATS)('a node that %s is caught and named', (what, toy) => {
-  const scenario = withToy(toy);
-  const held = what.startsWith('waits') ? { ...scenario, config: { ...scenario.config, holdMs: 2 } } : scenario;
-  const { divergence } = runTwice(held);
+test.each(NONDETERMINISTIC)('a node that %s is caught and named', (what, program) => {
+  const scenario = scenarioWith(program);
+  const adjusted = what.startsWith('waits') ? { ...scenario, config: { ...scenario.config, holdMs: 2 } } : scenario;
+  const { divergence } = runTwice(adjusted);
   expect(divergence).toMatchObject({ seed: 7, node: 'n2' });
   expect(divergence!.first).not.toBe(divergence!.second);
   expect(JSON.parse(divergence!.first!).i).toBe(divergence!.row);
 });
 
 test('a node that draws on nothing but its context is not', () => {
-  expect(runTwice(withToy(talkative(() => 1))).divergence).toBeUndefined();
-  const honest: Program = (node, config) => talkative(() => [node.random(), node.now()])(node, config);
-  expect(runTwice(withToy(honest)).divergence).toBeUndefined();
+  expect(runTwice(scenarioWith(withExtraField(() => 1))).divergence).toBeUndefined();
+  const deterministic: Program = (node, config) => withExtraField(() => [node.random(), node.now()])(node, config);
+  expect(runTwice(scenarioWith(deterministic)).divergence).toBeUndefined();
 });
 
 test('one history that ends earlier than the other', () => {

@@ -1,4 +1,4 @@
-import { memorySink } from '../history/files/sinks.js';
+import { memorySink } from '../history/io/recorder/sinks.js';
 import type { RunResult } from '../run/result.js';
 import { runInSimulation, simulate } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -21,33 +21,33 @@ export interface Divergence {
  */
 export function runTwice(scenario: Scenario): { result: RunResult; divergence?: Divergence } {
   const result = runInSimulation(scenario);
-  const again = memorySink();
-  simulate(scenario, again);
-  const divergence = firstDivergence(result.bytes!, again.bytes());
+  const secondRun = memorySink();
+  simulate(scenario, secondRun);
+  const divergence = firstDivergence(result.bytes!, secondRun.bytes());
   return divergence === undefined ? { result } : { result, divergence: { seed: scenario.seed, ...divergence } };
 }
 
 /** The first line in which two histories differ; undefined: they are equal. */
 export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Divergence, 'seed'> | undefined {
   if (Buffer.from(first).equals(second)) return undefined;
-  const [a, b] = [linesOf(first), linesOf(second)];
-  const line = a.findIndex((text, place) => text !== b[place]);
-  const place = line < 0 ? a.length : line;
-  const [event] = [a[place], b[place]].flatMap(eventIn).sort((one, other) => one.t - other.t);
+  const [a, b] = [splitLines(first), splitLines(second)];
+  const line = a.findIndex((text, index) => text !== b[index]);
+  const index = line < 0 ? a.length : line;
+  const [event] = [a[index], b[index]].flatMap(parseEvent).sort((one, other) => one.t - other.t);
   return {
     row: event?.i ?? -1,
     ...(event?.node !== undefined && { node: event.node }),
-    ...(a[place] !== undefined && { first: a[place] }),
-    ...(b[place] !== undefined && { second: b[place] }),
+    ...(a[index] !== undefined && { first: a[index] }),
+    ...(b[index] !== undefined && { second: b[index] }),
   };
 }
 
-function linesOf(bytes: Uint8Array): string[] {
+function splitLines(bytes: Uint8Array): string[] {
   return Buffer.from(bytes).toString().trimEnd().split('\n');
 }
 
 /** Nothing where the line is no event, as the header and checkpoints are none. */
-function eventIn(line: string | undefined): { i: number; t: number; node?: string }[] {
-  const found = line === undefined ? {} : JSON.parse(line);
-  return typeof found.i === 'number' ? [found] : [];
+function parseEvent(line: string | undefined): { i: number; t: number; node?: string }[] {
+  const parsed = line === undefined ? {} : JSON.parse(line);
+  return typeof parsed.i === 'number' ? [parsed] : [];
 }

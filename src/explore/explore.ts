@@ -1,16 +1,16 @@
 import { availableParallelism } from 'node:os';
 import type { Scenario } from '../scenario/scenario.js';
-import { runPool } from './pool.js';
-import { addTally, newTally, type Tally } from './tally.js';
-import type { Tried } from './try-seeds.js';
-import type { Portion } from './worker.js';
+import { createSeedTally, mergeTally, type SeedTally } from './tally.js';
+import type { SeedBatchResult } from './try-seeds.js';
+import type { SeedBatch } from './worker.js';
+import { runWorkerPool } from './worker-pool.js';
 
 /** How a scenario came out on many seeds. */
 export interface Exploration {
   firstSeed: number;
   /** How many were asked for; `tally.runs` says how many were run. */
   seeds: number;
-  tally: Tally;
+  tally: SeedTally;
   /** Different orders in which the nodes got each other's messages. */
   orders: number;
   seconds: number;
@@ -24,42 +24,42 @@ export interface ExploreOptions {
   jobs?: number;
   /** Ends it where it stands. */
   signal?: AbortSignal;
-  onProgress?(soFar: Exploration): void;
+  onProgress?(progress: Exploration): void;
 }
 
-const LARGEST_PORTION = 10;
+const MAX_BATCH_SIZE = 10;
 
 /** Runs a scenario in simulation on `seeds` seeds in a row, over the cores. */
 export async function explore(scenario: Scenario, options: ExploreOptions): Promise<Exploration> {
   const { firstSeed, seeds, jobs = availableParallelism(), signal } = options;
-  const begun = performance.now();
-  const tally = newTally();
+  const startedAt = performance.now();
+  const tally = createSeedTally();
   const orders = new Set<number>();
-  const size = Math.max(1, Math.min(LARGEST_PORTION, Math.floor(seeds / jobs / 4)));
-  let given = 0;
-  const soFar = (): Exploration => ({
+  const batchSize = Math.max(1, Math.min(MAX_BATCH_SIZE, Math.floor(seeds / jobs / 4)));
+  let assigned = 0;
+  const progress = (): Exploration => ({
     firstSeed,
     seeds,
     tally,
     orders: orders.size,
-    seconds: (performance.now() - begun) / 1000,
+    seconds: (performance.now() - startedAt) / 1000,
     interrupted: signal?.aborted === true,
   });
-  await runPool<Portion, Tried>({
+  await runWorkerPool<SeedBatch, SeedBatchResult>({
     entry: 'src/explore/worker.ts',
-    jobs: Math.min(jobs, Math.ceil(seeds / size)),
+    jobs: Math.min(jobs, Math.ceil(seeds / batchSize)),
     ...(signal !== undefined && { signal }),
     next() {
-      if (given === seeds) return undefined;
-      const portion = { scenario, first: firstSeed + given, count: Math.min(size, seeds - given) };
-      given += portion.count;
-      return portion;
+      if (assigned === seeds) return undefined;
+      const batch = { scenario, first: firstSeed + assigned, count: Math.min(batchSize, seeds - assigned) };
+      assigned += batch.count;
+      return batch;
     },
-    take(tried) {
-      addTally(tally, tried.tally);
-      for (const order of tried.orders) orders.add(order);
-      options.onProgress?.(soFar());
+    onResult(result) {
+      mergeTally(tally, result.tally);
+      for (const order of result.orders) orders.add(order);
+      options.onProgress?.(progress());
     },
   });
-  return soFar();
+  return progress();
 }

@@ -1,8 +1,8 @@
-import type { Expectation } from '../scenario/scenario.js';
-import type { Tally } from './tally.js';
+import type { ScenarioExpectation } from '../scenario/scenario.js';
+import type { SeedTally } from './tally.js';
 
 /** What an exploration comes to. */
-export interface Outcome {
+export interface ExplorationOutcome {
   kind: 'as expected' | 'not as expected' | 'broken' | 'undecided';
   /** One sentence. */
   because: string;
@@ -13,14 +13,14 @@ export interface Outcome {
  * A planned failure depends on the schedule, so it must show on at least one seed, rule by rule, and nothing else may
  * fail on any. Seeds that were undecided leave a `pass` undecided, and say nothing against a planned failure.
  */
-export function outcomeOf(expect: Expectation, tally: Tally): Outcome {
-  const planned = 'fail' in expect ? expect.fail : [];
-  const surplus = Object.keys(tally.rules).filter((rule) => !planned.includes(rule));
-  const missing = planned.filter((rule) => tally.rules[rule] === undefined);
+export function evaluateExploration(expect: ScenarioExpectation, tally: SeedTally): ExplorationOutcome {
+  const expectedRules = 'fail' in expect ? expect.fail : [];
+  const unexpected = Object.keys(tally.rules).filter((rule) => !expectedRules.includes(rule));
+  const missing = expectedRules.filter((rule) => tally.rules[rule] === undefined);
   const seeds = tally.runs === 1 ? '1 seed' : `${tally.runs} seeds`;
-  if (surplus.length > 0) {
-    const which = planned.length > 0 ? ', which the scenario does not expect' : '';
-    return { kind: 'not as expected', because: `violated: ${surplus.join(', ')}${which}` };
+  if (unexpected.length > 0) {
+    const suffix = expectedRules.length > 0 ? ', which the scenario does not expect' : '';
+    return { kind: 'not as expected', because: `violated: ${unexpected.join(', ')}${suffix}` };
   }
   if (Object.keys(tally.unmet).length > 0) {
     return { kind: 'not as expected', because: 'steps or final states were not as the scenario expects' };
@@ -29,12 +29,12 @@ export function outcomeOf(expect: Expectation, tally: Tally): Outcome {
   if (missing.length > 0) {
     return { kind: 'not as expected', because: `expected to fail, and held on all of ${seeds}: ${missing.join(', ')}` };
   }
-  if (planned.length > 0) return { kind: 'as expected', because: `violated: ${planned.join(', ')}` };
-  const wanted = 'verdict' in expect ? expect.verdict : 'pass';
+  if (expectedRules.length > 0) return { kind: 'as expected', because: `violated: ${expectedRules.join(', ')}` };
+  const expectedVerdict = 'verdict' in expect ? expect.verdict : 'pass';
   if (tally.asExpected === tally.runs && tally.runs > 0) {
-    return { kind: 'as expected', because: `${wanted} on all of ${seeds}` };
+    return { kind: 'as expected', because: `${expectedVerdict} on all of ${seeds}` };
   }
-  if (wanted === 'unknown')
+  if (expectedVerdict === 'unknown')
     return { kind: 'not as expected', because: 'decided on some seeds, expected to be unknown' };
   return { kind: 'undecided', because: `undecided on ${tally.unknown} of ${seeds}` };
 }

@@ -1,14 +1,14 @@
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { serve } from './pool.js';
 import { trySeeds } from './try-seeds.js';
+import { serveTasks } from './worker-pool.js';
 
 /** Seeds of one scenario. */
-export interface Portion {
+export interface SeedBatch {
   scenario: Scenario;
   first: number;
   count: number;
 }
 
 // A child process: takes one portion of seeds after another.
-serve(({ scenario, first, count }: Portion) => trySeeds((seed) => withSeed(scenario, seed), first, count));
+serveTasks(({ scenario, first, count }: SeedBatch) => trySeeds((seed) => withSeed(scenario, seed), first, count));

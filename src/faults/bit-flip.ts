@@ -1,7 +1,7 @@
-import { diskFault } from './disk-fault.js';
+import { createDiskFault } from './disk-fault.js';
 
 /** Disks forget what was safe. */
-export const bitFlip = diskFault({
+export const bitFlip = createDiskFault({
   name: 'bit-flip',
   says: 'turns over bits on the disks of nodes, n2 or [n1, n2], whenever they crash; bits: how many (1)',
   siblings: { bits: { type: 'integer', minimum: 1, maximum: 64 } },

@@ -1,36 +1,36 @@
-import type { DiskIlls } from '../node/machine.js';
-import type { Fault, FaultWorld } from './fault.js';
-import { castNodes, drawnNode, NODES_SCHEMA, nodesOf } from './node-list.js';
+import type { DiskFaults } from '../node-api/machine-faults.js';
+import type { Fault, FaultTargets } from './fault.js';
+import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.js';
 
-export interface DiskFault {
+export interface DiskFaultOptions {
   nodes: string[];
-  ills: DiskIlls;
+  ills: DiskFaults;
 }
 
 /** What all faults of disks have in common: whose disks they are, and that only a simulated one can be disturbed. */
-export function diskFault(
-  about: Pick<Fault, 'name' | 'says' | 'siblings'> & {
+export function createDiskFault(
+  definition: Pick<Fault, 'name' | 'says' | 'siblings'> & {
     /** Throws FaultError. */
-    ills(siblings: Record<string, unknown>): DiskIlls;
-    healthy: DiskIlls;
+    ills(siblings: Record<string, unknown>): DiskFaults;
+    healthy: DiskFaults;
   },
-): Fault<DiskFault> {
-  const { name, says, siblings, ills, healthy } = about;
+): Fault<DiskFaultOptions> {
+  const { name, says, siblings, ills, healthy } = definition;
   return {
     name,
     says,
     schema: NODES_SCHEMA,
     ...(siblings && { siblings }),
     lasting: true,
-    resolve: (value, given, world) => ({ nodes: nodesOf(value, name, world), ills: ills(given) }),
-    cast: castNodes,
-    drawn: (world: FaultWorld, draw) => ({ [name]: drawnNode(world, draw) }),
+    resolve: (value, values, targets) => ({ nodes: parseNodeList(value, name, targets), ills: ills(values) }),
+    bind: bindNodes,
+    sample: (targets: FaultTargets, random) => ({ [name]: randomNode(targets, random) }),
     decide: () => undefined,
-    acts: ({ nodes, ills }) => ({
-      begin: nodes.map((node) => ({ do: 'disk', node, ills })),
-      end: nodes.map((node) => ({ do: 'disk', node, ills: healthy })),
+    actions: ({ nodes, ills }) => ({
+      begin: nodes.map((node) => ({ do: 'disk', node, faults: ills })),
+      end: nodes.map((node) => ({ do: 'disk', node, faults: healthy })),
     }),
-    impossible: () => ({
+    unsupported: () => ({
       nats: "a real machine's disk cannot be disturbed from here, and a killed process loses nothing",
     }),
     breaks: () => ({}),

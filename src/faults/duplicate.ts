@@ -1,5 +1,5 @@
 import type { Fault } from './fault.js';
-import { probabilityOf } from './loss.js';
+import { parseProbability } from './loss.js';
 
 /** Messages arrive more than once. */
 export const duplicate: Fault<{ probability: number; copies: number }> = {
@@ -9,10 +9,10 @@ export const duplicate: Fault<{ probability: number; copies: number }> = {
   siblings: { copies: { type: 'integer', minimum: 1, maximum: 10 } },
   lasting: false,
   resolve: (value, siblings) => ({
-    probability: probabilityOf(value, 'duplicate'),
+    probability: parseProbability(value, 'duplicate'),
     copies: (siblings.copies as number | undefined) ?? 1,
   }),
-  drawn: () => ({ duplicate: 0.3 }),
-  decide: ({ probability, copies }, _message, draw) => (draw('duplicate') < probability ? { copies } : undefined),
+  sample: () => ({ duplicate: 0.3 }),
+  decide: ({ probability, copies }, _message, random) => (random('duplicate') < probability ? { copies } : undefined),
   breaks: ({ probability }) => ({ duplication: probability > 0 }),
 };

@@ -1,9 +1,9 @@
-import type { DiskIlls, Skew } from '../node/machine.js';
+import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
 
 /** A fault: one file each, one literal registry. Pure: it looks at a message on its way and says what becomes of it. */
 
 /** A message on its way, as a fault sees it. */
-export interface Passing {
+export interface MessageInfo {
   from: string;
   to: string;
   /** The body's type; '' where the payload is no message. */
@@ -13,7 +13,7 @@ export interface Passing {
 }
 
 /** What becomes of a message. Decisions of several faults add up: drop beats hold, hold beats delay, delays add. */
-export interface Decision {
+export interface FaultDecision {
   /** Lost, and never delivered. */
   drop?: boolean;
   /** Kept until the fault ends. */
@@ -36,27 +36,27 @@ export interface Fault<Options = unknown> {
   /** True: once begun it lasts for a while (partition). False: aimed at a message, it strikes that message alone. */
   lasting: boolean;
   /** The scenario's value, checked against `schema`, with durations in ns; throws FaultError when it makes no sense. */
-  resolve(value: unknown, siblings: Record<string, unknown>, world: FaultWorld): Options;
+  resolve(value: unknown, siblings: Record<string, unknown>, targets: FaultTargets): Options;
   /** What the fault makes of a message while it lasts. `draw(purpose)` is in [0, 1), keyed by fault and message. */
-  decide(options: Options, message: Passing, draw: (purpose: string) => number): Decision | undefined;
+  decide(options: Options, message: MessageInfo, random: (purpose: string) => number): FaultDecision | undefined;
   /** Fills in what is known only when it begins: who bears a role, what is drawn. Undefined: nobody bears the role. */
-  cast?(options: Options, stage: Stage): Options | undefined;
+  bind?(options: Options, context: FaultStartContext): Options | undefined;
   /** What it does to nodes when it begins, and when it ends. */
-  acts?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
+  actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
   /** Where it cannot be done, and why, as the rest of a sentence; absent: it can be done everywhere. */
-  impossible?(options: Options): Impossible;
+  unsupported?(options: Options): UnsupportedHosts;
   /** One of its kind at random, as a scenario would say it (`{crash: 'n2'}`); absent: `random` cannot draw it. */
-  drawn?(world: FaultWorld, draw: (purpose: string) => number): Record<string, unknown>;
+  sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
   /** Brings forth other faults while it lasts. */
-  spawns?: Spawning<Options>;
+  generator?: FaultGenerator<Options>;
   /** What guarantees of the network and of the nodes it breaks. */
-  breaks(options: Options): Broken;
+  breaks(options: Options): BrokenGuarantees;
 }
 
 /** By host: in simulation, on any broker, on a broker that is not the embedded one. */
-export type Impossible = Partial<Record<'sim' | 'nats' | 'server', string>>;
+export type UnsupportedHosts = Partial<Record<'sim' | 'nats' | 'server', string>>;
 
-export interface Broken {
+export interface BrokenGuarantees {
   loss?: boolean;
   duplication?: boolean;
   reordering?: boolean;
@@ -64,21 +64,21 @@ export interface Broken {
 }
 
 /** The moment at which a fault begins. */
-export interface Stage {
+export interface FaultStartContext {
   /** The node itself, or the one that bears the role now. */
-  bearer(nodeOrRole: string): string | undefined;
+  resolveNode(nodeOrRole: string): string | undefined;
   /** In [0, 1), keyed by the fault and by how often it has begun. */
-  draw(purpose: string): number;
+  random(purpose: string): number;
 }
 
-export interface Spawning<Options> {
+export interface FaultGenerator<Options> {
   /** ns until the next one. */
-  wait(options: Options, draw: (purpose: string) => number): number;
+  interval(options: Options, random: (purpose: string) => number): number;
   /** The next one: as a scenario would say it, and resolved. */
-  next(options: Options, world: FaultWorld, draw: (purpose: string) => number): Spawned;
+  next(options: Options, targets: FaultTargets, random: (purpose: string) => number): GeneratedFault;
 }
 
-export interface Spawned {
+export interface GeneratedFault {
   entry: Record<string, unknown>;
   fault: string;
   options: unknown;
@@ -92,12 +92,12 @@ export interface Spawned {
 export type NodeAction =
   | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string }
   /** Undefined: its clock is right again. */
-  | { do: 'clock'; node: string; skew: Skew | undefined }
-  | { do: 'disk'; node: string; ills: DiskIlls }
+  | { do: 'clock'; node: string; skew: ClockSkew | undefined }
+  | { do: 'disk'; node: string; faults: DiskFaults }
   /** All connections break. */
   | { do: 'cut' };
 
-export interface FaultWorld {
+export interface FaultTargets {
   nodes: readonly string[];
   clients: readonly string[];
   /** Names by which the system's nodes may be called besides: see SystemSpec. */
@@ -124,7 +124,7 @@ export interface PlannedFault {
   number: number;
   fault: string;
   options: unknown;
-  trigger: Trigger;
+  trigger: FaultTrigger;
   /** Nanoseconds it lasts; absent: until the workload is over and all faults heal (or, aimed and not lasting, one message). */
   lasts?: number;
   /** Only messages that match; absent: all between nodes. */
@@ -137,7 +137,10 @@ export interface PlannedFault {
  * `at` counts from the start of the workload; `nth` counts the messages or events that match the pattern, from 1. `step`: a
  * step of the scenario begins it, and another may end it.
  */
-export type Trigger = { at: number } | { when: (MessagePattern | EventPattern) & { nth?: number } } | { step: true };
+export type FaultTrigger =
+  | { at: number }
+  | { when: (MessagePattern | EventPattern) & { nth?: number } }
+  | { step: true };
 
 /** A local event that a node reports. */
 export interface EventPattern {

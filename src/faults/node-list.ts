@@ -1,5 +1,5 @@
-import { integerIn } from '../node/chance.js';
-import { FaultError, type FaultWorld, type Stage } from './fault.js';
+import { integerIn } from '../node-api/random.js';
+import { FaultError, type FaultStartContext, type FaultTargets } from './fault.js';
 
 /** JSON Schema of one node or a list of nodes. */
 export const NODES_SCHEMA = {
@@ -7,43 +7,55 @@ export const NODES_SCHEMA = {
 };
 
 /** The nodes, or roles, that a fault names, or these clients; throws FaultError at one that there is not. */
-export function nodesOf(value: unknown, fault: string, world: FaultWorld, clients?: readonly string[]): string[] {
+export function parseNodeList(
+  value: unknown,
+  fault: string,
+  targets: FaultTargets,
+  clients?: readonly string[],
+): string[] {
   const names = typeof value === 'string' ? [value] : (value as string[]);
-  for (const [place, name] of names.entries()) {
-    checkNode(name, typeof value === 'string' ? [fault] : [fault, place], world, clients);
-    if (names.indexOf(name) < place) throw new FaultError(`"${name}" stands in the list twice`, [fault, place]);
+  for (const [index, name] of names.entries()) {
+    checkNodeName(name, typeof value === 'string' ? [fault] : [fault, index], targets, clients);
+    if (names.indexOf(name) < index) throw new FaultError(`"${name}" stands in the list twice`, [fault, index]);
   }
   return names;
 }
 
 /** Throws FaultError at `path` unless the name is a node's or a role's, or one of these clients'. */
-export function checkNode(
+export function checkNodeName(
   name: string,
   path: (string | number)[],
-  { nodes, roles = [] }: FaultWorld,
+  { nodes, roles = [] }: FaultTargets,
   clients: readonly string[] = [],
 ): void {
   const known = [...nodes, ...roles, ...clients];
   if (known.includes(name)) return;
   const noun = clients.length === 0 ? 'node' : 'node or client';
-  const kinds = [listed('nodes', nodes), listed('roles', roles), listed('clients', clients)].flat();
+  const kinds = [
+    describeNames('nodes', nodes),
+    describeNames('roles', roles),
+    describeNames('clients', clients),
+  ].flat();
   throw new FaultError(`there is no ${noun} "${name}"; ${kinds.join(', ')}`, path, { name, known });
 }
 
 /** There may be a thousand clients. */
-const MANY = 16;
+const MAX_LISTED = 16;
 
-function listed(noun: string, names: readonly string[]): string[] {
+function describeNames(noun: string, names: readonly string[]): string[] {
   if (names.length === 0) return [];
-  const more = names.length > MANY ? ` and ${names.length - MANY} more` : '';
-  return [`${noun} are ${names.slice(0, MANY).join(', ')}${more}`];
+  const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '';
+  return [`${noun} are ${names.slice(0, MAX_LISTED).join(', ')}${more}`];
 }
 
 /** Options with nodes in the place of roles; undefined where nobody bears one. */
-export function castNodes<Options extends { nodes: string[] }>(options: Options, stage: Stage): Options | undefined {
+export function bindNodes<Options extends { nodes: string[] }>(
+  options: Options,
+  context: FaultStartContext,
+): Options | undefined {
   const nodes: string[] = [];
   for (const name of options.nodes) {
-    const node = stage.bearer(name);
+    const node = context.resolveNode(name);
     if (node === undefined) return undefined;
     if (!nodes.includes(node)) nodes.push(node);
   }
@@ -51,6 +63,6 @@ export function castNodes<Options extends { nodes: string[] }>(options: Options,
 }
 
 /** Any node. */
-export function drawnNode({ nodes }: FaultWorld, draw: (purpose: string) => number): string {
-  return nodes[integerIn(draw('node'), 0, nodes.length - 1)]!;
+export function randomNode({ nodes }: FaultTargets, random: (purpose: string) => number): string {
+  return nodes[integerIn(random('node'), 0, nodes.length - 1)]!;
 }

@@ -1,16 +1,16 @@
-import { integerIn } from '../node/chance.js';
-import { type Fault, FaultError, type FaultWorld, type Stage } from './fault.js';
-import { type Form, formOf, PARTITION_SCHEMA } from './partition-forms.js';
+import { integerIn } from '../node-api/random.js';
+import { type Fault, FaultError, type FaultStartContext, type FaultTargets } from './fault.js';
+import { PARTITION_SCHEMA, type PartitionShape, parsePartitionShape } from './partition-shapes.js';
 
-interface Partition {
-  form: Form;
+interface PartitionOptions {
+  form: PartitionShape;
   drop: boolean;
   /** Clients that stand on the side of the rest; absent: they reach everybody. */
   clients?: readonly string[];
 }
 
 /** The network falls apart. Participants that are not named still reach everybody. */
-export const partition: Fault<Partition> = {
+export const partition: Fault<PartitionOptions> = {
   name: 'partition',
   says:
     'cuts links: between groups [[n1], [n2, n3]], {oneWay: [[n1], [n2]]}, {isolate: n1}, {ring: true}, {bridge: n3}, ' +
@@ -19,34 +19,34 @@ export const partition: Fault<Partition> = {
   schema: PARTITION_SCHEMA,
   siblings: { drop: { type: 'boolean' }, clients: { type: 'boolean' } },
   lasting: true,
-  resolve(value, siblings, world) {
-    const form = formOf(value, world);
+  resolve(value, siblings, targets) {
+    const form = parsePartitionShape(value, targets);
     if (siblings.clients === true && !('aside' in form))
       throw new FaultError('clients: true goes with isolate, majority and minority; groups name their clients', [
         'clients',
       ]);
-    return { form, drop: siblings.drop === true, ...(siblings.clients === true && { clients: world.clients }) };
+    return { form, drop: siblings.drop === true, ...(siblings.clients === true && { clients: targets.clients }) };
   },
-  cast(options, stage) {
+  bind(options, context) {
     const { form, clients = [] } = options;
-    const cut = 'aside' in form ? setAside(form, clients, stage) : form;
+    const cut = 'aside' in form ? splitOff(form, clients, context) : form;
     return cut && { ...options, form: cut };
   },
-  drawn: (world, draw) => ({ partition: drawnForm(world, draw) }),
+  sample: (targets, random) => ({ partition: randomShape(targets, random) }),
   decide({ form, drop }, { from, to }) {
-    if (!cuts(form, from, to)) return undefined;
+    if (!isLinkCut(form, from, to)) return undefined;
     return drop ? { drop: true } : { hold: true };
   },
   breaks: ({ drop }) => ({ loss: drop }),
 };
 
-function cuts(form: Form, from: string, to: string): boolean {
+function isLinkCut(form: PartitionShape, from: string, to: string): boolean {
   if ('ring' in form) {
     const one = form.ring.indexOf(from);
     const other = form.ring.indexOf(to);
     if (one < 0 || other < 0) return false;
-    const apart = (one - other + form.ring.length) % form.ring.length;
-    return apart > 1 && apart < form.ring.length - 1;
+    const distance = (one - other + form.ring.length) % form.ring.length;
+    return distance > 1 && distance < form.ring.length - 1;
   }
   if ('aside' in form) return false;
   const one = form.groups.findIndex((group) => group.includes(from));
@@ -56,35 +56,35 @@ function cuts(form: Form, from: string, to: string): boolean {
 }
 
 /** The named nodes and as many drawn ones as make the side full, against the rest; undefined: nobody bears the role. */
-function setAside(
-  { aside, of, size }: Extract<Form, { aside: string[] }>,
+function splitOff(
+  { aside, of, size }: Extract<PartitionShape, { aside: string[] }>,
   clients: readonly string[],
-  stage: Stage,
-): Form | undefined {
+  context: FaultStartContext,
+): PartitionShape | undefined {
   const side: string[] = [];
   for (const name of aside) {
-    const node = stage.bearer(name);
+    const node = context.resolveNode(name);
     if (node === undefined) return undefined;
     if (!side.includes(node)) side.push(node);
   }
   const rest = of.filter((node) => !side.includes(node));
   while (side.length < size) {
-    const at = integerIn(stage.draw(`side ${side.length}`), 0, rest.length - 1);
-    side.push(...rest.splice(at, 1));
+    const index = integerIn(context.random(`side ${side.length}`), 0, rest.length - 1);
+    side.push(...rest.splice(index, 1));
   }
   return { groups: [side, [...rest, ...clients]], oneWay: false };
 }
 
-function drawnForm({ nodes }: FaultWorld, draw: (purpose: string) => number): unknown {
+function randomShape({ nodes }: FaultTargets, random: (purpose: string) => number): unknown {
   if (nodes.length < 2) throw new FaultError('a partition needs two nodes at least', []);
-  const one = integerIn(draw('one'), 0, nodes.length - 1);
-  const other = (one + integerIn(draw('other'), 1, nodes.length - 1)) % nodes.length;
+  const one = integerIn(random('one'), 0, nodes.length - 1);
+  const other = (one + integerIn(random('other'), 1, nodes.length - 1)) % nodes.length;
   const node = nodes[one]!;
-  const forms = [
+  const shapes = [
     { isolate: node },
     { oneWay: [[node], [nodes[other]]] },
     ...(nodes.length > 2 ? [{ minority: node }, { majority: node }, { bridge: node }] : []),
     ...(nodes.length > 3 ? [{ ring: true }] : []),
   ];
-  return forms[integerIn(draw('form'), 0, forms.length - 1)];
+  return shapes[integerIn(random('form'), 0, shapes.length - 1)];
 }

@@ -1,21 +1,27 @@
-import { weighted } from '../node/chance.js';
-import { drawSpan, parseDuration, parseSpan, SPAN_SCHEMA, type Span } from '../node/span.js';
-import { type Broken, type Fault, FaultError, type FaultWorld, type Impossible } from './fault.js';
+import {
+  DISTRIBUTION_SCHEMA,
+  type DurationDistribution,
+  parseDistribution,
+  parseDuration,
+  sampleDuration,
+} from '../node-api/duration.js';
+import { pickWeighted } from '../node-api/random.js';
+import { type BrokenGuarantees, type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
 
-interface Random {
+interface RandomOptions {
   /** From the beginning of one fault to the beginning of the next. */
-  every: Span;
+  every: DurationDistribution;
   of: Record<string, number>;
   /** How long each lasts. */
-  lasts: Span;
+  lasts: DurationDistribution;
   /** What those that may be drawn do and cannot do. */
-  breaks: Broken;
-  impossible: Impossible;
+  breaks: BrokenGuarantees;
+  impossible: UnsupportedHosts;
 }
 
 /** Faults one after the other, each drawn by weight from those of a registry. */
-export function randomOf(registry: Readonly<Record<string, Fault>>): Fault<Random> {
-  const drawable = Object.values(registry).filter(({ drawn }) => drawn !== undefined);
+export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fault<RandomOptions> {
+  const eligible = Object.values(registry).filter(({ sample: drawn }) => drawn !== undefined);
   return {
     name: 'random',
     says: 'draws faults by weight: {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; every: a span instead of a rate',
@@ -31,65 +37,70 @@ export function randomOf(registry: Readonly<Record<string, Fault>>): Fault<Rando
           pattern: '^\\d{1,6}(\\.\\d{1,6})?/(ms|s|m)$',
           examples: ['2/s', '0.5/s', '10/m'],
         },
-        every: SPAN_SCHEMA,
+        every: DISTRIBUTION_SCHEMA,
         of: {
           description: 'Weights of the faults.',
           type: 'object',
           minProperties: 1,
           additionalProperties: false,
           properties: Object.fromEntries(
-            drawable.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
+            eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
           ),
         },
-        for: SPAN_SCHEMA,
+        for: DISTRIBUTION_SCHEMA,
       },
     },
     lasting: true,
-    resolve: (value, _siblings, world) => resolve(value as Given, registry, world),
+    resolve: (value, _siblings, targets) => resolve(value as RandomConfig, registry, targets),
     decide: () => undefined,
-    spawns: {
-      wait: ({ every }, draw) => drawSpan(every, () => draw('every')),
-      next({ of, lasts }, world, draw) {
-        const fault = weighted(draw('which'), of);
-        const entry = registry[fault]!.drawn!(world, draw);
-        const options = resolveEntry(registry[fault]!, entry, world);
-        return { entry, fault, options, lasts: drawSpan(lasts, () => draw('for')) };
+    generator: {
+      interval: ({ every }, random) => sampleDuration(every, () => random('every')),
+      next({ of, lasts }, targets, random) {
+        const fault = pickWeighted(random('which'), of);
+        const entry = registry[fault]!.sample!(targets, random);
+        const options = resolveEntry(registry[fault]!, entry, targets);
+        return { entry, fault, options, lasts: sampleDuration(lasts, () => random('for')) };
       },
     },
-    impossible: ({ impossible }) => impossible,
+    unsupported: ({ impossible }) => impossible,
     breaks: ({ breaks }) => breaks,
   };
 }
 
-interface Given {
+interface RandomConfig {
   rate?: string;
   every?: unknown;
   of: Record<string, number>;
   for: unknown;
 }
 
-function resolve(given: Given, registry: Readonly<Record<string, Fault>>, world: FaultWorld): Random {
-  const of = Object.fromEntries(Object.entries(given.of).filter(([, weight]) => weight > 0));
+function resolve(
+  config: RandomConfig,
+  registry: Readonly<Record<string, Fault>>,
+  targets: FaultTargets,
+): RandomOptions {
+  const of = Object.fromEntries(Object.entries(config.of).filter(([, weight]) => weight > 0));
   const names = Object.keys(of);
   if (names.length === 0) throw new FaultError('no weight is above zero', ['random', 'of']);
-  const breaks: Broken = {};
-  const impossible: Impossible = {};
+  const breaks: BrokenGuarantees = {};
+  const impossible: UnsupportedHosts = {};
   for (const name of names) {
     const fault = registry[name]!;
-    const options = sample(fault, world);
-    for (const [what, broken] of Object.entries(fault.breaks(options))) if (broken) breaks[what as keyof Broken] = true;
-    for (const [host, why] of Object.entries(fault.impossible?.(options) ?? {})) impossible[host as 'sim'] ??= why;
+    const options = sampleOptions(fault, targets);
+    for (const [what, broken] of Object.entries(fault.breaks(options)))
+      if (broken) breaks[what as keyof BrokenGuarantees] = true;
+    for (const [host, why] of Object.entries(fault.unsupported?.(options) ?? {})) impossible[host as 'sim'] ??= why;
   }
-  return { every: intervalOf(given), of, lasts: spanOf(given.for, 'for'), breaks, impossible };
+  return { every: parseInterval(config), of, lasts: parsePositiveDistribution(config.for, 'for'), breaks, impossible };
 }
 
 /** What it breaks does not hang on the draw. */
-function sample(fault: Fault, world: FaultWorld): unknown {
+function sampleOptions(fault: Fault, targets: FaultTargets): unknown {
   try {
     return resolveEntry(
       fault,
-      fault.drawn!(world, () => 0.5),
-      world,
+      fault.sample!(targets, () => 0.5),
+      targets,
     );
   } catch (error) {
     if (!(error instanceof FaultError)) throw error;
@@ -97,16 +108,16 @@ function sample(fault: Fault, world: FaultWorld): unknown {
   }
 }
 
-function resolveEntry(fault: Fault, entry: Record<string, unknown>, world: FaultWorld): unknown {
+function resolveEntry(fault: Fault, entry: Record<string, unknown>, targets: FaultTargets): unknown {
   const { [fault.name]: value, ...siblings } = entry;
-  return fault.resolve(value, siblings, world);
+  return fault.resolve(value, siblings, targets);
 }
 
-function intervalOf({ rate, every }: Given): Span {
+function parseInterval({ rate, every }: RandomConfig): DurationDistribution {
   if (rate !== undefined && every !== undefined) {
     throw new FaultError('"rate" and "every" say the same: expected one of the two', ['random', 'every']);
   }
-  if (every !== undefined) return spanOf(every, 'every');
+  if (every !== undefined) return parsePositiveDistribution(every, 'every');
   if (rate === undefined)
     throw new FaultError('it does not say how often: expected rate: 2/s or every: 500ms', ['random']);
   const [count, unit] = rate.split('/') as [string, string];
@@ -117,11 +128,11 @@ function intervalOf({ rate, every }: Given): Span {
   return { exponential: mean };
 }
 
-function spanOf(value: unknown, key: string): Span {
-  const span = parseSpan(value);
-  const longest = span === undefined ? 0 : drawSpan(span, () => 0.999);
-  if (span !== undefined && longest >= 1e3) return span;
-  const what = span === undefined ? 'this is no span of time' : 'this is too short';
+function parsePositiveDistribution(value: unknown, key: string): DurationDistribution {
+  const distribution = parseDistribution(value);
+  const longest = distribution === undefined ? 0 : sampleDuration(distribution, () => 0.999);
+  if (distribution !== undefined && longest >= 1e3) return distribution;
+  const what = distribution === undefined ? 'this is no span of time' : 'this is too short';
   throw new FaultError(`${what}: expected 50ms, {uniform: [10ms, 90ms]} or {exponential: 50ms}, 1us at least`, [
     'random',
     key,

@@ -1,5 +1,5 @@
 import { bitFlip } from './bit-flip.js';
-import { broker } from './broker.js';
+import { brokerRestart } from './broker.js';
 import { crash } from './crash.js';
 import { delay } from './delay.js';
 import { duplicate } from './duplicate.js';
@@ -8,14 +8,14 @@ import type { Fault } from './fault.js';
 import { loss } from './loss.js';
 import { partition } from './partition.js';
 import { pause } from './pause.js';
-import { randomOf } from './random.js';
+import { createRandomFault } from './random.js';
 import { reorder } from './reorder.js';
 import { skew } from './skew.js';
 import { slowSync } from './slow-sync.js';
 import { tornWrite } from './torn-write.js';
 
-const SINGLE = {
-  broker,
+const BASIC_FAULTS = {
+  broker: brokerRestart,
   crash,
   delay,
   duplicate,
@@ -31,4 +31,4 @@ const SINGLE = {
 };
 
 /** Every fault, by the name a scenario calls it. */
-export const FAULTS: Readonly<Record<string, Fault>> = { ...SINGLE, random: randomOf(SINGLE) };
+export const FAULTS: Readonly<Record<string, Fault>> = { ...BASIC_FAULTS, random: createRandomFault(BASIC_FAULTS) };

@@ -1,27 +1,32 @@
-import { drawSpan, parseSpan, SPAN_SCHEMA, type Span } from '../node/span.js';
+import {
+  DISTRIBUTION_SCHEMA,
+  type DurationDistribution,
+  parseDistribution,
+  sampleDuration,
+} from '../node-api/duration.js';
 import { type Fault, FaultError } from './fault.js';
-import { probabilityOf } from './loss.js';
+import { parseProbability } from './loss.js';
 
 /** Messages step out of line: later ones of the same link may pass them. */
-export const reorder: Fault<{ probability: number; by: Span }> = {
+export const reorder: Fault<{ probability: number; by: DurationDistribution }> = {
   name: 'reorder',
   says: 'lets messages be overtaken with a probability; by: how long one stays behind ({uniform: [0ms, 10ms]})',
   schema: { type: 'number', minimum: 0, maximum: 1 },
-  siblings: { by: SPAN_SCHEMA },
+  siblings: { by: DISTRIBUTION_SCHEMA },
   lasting: false,
   resolve(value, siblings) {
-    const by = siblings.by === undefined ? USUALLY : parseSpan(siblings.by);
+    const by = siblings.by === undefined ? DEFAULT_DELAY : parseDistribution(siblings.by);
     if (by === undefined) {
       throw new FaultError('expected a duration such as 80ms, {uniform: [1ms, 9ms]} or {exponential: 5ms}', ['by']);
     }
-    return { probability: probabilityOf(value, 'reorder'), by };
+    return { probability: parseProbability(value, 'reorder'), by };
   },
-  drawn: () => ({ reorder: 0.3 }),
-  decide({ probability, by }, _message, draw) {
-    if (draw('reorder') >= probability) return undefined;
-    return { overtake: true, delay: drawSpan(by, () => draw('by')) };
+  sample: () => ({ reorder: 0.3 }),
+  decide({ probability, by }, _message, random) {
+    if (random('reorder') >= probability) return undefined;
+    return { overtake: true, delay: sampleDuration(by, () => random('by')) };
   },
   breaks: ({ probability }) => ({ reordering: probability > 0 }),
 };
 
-const USUALLY: Span = { uniform: [0, 10e6] };
+const DEFAULT_DELAY: DurationDistribution = { uniform: [0, 10e6] };

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 /** How the blocks of a ledger are hashed. A profile is a contract: specs/mutex-ledger spells each out with vectors. */
 
 /** No interface: it is also told as the fields of an event. */
-export type Block = {
+export type LedgerBlock = {
   height: number;
   /** Hash of the block before it, or GENESIS. */
   prev: string;
@@ -15,10 +15,10 @@ export type Block = {
 };
 
 /** What the first block points at. */
-export const GENESIS = '0'.repeat(64);
+export const GENESIS_HASH = '0'.repeat(64);
 
 /** The bytes of a block that its hash covers, by profile. */
-export const HASH_PROFILES: Record<string, (block: Omit<Block, 'hash'>) => string> = {
+export const HASH_PROFILES: Record<string, (block: Omit<LedgerBlock, 'hash'>) => string> = {
   /** Each field as a netstring (`5:hello,`), so that no two different blocks have the same bytes. The default. */
   netstring: (b) =>
     netstring(String(b.height)) +
@@ -32,21 +32,21 @@ export const HASH_PROFILES: Record<string, (block: Omit<Block, 'hash'>) => strin
 };
 
 /** SHA-256 in lower-case hex of the block's bytes (UTF-8) under a profile. Throws on an unknown profile. */
-export function blockHash(profile: string, block: Omit<Block, 'hash'>): string {
+export function blockHash(profile: string, block: Omit<LedgerBlock, 'hash'>): string {
   const { height, prev, from, to, amount, tx } = block;
-  const last = lately.get(tx);
-  if (last?.profile === profile && last.prev === prev && last.height === height)
-    if (last.from === from && last.to === to && last.amount === amount) return last.hash;
+  const cached = hashCache.get(tx);
+  if (cached?.profile === profile && cached.prev === prev && cached.height === height)
+    if (cached.from === from && cached.to === to && cached.amount === amount) return cached.hash;
   if (!Object.hasOwn(HASH_PROFILES, profile)) throw new Error(`no hash profile is named "${profile}"`);
-  const made = hash('sha256', HASH_PROFILES[profile]!(block), 'hex');
-  if (lately.size === REMEMBERED) lately.clear();
-  lately.set(tx, { profile, height, prev, from, to, amount, tx, hash: made });
-  return made;
+  const digest = hash('sha256', HASH_PROFILES[profile]!(block), 'hex');
+  if (hashCache.size === HASH_CACHE_SIZE) hashCache.clear();
+  hashCache.set(tx, { profile, height, prev, from, to, amount, tx, hash: digest });
+  return digest;
 }
 
 /** What was hashed last of each transaction: nodes and checkers all ask for the same blocks, one soon after the other. */
-const lately = new Map<string, Block & { profile: string }>();
-const REMEMBERED = 1024;
+const hashCache = new Map<string, LedgerBlock & { profile: string }>();
+const HASH_CACHE_SIZE = 1024;
 
 function netstring(text: string): string {
   return `${Buffer.byteLength(text)}:${text},`;

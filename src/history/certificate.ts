@@ -12,28 +12,28 @@ export type Certificate =
   | { kind: 'none'; level: string; why: string };
 
 /** Done one after the other in this order, the transactions give what they gave: `serializable` and its stronger forms. An `info` transaction that is not in it had no effect. */
-export interface OrderCertificate extends Explains {
+export interface OrderCertificate extends WithInferredWrites {
   kind: 'order';
   level: string;
   transactions: number[];
 }
 
 /** `snapshot-isolation` and its stronger forms: 2t is the begin of transaction t, 2t + 1 its commit. Each reads what was committed when it began; of two that write a key, one commits before the other begins. */
-export interface BeginCommitCertificate extends Explains {
+export interface BeginCommitCertificate extends WithInferredWrites {
   kind: 'begin-commit-order';
   level: string;
   points: number[];
 }
 
 /** `read-committed` to `prefix`: a total order of commits in which each read finds the last version that the level lets it find. */
-export interface CommitCertificate extends Explains {
+export interface CommitCertificate extends WithInferredWrites {
   kind: 'commit-order';
   level: string;
   transactions: number[];
 }
 
 /** `versioned`: which unanswered writes made which versions that somebody saw, as pairs of micro-operation and version. */
-interface Explains {
+interface WithInferredWrites {
   made?: [operation: number, version: number][];
 }
 

@@ -32,36 +32,36 @@ export interface Consumption {
  * Of several copies of a message the first one counts as the answered one. A node's own evidence is taken at its word, as
  * far as deliveries bear it out: a `seen` beyond the last delivery means the last delivery. O(rows).
  */
-export function readConsumption(history: History, bound: 'must' | 'may'): Consumption {
+export function computeConsumption(history: History, bound: 'must' | 'may'): Consumption {
   const { length, kind, process, position, seen, ref, seq, processes } = history;
   const deliver = history.kindOf('relay', 'deliver');
   const send = history.kindOf('relay', 'send');
   const recv = history.kindOf('node', NODE_KINDS.recv);
   const start = history.kindOf('run', 'start');
-  const width = processes.length;
+  const processCount = processes.length;
   const isClient = Uint8Array.from(processes, ({ role }) => Number(role === 'client'));
-  const reportsRecv = new Uint8Array(width);
+  const reportsRecv = new Uint8Array(processCount);
   /** Some of its publications tell nothing. */
-  const isSilent = new Uint8Array(width);
-  const deliveries = new Int32Array(width);
+  const omitsSeen = new Uint8Array(processCount);
+  const deliveries = new Int32Array(processCount);
   for (let row = 0; row < length; row++) {
     if (kind[row] === deliver) deliveries[process[row]!]!++;
     else if (kind[row] === recv) reportsRecv[process[row]!] = 1;
     else if (kind[row] === start) isClient[process[row]!] = 0;
-    else if (seen[row]! < 0 && position[row]! >= 0) isSilent[process[row]!] = 1;
+    else if (seen[row]! < 0 && position[row]! >= 0) omitsSeen[process[row]!] = 1;
   }
-  for (const { process: p } of unreported(history)) reportsRecv[p] = 0;
-  const starts = new Int32Array(width + 1);
-  for (let p = 0; p < width; p++) starts[p + 1] = starts[p]! + deliveries[p]!;
+  for (const { process: p } of findUnreportedReceives(history)) reportsRecv[p] = 0;
+  const starts = new Int32Array(processCount + 1);
+  for (let p = 0; p < processCount; p++) starts[p + 1] = starts[p]! + deliveries[p]!;
   /** By process from its start, in order of delivery: the row, or -1 once it is consumed. */
-  const inbox = new Int32Array(starts[width]!);
+  const inbox = new Int32Array(starts[processCount]!);
   /** By process: how many have come; up to which all are consumed; how many are consumed. */
-  const come = new Int32Array(width);
-  const upTo = new Int32Array(width);
-  const taken = new Int32Array(width);
+  const deliveredCount = new Int32Array(processCount);
+  const consumedPrefix = new Int32Array(processCount);
+  const consumedCount = new Int32Array(processCount);
   /** By row of a send: the row of its first delivery, to the life that got it last; 0: none, or nobody asks. */
   const firstDelivery = new Int32Array(length);
-  const exact = new Uint8Array(width).fill(1);
+  const exact = new Uint8Array(processCount).fill(1);
   const at = new Int32Array(inbox.length);
   const delivery = new Int32Array(inbox.length);
   let count = 0;
@@ -69,46 +69,46 @@ export function readConsumption(history: History, bound: 'must' | 'may'): Consum
   for (let row = 0; row < length; row++) {
     const p = process[row]!;
     if (kind[row] === deliver) {
-      inbox[starts[p]! + come[p]!++] = row;
-      if (isSilent[p] === 1 && ref[row]! >= 0) noteFirst(row, p);
-    } else if (position[row]! >= 0) consume(row, p);
+      inbox[starts[p]! + deliveredCount[p]!++] = row;
+      if (omitsSeen[p] === 1 && ref[row]! >= 0) recordFirstDelivery(row, p);
+    } else if (position[row]! >= 0) handleOwnEvent(row, p);
   }
   return { count, at: at.subarray(0, count), delivery: delivery.subarray(0, count), exact };
 
-  function noteFirst(row: number, p: number): void {
-    const before = firstDelivery[ref[row]!]!;
-    if (before === 0 || process[before] !== p) firstDelivery[ref[row]!] = row;
+  function recordFirstDelivery(row: number, p: number): void {
+    const previous = firstDelivery[ref[row]!]!;
+    if (previous === 0 || process[previous] !== p) firstDelivery[ref[row]!] = row;
   }
 
-  function consume(row: number, p: number): void {
-    if (kind[row] === recv && ref[row]! >= 0) take(p, seq[ref[row]!]!, row);
-    if (isClient[p] === 1) return takeUpTo(p, come[p]!, row);
-    if (seen[row]! >= 0) return takeUpTo(p, Math.min(seen[row]!, come[p]!), row);
+  function handleOwnEvent(row: number, p: number): void {
+    if (kind[row] === recv && ref[row]! >= 0) consumeDelivery(p, seq[ref[row]!]!, row);
+    if (isClient[p] === 1) return consumeUpTo(p, deliveredCount[p]!, row);
+    if (seen[row]! >= 0) return consumeUpTo(p, Math.min(seen[row]!, deliveredCount[p]!), row);
     if (reportsRecv[p] === 1) return;
-    const answered = kind[row] === send && ref[row]! >= 0 ? firstDelivery[ref[row]!]! : 0;
-    if (answered > 0 && process[answered] === p) take(p, seq[answered]!, row);
-    if (taken[p]! < come[p]!) exact[p] = 0;
-    if (bound === 'may') takeUpTo(p, come[p]!, row);
+    const requestDelivery = kind[row] === send && ref[row]! >= 0 ? firstDelivery[ref[row]!]! : 0;
+    if (requestDelivery > 0 && process[requestDelivery] === p) consumeDelivery(p, seq[requestDelivery]!, row);
+    if (consumedCount[p]! < deliveredCount[p]!) exact[p] = 0;
+    if (bound === 'may') consumeUpTo(p, deliveredCount[p]!, row);
   }
 
-  function takeUpTo(p: number, last: number, row: number): void {
-    while (upTo[p]! < last) take(p, ++upTo[p]!, row);
+  function consumeUpTo(p: number, last: number, row: number): void {
+    while (consumedPrefix[p]! < last) consumeDelivery(p, ++consumedPrefix[p]!, row);
   }
 
   /** Enters the delivery of that number, unless it has been. */
-  function take(p: number, number: number, row: number): void {
-    const place = starts[p]! + number - 1;
-    const deliverRow = inbox[place]!;
+  function consumeDelivery(p: number, deliveryNumber: number, row: number): void {
+    const index = starts[p]! + deliveryNumber - 1;
+    const deliverRow = inbox[index]!;
     if (deliverRow < 0) return;
-    inbox[place] = -1;
-    taken[p]!++;
+    inbox[index] = -1;
+    consumedCount[p]!++;
     delivery[count] = deliverRow;
     at[count++] = row;
   }
 }
 
 /** What a life that reports `recv` did with a message of which it has reported none: it forgets some. */
-export interface Unreported {
+export interface UnreportedReceive {
   process: number;
   /** Row of the message's send. */
   message: number;
@@ -117,7 +117,7 @@ export interface Unreported {
 }
 
 /** All of them, in order. `init` does not count: it tells a node how it is to take its messages. */
-export function unreported(history: History): Unreported[] {
+export function findUnreportedReceives(history: History): UnreportedReceive[] {
   const { kind, process, ref, seen, type, tx, length } = history;
   const recv = history.kindOf('node', NODE_KINDS.recv);
   if (recv < 0) return [];
@@ -128,26 +128,27 @@ export function unreported(history: History): Unreported[] {
   ];
   const { transit } = history.header.spec;
   const credit = transit === undefined ? -1 : history.kindOf('node', transit.credit);
-  const carrier = transit === undefined ? -1 : history.typeOf(transit.message);
-  const reports = new Uint8Array(history.processes.length);
-  for (let row = 0; row < length; row++) if (kind[row] === recv) reports[process[row]!] = 1;
+  const transitType = transit === undefined ? -1 : history.typeOf(transit.message);
+  const reportsRecv = new Uint8Array(history.processes.length);
+  for (let row = 0; row < length; row++) if (kind[row] === recv) reportsRecv[process[row]!] = 1;
   /** By row of a send: whether it was reported as taken. */
-  const taken = new Uint8Array(length);
+  const isReported = new Uint8Array(length);
   /** By process and transaction: the message that brought money to it; -1 once one has been reported. */
-  const brought = new Map<string, number>();
-  const found: Unreported[] = [];
+  const moneyMessages = new Map<string, number>();
+  const found: UnreportedReceive[] = [];
   for (let row = 0; row < length; row++) {
     const p = process[row]!;
-    const carried = kind[row] === deliver ? ref[row]! : kind[row] === recv && ref[row]! >= 0 ? ref[ref[row]!]! : -1;
-    if (kind[row] === recv && carried >= 0) taken[carried] = 1;
-    if (carried >= 0 && type[carried] === carrier && tx[carried]! >= 0) {
-      const key = `${p} ${tx[carried]}`;
-      if (kind[row] === recv) brought.set(key, -1);
-      else if (!brought.has(key)) brought.set(key, carried);
+    const sendRow = kind[row] === deliver ? ref[row]! : kind[row] === recv && ref[row]! >= 0 ? ref[ref[row]!]! : -1;
+    if (kind[row] === recv && sendRow >= 0) isReported[sendRow] = 1;
+    if (sendRow >= 0 && type[sendRow] === transitType && tx[sendRow]! >= 0) {
+      const key = `${p} ${tx[sendRow]}`;
+      if (kind[row] === recv) moneyMessages.set(key, -1);
+      else if (!moneyMessages.has(key)) moneyMessages.set(key, sendRow);
     }
-    if (reports[p] !== 1 || seen[row]! >= 0) continue;
-    const message = kind[row] === send ? ref[row]! : kind[row] === credit ? (brought.get(`${p} ${tx[row]}`) ?? -1) : -1;
-    if (message >= 0 && taken[message] === 0 && type[message] !== init) found.push({ process: p, message, row });
+    if (reportsRecv[p] !== 1 || seen[row]! >= 0) continue;
+    const message =
+      kind[row] === send ? ref[row]! : kind[row] === credit ? (moneyMessages.get(`${p} ${tx[row]}`) ?? -1) : -1;
+    if (message >= 0 && isReported[message] === 0 && type[message] !== init) found.push({ process: p, message, row });
   }
   return found;
 }

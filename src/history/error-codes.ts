@@ -17,6 +17,6 @@ export const ERROR_CODES = {
 } as const;
 
 /** Codes that are not listed, such as a system's own from 1000 up, prove nothing. */
-export function isDefinite(code: unknown): boolean {
+export function isDefiniteError(code: unknown): boolean {
   return Object.values(ERROR_CODES).some((e) => e.code === code && e.definite);
 }

@@ -1,4 +1,4 @@
-import type { Spelt } from './spelt.js';
+import type { LazyJson } from './json/lazy-json.js';
 
 /**
  * The vocabulary of a history: what one line after the header may say.
@@ -9,10 +9,10 @@ import type { Spelt } from './spelt.js';
  */
 
 /** Who saw the event. Taken from the subject it came by, never from a payload. */
-export type Vantage = 'client' | 'relay' | 'node' | 'fault' | 'disk' | 'run';
+export type EventSourceName = 'client' | 'relay' | 'node' | 'fault' | 'disk' | 'run';
 
 /** What each vantage may report. A node names its own kinds (each system's spec lists them). */
-export const KINDS = {
+export const EVENT_KINDS = {
   client: ['invoke', 'ok', 'fail', 'info'],
   relay: ['send', 'deliver', 'hold', 'drop', 'garbled'],
   fault: ['begin', 'end', 'strike', 'missed'],
@@ -31,7 +31,7 @@ export const KINDS = {
     'done',
     'misprint',
   ],
-} as const satisfies Record<Exclude<Vantage, 'node'>, readonly string[]>;
+} as const satisfies Record<Exclude<EventSourceName, 'node'>, readonly string[]>;
 
 /**
  * Local events that every node may report, whatever its system. Where a life of ours gives no Ts-Seen, they carry
@@ -56,7 +56,7 @@ export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
 
 /** One event without what the recorder adds: `i` (contiguous index) and `t` (ns since the start). */
 export interface EventLine {
-  v: Vantage;
+  v: EventSourceName;
   k: string;
   /** The participant whose event this is: the sender, the receiver, the client, the node. Absent for the run's own. */
   node?: string;
@@ -101,4 +101,4 @@ export interface EventLine {
 }
 
 /** An event that has just happened: what one of our own programs said need not be spelt yet. */
-export type NewEvent = Omit<EventLine, 'body'> & { body?: EventLine['body'] | Spelt };
+export type NewEvent = Omit<EventLine, 'body'> & { body?: EventLine['body'] | LazyJson };

@@ -1,21 +1,28 @@
-import { historyFrom, minimalHeader } from './files/from-lines.js';
 import { holdersOf, rolesOf } from './groups.js';
 import type { Header } from './header.js';
+import { historyFromEvents, minimalHeader } from './io/hand-written.js';
 
-const TWO = {
+const TWO_GROUPS = {
   g1: { nodes: ['n1', 'n2'], accounts: ['1..3000', 'fees'] },
   g2: { nodes: ['n3'], accounts: ['3001..6000', 'item1..item9', '7'.repeat(16)] },
 };
 
-function headed(header: Partial<Header>): Header {
-  return historyFrom({ format: 2, nodes: ['n1', 'n2', 'n3'], groups: TWO, ...header }, []).header;
+function parseHeaderWith(header: Partial<Header>): Header {
+  return historyFromEvents({ format: 2, nodes: ['n1', 'n2', 'n3'], groups: TWO_GROUPS, ...header }, []).header;
 }
 
 test('an account is held by the group that names it, or a range that it is in', () => {
-  const holders = holdersOf(headed({}));
-  const found = (...names: string[]) => names.map((name) => holders.names[holders.ofAccount(name)]);
-  expect(found('1', '3000', 'fees', '3001', 'item9', '7777777777777777')).toEqual(['g1', 'g1', 'g1', 'g2', 'g2', 'g2']);
-  expect(found('0', '6001', '01', 'item10', 'item', 'item01', '', 'fees1')).toEqual(Array(8).fill(undefined));
+  const holders = holdersOf(parseHeaderWith({}));
+  const groupsOf = (...names: string[]) => names.map((name) => holders.names[holders.ofAccount(name)]);
+  expect(groupsOf('1', '3000', 'fees', '3001', 'item9', '7777777777777777')).toEqual([
+    'g1',
+    'g1',
+    'g1',
+    'g2',
+    'g2',
+    'g2',
+  ]);
+  expect(groupsOf('0', '6001', '01', 'item10', 'item', 'item01', '', 'fees1')).toEqual(Array(8).fill(undefined));
   expect(['n2', 'n3', 'n4'].map((node) => holders.ofNode(node))).toEqual([0, 1, -1]);
 });
 
@@ -32,7 +39,7 @@ test('each group has bearers of a role of its own', () => {
   const leader = { gained: 'leads', lost: 'resigns' };
   const spec = { ...minimalHeader().spec, roles: { leader } };
   expect(rolesOf({ spec })).toEqual({ leader });
-  expect(rolesOf({ spec, groups: TWO })).toEqual({
+  expect(rolesOf({ spec, groups: TWO_GROUPS })).toEqual({
     'leader of g1': { ...leader, among: ['n1', 'n2'] },
     'leader of g2': { ...leader, among: ['n3'] },
   });
@@ -44,24 +51,24 @@ test.each([
   ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /the node n4 is in no group/],
   [
     'a node in two groups',
-    { groups: { ...TWO, g3: { nodes: ['n1'], accounts: [] } } },
+    { groups: { ...TWO_GROUPS, g3: { nodes: ['n1'], accounts: [] } } },
     /the node n1 is in g1 and in g3/,
   ],
   ['a node that there is not', { nodes: ['n1', 'n2'] }, /a group has n3, which is no node/],
   ['an account in no group', { accounts: { 6001: 10 } }, /the account 6001 is held by no group/],
   [
     'a name in two groups',
-    { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['fees'] } } },
+    { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['fees'] } } },
     /the account fees is held twice, by g1 and by g2/,
   ],
   [
     'a name in a range',
-    { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['17'] } } },
+    { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['17'] } } },
     /the account 17 is held twice, by g1 and by g2/,
   ],
   [
     'ranges that overlap',
-    { groups: { ...TWO, g2: { nodes: ['n3'], accounts: ['2999..4000'] } } },
+    { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['2999..4000'] } } },
     /the account 2999 is held twice, by g1 and by g2/,
   ],
   ['a range among the accounts', { accounts: { '1..6': 10 } }, /"accounts" names each by itself/],
@@ -70,4 +77,4 @@ test.each([
     { accounts: { 3: 10 }, groups: { g1: { nodes: ['n1', 'n2', 'n3'], accounts: ['1..2', range] } } },
     new RegExp(`the account 3 is held by no group, and "${range}" is neither an account nor a range`),
   ]),
-])('refused: %s', (_, header, message) => expect(() => headed(header)).toThrow(message));
+])('refused: %s', (_, header, message) => expect(() => parseHeaderWith(header)).toThrow(message));

@@ -1,7 +1,7 @@
-import { GROUPED_FORMAT, type Header, type RoleSpec } from './header.js';
+import { GROUPED_HISTORY_FORMAT, type Header, type RoleSpec } from './header.js';
 
 /** Who holds copies of which accounts at the start. Groups are numbered in the order of `names`. */
-export interface Holders {
+export interface AccountHolders {
   readonly names: readonly string[];
   /** By group. */
   readonly nodes: readonly (readonly string[])[];
@@ -14,11 +14,11 @@ export interface Holders {
  * As the header says; else every node by itself holds the account of its name, where money travels with messages, or all
  * of them together hold all.
  */
-export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'nodes' | 'spec'>): Holders {
+export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'nodes' | 'spec'>): AccountHolders {
   if (groups !== undefined) {
     const names = Object.keys(groups);
     const byNode = new Map(names.flatMap((name, group) => groups[name]!.nodes.map((node) => [node, group])));
-    const ranges = createRanges(names.map((name) => groups[name]!.accounts));
+    const ranges = createAccountIndex(names.map((name) => groups[name]!.accounts));
     return {
       names,
       nodes: names.map((name) => groups[name]!.nodes),
@@ -26,21 +26,21 @@ export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'node
       ofAccount: (account) => ranges.find(account),
     };
   }
-  const places = new Map(nodes.map((node, place) => [node, place]));
+  const nodeIndexes = new Map(nodes.map((node, index) => [node, index]));
   if (spec.transit !== undefined) {
-    const own = (name: string) => places.get(name) ?? -1;
-    return { names: nodes, nodes: nodes.map((node) => [node]), ofNode: own, ofAccount: own };
+    const groupOf = (name: string) => nodeIndexes.get(name) ?? -1;
+    return { names: nodes, nodes: nodes.map((node) => [node]), ofNode: groupOf, ofAccount: groupOf };
   }
-  return { names: [''], nodes: [nodes], ofNode: (node) => (places.has(node) ? 0 : -1), ofAccount: () => 0 };
+  return { names: [''], nodes: [nodes], ofNode: (node) => (nodeIndexes.has(node) ? 0 : -1), ofAccount: () => 0 };
 }
 
-export interface Role extends RoleSpec {
+export interface ScopedRole extends RoleSpec {
   /** Who can bear it; absent: every node. */
   among?: readonly string[];
 }
 
 /** Roles by the names that faults call them. With groups each has bearers of its own: `leader of g1`. */
-export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' | 'spec'>): Record<string, Role> {
+export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' | 'spec'>): Record<string, ScopedRole> {
   if (groups === undefined) return roles;
   const named = Object.entries(roles).flatMap(([name, role]) =>
     Object.entries(groups).map(([group, { nodes }]) => [`${name} of ${group}`, { ...role, among: nodes }]),
@@ -49,57 +49,57 @@ export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' 
 }
 
 /** What is wrong with a header's groups, and what is expected of them; undefined: nothing. */
-export function groupsProblem({ format, groups, nodes, accounts }: Header): [string, string] | undefined {
-  if ((groups === undefined) !== (format !== GROUPED_FORMAT))
+export function validateGroups({ format, groups, nodes, accounts }: Header): [string, string] | undefined {
+  if ((groups === undefined) !== (format !== GROUPED_HISTORY_FORMAT))
     return groups === undefined
       ? [
           `this is a history of format ${format} without groups`,
           'its header should say under "groups" who holds which accounts',
         ]
-      : [`this is a history of format ${format} with groups`, `with groups it has format ${GROUPED_FORMAT}`];
+      : [`this is a history of format ${format} with groups`, `with groups it has format ${GROUPED_HISTORY_FORMAT}`];
   if (groups === undefined) return undefined;
-  const all = Object.entries(groups);
-  const stranger = all.flatMap(([, group]) => group.nodes).find((name) => !nodes.includes(name));
-  if (stranger !== undefined) return [`a group has ${stranger}, which is no node`, 'every node is in one group'];
+  const entries = Object.entries(groups);
+  const unknownNode = entries.flatMap(([, group]) => group.nodes).find((name) => !nodes.includes(name));
+  if (unknownNode !== undefined) return [`a group has ${unknownNode}, which is no node`, 'every node is in one group'];
   for (const node of nodes) {
-    const among = all.flatMap(([name, group]) => group.nodes.filter((one) => one === node).map(() => name));
-    const where = among.length === 0 ? 'no group' : among.join(' and in ');
-    if (among.length !== 1) return [`the node ${node} is in ${where}`, 'every node is in one group'];
+    const owners = entries.flatMap(([name, group]) => group.nodes.filter((member) => member === node).map(() => name));
+    const where = owners.length === 0 ? 'no group' : owners.join(' and in ');
+    if (owners.length !== 1) return [`the node ${node} is in ${where}`, 'every node is in one group'];
   }
-  return accountsProblem(all, Object.keys(accounts));
+  return validateAccounts(entries, Object.keys(accounts));
 }
 
-function accountsProblem(
+function validateAccounts(
   groups: [string, { accounts: readonly string[] }][],
   accounts: string[],
 ): [string, string] | undefined {
-  const { shared, find } = createRanges(groups.map(([, group]) => group.accounts));
+  const { shared: duplicate, find } = createAccountIndex(groups.map(([, group]) => group.accounts));
   const hint = 'every account is held by one group; a range reads 1..2500';
-  if (shared !== undefined) {
+  if (duplicate !== undefined) {
     const holders = groups
-      .filter(([, group]) => createRanges([group.accounts]).find(shared) >= 0)
+      .filter(([, group]) => createAccountIndex([group.accounts]).find(duplicate) >= 0)
       .map(([name]) => name);
-    return [`the account ${shared} is held twice, by ${holders.join(' and by ')}`, hint];
+    return [`the account ${duplicate} is held twice, by ${holders.join(' and by ')}`, hint];
   }
   const account = accounts.find((name) => find(name) < 0);
   if (account === undefined) return undefined;
   const problem = `the account ${account} is held by no group`;
-  if (rangeIn(account, 0) !== undefined)
+  if (parseRange(account, 0) !== undefined)
     return [problem, '"accounts" names each by itself; ranges stand in "groups" alone'];
   const known = new Set(accounts);
-  const isOdd = (name: string) => {
-    const range = rangeIn(name, 0);
+  const isInvalid = (name: string) => {
+    const range = parseRange(name, 0);
     return range === undefined ? !known.has(name) : range.first > range.last;
   };
-  const odd = groups.flatMap(([, group]) => group.accounts).find(isOdd);
+  const invalid = groups.flatMap(([, group]) => group.accounts).find(isInvalid);
   return [
-    odd === undefined ? problem : `${problem}, and ${JSON.stringify(odd)} is neither an account nor a range`,
+    invalid === undefined ? problem : `${problem}, and ${JSON.stringify(invalid)} is neither an account nor a range`,
     hint,
   ];
 }
 
 /** A run of names that differ in the number at their end. */
-interface Range {
+interface AccountRange {
   prefix: string;
   first: number;
   last: number;
@@ -107,21 +107,21 @@ interface Range {
 }
 
 /** Finds the group of an account; `shared` is a name that two of them hold. */
-function createRanges(accounts: readonly (readonly string[])[]) {
+function createAccountIndex(accounts: readonly (readonly string[])[]) {
   const byName = new Map<string, number>();
-  const byPrefix = new Map<string, Range[]>();
-  let shared: string | undefined;
+  const byPrefix = new Map<string, AccountRange[]>();
+  let duplicate: string | undefined;
   for (const [group, names] of accounts.entries()) {
     for (const name of names) {
-      const range = rangeIn(name, group);
+      const range = parseRange(name, group);
       if (range === undefined) {
-        if (byName.has(name)) shared = name;
+        if (byName.has(name)) duplicate = name;
         byName.set(name, group);
         continue;
       }
       const known = byPrefix.get(range.prefix) ?? [];
       const other = known.find(({ first, last }) => first <= range.last && range.first <= last);
-      if (other !== undefined) shared = `${range.prefix}${Math.max(other.first, range.first)}`;
+      if (other !== undefined) duplicate = `${range.prefix}${Math.max(other.first, range.first)}`;
       byPrefix.set(range.prefix, [...known, range]);
     }
   }
@@ -138,14 +138,14 @@ function createRanges(accounts: readonly (readonly string[])[]) {
   }
 
   // A range may come after a name that is in it.
-  for (const name of byName.keys()) if (inRange(name) >= 0) shared = name;
-  return { find, shared };
+  for (const name of byName.keys()) if (inRange(name) >= 0) duplicate = name;
+  return { find, shared: duplicate };
 }
 
 /** A name that ends in a whole number without zeros before it. */
 const NUMBERED = /^(|.*\D)(0|[1-9]\d{0,14})$/s;
 
-function rangeIn(text: string, group: number): Range | undefined {
+function parseRange(text: string, group: number): AccountRange | undefined {
   const [from, to, ...more] = text.split('..').map((end) => NUMBERED.exec(end));
   if (!from || !to || more.length > 0 || from[1] !== to[1]) return undefined;
   return { prefix: from[1]!, first: Number(from[2]), last: Number(to[2]), group };

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { unreported } from './consumption.js';
-import { type HandWritten, historyFrom } from './files/from-lines.js';
+import { randomHistories } from '../../test/support/history/random-histories.js';
+import { findUnreportedReceives } from './consumption.js';
 import { createHappensBefore } from './happens-before.js';
-import { histories } from './histories.fixture.js';
 import type { History } from './history.js';
+import { type HandWrittenEvent, historyFromEvents } from './io/hand-written.js';
 
 type Bound = 'must' | 'may';
 
@@ -20,7 +20,7 @@ function vectors(history: History, bound: Bound): Record<string, number[]> {
 }
 
 describe('three nodes, of which the first tells what it has seen and the others nothing', () => {
-  const events: HandWritten[] = [
+  const events: HandWrittenEvent[] = [
     { v: 'relay', k: 'send', node: 'n2', to: 'n1', type: 'ASK', msgId: 1 },
     { v: 'relay', k: 'deliver', node: 'n1', from: 'n2', fromSeq: 1 },
     { v: 'relay', k: 'send', node: 'n1', to: 'n3', type: 'A', msgId: 1, seen: 0 },
@@ -30,7 +30,7 @@ describe('three nodes, of which the first tells what it has seen and the others 
     { v: 'relay', k: 'send', node: 'n3', to: 'n1', type: 'C', inReplyTo: 1 },
     { v: 'node', k: 'enter', node: 'n3' },
   ];
-  const history = historyFrom({ nodes: ['n1', 'n2', 'n3'] }, events);
+  const history = historyFromEvents({ nodes: ['n1', 'n2', 'n3'] }, events);
 
   test('processes are numbered as they appear', () => {
     expect(history.processes.map((p) => p.participant)).toEqual(['n2', 'n1', 'n3']);
@@ -68,7 +68,7 @@ describe('three nodes, of which the first tells what it has seen and the others 
 });
 
 test('recv: a delivery is consumed at its recv, in any order', () => {
-  const history = historyFrom({ nodes: ['n1', 'n2'] }, [
+  const history = historyFromEvents({ nodes: ['n1', 'n2'] }, [
     { v: 'relay', k: 'send', node: 'n1', to: 'n2', type: 'A' },
     { v: 'relay', k: 'send', node: 'n1', to: 'n2', type: 'B' },
     { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', fromSeq: 2 },
@@ -83,7 +83,7 @@ test('recv: a delivery is consumed at its recv, in any order', () => {
 });
 
 /** The obvious twin: the graph of what happened directly before what, and its closure. */
-function twin(history: History, bound: Bound): Record<string, number[]> {
+function naiveVectors(history: History, bound: Bound): Record<string, number[]> {
   const { process, position, processes, ref, seen, seq, kind, length } = history;
   const rows = Array.from({ length }, (_, row) => row);
   const deliver = history.kindOf('relay', 'deliver');
@@ -94,12 +94,12 @@ function twin(history: History, bound: Bound): Record<string, number[]> {
     const p = process[row]!;
     const before = rows.filter((d) => d < row && kind[d] === deliver && process[d] === p);
     if (processes[p]!.role === 'client') return before.map((d) => ref[d]!);
-    const forgets = unreported(history).some((one) => one.process === p);
-    const reports = !forgets && own.some((r) => process[r] === p && kind[r] === recv);
+    const omitsRecv = findUnreportedReceives(history).some((entry) => entry.process === p);
+    const reportsRecv = !omitsRecv && own.some((r) => process[r] === p && kind[r] === recv);
     const sends = kind[row] === recv && ref[row]! >= 0 ? [ref[ref[row]!]!] : [];
     if (seen[row]! >= 0) sends.push(...before.filter((d) => seq[d]! <= seen[row]!).map((d) => ref[d]!));
-    else if (!reports && bound === 'may') sends.push(...before.map((d) => ref[d]!));
-    else if (!reports && kind[row] !== recv && ref[row]! >= 0) sends.push(ref[row]!);
+    else if (!reportsRecv && bound === 'may') sends.push(...before.map((d) => ref[d]!));
+    else if (!reportsRecv && kind[row] !== recv && ref[row]! >= 0) sends.push(ref[row]!);
     return sends;
   }
 
@@ -116,11 +116,11 @@ function twin(history: History, bound: Bound): Record<string, number[]> {
   const past = new Map<number, Set<number>>();
   const all: Record<string, number[]> = {};
   for (const row of own) {
-    const mine = new Set([row]);
-    for (const direct of directlyBefore(row)) for (const r of past.get(direct)!) mine.add(r);
-    past.set(row, mine);
+    const ancestors = new Set([row]);
+    for (const direct of directlyBefore(row)) for (const r of past.get(direct)!) ancestors.add(r);
+    past.set(row, ancestors);
     const vector = processes.map(() => 0);
-    for (const r of mine) vector[process[r]!] = Math.max(vector[process[r]!]!, position[r]! + 1);
+    for (const r of ancestors) vector[process[r]!] = Math.max(vector[process[r]!]!, position[r]! + 1);
     all[`${process[row]}/${position[row]}`] = vector;
   }
   return all;
@@ -128,14 +128,14 @@ function twin(history: History, bound: Bound): Record<string, number[]> {
 
 test.each(['must', 'may'] as const)('%s: the same as the closure of the graph', (bound) => {
   fc.assert(
-    fc.property(histories, (history) => expect(vectors(history, bound)).toEqual(twin(history, bound))),
+    fc.property(randomHistories, (history) => expect(vectors(history, bound)).toEqual(naiveVectors(history, bound))),
     { seed: 1, numRuns: 600 },
   );
 });
 
 test('what must be ordered may be ordered', () => {
   fc.assert(
-    fc.property(histories, (history) => {
+    fc.property(randomHistories, (history) => {
       const may = vectors(history, 'may');
       for (const [event, known] of Object.entries(vectors(history, 'must'))) {
         expect(known.map((n, p) => Math.max(n, may[event]![p]!))).toEqual(may[event]);
@@ -147,7 +147,7 @@ test('what must be ordered may be ordered', () => {
 
 test.each(['must', 'may'] as const)('%s: of nodes as much is known where clients are not watched', (bound) => {
   fc.assert(
-    fc.property(histories, (history) => {
+    fc.property(randomHistories, (history) => {
       const order = createHappensBefore(history, bound, undefined, ({ role }) => role === 'node');
       const all = vectors(history, bound);
       for (const [row, position] of history.position.entries()) {

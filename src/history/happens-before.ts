@@ -1,4 +1,4 @@
-import { type Consumption, readConsumption } from './consumption.js';
+import { type Consumption, computeConsumption } from './consumption.js';
 import type { History, Process } from './history.js';
 import { createVectorStore } from './vector-store.js';
 
@@ -34,51 +34,51 @@ export interface HappensBefore {
 export function createHappensBefore(
   history: History,
   bound: 'must' | 'may',
-  consumption: Consumption = readConsumption(history, bound),
-  isWatched: (process: Process) => boolean = () => true,
+  consumption: Consumption = computeConsumption(history, bound),
+  isTracked: (process: Process) => boolean = () => true,
 ): HappensBefore {
   const { process, position, ref, processes } = history;
   const { at, delivery, count } = consumption;
   let width = 0;
-  const columns = processes.map((one) => (isWatched(one) ? width++ : -1));
-  const earlier = bound === 'may' ? earlierLives(history) : processes.map(() => -1);
+  const columns = processes.map((incarnation) => (isTracked(incarnation) ? width++ : -1));
+  const earlier = bound === 'may' ? previousIncarnations(history) : processes.map(() => -1);
   const inherited = inheritedSends(history, consumption, earlier);
   const store = createVectorStore<Int32Array>(width, (length) => new Int32Array(length));
   /** By row of a send: before it, how often its vector will be asked for; from then on its place in the store, or -1. */
-  const places = new Int32Array(history.length);
-  for (let i = 0; i < count; i++) if (ref[delivery[i]!]! >= 0) places[ref[delivery[i]!]!]!++;
-  for (const send of inherited.flat()) places[send]!++;
+  const slots = new Int32Array(history.length);
+  for (let i = 0; i < count; i++) if (ref[delivery[i]!]! >= 0) slots[ref[delivery[i]!]!]!++;
+  for (const send of inherited.flat()) slots[send]!++;
   const vectors: (Int32Array | undefined)[] = processes.map(() => undefined);
   let consumed = 0;
   let next = 0;
 
-  function own(row: number): void {
+  function advance(row: number): void {
     const p = process[row]!;
     const vector = (vectors[p] ??= firstVector(p));
-    for (; consumed < count && at[consumed] === row; consumed++) use(ref[delivery[consumed]!]!, vector);
+    for (; consumed < count && at[consumed] === row; consumed++) mergeSend(ref[delivery[consumed]!]!, vector);
     if (columns[p]! >= 0) vector[columns[p]!] = position[row]! + 1;
-    places[row] = places[row]! > 0 ? store.put(vector, 0, places[row]!) : -1;
+    slots[row] = slots[row]! > 0 ? store.put(vector, 0, slots[row]!) : -1;
   }
 
   function firstVector(p: number): Int32Array {
     const vector = new Int32Array(width);
-    for (const send of inherited[p]!) use(send, vector);
+    for (const send of inherited[p]!) mergeSend(send, vector);
     let q = earlier[p]!;
     while (q >= 0 && vectors[q] === undefined) q = earlier[q]!;
     // What came before that life, its own first event knew.
-    if (q >= 0) raise(vector, vectors[q]!, 0);
+    if (q >= 0) mergeMax(vector, vectors[q]!, 0);
     return vector;
   }
 
-  function use(send: number, vector: Int32Array): void {
+  function mergeSend(send: number, vector: Int32Array): void {
     if (send < 0) return;
-    raise(vector, store.data, places[send]! * width);
-    store.release(places[send]!);
+    mergeMax(vector, store.data, slots[send]! * width);
+    store.release(slots[send]!);
   }
 
   return {
     step(row) {
-      for (; next <= row; next++) if (position[next]! >= 0) own(next);
+      for (; next <= row; next++) if (position[next]! >= 0) advance(next);
     },
     vector: (p) => vectors[p] ?? new Int32Array(width),
     knows: (p, other, position) => vectors[p] !== undefined && vectors[p]![columns[other]!]! > position,
@@ -86,7 +86,7 @@ export function createHappensBefore(
 }
 
 /** Raises each element of `into` to the one at `start + k` of `from`, where that is larger. */
-function raise(into: Int32Array, from: Int32Array, start: number): void {
+function mergeMax(into: Int32Array, from: Int32Array, start: number): void {
   for (let k = 0; k < into.length; k++) if (from[start + k]! > into[k]!) into[k] = from[start + k]!;
 }
 
@@ -99,8 +99,8 @@ function inheritedSends(
   const { length, kind, process, position, ref, processes } = history;
   const inherited: number[][] = processes.map(() => []);
   if (earlier.every((q) => q < 0)) return inherited;
-  const begins = new Int32Array(processes.length).fill(-1);
-  for (let row = length - 1; row >= 0; row--) if (position[row]! >= 0) begins[process[row]!] = row;
+  const firstOwnEvent = new Int32Array(processes.length).fill(-1);
+  for (let row = length - 1; row >= 0; row--) if (position[row]! >= 0) firstOwnEvent[process[row]!] = row;
   const consumedAt = new Int32Array(length).fill(length);
   for (let i = 0; i < count; i++) consumedAt[delivery[i]!] = at[i]!;
   const deliver = history.kindOf('relay', 'deliver');
@@ -109,15 +109,15 @@ function inheritedSends(
   for (let row = 0; row < length; row++) {
     if (kind[row] !== deliver || ref[row]! < 0) continue;
     // The first one that begins after it hands it on to the others.
-    let heir = later[process[row]!]!;
-    while (heir >= 0 && begins[heir]! < row) heir = later[heir]!;
-    if (heir >= 0 && begins[heir]! < consumedAt[row]!) inherited[heir]!.push(ref[row]!);
+    let successor = later[process[row]!]!;
+    while (successor >= 0 && firstOwnEvent[successor]! < row) successor = later[successor]!;
+    if (successor >= 0 && firstOwnEvent[successor]! < consumedAt[row]!) inherited[successor]!.push(ref[row]!);
   }
   return inherited;
 }
 
 /** For each process the one of the same participant's life before it, or -1. */
-function earlierLives({ processes }: History): number[] {
+function previousIncarnations({ processes }: History): number[] {
   const earlier = processes.map(() => -1);
   const latest = new Map<string, number>();
   for (const p of [...processes.keys()].sort((a, b) => processes[a]!.life - processes[b]!.life)) {

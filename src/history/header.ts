@@ -1,12 +1,12 @@
 /** The first line of a history: all that a checker must know and the events do not say. */
 
 /** A history without groups has format 1, as ever; one with groups has format 2, so that a tool that knows none refuses it. */
-export const FORMAT = 1;
-export const GROUPED_FORMAT = 2;
+export const HISTORY_FORMAT = 1;
+export const GROUPED_HISTORY_FORMAT = 2;
 
 export interface Header {
   touchstone: 'history';
-  format: typeof FORMAT | typeof GROUPED_FORMAT;
+  format: typeof HISTORY_FORMAT | typeof GROUPED_HISTORY_FORMAT;
   /** Version of the tool that wrote it. */
   tool: string;
   run: string;

@@ -1,9 +1,9 @@
-import type { Vantage } from './event.js';
+import type { EventSourceName } from './event.js';
 import type { Header } from './header.js';
 
 /** One kind of event: its vantage and its name. Kinds are interned, so that a checker compares small numbers. */
 export interface Kind {
-  v: Vantage;
+  v: EventSourceName;
   k: string;
 }
 
@@ -59,7 +59,7 @@ export interface History {
   readonly readings: Map<unknown, unknown>;
 
   /** Index of a kind in `kinds`, or -1 when no event has it. */
-  kindOf(v: Vantage, k: string): number;
+  kindOf(v: EventSourceName, k: string): number;
   typeOf(name: string): number;
   participantOf(name: string): number;
   txName(key: number): string;

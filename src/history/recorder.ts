@@ -2,7 +2,7 @@ import type { NewEvent } from './event.js';
 import type { Header } from './header.js';
 
 /** Where the bytes of a history go. `write` keeps no reference to the chunk. */
-export interface Sink {
+export interface HistorySink {
   write(chunk: Uint8Array): void;
   /** Everything written is safe after this; called once. */
   close(): void;
@@ -19,4 +19,4 @@ export interface Recorder {
   seal(outcome: { settled: boolean }): void;
 }
 
-export type CreateRecorder = (header: Header, sink: Sink, now: () => number) => Recorder;
+export type CreateRecorder = (header: Header, sink: HistorySink, now: () => number) => Recorder;

@@ -7,41 +7,41 @@ export interface VectorStore<Vector extends Int32Array | Float64Array> {
   /** Keeps a copy of what stands from `start` on in `source`, and answers its place. */
   put(source: ArrayLike<number>, start: number, uses: number): number;
   /** Counts one use less. */
-  release(place: number): void;
+  release(slot: number): void;
 }
 
 /** `ofLength` makes an empty array of vectors' elements. */
 export function createVectorStore<Vector extends Int32Array | Float64Array>(
   width: number,
-  ofLength: (length: number) => Vector,
+  allocate: (length: number) => Vector,
 ): VectorStore<Vector> {
   let uses = new Int32Array(64);
-  let places = 0;
+  let slotCount = 0;
   const free: number[] = [];
   const store: VectorStore<Vector> = {
-    data: ofLength(width * 64),
+    data: allocate(width * 64),
     put(source, start, count) {
-      const place = free.pop() ?? places++;
-      if (place === uses.length) grow();
+      const slot = free.pop() ?? slotCount++;
+      if (slot === uses.length) grow();
       const { data } = store;
-      const to = place * width;
+      const to = slot * width;
       for (let k = 0; k < width; k++) data[to + k] = source[start + k]!;
-      uses[place] = count;
-      return place;
+      uses[slot] = count;
+      return slot;
     },
-    release(place) {
-      uses[place]!--;
-      if (uses[place] === 0) free.push(place);
+    release(slot) {
+      uses[slot]!--;
+      if (uses[slot] === 0) free.push(slot);
     },
   };
 
   function grow(): void {
-    const larger = ofLength(store.data.length * 2);
+    const larger = allocate(store.data.length * 2);
     larger.set(store.data);
     store.data = larger;
-    const more = new Int32Array(uses.length * 2);
-    more.set(uses);
-    uses = more;
+    const largerUses = new Int32Array(uses.length * 2);
+    largerUses.set(uses);
+    uses = largerUses;
   }
 
   return store;

@@ -1,8 +1,8 @@
-import type { Spelt } from '../history/spelt.js';
-import type { Letter } from '../node/letter.js';
-import type { DiskIlls, Skew } from '../node/machine.js';
-import type { Timer } from '../node/program.js';
-import type { SentOrder } from '../relay/said.js';
+import type { LazyJson } from '../history/json/lazy-json.js';
+import type { OrderClaims } from '../network/publication.js';
+import type { Envelope } from '../node-api/envelope.js';
+import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
+import type { Timer } from '../node-api/program.js';
 
 /**
  * Where node programs live: OS processes on NATS, or the simulator in virtual time. A host moves bytes, starts and
@@ -15,22 +15,22 @@ export interface Host {
   /** Calls `action` at `time` (ns) or as soon after as possible; in the order of (time, call) among each other. */
   schedule(time: number, action: () => void): Timer;
   /** Begins a life of a node. The host answers through its listener, never from inside this call. */
-  start(node: string, life: number): void;
+  start(node: string, incarnation: number): void;
   /**
    * Ends a life: `stop` asks it to go and insists after two seconds; `kill` is a crash at this very point of what it is
    * doing, `kill soon` one somewhere about now. `exited` follows.
    */
-  end(node: string, life: number, how: 'stop' | 'kill' | 'kill soon'): void;
+  end(node: string, incarnation: number, how: 'stop' | 'kill' | 'kill soon'): void;
   /** Stops a life where it stands, or lets it go on. It loses nothing but time. */
-  pause(node: string, life: number, paused: boolean): void;
+  pause(node: string, incarnation: number, paused: boolean): void;
   /** What follows is absent where a host cannot do it: see Fault.impossible. Sets a machine's clock wrong, or right. */
-  setClock?(node: string, skew: Skew | undefined): void;
+  setClock?(node: string, skew: ClockSkew | undefined): void;
   /** Changes what is wrong with a node's disk. */
-  setDisk?(node: string, ills: DiskIlls): void;
+  setDisk?(node: string, faults: DiskFaults): void;
   /** Breaks all connections of nodes, as a broker does that is started anew. */
-  cut?(): void;
+  disconnectAll?(): void;
   /** Hands a payload to a life; `delivery` is its number there, from 1, without gaps. */
-  deliver(node: string, life: number, delivery: number, payload: Uint8Array | Letter): void;
+  deliver(node: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope): void;
 }
 
 /** What a host reports. Calls come one at a time, in the order in which things happened. */
@@ -39,17 +39,17 @@ export interface HostListener {
    * A life has begun: `init` is sent now, and again until it is answered. What is delivered before the node listens is
    * kept and handed over when it does, in order, so that its deliveries have no gap.
    */
-  started(node: string, life: number): void;
+  started(node: string, incarnation: number): void;
   /** It published a message. */
-  published(node: string, life: number, to: string, payload: Uint8Array | Letter, order: SentOrder): void;
+  published(node: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
   /** It published a local event. */
-  reported(node: string, life: number, payload: Uint8Array | Spelt, order: SentOrder): void;
+  reported(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
   /** The life is over; nothing of it comes after this call. */
-  exited(node: string, life: number, status: ExitStatus): void;
+  exited(node: string, incarnation: number, status: ExitStatus): void;
   /** The broker caught it: it spoke where it may not, or was cut off. `what` is the rest of a sentence about it. */
-  misbehaved?(node: string, life: number, what: string): void;
+  misbehaved?(node: string, incarnation: number, what: string): void;
   /** Something happened to its disk; only a simulated one tells. */
-  disk?(node: string, life: number, kind: string, fields: Record<string, unknown>): void;
+  disk?(node: string, incarnation: number, kind: string, fields: Record<string, unknown>): void;
   /** The harness itself is broken: no verdict can come of this run. */
   broken(problem: string): void;
 }
@@ -60,7 +60,7 @@ export interface ExitStatus {
   /** Whether we asked for it. */
   planned: boolean;
   /** There never was a process: nobody's life has ended. */
-  unborn?: true;
+  neverStarted?: true;
   /** Last lines it wrote on stderr, for messages. */
-  lastWords?: string;
+  stderrTail?: string;
 }

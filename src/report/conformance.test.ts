@@ -1,10 +1,10 @@
-import { badge } from './badge.js';
-import { conformanceTable, gapsOf, mendFirst, type Trial } from './conformance.js';
-import { sampleReport, sampleVerdict } from './sample-report.fixture.js';
+import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
+import { renderBadge } from './ci/badge.js';
+import { type ConformanceRun, conformanceGaps, firstProblemOf, formatConformanceTable } from './conformance.js';
 
 const FAILED = sampleReport('contention');
 const PASSED = { ...FAILED, verdict: 'pass' as const, asExpected: true, checks: [sampleVerdict('pass')], unmet: [] };
-const trials: Trial[] = [
+const runs: ConformanceRun[] = [
   { number: 1, report: PASSED },
   { number: 2, report: PASSED },
   { number: 2, report: FAILED },
@@ -12,7 +12,7 @@ const trials: Trial[] = [
 ];
 
 test('what holds in which scenario, and the reason for every gap', () => {
-  expect(conformanceTable(trials).split('\n')).toEqual([
+  expect(formatConformanceTable(runs).split('\n')).toEqual([
     '                  1  2  3',
     'hash-chain        +  +  .',
     'mutual-exclusion  .  x  .',
@@ -25,27 +25,27 @@ test('what holds in which scenario, and the reason for every gap', () => {
 });
 
 test('what ran by default is a gap where a node tells too little, and none where there was nothing to judge', () => {
-  const told = (reason: 'ambiguous' | 'vacuous') => {
+  const tableFor = (reason: 'ambiguous' | 'vacuous') => {
     const check = { ...sampleVerdict('unknown', 'n1 does not tell'), reason };
     const report = { ...PASSED, checks: [check], notExercised: ['progress'] };
-    return conformanceTable([{ number: 1, report }]).split('\n');
+    return formatConformanceTable([{ number: 1, report }]).split('\n');
   };
-  expect(told('ambiguous').slice(1, 4)).toEqual(['progress  ?', '', expect.stringContaining('n1 does not tell')]);
-  expect(told('vacuous')[1]).toBe('progress  .');
+  expect(tableFor('ambiguous').slice(1, 4)).toEqual(['progress  ?', '', expect.stringContaining('n1 does not tell')]);
+  expect(tableFor('vacuous')[1]).toBe('progress  .');
 });
 
 test('gaps have names that stay the same from run to run', () => {
-  expect(gapsOf(trials)).toEqual(['contention: mutual-exclusion/safety']);
+  expect(conformanceGaps(runs)).toEqual(['contention: mutual-exclusion/safety']);
   const undecided = { ...PASSED, asExpected: false, verdict: 'unknown' as const };
-  expect(gapsOf([{ number: 1, report: undecided }])).toEqual(['contention: unknown']);
+  expect(conformanceGaps([{ number: 1, report: undecided }])).toEqual(['contention: unknown']);
 });
 
 test('a picture says in how many scenarios all runs were right', () => {
-  expect(badge(trials)).toContain('aria-label="mutex-ledger: 2 of 3"');
+  expect(renderBadge(runs)).toContain('aria-label="mutex-ledger: 2 of 3"');
 });
 
 test('what is to be mended first: an answer that was missed, where all checks passed', () => {
-  expect(mendFirst(FAILED)).toBe('mutual-exclusion is violated: contention');
+  expect(firstProblemOf(FAILED)).toBe('mutual-exclusion is violated: contention');
   const missed = { ...PASSED, asExpected: false, unmet: FAILED.unmet, because: 'hash-chain passed' };
-  expect(mendFirst(missed)).toBe('12:3: contention');
+  expect(firstProblemOf(missed)).toBe('12:3: contention');
 });

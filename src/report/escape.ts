@@ -5,17 +5,17 @@
  */
 
 /** For a terminal, and for the log of a build server: what comes out moves no cursor, starts no line and no command. */
-export function forTerminal(text: string): string {
+export function escapeTerminal(text: string): string {
   return text
-    .replace(UNPRINTABLE, spellOut)
+    .replace(UNPRINTABLE, escapeCharacter)
     .replace(BUILD_COMMAND, '##$1\\x5b')
     .replace(/^(\s*):(?=:)/, '$1\\x3a');
 }
 
 /** For text and attributes of XML 1.0. What XML cannot hold, not even as a reference, is spelled out. */
-export function forXml(text: string): string {
+export function escapeXml(text: string): string {
   return text
-    .replace(NOT_XML, spellOut)
+    .replace(NOT_XML, escapeCharacter)
     .replace(/&/g, '&amp;')
     .replace(/</g, '&lt;')
     .replace(/>/g, '&gt;')
@@ -25,21 +25,21 @@ export function forXml(text: string): string {
 }
 
 /** One word for a POSIX shell, safe to show on a terminal. What a terminal must not see needs `$'...'` of bash and zsh. */
-export function forShell(word: string): string {
-  if (forTerminal(word) === word) {
+export function quoteShellWord(word: string): string {
+  if (escapeTerminal(word) === word) {
     const plain = /^(?![-=])[A-Za-z0-9_./:=@%+,-]+$|^--?[a-z][a-z-]*$/.test(word);
     return plain ? word : `'${word.replace(/'/g, "'\\''")}'`;
   }
   const quoted = word
     .replace(/[\\']/g, '\\$&')
-    .replace(UNPRINTABLE, (c) => spellOut(c, /* forBash */ true))
+    .replace(UNPRINTABLE, (c) => escapeCharacter(c, /* forBash */ true))
     .replace(BUILD_COMMAND, '##$1\\x5b')
     .replace(/^(\s*):(?=:)/, '$1\\x3a');
   return `$'${quoted}'`;
 }
 
 /** JSON text that also a terminal may see: the same value, with the dangerous characters as `\u` escapes. */
-export function forJson(value: unknown, indent = 0): string {
+export function stringifySafely(value: unknown, indent = 0): string {
   return JSON.stringify(value, null, indent)
     .replace(UNPRINTABLE, (c) => (c === '\n' ? c : unicodeEscapes(c)))
     .replace(BUILD_COMMAND, '#\\u0023$1[');
@@ -54,11 +54,11 @@ const NOT_XML = new RegExp(`(?![\\t\\n\\r])${UNPRINTABLE.source}`, 'gu');
 /** `##[...]`, `##vso[...]`, `##teamcity[...]`: build servers obey these anywhere in a line. */
 const BUILD_COMMAND = /##(\w*)\[/g;
 
-const NAMED: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+const NAMED_ESCAPES: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
-function spellOut(character: string, forBash: unknown = false): string {
+function escapeCharacter(character: string, forBash: unknown = false): string {
   const code = character.codePointAt(0)!;
-  if (NAMED[character] !== undefined) return NAMED[character];
+  if (NAMED_ESCAPES[character] !== undefined) return NAMED_ESCAPES[character];
   if (code < 0x80) return `\\x${hex(code, 2)}`;
   if (forBash === true) return code > 0xffff ? `\\U${hex(code, 8)}` : `\\u${hex(code, 4)}`;
   return code > 0xffff ? `\\u{${hex(code, 1)}}` : `\\u${hex(code, 4)}`;

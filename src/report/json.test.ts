@@ -1,10 +1,10 @@
-import { HOSTILE_STRINGS } from './hostile-strings.fixture.js';
-import { json } from './json.js';
-import { sampleReport } from './sample-report.fixture.js';
+import { HOSTILE_STRINGS } from '../../test/support/report/hostile-strings.js';
+import { sampleReport } from '../../test/support/report/sample-report.js';
+import { renderJsonReport } from './json.js';
 
 test('one document with the fixed keys', () => {
   const report = sampleReport();
-  expect(JSON.parse(json('1.2.3', [report, { ...report, broken: 'the broker died' }]))).toEqual({
+  expect(JSON.parse(renderJsonReport('1.2.3', [report, { ...report, broken: 'the broker died' }]))).toEqual({
     version: '1.2.3',
     runs: [
       {
@@ -29,12 +29,12 @@ test('one document with the fixed keys', () => {
 
 test('what is not there is null', () => {
   const { history: _history, scenario: _scenario, ...report } = sampleReport();
-  const [run] = JSON.parse(json('1.2.3', [report])).runs;
+  const [run] = JSON.parse(renderJsonReport('1.2.3', [report])).runs;
   expect([run.history, run.scenario]).toEqual([null, null]);
 });
 
 test.each(Object.entries(HOSTILE_STRINGS))('comes back whole: %s', (_, text) => {
   const report = sampleReport(text);
-  const [run] = JSON.parse(json('1.2.3', [report])).runs;
+  const [run] = JSON.parse(renderJsonReport('1.2.3', [report])).runs;
   expect(run).toMatchObject({ scenario: text, checks: report.checks, unmet: report.unmet });
 });

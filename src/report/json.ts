@@ -1,15 +1,15 @@
 import { withShortCertificate } from './certificate.js';
-import { forJson } from './escape.js';
+import { stringifySafely } from './escape.js';
 import type { Report } from './report.js';
-import { again } from './terminal.js';
+import { rerunCommandOf } from './terminal/terminal-report.js';
 
 /** The one document of `--json`: `{version, runs: [{history, scenario, seed, expected, verdict, checks, ...}]}`. */
-export function json(version: string, reports: readonly Report[]): string {
-  return `${forJson({ version, runs: reports.map(jsonRun) }, 2)}\n`;
+export function renderJsonReport(version: string, reports: readonly Report[]): string {
+  return `${stringifySafely({ version, runs: reports.map(runToJson) }, 2)}\n`;
 }
 
 /** One run of that document; a run's `verdict.json` holds this alone. */
-export function jsonRun(report: Report): Record<string, unknown> {
+export function runToJson(report: Report): Record<string, unknown> {
   return {
     history: report.history ?? null,
     scenario: report.scenario ?? null,
@@ -25,6 +25,6 @@ export function jsonRun(report: Report): Record<string, unknown> {
     onTrust: report.onTrust ?? [],
     ...(report.broken !== undefined && { broken: report.broken }),
     ...(report.silent !== undefined && { silent: report.silent }),
-    again: again(report),
+    again: rerunCommandOf(report),
   };
 }

@@ -1,5 +1,5 @@
-import type { Verdict } from '../../checkers/verdict/verdict.js';
-import { counted } from './words.js';
+import type { Verdict } from '../../checkers/core/verdict.js';
+import { pluralize } from './format.js';
 
 /**
  * What there is to tell of one judged history, whether it was just run or only read: the input of every renderer.
@@ -22,7 +22,7 @@ export interface Report {
   seconds?: number;
   /** Flags that `show` needs to see the same in the history as this report does. */
   showFlags?: readonly string[];
-  expected: Expected;
+  expected: ExpectedVerdict;
   asExpected: boolean;
   verdict: 'pass' | 'fail' | 'unknown';
   /** One sentence: why this verdict. */
@@ -49,20 +49,20 @@ export interface Report {
 }
 
 /** What the scenario expects. A history that is only checked is expected to pass. */
-export type Expected = 'pass' | 'unknown' | { fail: readonly string[] };
+export type ExpectedVerdict = 'pass' | 'unknown' | { fail: readonly string[] };
 
 /** `mutual-exclusion/stale-reply`: the name by which a scenario expects a violation. */
-export function rulesBroken(checks: readonly Verdict[]): string[] {
+export function violatedRulesOf(checks: readonly Verdict[]): string[] {
   return [...new Set(checks.flatMap((check) => check.violations.map((v) => `${check.checker}/${v.rule}`)))];
 }
 
 /** What a reader should know of a result though it changes nothing about it, in sentences. */
 export function caveatsOf({ onTrust = [], remarks = [] }: Report): string[] {
   const trusted = onTrust.length === 0 ? [] : [`Taken on trust: ${onTrust.join('; ')}.`];
-  return [...trusted, ...remarks.map((remark) => `Note: ${remark}.`)];
+  return [...trusted, ...remarks.map((warning) => `Note: ${warning}.`)];
 }
 
-export function wordsFor(expected: Expected): string {
+export function formatExpectedVerdict(expected: ExpectedVerdict): string {
   return typeof expected === 'string' ? expected : `fail: ${expected.fail.join(', ')}`;
 }
 
@@ -70,34 +70,35 @@ export function wordsFor(expected: Expected): string {
  * What the scenario expects in vain, in a sentence; undefined where there is nothing, or a violation is worse news. Whoever tells
  * the verdict tells this first: a check that passes makes no such run green.
  */
-export function missedBy(report: Report): string | undefined {
+export function describeMissedExpectation(report: Report): string | undefined {
   const { asExpected, verdict, expected, unmet } = report;
   const [first, ...others] = unmet;
-  const isWorst = verdict === 'pass' || (first !== undefined && (verdict === 'unknown' || isForeseen(report)));
-  if (asExpected || !isWorst) return undefined;
-  if (first === undefined) return `the scenario expects ${wordsFor(expected)}, and every check passed`;
-  const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'thing')} more)`;
-  return `${spellUnmet(report, first)}${more}`;
+  const takesPrecedence =
+    verdict === 'pass' || (first !== undefined && (verdict === 'unknown' || hasExpectedVerdict(report)));
+  if (asExpected || !takesPrecedence) return undefined;
+  if (first === undefined) return `the scenario expects ${formatExpectedVerdict(expected)}, and every check passed`;
+  const more = others.length === 0 ? '' : ` (and ${pluralize(others.length, 'thing')} more)`;
+  return `${formatUnmetExpectation(report, first)}${more}`;
 }
 
 /** With its place: a line and a column alone look like a time of day. */
-export function spellUnmet({ file }: Report, { where, summary }: Report['unmet'][number]): string {
+export function formatUnmetExpectation({ file }: Report, { where, summary }: Report['unmet'][number]): string {
   return `${file !== undefined && /^\d+:/.test(where) ? `${file.split(/[/\\]/).at(-1)}:` : ''}${where}: ${summary}`;
 }
 
 /** Whether the verdict, whatever the steps came to, is the one that the scenario expects. */
-export function isForeseen({ expected, verdict, checks }: Report): boolean {
+export function hasExpectedVerdict({ expected, verdict, checks }: Report): boolean {
   if (typeof expected === 'string') return verdict === expected;
-  return [...new Set(expected.fail)].sort().join() === rulesBroken(checks).sort().join();
+  return [...new Set(expected.fail)].sort().join() === violatedRulesOf(checks).sort().join();
 }
 
 /** What a report is called: by the scenario, or else by the file. */
-export function nameOf({ scenario, history, system }: Report): string {
+export function reportTitle({ scenario, history, system }: Report): string {
   return scenario ?? history ?? system;
 }
 
 /** What it came to in a word: the verdict, `missed` where the scenario expects something in vain, `broken` where there is no verdict at all. */
-export function outcomeOf(report: Report): Report['verdict'] | 'missed' | 'broken' {
+export function reportOutcome(report: Report): Report['verdict'] | 'missed' | 'broken' {
   if (report.broken !== undefined) return 'broken';
-  return missedBy(report) === undefined ? report.verdict : 'missed';
+  return describeMissedExpectation(report) === undefined ? report.verdict : 'missed';
 }

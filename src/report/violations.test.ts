@@ -1,16 +1,16 @@
-import { createFindings, step } from '../../checkers/verdict/findings.js';
-import type { Verdict } from '../../checkers/verdict/verdict.js';
-import { junit } from './junit.js';
-import { overview } from './overview.js';
-import { sampleHistory } from './sample-history.fixture.js';
-import { sampleReport, sampleVerdict } from './sample-report.fixture.js';
-import { terminal } from './terminal.js';
-import { firstOfEachRule } from './violations.js';
+import { createFindings, step } from '../../checkers/core/findings.js';
+import type { Verdict } from '../../checkers/core/verdict.js';
+import { sampleHistory } from '../../test/support/report/sample-history.js';
+import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
+import { renderJunit } from './ci/junit.js';
+import { formatHistoryOverview } from './terminal/history-overview.js';
+import { renderTerminalReport } from './terminal/terminal-report.js';
+import { firstViolationPerRule } from './violations.js';
 
 const history = sampleHistory();
 
 /** What a check says that found rules broken so often. */
-function broken(times: Record<string, number>): Verdict {
+function verdictWith(times: Record<string, number>): Verdict {
   const findings = createFindings(history);
   for (const [rule, count] of Object.entries(times))
     for (let i = 0; i < count; i++) findings.violation(rule, `${rule} number ${i + 1}`, step('it is so', 1));
@@ -19,21 +19,21 @@ function broken(times: Record<string, number>): Verdict {
 }
 
 test('violations that a check found and did not list are counted', () => {
-  const check = broken({ lost: 30, 'credit-twice': 45, ghost: 20, overlap: 1 });
-  const more = firstOfEachRule([check]).map(({ violation, more }) => [violation.rule, more]);
+  const check = verdictWith({ lost: 30, 'credit-twice': 45, ghost: 20, overlap: 1 });
+  const more = firstViolationPerRule([check]).map(({ violation, more }) => [violation.rule, more]);
   expect(Object.fromEntries(more)).toEqual({ lost: 29, 'credit-twice': 44, ghost: 19, overlap: 0 });
 });
 
 test('so they are in every report', () => {
-  const report = { ...sampleReport(), checks: [broken({ lost: 30 })] };
-  expect(terminal(report, history)).toContain('mutual-exclusion/lost  and 29 more like it');
-  expect(junit([report])).toContain('<system-err>29 further violations</system-err>');
-  const lines = [...overview(history, report.checks, ['show'])].join('\n');
+  const report = { ...sampleReport(), checks: [verdictWith({ lost: 30 })] };
+  expect(renderTerminalReport(report, history)).toContain('mutual-exclusion/lost  and 29 more like it');
+  expect(renderJunit([report])).toContain('<system-err>29 further violations</system-err>');
+  const lines = [...formatHistoryOverview(history, report.checks, ['show'])].join('\n');
   expect(lines).toContain('30 violations:');
   expect(lines).toContain('and 29 more like it');
 });
 
 test('a run without violations that did not pass says why', () => {
-  const lines = [...overview(history, [], ['show'], undefined, 'n1 did not answer init')].join('\n');
+  const lines = [...formatHistoryOverview(history, [], ['show'], undefined, 'n1 did not answer init')].join('\n');
   expect(lines).toContain('No violations.\n  It did not pass all the same: n1 did not answer init\n');
 });

@@ -1,17 +1,17 @@
-import { historyFrom } from '../history/files/from-lines.js';
+import { historyFromEvents } from '../history/io/hand-written.js';
 import { parseScenario } from '../scenario/parse.js';
-import { unmetExpectations } from './expectations.js';
-import { SCENARIO_WORLD } from './open-scenario.js';
-import { unmetBalances } from './unmet-balances.js';
+import { findUnmetExpectations } from './expectations.js';
+import { findUnmetBalances } from './expected-balances.js';
+import { SCENARIO_CONTEXT } from './open-scenario.js';
 
-const opening = 'scenario: t\nsystem: mutex-ledger\n';
-const pay = (expect: string) =>
-  `${opening}steps:\n  - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, as: t1, expect: ${expect}}\n`;
+const preamble = 'scenario: t\nsystem: mutex-ledger\n';
+const transferScenario = (expect: string) =>
+  `${preamble}steps:\n  - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, as: t1, expect: ${expect}}\n`;
 
 /** c1's transfer, which ends as given, and the final reads of two nodes. */
 function history(end: { k: string; result?: object; why?: string } | undefined, finals: Record<string, number>[] = []) {
   const body = JSON.stringify({ do: 'transfer', at: 'n1', to: 'n2', amount: 4 });
-  return historyFrom({ nodes: ['n1', 'n2', 'n3'], clients: ['c1'] }, [
+  return historyFromEvents({ nodes: ['n1', 'n2', 'n3'], clients: ['c1'] }, [
     { v: 'client', k: 'invoke', node: 'c1', life: 1, op: 1, body },
     ...(end === undefined
       ? []
@@ -26,19 +26,19 @@ function history(end: { k: string; result?: object; why?: string } | undefined, 
             body: JSON.stringify(end.result ?? {}),
           },
         ]),
-    ...finals.flatMap((balances, place) => {
+    ...finals.flatMap((balances, index) => {
       const accounts = Object.entries(balances).map(([account, balance]) => ({ account, version: 1, balance }));
-      const own = { v: 'client' as const, node: 'harness', life: 1, op: place + 1 };
+      const base = { v: 'client' as const, node: 'harness', life: 1, op: index + 1 };
       return [
-        { ...own, k: 'invoke', body: JSON.stringify({ do: 'dump', at: `n${place + 1}` }) },
-        { ...own, k: 'ok', body: JSON.stringify({ accounts, more: false }) },
+        { ...base, k: 'invoke', body: JSON.stringify({ do: 'dump', at: `n${index + 1}` }) },
+        { ...base, k: 'ok', body: JSON.stringify({ accounts, more: false }) },
       ];
     }),
   ]);
 }
 
-const unmet = (text: string, past: ReturnType<typeof history>) =>
-  unmetExpectations(parseScenario(text, 't.yaml', SCENARIO_WORLD), past).map(({ summary }) => summary);
+const unmet = (text: string, recorded: ReturnType<typeof history>) =>
+  findUnmetExpectations(parseScenario(text, 't.yaml', SCENARIO_CONTEXT), recorded).map(({ summary }) => summary);
 
 const applied = { k: 'ok', result: { result: 'applied', balance: 6 } };
 const refused = { k: 'ok', result: { result: 'refused', balance: 2 } };
@@ -54,17 +54,17 @@ test.each([
   ['fail', { k: 'fail', why: 'no' }, []],
   ['ok', undefined, ['t1 should have come to ok, but never ended']],
 ])('a step that expects %s', (expect_, end, expected) => {
-  expect(unmet(pay(expect_), history(end))).toEqual(expected);
+  expect(unmet(transferScenario(expect_), history(end))).toEqual(expected);
 });
 
 test('a step cannot expect a result that there never is', () => {
-  expect(() => parseScenario(pay('{result: ok}'), 't.yaml', SCENARIO_WORLD)).toThrow(
+  expect(() => parseScenario(transferScenario('{result: ok}'), 't.yaml', SCENARIO_CONTEXT)).toThrow(
     /there is no result "ok".*expected one of applied or refused; or expect: ok/s,
   );
 });
 
 describe('finally', () => {
-  const text = `${pay('ok')}finally:\n  anyOf:\n    - {balances: {n1: 6, n2: 14}}\n    - {balances: {n1: 10, n2: 10}}\n`;
+  const text = `${transferScenario('ok')}finally:\n  anyOf:\n    - {balances: {n1: 6, n2: 14}}\n    - {balances: {n1: 10, n2: 10}}\n`;
 
   test('every node must show one of the allowed states', () => {
     expect(
@@ -88,7 +88,7 @@ describe('finally', () => {
   });
 
   test('accounts that are none are no account that was expected', () => {
-    const history = historyFrom({ nodes: ['n1'] }, [
+    const history = historyFromEvents({ nodes: ['n1'] }, [
       { v: 'client', k: 'invoke', node: 'harness', life: 1, op: 1, body: JSON.stringify({ do: 'dump', at: 'n1' }) },
       {
         v: 'client',
@@ -99,13 +99,13 @@ describe('finally', () => {
         body: '{"accounts":[null,7,{"account":"n1","balance":5}]}',
       },
     ]);
-    expect(unmet(`${opening}workload: {operations: 1}\nfinally: {balances: {n1: 6}}\n`, history)).toEqual([
+    expect(unmet(`${preamble}workload: {operations: 1}\nfinally: {balances: {n1: 6}}\n`, history)).toEqual([
       'at the end account n1 holds 5 on n1; 6 was expected',
     ]);
   });
 
   test('says what is wrong once, who tells it, and nothing else', () => {
-    const single = `${pay('ok')}finally: {balances: {n1: 6, n2: 14}}\n`;
+    const single = `${transferScenario('ok')}finally: {balances: {n1: 6, n2: 14}}\n`;
     const right = { n1: 6, n2: 14 };
     const wrong = { n1: 6, n2: 13, n3: 10 };
     expect(unmet(single, history(applied, [right, wrong, wrong]))).toEqual([
@@ -126,14 +126,14 @@ describe('finally', () => {
       where: 't',
       balances: Object.fromEntries(Object.entries(balances).map(([name, equals]) => [name, { equals }])),
     }));
-    const [missed, ...others] = unmetBalances(states, history(applied, [all(12)]), false);
+    const [missed, ...others] = findUnmetBalances(states, history(applied, [all(12)]), false);
     expect([missed!.summary.length < 300, others]).toEqual([true, []]);
   });
 
   test('an account that no node tells is not as expected', () => {
-    expect(unmet(`${pay('ok')}finally: {balances: {n1: 6, n2: 14}}\n`, history(applied, [{ n1: 6 }]))).toEqual([
-      'the final balance of n2 is not known: no node told it',
-    ]);
+    expect(
+      unmet(`${transferScenario('ok')}finally: {balances: {n1: 6, n2: 14}}\n`, history(applied, [{ n1: 6 }])),
+    ).toEqual(['the final balance of n2 is not known: no node told it']);
   });
 
   test('is unmet where no node answered', () => {

@@ -1,55 +1,58 @@
 import type { History } from '../history/history.js';
-import type { Allowed, OperationStep, Scenario } from '../scenario/scenario.js';
-import type { Unmet } from './result.js';
-import { unmetBalances } from './unmet-balances.js';
-import { fits, spellRule } from './value-rule.js';
+import type { AllowedOutcome, OperationStep, Scenario } from '../scenario/scenario.js';
+import { findUnmetBalances } from './expected-balances.js';
+import type { UnmetExpectation } from './result.js';
+import { formatValueRule, matchesValueRule } from './value-rule.js';
 
 /**
  * What a scenario expects of its steps and of the final balances, held against the history. Of a run that was `stopped`
  * before its end, what never came to pass is nobody's fault. Pure.
  */
-export function unmetExpectations(scenario: Scenario, history: History, stopped = false): Unmet[] {
-  return [...unmetSteps(scenario, history, stopped), ...unmetBalances(scenario.finally ?? [], history, stopped)];
+export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
+  return [
+    ...findUnmetSteps(scenario, history, stopped),
+    ...findUnmetBalances(scenario.finally ?? [], history, stopped),
+  ];
 }
 
-function unmetSteps(scenario: Scenario, history: History, stopped: boolean): Unmet[] {
+function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean): UnmetExpectation[] {
   const operations = operationsByClient(history);
-  const taken = new Map<string, number>();
-  const unmet: Unmet[] = [];
+  const counts = new Map<string, number>();
+  const unmet: UnmetExpectation[] = [];
   for (const step of (scenario.steps ?? []).flatMap(operationsOf)) {
-    const nth = taken.get(step.client) ?? 0;
-    taken.set(step.client, nth + 1);
+    const nth = counts.get(step.client) ?? 0;
+    counts.set(step.client, nth + 1);
     const allowed = step.expect;
     if (allowed === undefined) continue;
     const operation = operations.get(step.client)?.[nth];
     const name = step.as ?? `${step.client}'s ${step.operation} at ${step.at}`;
-    const wanted = allowed.map(spellAllowed).join(' or ');
+    const expected = allowed.map(formatAllowed).join(' or ');
     if (operation?.end === undefined) {
       if (stopped) continue;
       const [never, events] = operation === undefined ? ['began', []] : ['ended', [operation.invoke]];
-      unmet.push({ where: step.where, summary: `${name} should have come to ${wanted}, but never ${never}`, events });
+      unmet.push({ where: step.where, summary: `${name} should have come to ${expected}, but never ${never}`, events });
     } else if (!allowed.some((one) => meets(one, operation, history))) {
-      const summary = `${name} should have come to ${wanted}, but came to ${spellEnd(operation, history)}`;
+      const summary = `${name} should have come to ${expected}, but came to ${formatCompletion(operation, history)}`;
       unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
     }
   }
   return unmet;
 }
 
-interface Ended {
+interface RecordedOperation {
   invoke: number;
   /** Row of the completion. */
   end?: number;
 }
 
-function operationsByClient(history: History): Map<string, Ended[]> {
+function operationsByClient(history: History): Map<string, RecordedOperation[]> {
   const [invoke, ...ends] = (['invoke', 'ok', 'fail', 'info'] as const).map((k) => history.kindOf('client', k));
-  const operations = new Map<string, Ended[]>();
-  const byInvoke = new Map<number, Ended>();
+  const operations = new Map<string, RecordedOperation[]>();
+  const byInvoke = new Map<number, RecordedOperation>();
   for (let row = 0; row < history.length; row++) {
     if (history.kind[row] === invoke) {
       const client = history.processes[history.process[row]!]!.participant;
-      const operation: Ended = { invoke: row };
+      const operation: RecordedOperation = { invoke: row };
       byInvoke.set(row, operation);
       if (!operations.has(client)) operations.set(client, []);
       operations.get(client)!.push(operation);
@@ -66,31 +69,31 @@ function operationsOf(step: NonNullable<Scenario['steps']>[number]): OperationSt
   return 'client' in step ? [step] : [];
 }
 
-function meets(allowed: Allowed, { end }: Ended, history: History): boolean {
+function meets(allowed: AllowedOutcome, { end }: RecordedOperation, history: History): boolean {
   const result = history.body(end!);
-  if ('outcome' in allowed) return allowed.outcome === wordOf(end!, result, history);
+  if ('outcome' in allowed) return allowed.outcome === outcomeName(end!, result, history);
   return Object.entries(allowed.values).every(
-    ([field, rule]) => Object.hasOwn(result, field) && fits(rule, result[field]),
+    ([field, rule]) => Object.hasOwn(result, field) && matchesValueRule(rule, result[field]),
   );
 }
 
 /** `ok`, `fail`, `info`, or `refused`, which is an ok that says no. */
-function wordOf(end: number, result: Record<string, unknown>, history: History): string {
+function outcomeName(end: number, result: Record<string, unknown>, history: History): string {
   return result.result === 'refused' ? 'refused' : history.kinds[history.kind[end]!]!.k;
 }
 
-function spellEnd({ end }: Ended, history: History): string {
+function formatCompletion({ end }: RecordedOperation, history: History): string {
   const result = history.body(end!);
-  const word = wordOf(end!, result, history);
+  const outcome = outcomeName(end!, result, history);
   const why = history.why(end!);
   const values = Object.entries(result).filter(([, value]) => typeof value !== 'object');
-  const said = values.map(([field, value]) => `${field} ${value}`).join(', ');
-  return `${word}${why === '' ? '' : ` (${why})`}${said === '' ? '' : ` with ${said}`}`;
+  const fields = values.map(([field, value]) => `${field} ${value}`).join(', ');
+  return `${outcome}${why === '' ? '' : ` (${why})`}${fields === '' ? '' : ` with ${fields}`}`;
 }
 
-function spellAllowed(allowed: Allowed): string {
+function formatAllowed(allowed: AllowedOutcome): string {
   if ('outcome' in allowed) return allowed.outcome;
   return Object.entries(allowed.values)
-    .map(([field, rule]) => `${field}: ${spellRule(rule)}`)
+    .map(([field, rule]) => `${field}: ${formatValueRule(rule)}`)
     .join(' and ');
 }

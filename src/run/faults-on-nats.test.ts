@@ -1,16 +1,16 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readHistoryFile } from '../history/files/read.js';
+import { readHistoryFile } from '../history/io/read.js';
 import { parseScenario } from '../scenario/parse.js';
-import { SCENARIO_WORLD } from './open-scenario.js';
+import { SCENARIO_CONTEXT } from './open-scenario.js';
 import { runScenario } from './run.js';
 
 const out = mkdtempSync(join(tmpdir(), 'touchstone-faults-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
 /** Runs a scenario on the embedded broker; answers the run's own rows and those of faults, as `kind node.life`. */
-async function play(faults: string): Promise<string[]> {
+async function runWithFaults(faults: string): Promise<string[]> {
   const text = `scenario: faults on a broker
 system: mutex-ledger
 steps:
@@ -21,7 +21,7 @@ steps:
 faults: [${faults}]
 limits: {quiet: 50ms}
 `;
-  const scenario = parseScenario(text, 'faults.yaml', SCENARIO_WORLD);
+  const scenario = parseScenario(text, 'faults.yaml', SCENARIO_CONTEXT);
   const result = await runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out });
   expect({ broken: result.broken, unmet: result.unmet }).toEqual({ broken: undefined, unmet: [] });
   const history = readHistoryFile(result.history!);
@@ -35,33 +35,33 @@ limits: {quiet: 50ms}
 }
 
 /** The rows of one node. */
-const of = (node: string, lines: string[]) => lines.filter((line) => line.includes(`${node}.`));
+const eventsOf = (node: string, lines: string[]) => lines.filter((line) => line.includes(`${node}.`));
 
 test('a crashed node is started again, as its next life', async () => {
-  const lines = await play('{at: 20ms, for: 100ms, crash: n2}');
-  expect(of('n2', lines)).toEqual(['start n2.1', 'ready n2.1', 'crash n2.1', 'start n2.2', 'ready n2.2']);
+  const lines = await runWithFaults('{at: 20ms, for: 100ms, crash: n2}');
+  expect(eventsOf('n2', lines)).toEqual(['start n2.1', 'ready n2.1', 'crash n2.1', 'start n2.2', 'ready n2.2']);
   expect(lines.indexOf('begin')).toBeLessThan(lines.indexOf('crash n2.1'));
   expect(lines.indexOf('end')).toBeLessThan(lines.indexOf('start n2.2'));
 });
 
 test('a paused node goes on in the same life', async () => {
-  const lines = await play('{at: 20ms, for: 100ms, pause: n2}');
-  expect(of('n2', lines)).toEqual(['start n2.1', 'ready n2.1']);
+  const lines = await runWithFaults('{at: 20ms, for: 100ms, pause: n2}');
+  expect(eventsOf('n2', lines)).toEqual(['start n2.1', 'ready n2.1']);
   expect(lines.filter((line) => line === 'begin' || line === 'end')).toEqual(['begin', 'end']);
 });
 
 test('a broker that is started anew ends every life, and each begins again', async () => {
-  const lines = await play('{at: 200ms, broker: restart}');
+  const lines = await runWithFaults('{at: 200ms, broker: restart}');
   for (const node of ['n1', 'n2', 'n3']) {
-    const lives = ['start 1', 'ready 1', 'crash 1', 'start 2', 'ready 2'];
-    expect(of(node, lines)).toEqual(lives.map((line) => line.replace(' ', ` ${node}.`)));
+    const expected = ['start 1', 'ready 1', 'crash 1', 'start 2', 'ready 2'];
+    expect(eventsOf(node, lines)).toEqual(expected.map((line) => line.replace(' ', ` ${node}.`)));
   }
 });
 
 test('a fault that no broker can do is refused before anything runs', async () => {
   const text =
     'scenario: x\nsystem: mutex-ledger\nworkload: {}\nfaults: [{at: 1ms, loss: 1}, {at: 5ms, skew: {node: n1, by: 5ms}}]\n';
-  const scenario = parseScenario(text, 'x.yaml', SCENARIO_WORLD);
+  const scenario = parseScenario(text, 'x.yaml', SCENARIO_CONTEXT);
   const run = runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out: join(out, 'never') });
   await expect(run).rejects.toThrow('x.yaml: fault 2, skew, cannot be done on a broker: all processes of a machine');
   expect(existsSync(join(out, 'never'))).toBe(false);

@@ -1,11 +1,11 @@
-import { FORMAT, GROUPED_FORMAT, type Header, type SystemSpec } from '../history/header.js';
-import { VERSION } from '../package-root.js';
+import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT, type SystemSpec } from '../history/header.js';
 import { conditionsOf } from '../scenario/conditions.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { VERSION } from '../support/package-root.js';
 import type { System } from '../systems/system.js';
 
 /** The first line of a run's history. In simulation `run` comes from the seed: the same seed gives the same bytes. */
-export function headerOf(
+export function createRunHeader(
   scenario: Scenario,
   system: System,
   where: Pick<Header, 'run' | 'host' | 'identities'>,
@@ -14,7 +14,7 @@ export function headerOf(
   const groups = system.groups?.(scenario.config, nodes);
   return {
     touchstone: 'history',
-    format: groups === undefined ? FORMAT : GROUPED_FORMAT,
+    format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
     tool: VERSION,
     run: where.run,
     sealed: true,
@@ -25,7 +25,7 @@ export function headerOf(
     accounts: system.accounts(scenario.config, nodes),
     ...(groups && { groups }),
     nodes,
-    clients: clientsOf(scenario),
+    clients: scenarioClients(scenario),
     seed: scenario.seed,
     checks: scenario.checks,
     conditions: conditionsOf(scenario),
@@ -40,9 +40,9 @@ function recordedSpec({ promises: _, ...spec }: SystemSpec): SystemSpec {
 }
 
 /** All clients that a scenario speaks of, in the order in which they appear. */
-export function clientsOf(scenario: Scenario): string[] {
+export function scenarioClients(scenario: Scenario): string[] {
   if (scenario.workload !== undefined) {
-    return Array.from({ length: scenario.workload.clients }, (_, place) => `c${place + 1}`);
+    return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);
   }
   const names = new Set<string>();
   for (const step of scenario.steps ?? []) {

@@ -1,18 +1,18 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import type { EventLine } from '../history/event.js';
-import { readHistory } from '../history/files/read.js';
-import { createRecorder } from '../history/files/recorder.js';
-import { memorySink } from '../history/files/sinks.js';
 import type { History } from '../history/history.js';
-import { PACKAGE_ROOT } from '../package-root.js';
-import { createRelay } from '../relay/relay.js';
+import { parseHistory } from '../history/io/read.js';
+import { createRecorder } from '../history/io/recorder/jsonl-recorder.js';
+import { memorySink } from '../history/io/recorder/sinks.js';
+import { createRelay } from '../network/relay.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
 import { SYSTEMS } from '../systems/registry.js';
-import { headerOf } from './header.js';
+import { createRunHeader } from './header.js';
 import { openScenario } from './open-scenario.js';
 
 const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
-const header = headerOf(scenario, SYSTEMS['mutex-ledger']!, { run: 'r', host: 'nats', identities: 'enforced' });
+const header = createRunHeader(scenario, SYSTEMS['mutex-ledger']!, { run: 'r', host: 'nats', identities: 'enforced' });
 
 /** Records what a node says, word for word, and reads the history back. */
 function recorded(payloads: readonly Uint8Array[], channel: 'message' | 'event'): History {
@@ -29,25 +29,25 @@ function recorded(payloads: readonly Uint8Array[], channel: 'message' | 'event')
     now: () => clock,
     schedule,
     record,
-    act() {},
+    applyFault() {},
     deliver() {},
   });
   record({ v: 'run', k: 'start', node: 'n1', life: 1 });
-  relay.begins('n1', 1);
+  relay.started('n1', 1);
   for (const payload of payloads) {
     if (channel === 'message') relay.publish('n1', 1, 'n2', payload, {});
     else relay.report('n1', 1, payload, {});
   }
   recorder.seal({ settled: true });
-  return readHistory(sink.bytes(), 'hostile');
+  return parseHistory(sink.bytes(), 'hostile');
 }
 
 /** Each row as the recorder must have set it, whatever the payload says. */
 function rowsOf(history: History): unknown[] {
   return Array.from({ length: history.length }, (_, row) => {
     const { v, k } = history.kinds[history.kind[row]!]!;
-    const { participant, life } = history.processes[history.process[row]!]!;
-    return [v === 'node' ? 'node' : `${v}/${k}`, participant, life, history.seq[row]];
+    const { participant, life: incarnation } = history.processes[history.process[row]!]!;
+    return [v === 'node' ? 'node' : `${v}/${k}`, participant, incarnation, history.seq[row]];
   });
 }
 

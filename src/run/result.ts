@@ -1,5 +1,5 @@
-import type { RunVerdict } from '../../checkers/run-verdict.js';
-import type { Verdict } from '../../checkers/verdict/verdict.js';
+import type { RunVerdict } from '../../checkers/core/run-verdict.js';
+import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 import type { Scenario } from '../scenario/scenario.js';
 
@@ -18,7 +18,7 @@ export interface RunResult {
   stepRows: readonly number[];
   checks: Verdict[];
   /** Steps and final states that did not come out as the scenario expects. */
-  unmet: Unmet[];
+  unmet: UnmetExpectation[];
   verdict: RunVerdict;
   /** Whether the verdict and the violated rules are those the scenario expects. */
   asExpected: boolean;
@@ -29,7 +29,7 @@ export interface RunResult {
 }
 
 /** An expectation of a step or of `finally` that was not met: the user's, not a checker's. */
-export interface Unmet {
+export interface UnmetExpectation {
   where: string;
   summary: string;
   /** Rows of the history. */

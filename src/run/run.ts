@@ -1,28 +1,28 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { customAlphabet } from 'nanoid';
-import { readHistoryFile } from '../history/files/read.js';
-import { fileSink } from '../history/files/sinks.js';
-import { createNatsHost } from '../hosts/nats/nats-host.js';
-import { ScenarioError } from '../scenario/problem.js';
+import { readHistoryFile } from '../history/io/read.js';
+import { fileSink } from '../history/io/recorder/sinks.js';
+import { createNatsHost } from '../hosts/process/nats-host.js';
+import type { Broker } from '../nats/broker.js';
+import { openBroker, parseBrokerChoice } from '../nats/open-broker.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { ScenarioError } from '../scenario/scenario-error.js';
 import { SYSTEMS } from '../systems/registry.js';
-import type { Broker } from '../wire/broker.js';
-import { openBroker, parseBrokerChoice } from '../wire/open-broker.js';
-import { createConduct } from './conduct.js';
-import { clientsOf, headerOf } from './header.js';
-import { impossibleOn } from './impossible.js';
-import { type Demands, judgeRun } from './judge-run.js';
-import { recordingTo } from './recording.js';
+import { type CheckOverrides, checkRun } from './check-run.js';
+import { createRunHeader, scenarioClients } from './header.js';
+import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
+import { createRunner } from './runner/runner.js';
 import { simulate } from './simulate.js';
+import { findUnsupportedFault } from './unsupported-faults.js';
 
-export interface RunOptions {
+export interface ScenarioRunOptions {
   host: { kind: 'sim' } | { kind: 'nats'; broker: string };
   /** Folder that gets one folder for this run. */
   out: string;
   /** What the user asks for besides the scenario. */
-  demands?: Demands;
+  demands?: CheckOverrides;
   /** A line on what is happening now. */
   onProgress?(text: string): void;
   /** Ends the run where it stands; its history is sealed as unsettled. */
@@ -37,16 +37,16 @@ const PROGRESS_EVERY_MS = 200;
  * before anything is judged. What is wrong with the broker comes back as `broken`. Throws ScenarioError, before anything
  * runs, where the host cannot do one of the faults.
  */
-export async function runScenario(scenario: Scenario, options: RunOptions): Promise<RunResult> {
+export async function runScenario(scenario: Scenario, options: ScenarioRunOptions): Promise<RunResult> {
   const sim = options.host.kind === 'sim';
-  refuseImpossible(scenario, options.host);
+  rejectUnsupportedFaults(scenario, options.host);
   const run = sim ? `seed-${scenario.seed}` : newRunId();
-  const folder = newFolder(options.out, `${slugOf(scenario.name)}-${run}`);
+  const folder = createRunFolder(options.out, `${slugify(scenario.name)}-${run}`);
   const path = join(folder, 'history.jsonl');
   const base = { scenario, seed: scenario.seed, host: options.host.kind };
   try {
     const { stepRows, broken, silent } = sim
-      ? simulate(scenario, fileSink(path), nowAndThen(options.onProgress))
+      ? simulate(scenario, fileSink(path), throttleProgress(options.onProgress))
       : await runOnNats(scenario, run, folder, path, options);
     options.onProgress?.('reading the record');
     const log = readHistoryFile(path);
@@ -55,25 +55,27 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
       history: path,
       log,
       stepRows,
-      ...judgeRun(scenario, log, broken ?? silent, options.demands, options.onProgress),
+      ...checkRun(scenario, log, broken ?? silent, options.demands, options.onProgress),
       broken,
       silent,
     };
   } catch (error) {
-    if (!(error instanceof BrokerProblem)) throw error;
+    if (!(error instanceof BrokerUnavailableError)) throw error;
     const verdict = { verdict: 'unknown' as const, because: error.message, notExercised: [], remarks: [], onTrust: [] };
     return { ...base, stepRows: [], checks: [], unmet: [], verdict, asExpected: false, broken: error.message };
   }
 }
 
-function refuseImpossible(scenario: Scenario, host: RunOptions['host']): void {
-  const isOthers = host.kind === 'nats' && host.broker !== 'embedded';
-  const message = impossibleOn(host.kind, scenario) ?? (isOthers ? impossibleOn('server', scenario) : undefined);
+function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['host']): void {
+  const isExternalBroker = host.kind === 'nats' && host.broker !== 'embedded';
+  const message =
+    findUnsupportedFault(host.kind, scenario) ??
+    (isExternalBroker ? findUnsupportedFault('server', scenario) : undefined);
   if (message !== undefined) throw new ScenarioError([{ file: scenario.file, line: 0, column: 0, message }]);
 }
 
 /** The broker could not be started or reached. */
-class BrokerProblem extends Error {
+class BrokerUnavailableError extends Error {
   override name = 'BrokerProblem';
 }
 
@@ -82,43 +84,43 @@ async function runOnNats(
   run: string,
   folder: string,
   path: string,
-  { host, onProgress, signal }: RunOptions,
+  { host, onProgress, signal }: ScenarioRunOptions,
 ): Promise<Pick<RunResult, 'stepRows' | 'broken' | 'silent'>> {
   const choice = parseBrokerChoice((host as { broker: string }).broker);
   const { client } = scenario;
   // Clients that are processes are to the broker what nodes are.
-  const clients = client === undefined ? [] : clientsOf(scenario).map((id) => ({ id, run: client }));
+  const clients = client === undefined ? [] : scenarioClients(scenario).map((id) => ({ id, run: client }));
   const nodes = [...scenario.nodes, ...clients];
   onProgress?.('starting the broker');
   const broker: Broker = await openBroker(choice, { run, nodes: nodes.map(({ id }) => id) }).catch((error: Error) => {
     // A file that cannot be written is no fault of the broker.
-    throw 'path' in error ? error : new BrokerProblem(error.message);
+    throw 'path' in error ? error : new BrokerUnavailableError(error.message);
   });
   const system = SYSTEMS[scenario.system]!;
-  const header = headerOf(scenario, system, { run, host: 'nats', identities: broker.identities });
+  const header = createRunHeader(scenario, system, { run, host: 'nats', identities: broker.identities });
   let sealed: () => void = () => {};
   const done = new Promise<void>((resolve) => (sealed = resolve));
-  const conduct = createConduct({
+  const runner = createRunner({
     scenario,
     system,
     header,
-    recorder: recordingTo(fileSink(path), header),
+    recorder: sinkRecorderFactory(fileSink(path), header),
     onFinish: sealed,
   });
-  const interrupt = () => conduct.abandon('interrupted');
+  const interrupt = () => runner.abort('interrupted');
   try {
     const nats = await createNatsHost(
       { broker, run, system: scenario.system, nodes, out: folder },
-      conduct.listener,
+      runner.listener,
     ).catch((error: Error) => {
-      throw new BrokerProblem(error.message);
+      throw new BrokerUnavailableError(error.message);
     });
     const ticker = setInterval(() => {
-      conduct.flush();
-      onProgress?.(conduct.standing());
+      runner.flush();
+      onProgress?.(runner.progress());
     }, PROGRESS_EVERY_MS);
     try {
-      conduct.begin(nats);
+      runner.start(nats);
       if (signal?.aborted) interrupt();
       else signal?.addEventListener('abort', interrupt);
       await done;
@@ -130,23 +132,23 @@ async function runOnNats(
   } finally {
     await broker.stop();
   }
-  const unwritten = conduct.unwritten();
+  const unwritten = runner.writeError();
   if (unwritten !== undefined) throw unwritten;
-  return { stepRows: conduct.stepRows, broken: conduct.broken(), silent: conduct.silent() };
+  return { stepRows: runner.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
 /** A simulation leaves no clock the time to tick: it is asked at every step, and heard now and then. */
-function nowAndThen(say: RunOptions['onProgress']): (standing: () => string) => void {
+function throttleProgress(onProgress: ScenarioRunOptions['onProgress']): (progress: () => string) => void {
   let last = performance.now();
-  return (standing) => {
+  return (progress) => {
     if (performance.now() - last < PROGRESS_EVERY_MS) return;
     last = performance.now();
-    say?.(standing());
+    onProgress?.(progress());
   };
 }
 
 /** A folder that was not there before: a run never writes over another's. */
-function newFolder(out: string, name: string): string {
+function createRunFolder(out: string, name: string): string {
   mkdirSync(out, { recursive: true });
   for (let attempt = 1; ; attempt++) {
     const folder = join(out, attempt === 1 ? name : `${name}.${attempt}`);
@@ -160,7 +162,7 @@ function newFolder(out: string, name: string): string {
 }
 
 /** A scenario's name as part of a path. */
-function slugOf(name: string): string {
+function slugify(name: string): string {
   const slug = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   return slug.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';
 }

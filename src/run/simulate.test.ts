@@ -1,21 +1,21 @@
 import { join } from 'node:path';
-import { memorySink } from '../history/files/sinks.js';
-import type { Sink } from '../history/recorder.js';
-import { PACKAGE_ROOT } from '../package-root.js';
+import { memorySink } from '../history/io/recorder/sinks.js';
+import type { HistorySink } from '../history/recorder.js';
 import { withNodeCommand, withSeed } from '../scenario/overrides.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
 import { openScenario } from './open-scenario.js';
 import { runInSimulation, simulate } from './simulate.js';
 
 const contention = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
-const bytesOf = (seed: number): Buffer => {
+const historyBytes = (seed: number): Buffer => {
   const sink = memorySink();
   simulate(withSeed(contention, seed), sink);
   return Buffer.from(sink.bytes());
 };
 
 test('the same seed gives the same bytes, and another seed gives another run', () => {
-  expect(bytesOf(5).equals(bytesOf(5))).toBe(true);
-  expect(bytesOf(5).equals(bytesOf(6))).toBe(false);
+  expect(historyBytes(5).equals(historyBytes(5))).toBe(true);
+  expect(historyBytes(5).equals(historyBytes(6))).toBe(false);
 });
 
 test('a program of its own cannot be simulated, and neither can a scenario that asks for a broker', () => {
@@ -27,12 +27,12 @@ test('a program of its own cannot be simulated, and neither can a scenario that 
 
 test('a disk that is full ends the run with what the machine says, and is laid at no node', () => {
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
-  for (const room of [0, 100_000]) {
+  for (const capacity of [0, 100_000]) {
     let written = 0;
-    const sink: Sink = {
+    const sink: HistorySink = {
       write(chunk) {
         written += chunk.length;
-        if (written > room) throw full;
+        if (written > capacity) throw full;
       },
       close() {},
     };

@@ -1,6 +1,6 @@
 import type { ValueRule } from '../scenario/scenario.js';
 
-export function fits(rule: ValueRule, value: unknown): boolean {
+export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
   if ('equals' in rule) return isSame(value, rule.equals);
   if ('oneOf' in rule) return rule.oneOf.some((one) => isSame(value, one));
   return typeof value === 'number' && value >= rule.between[0] && value <= rule.between[1];
@@ -12,7 +12,7 @@ function isSame(value: unknown, expected: unknown): boolean {
 }
 
 /** `14`, `one of 10, 14`, `10 to 14`. */
-export function spellRule(rule: ValueRule): string {
+export function formatValueRule(rule: ValueRule): string {
   if ('equals' in rule) return String(rule.equals);
   if ('oneOf' in rule) return `one of ${rule.oneOf.join(', ')}`;
   return `${rule.between[0]} to ${rule.between[1]}`;

@@ -1,8 +1,8 @@
-import { tryVault, type VaultKind } from './vault.fixture.js';
+import { runVault, type VaultKind } from '../../test/support/run/vault.js';
 
 /** The first seed, of `count` from 1 on, in which something answered for is lost. */
 function firstLoss(kind: VaultKind, count: number): number | undefined {
-  for (let seed = 1; seed <= count; seed++) if (tryVault(kind, seed).lost.length > 0) return seed;
+  for (let seed = 1; seed <= count; seed++) if (runVault(kind, seed).lost.length > 0) return seed;
   return undefined;
 }
 

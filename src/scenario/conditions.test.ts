@@ -1,6 +1,6 @@
+import { TEST_REGISTRIES } from '../../test/support/scenario/registries.js';
 import { conditionsOf } from './conditions.js';
 import { parseScenario } from './parse.js';
-import { WORLD } from './world.fixture.js';
 
 const NONE = { loss: false, duplication: false, reordering: false, crashes: false };
 
@@ -16,6 +16,6 @@ test.each<[string, Partial<typeof NONE>]>([
   ['faults: [{at: 1ms, delay: 5ms}]', {}],
   ['network: {loss: 1}\nfaults: [{at: 1ms, delay: 5ms, overtake: true}]', { loss: true, reordering: true }],
 ])('what breaks by %p', (text, broken) => {
-  const scenario = parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${text}\n`, 'a.yaml', WORLD);
+  const scenario = parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${text}\n`, 'a.yaml', TEST_REGISTRIES);
   expect(conditionsOf(scenario)).toEqual({ ...NONE, ...broken });
 });

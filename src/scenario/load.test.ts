@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { TEST_REGISTRIES } from '../../test/support/scenario/registries.js';
 import { loadScenario } from './load.js';
-import type { ScenarioError } from './problem.js';
-import { WORLD } from './world.fixture.js';
+import type { ScenarioError } from './scenario-error.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -18,12 +18,12 @@ function file(content: string | Uint8Array): string {
 
 test('a file is read', () => {
   const path = file(TEXT);
-  expect(loadScenario(path, WORLD)).toMatchObject({ name: 'x', file: path });
+  expect(loadScenario(path, TEST_REGISTRIES)).toMatchObject({ name: 'x', file: path });
 });
 
 test('a byte order mark and line ends of Windows do no harm', () => {
-  expect(loadScenario(file(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`), WORLD)).toMatchObject({ name: 'x' });
-  expect(() => loadScenario(file(`\ufeff${TEXT}sede: 1\r\n`.replaceAll('\n', '\r\n')), WORLD)).toThrow(
+  expect(loadScenario(file(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`), TEST_REGISTRIES)).toMatchObject({ name: 'x' });
+  expect(() => loadScenario(file(`\ufeff${TEXT}sede: 1\r\n`.replaceAll('\n', '\r\n')), TEST_REGISTRIES)).toThrow(
     /a\.yaml:4:1: unknown key "sede"\n {2}4 \| sede: 1\n {4}\| \^\n/,
   );
 });
@@ -38,19 +38,21 @@ test.each<[string, () => string, string]>([
 ])('%s', (_name, make, message) => {
   const path = make();
   const problems = [{ file: path, line: 0, column: 0, message, expected: expect.any(String) }];
-  expect(() => loadScenario(path, WORLD)).toThrow(expect.objectContaining({ name: 'ScenarioError', problems }));
+  expect(() => loadScenario(path, TEST_REGISTRIES)).toThrow(
+    expect.objectContaining({ name: 'ScenarioError', problems }),
+  );
 });
 
 test('a file at the limit is read', () => {
   const path = file(`${TEXT}#${'x'.repeat(1024 * 1024 - TEXT.length - 1)}`);
-  expect(loadScenario(path, WORLD)).toMatchObject({ name: 'x' });
+  expect(loadScenario(path, TEST_REGISTRIES)).toMatchObject({ name: 'x' });
 });
 
 test('a large file full of mistakes is answered soon, with the first of them', () => {
   const path = file(`${TEXT.replace('workload: {}\n', 'steps:\n')}${'- {clent: c1, at: n1}\n'.repeat(6_000)}`);
   let problems: readonly { message: string }[] = [];
   try {
-    loadScenario(path, WORLD);
+    loadScenario(path, TEST_REGISTRIES);
   } catch (error) {
     problems = (error as ScenarioError).problems;
   }

@@ -1,36 +1,36 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { NoText, textIn } from '../plain-text.js';
+import { decodePlainText, NotTextError } from '../support/plain-text.js';
 import { parseScenario } from './parse.js';
-import { ScenarioError } from './problem.js';
+import type { ScenarioRegistries } from './registries.js';
 import type { Scenario } from './scenario.js';
-import type { World } from './world.js';
+import { ScenarioError } from './scenario-error.js';
 
 const MAX_BYTES = 1024 * 1024;
 /** How a history begins. */
-const HISTORY = '{"touchstone":"history"';
+const HISTORY_PREFIX = '{"touchstone":"history"';
 
 /** Reads a scenario file of at most 1 MiB. Throws ScenarioError with every mistake found in it. */
-export function loadScenario(path: string, world: World): Scenario {
-  return parseScenario(readText(path), path, world);
+export function loadScenario(path: string, registries: ScenarioRegistries): Scenario {
+  return parseScenario(readText(path), path, registries);
 }
 
 function readText(path: string): string {
-  const refuse = (message: string, expected: string): never => {
+  const reject = (message: string, expected: string): never => {
     throw new ScenarioError([{ file: path, line: 0, column: 0, message, expected }]);
   };
   let bytes: Uint8Array;
   try {
     bytes = readAtMost(path, MAX_BYTES + 1);
   } catch (error) {
-    return refuse(`cannot be read: ${whyNot(error)}`, 'the path of a scenario file');
+    return reject(`cannot be read: ${describeReadError(error)}`, 'the path of a scenario file');
   }
-  if (Buffer.from(bytes.subarray(0, HISTORY.length)).toString() === HISTORY)
-    return refuse('is the history of a run', 'a scenario; "check" judges a history, and "replay" does its run again');
-  if (bytes.length > MAX_BYTES) return refuse('is larger than 1 MiB', 'a scenario, which is a few lines of YAML');
+  if (Buffer.from(bytes.subarray(0, HISTORY_PREFIX.length)).toString() === HISTORY_PREFIX)
+    return reject('is the history of a run', 'a scenario; "check" judges a history, and "replay" does its run again');
+  if (bytes.length > MAX_BYTES) return reject('is larger than 1 MiB', 'a scenario, which is a few lines of YAML');
   try {
-    return textIn(bytes);
+    return decodePlainText(bytes);
   } catch (error) {
-    if (!(error instanceof NoText)) throw error;
+    if (!(error instanceof NotTextError)) throw error;
     const { problem: message, hint: expected, line = 0 } = error;
     throw new ScenarioError([{ file: path, line, column: Math.min(line, 1), message, expected }]);
   }
@@ -50,7 +50,7 @@ function readAtMost(path: string, limit: number): Uint8Array {
   }
 }
 
-function whyNot(error: unknown): string {
+function describeReadError(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ENOENT') return 'there is no such file';
   if (code === 'EISDIR') return 'it is a folder';

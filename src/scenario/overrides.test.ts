@@ -1,18 +1,20 @@
+import { TEST_REGISTRIES } from '../../test/support/scenario/registries.js';
 import { withNodeCommand, withSeed } from './overrides.js';
 import { parseScenario } from './parse.js';
-import { WORLD } from './world.fixture.js';
 
 const TEXT = 'scenario: x\nsystem: tiny-bank\nworkload: {}\nnodes: {count: 2, n2: {run: {mutant: forgetful}}}\n';
-const scenario = Object.freeze(parseScenario(TEXT, 'a.yaml', WORLD));
+const scenario = Object.freeze(parseScenario(TEXT, 'a.yaml', TEST_REGISTRIES));
 
 test('another seed is the same as one written in the file', () => {
-  expect(withSeed(scenario, 42)).toEqual(parseScenario(`${TEXT}seed: 42\n`, 'a.yaml', WORLD));
+  expect(withSeed(scenario, 42)).toEqual(parseScenario(`${TEXT}seed: 42\n`, 'a.yaml', TEST_REGISTRIES));
 });
 
 test('a program as every node is the same as one written in the file', () => {
   const written = TEXT.replace('n2: {run: {mutant: forgetful}}', 'run: {command: [python3, a.py]}');
   // A scenario says besides where in the file the program stands.
-  expect(parseScenario(written, 'a.yaml', WORLD)).toMatchObject(withNodeCommand(scenario, ['python3', 'a.py']));
+  expect(parseScenario(written, 'a.yaml', TEST_REGISTRIES)).toMatchObject(
+    withNodeCommand(scenario, ['python3', 'a.py']),
+  );
 });
 
 test('a program cannot be a node of a scenario for the simulator', () => {

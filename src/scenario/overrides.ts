@@ -1,5 +1,5 @@
-import { ScenarioError } from './problem.js';
 import type { Scenario } from './scenario.js';
+import { ScenarioError } from './scenario-error.js';
 
 /** The scenario with another seed. */
 export function withSeed(scenario: Scenario, seed: number): Scenario {

@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { PACKAGE_ROOT } from '../package-root.js';
+import { TEST_REGISTRIES } from '../../test/support/scenario/registries.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
 import { parseScenario } from './parse.js';
-import { ScenarioError } from './problem.js';
-import { WORLD } from './world.fixture.js';
+import { ScenarioError } from './scenario-error.js';
 
 const FULL = `# yaml-language-server: $schema=../../specs/scenario.schema.json
 scenario: everything at once
@@ -51,7 +51,7 @@ finally:
 `;
 
 test('a scenario that says everything', () => {
-  const { source, ...scenario } = parseScenario(FULL, 'full.yaml', WORLD);
+  const { source, ...scenario } = parseScenario(FULL, 'full.yaml', TEST_REGISTRIES);
   expect(scenario).toEqual({
     name: 'everything at once',
     file: 'full.yaml',
@@ -103,7 +103,7 @@ test('a scenario that says everything', () => {
 });
 
 test('a scenario that says little: the defaults', () => {
-  expect(parseScenario('scenario: little\nsystem: tiny-bank\nworkload: {}\n', 'little.yaml', WORLD)).toEqual({
+  expect(parseScenario('scenario: little\nsystem: tiny-bank\nworkload: {}\n', 'little.yaml', TEST_REGISTRIES)).toEqual({
     name: 'little',
     file: 'little.yaml',
     system: 'tiny-bank',
@@ -132,15 +132,15 @@ test('a scenario that says little: the defaults', () => {
 });
 
 test('where nodes wait longer before they go on by themselves, rest takes longer', () => {
-  const patient = { ...WORLD.systems['tiny-bank']!, longestSilence: () => 800 };
-  const world = { ...WORLD, systems: { 'tiny-bank': patient } };
+  const patient = { ...TEST_REGISTRIES.systems['tiny-bank']!, longestSilence: () => 800 };
+  const registries = { ...TEST_REGISTRIES, systems: { 'tiny-bank': patient } };
   const quietOf = (limits: string) =>
-    parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${limits}`, 'x.yaml', world).limits.quiet;
+    parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${limits}`, 'x.yaml', registries).limits.quiet;
   expect([quietOf(''), quietOf('limits: {quiet: 1ms}')]).toEqual([800e6, 1e6]);
 });
 
 test('steps and final states', () => {
-  const { steps, finally: states, workload } = parseScenario(STEPS, 'steps.yaml', WORLD);
+  const { steps, finally: states, workload } = parseScenario(STEPS, 'steps.yaml', TEST_REGISTRIES);
   expect({ steps, states, workload }).toEqual({
     steps: [
       {
@@ -194,7 +194,7 @@ steps:
   - {client: c1, at: n1, do: balance}
   - {heal: away}
 `;
-  const { steps, faults } = parseScenario(text, 'faults.yaml', WORLD);
+  const { steps, faults } = parseScenario(text, 'faults.yaml', TEST_REGISTRIES);
   expect(steps).toMatchObject([{ disturb: 'begin', fault: 2 }, { client: 'c1' }, { disturb: 'end', fault: 2 }]);
   expect(faults).toMatchObject([
     { number: 1, fault: 'delay' },
@@ -216,7 +216,7 @@ steps:
   - {<<: *ask, at: n2}
   - *ask
 `;
-  expect(parseScenario(text, 'short.yaml', WORLD).steps).toEqual([
+  expect(parseScenario(text, 'short.yaml', TEST_REGISTRIES).steps).toEqual([
     { client: 'c1', at: 'n1', operation: 'balance', arguments: {}, where: '4:10' },
     { client: 'c1', at: 'n2', operation: 'balance', arguments: {}, where: '5:5' },
     { client: 'c1', at: 'n1', operation: 'balance', arguments: {}, where: '4:10' },
@@ -224,8 +224,8 @@ steps:
 });
 
 test('a scenario is a JSON document too', () => {
-  const { source, ...scenario } = parseScenario(FULL, 'full.yaml', WORLD);
-  const { source: again, ...same } = parseScenario(JSON.stringify(source), 'full.yaml', WORLD);
+  const { source, ...scenario } = parseScenario(FULL, 'full.yaml', TEST_REGISTRIES);
+  const { source: again, ...same } = parseScenario(JSON.stringify(source), 'full.yaml', TEST_REGISTRIES);
   const [n1, n2] = scenario.nodes;
   const places = {
     nodes: [n1, { ...n2, run: { ...n2!.run, where: expect.any(String) } }],
@@ -235,7 +235,7 @@ test('a scenario is a JSON document too', () => {
 });
 
 /** Every mistake with all that is printed about it. UPDATE_GOLDEN=1 writes it anew: read the difference. */
-const GOLDEN = join(PACKAGE_ROOT, 'src/scenario/parse.golden.txt');
+const GOLDEN = join(PACKAGE_ROOT, 'src/scenario/testdata/errors.golden.txt');
 const golden = readFileSync(GOLDEN, 'utf8')
   .split(/^=== /m)
   .slice(1)
@@ -246,7 +246,7 @@ const golden = readFileSync(GOLDEN, 'utf8')
 
 /** Tabs and escapes are visible in the golden file. */
 function printedFor(text: string): string {
-  return whatIsWrong(text.replaceAll('⇥', '\t').replaceAll('␛', '\x1b')) ?? 'nothing';
+  return errorTextFor(text.replaceAll('⇥', '\t').replaceAll('␛', '\x1b')) ?? 'nothing';
 }
 
 if (process.env.UPDATE_GOLDEN === '1') {
@@ -259,9 +259,9 @@ test.each(golden)('what is said about $name', ({ text, printed }) => {
   expect(printed).not.toBe('nothing');
 });
 
-function whatIsWrong(text: string): string | undefined {
+function errorTextFor(text: string): string | undefined {
   try {
-    parseScenario(text, 'a.yaml', WORLD);
+    parseScenario(text, 'a.yaml', TEST_REGISTRIES);
     return undefined;
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
@@ -282,7 +282,7 @@ test('whatever is done to a scenario, it either parses or is refused with a plac
         const place = at % (now.length + 1);
         return now.slice(0, place) + put + now.slice(place + cut);
       }, text);
-      expect(whatIsWrong(changed) ?? 'a.yaml:1:1: fine').toMatch(/^a\.yaml:\d+:\d+: /);
+      expect(errorTextFor(changed) ?? 'a.yaml:1:1: fine').toMatch(/^a\.yaml:\d+:\d+: /);
     }),
     { seed: 1, numRuns: 1500 },
   );
@@ -308,10 +308,14 @@ test('whatever stands in the place of any value, the scenario parses or is refus
     fc.array(fc.constantFrom(1, null, ...words), { maxLength: 3 }),
     fc.dictionary(fc.constantFrom(...words), fc.constantFrom(1, null, 'ok', [1, 2], {}), { maxKeys: 3 }),
   );
-  const document = fc.constantFrom(...[FULL, STEPS].map((text) => parseScenario(text, 'a.yaml', WORLD).source));
+  const document = fc.constantFrom(
+    ...[FULL, STEPS].map((text) => parseScenario(text, 'a.yaml', TEST_REGISTRIES).source),
+  );
   fc.assert(
     fc.property(document, fc.nat(), value, (good, place, put) => {
-      expect(whatIsWrong(JSON.stringify(replaced(good, place, put))) ?? 'a.yaml:1:1: fine').toMatch(/^a\.yaml:1:\d+: /);
+      expect(errorTextFor(JSON.stringify(replaced(good, place, put))) ?? 'a.yaml:1:1: fine').toMatch(
+        /^a\.yaml:1:\d+: /,
+      );
     }),
     { seed: 1, numRuns: 600 },
   );
@@ -342,7 +346,7 @@ network:
   duplicate: 0,25
 expect: PASS
 `;
-  expect(parseScenario(text, 'a.yaml', WORLD)).toMatchObject({
+  expect(parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toMatchObject({
     name: 'x',
     seed: 11,
     nodes: [{ id: 'n1' }, { id: 'n2' }],
@@ -358,12 +362,12 @@ test.each([
   ['workload: {operations: "many"}', /operations cannot be "many"/s],
   ['faults: [{at: 1ms, drop: 0.1}]', /:4:20: "drop" makes no fault by itself.*did you mean loss\?/s],
   ['faults: [{at: 1ms, lose: 0.1}]', /:4:20: unknown key "lose".*did you mean loss\?/s],
-])('what may mean two things is answered with its place and the remedy: %s', (line, said) => {
+])('what may mean two things is answered with its place and the remedy: %s', (line, message) => {
   const text = `${WITHOUT_WORKLOAD}${line.startsWith('workload') ? '' : 'workload: {}'}\n${line}\n`;
-  expect(() => parseScenario(text, 'a.yaml', WORLD)).toThrow(said);
+  expect(() => parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toThrow(message);
 });
 
 test('keys that begin with x- are for anchors', () => {
   const text = `x-few: &few {operations: 3}\n${WITHOUT_WORKLOAD}workload: *few\n`;
-  expect(parseScenario(text, 'a.yaml', WORLD)).toMatchObject({ workload: { operations: 3 } });
+  expect(parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toMatchObject({ workload: { operations: 3 } });
 });

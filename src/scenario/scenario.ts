@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../faults/fault.js';
-import type { Span } from '../node/span.js';
+import type { DurationDistribution } from '../node-api/duration.js';
 
 /** A scenario after validation: nothing left to look up, durations in nanoseconds, defaults filled in. */
 export interface Scenario {
@@ -16,16 +16,16 @@ export interface Scenario {
   /** The system's configuration, complete and checked against specs/<system>. */
   config: Record<string, unknown>;
   /** Exactly one of the two. */
-  workload?: Workload;
-  steps?: Step[];
-  finally?: FinalState[];
+  workload?: ScenarioWorkload;
+  steps?: ScenarioStep[];
+  finally?: ExpectedFinalState[];
   /** `inbox`: the longest time in ns that a simulated node leaves a message in its inbox. */
-  network: { delay: Span; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
+  network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
   faults: PlannedFault[];
   /** Checks to run; `named` false: they come from the spec's default list. */
   checks: { name: string; options: Record<string, unknown>; named: boolean }[];
-  expect: Expectation;
-  limits: Limits;
+  expect: ScenarioExpectation;
+  limits: ScenarioLimits;
   /** The document as parsed, for the history's header. */
   source: unknown;
 }
@@ -38,7 +38,7 @@ export interface PlannedNode {
 /** `where`: line:column of the command; absent where it does not come from the scenario. */
 export type NodeRun = { reference: true } | { mutant: string } | { command: string[]; where?: string };
 
-export interface Workload {
+export interface ScenarioWorkload {
   clients: number;
   /** Over all clients. */
   operations: number;
@@ -47,12 +47,12 @@ export interface Workload {
   /** Smallest and largest amount of a drawn operation. */
   amount: [number, number];
   /** Pause of a client between a completion and its next operation. */
-  think: Span;
+  think: DurationDistribution;
   /** How a client finds its node: one of its own (the i-th client at the i-th node), or another for each operation. */
   route: 'own' | 'any';
 }
 
-export type Step =
+export type ScenarioStep =
   | OperationStep
   | { together: OperationStep[] }
   | { until: 'settled' }
@@ -69,13 +69,13 @@ export interface OperationStep {
   after?: number;
   /** A name for it in messages. */
   as?: string;
-  expect?: Allowed[];
+  expect?: AllowedOutcome[];
   /** line:column of the step, for messages. */
   where: string;
 }
 
 /** One allowed outcome: a word (`ok`, `refused`, `fail`, `info`), or values of the result. */
-export type Allowed = { outcome: string } | { values: Record<string, ValueRule> };
+export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
 
 export type ValueRule =
   | { equals: string | number | boolean }
@@ -83,14 +83,14 @@ export type ValueRule =
   | { oneOf: (string | number)[] };
 
 /** Balances by account; accounts not named are free. */
-export interface FinalState {
+export interface ExpectedFinalState {
   balances: Record<string, ValueRule>;
   where: string;
 }
 
-export type Expectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
+export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
 
-export interface Limits {
+export interface ScenarioLimits {
   /** Nanoseconds without news before the system counts as settled. */
   quiet: number;
   /** The longest a run may take until it has settled. */

@@ -1,17 +1,21 @@
 import type { CycleCertificate, CycleEdge } from '../history/certificate.js';
-import { NOTHING, OUTCOME, UNKNOWN } from '../history/transactions.js';
-import { column, type Facts } from './facts.js';
+import { INITIAL_VERSION, TX_OUTCOME, UNKNOWN_VERSION } from '../history/transactions/model.js';
+import { filledInt32Array, type LogFacts } from './facts.js';
 
 /** Why a cycle contradicts nothing: the log does not show an edge, or the level allows it. */
-export function problemOfCycle(facts: Facts, { edges, lemmas = [] }: CycleCertificate) {
+export function checkCycleCertificate(facts: LogFacts, { edges, lemmas = [] }: CycleCertificate) {
   const { owner, version, versions, writer, found, prior, committed, key, session, isWrite } = facts;
   const { family, isFree, isStrong, isWeak, sessions, realTime } = facts.meaning;
   /** By version: where the run of versions begins in which it follows, NOTHING for the start; and its place in that. */
-  const [root, place, next] = [column(versions, UNKNOWN), column(versions, 0), column(versions, -1)];
+  const [root, place, next] = [
+    filledInt32Array(versions, UNKNOWN_VERSION),
+    filledInt32Array(versions, 0),
+    filledInt32Array(versions, -1),
+  ];
   for (const [v, old] of prior.entries()) next[old] = v;
   for (const [head, old] of prior.entries())
     for (let v = head, i = 0; old < 0 && v >= 0; v = next[v]!)
-      [root[v], place[v]] = [old === NOTHING ? old : head, i++];
+      [root[v], place[v]] = [old === INITIAL_VERSION ? old : head, i++];
   const wrong = [...lemmas, ...edges].find((edge, i) => !isEdge(edge, i));
   if (wrong !== undefined) return `nothing in the log shows that ${wrong.from} -${wrong.type}-> ${wrong.to}`;
   if (!isCircle(edges)) return 'its edges do not lead from each to the next, and back';
@@ -21,7 +25,7 @@ export function problemOfCycle(facts: Facts, { edges, lemmas = [] }: CycleCertif
   function isEdge({ from, to, type, by, shownBy, because = [] }: CycleEdge, before: number): boolean {
     if (from === to || committed[from] !== 1 || committed[to] !== 1) return false;
     if (type === 'so') return sessions && session[from] === session[to] && from < to;
-    const ended = facts.outcome[from] === OUTCOME.ok ? facts.completed[from]! : -1;
+    const ended = facts.outcome[from] === TX_OUTCOME.ok ? facts.completed[from]! : -1;
     if (type === 'rt') return realTime && ended >= 0 && ended < facts.invoked[to]!;
     const [a, b] = by ?? [-1, -1];
     if (owner[a] !== from || owner[b] !== to || key[a] !== key[b]) return false;
@@ -29,10 +33,11 @@ export function problemOfCycle(facts: Facts, { edges, lemmas = [] }: CycleCertif
     if (type === 'wr') return isWrite(a) && old >= 0 && found[b] === old;
     // Of two writers of a key, who has not seen the other's write commits before the other begins, from snapshot isolation up.
     const isFirst = isWrite(a) || (isStrong && facts.writesOf(from).some((op) => key[op] === key[b]));
-    if (!isWrite(b) || old < NOTHING || (type === 'ww' ? !isFirst : isWrite(a))) return false;
+    if (!isWrite(b) || old < INITIAL_VERSION || (type === 'ww' ? !isFirst : isWrite(a))) return false;
     // What follows a gap comes after all that is known from the start on.
     const [v, isOneRun] = [version[b]!, root[version[b]!] === root[old]];
-    if (old < 0 || prior[v] === old || (isOneRun ? place[v]! > place[old]! : root[old] === NOTHING)) return true;
+    if (old < 0 || prior[v] === old || (isOneRun ? place[v]! > place[old]! : root[old] === INITIAL_VERSION))
+      return true;
     // Were it the other way round, there would be an impossible circle.
     if (because.some((lemma) => lemma >= before || lemmas[lemma] === undefined)) return false;
     if (shownBy !== undefined && !(isWrite(a) && found[shownBy] === version[b])) return false;

@@ -1,17 +1,21 @@
-import { NOTHING, OUTCOME, UNKNOWN } from '../history/transactions.js';
-import { column, type Facts, NEVER } from './facts.js';
-import { lastSeen } from './sight.js';
+import { INITIAL_VERSION, TX_OUTCOME, UNKNOWN_VERSION } from '../history/transactions/model.js';
+import { filledInt32Array, type LogFacts, NEVER } from './facts.js';
+import { findLastVisibleWriters } from './visibility.js';
 
 /**
  * Why an order of commits does not explain what was read: a read finds another version than the last that its transaction
  * sees. From `prefix` up, that sees all before its begin. `begins`: by transaction, how many commits stand before that;
  * without, it begins as early as it can, `serializable` where it commits.
  */
-export function problemOfOrder(facts: Facts, order: readonly number[], begins?: Int32Array) {
+export function checkCommitOrder(facts: LogFacts, order: readonly number[], begins?: Int32Array) {
   const { count, outcome, session, invoked, completed, key, keys, version, versions, writer, prior, found } = facts;
   const { family, isWeak, isFree, sessions, realTime } = facts.meaning;
   let problem: string | undefined;
-  const [at, earliest, lastOf] = [column(count, -1), column(count, 0), column(facts.sessions, -1)];
+  const [at, earliest, lastOf] = [
+    filledInt32Array(count, -1),
+    filledInt32Array(count, 0),
+    filledInt32Array(facts.sessions, -1),
+  ];
   for (const [i, t] of order.entries()) at[t] = i;
   const after = (t: number, place: number, why: string) => {
     if (place >= (begins ?? at)[t]!)
@@ -24,18 +28,21 @@ export function problemOfOrder(facts: Facts, order: readonly number[], begins?: 
     after(t, lastOf[session[t]!]!, 'it is the later one of a session');
     lastOf[session[t]!] = at[t]!;
     for (; realTime && completed[ended]! >= 0 && completed[ended]! < invoked[t]!; ended++)
-      if (outcome[ended] === OUTCOME.ok) latest = Math.max(latest, at[ended]!);
+      if (outcome[ended] === TX_OUTCOME.ok) latest = Math.max(latest, at[ended]!);
     after(t, latest, 'that had ended before it was invoked');
   }
   /** By version, and after those by key for its start: where in the order it was made, and replaced. */
-  const [made, replaced] = [column(versions + keys, NEVER).fill(-1, versions), column(versions + keys, NEVER)];
+  const [made, replaced] = [
+    filledInt32Array(versions + keys, NEVER).fill(-1, versions),
+    filledInt32Array(versions + keys, NEVER),
+  ];
   /** By key: the last version, and who made it. */
-  const [last, by] = [Int32Array.from({ length: keys }, (_, k) => versions + k), column(keys, -1)];
+  const [last, by] = [Int32Array.from({ length: keys }, (_, k) => versions + k), filledInt32Array(keys, -1)];
   for (const [i, t] of order.entries()) {
     for (const op of facts.writesOf(t)) {
       const [k, v] = [key[op]!, version[op]!];
-      const [old, told] = [last[k]!, prior[v] ?? UNKNOWN];
-      const isNext = told === UNKNOWN || told === (old < versions ? old : NOTHING);
+      const [old, told] = [last[k]!, prior[v] ?? UNKNOWN_VERSION];
+      const isNext = told === UNKNOWN_VERSION || told === (old < versions ? old : INITIAL_VERSION);
       if (!isNext || (v >= 0 && writer[v] !== op))
         problem ??= `transaction ${t} did not replace the version of ${facts.keyName(k)} before it in the order`;
       if (family === 'snapshot-isolation' && by[k] !== i) after(t, by[k]!, `both write ${facts.keyName(k)}`);
@@ -43,9 +50,9 @@ export function problemOfOrder(facts: Facts, order: readonly number[], begins?: 
     }
   }
   // What contradicts its own transaction was made NEVER.
-  const from = found.map((v, op) => (v === NOTHING ? versions + key[op]! : v));
+  const from = found.map((v, op) => (v === INITIAL_VERSION ? versions + key[op]! : v));
   const [source, end] = [from.map((v) => made[v] ?? NEVER), from.map((v) => replaced[v] ?? NEVER)];
-  const seen = isWeak && !isFree ? lastSeen(facts, order, source, end) : source;
+  const seen = isWeak && !isFree ? findLastVisibleWriters(facts, order, source, end) : source;
   for (const [i, t] of order.entries()) {
     const reads = facts.readsOf(t);
     for (const op of reads) if (source[op]! < i) after(t, source[op]!, 'it reads from that');

@@ -1,10 +1,10 @@
-import { LEVELS, type Level } from '../../checkers/transactions/levels.js';
-import { randomTransactions } from '../../checkers/transactions/random-transactions.fixture.js';
-import { allows } from '../../checkers/transactions/twin.fixture.js';
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../checkers/serializability/levels.js';
+import { isAllowedByBruteForce } from '../../test/support/transactions/brute-force.js';
+import { randomTransactions } from '../../test/support/transactions/random-transactions.js';
 import type { Certificate, CycleEdge } from '../history/certificate.js';
 import { createTransactionsBuilder } from '../history/transactions/builder.js';
-import { OUTCOME, type Transactions } from '../history/transactions.js';
-import { whyRefused } from './verify.js';
+import { type Transactions, TX_OUTCOME } from '../history/transactions/model.js';
+import { findCertificateFlaw } from './verify.js';
 
 type Model = Transactions['model'];
 
@@ -12,20 +12,20 @@ type Model = Transactions['model'];
  * A log of transactions in the order of their ends, "c1 ok 0-3: w x 1, r y [2 3]": session, outcome, rows of invoke and
  * completion, operations. A read of `-` found nothing, of `?` is not known; "w x 2>1" replaced version 1.
  */
-function log(model: Model, ...lines: string[]): Transactions {
-  const builder = createTransactionsBuilder(model, { hasRealTime: true, sessionsCount: false });
+function parseLog(model: Model, ...lines: string[]): Transactions {
+  const builder = createTransactionsBuilder(model, { hasRealTime: true, enforcesSessionOrder: false });
   for (const line of lines) {
     const [, session, outcome, invoked, completed, rest] = /^c(\d+) (\w+) (\d+)-(\d*): (.*)$/.exec(line)!;
     const end = completed === '' ? -1 : Number(completed);
-    builder.begin(Number(session), OUTCOME[outcome as 'ok'], Number(invoked), end);
+    builder.begin(Number(session), TX_OUTCOME[outcome as 'ok'], Number(invoked), end);
     for (const operation of rest!.split(', ')) {
       const [, kind, key, value] = /^([rw]) (\w+) (.*)$/.exec(operation)!;
-      const known = (text: string | undefined) =>
+      const parseValue = (text: string | undefined) =>
         text === undefined || text === '?' ? undefined : text === '-' ? null : Number(text);
       const [made, replaced] = value!.split('>');
-      if (kind === 'w') builder.write(key!, known(made) ?? undefined, known(replaced));
+      if (kind === 'w') builder.write(key!, parseValue(made) ?? undefined, parseValue(replaced));
       else if (value!.startsWith('[')) builder.readList(key!, (value!.match(/\d+/g) ?? []).map(Number));
-      else builder.read(key!, known(value));
+      else builder.read(key!, parseValue(value));
     }
     builder.end();
   }
@@ -48,7 +48,7 @@ const pair = (level: string, anomaly: string, ...operations: number[]): Certific
 });
 
 describe('an order', () => {
-  const lists = log(
+  const lists = parseLog(
     'append',
     'c0 ok 0-1: w x 1',
     'c1 ok 2-3: w x 2, r x [1 2]',
@@ -58,9 +58,9 @@ describe('an order', () => {
   );
 
   test('explains every read, as far as time and sessions are free', () => {
-    expect(whyRefused(order('serializable', 0, 3, 1), lists)).toBeUndefined();
-    expect(whyRefused(order('strong-session-serializable', 4, 0, 3, 1), lists)).toBeUndefined();
-    expect(whyRefused(order('strict-serializable', 0, 3, 1), lists)).toEqual(
+    expect(findCertificateFlaw(order('serializable', 0, 3, 1), lists)).toBeUndefined();
+    expect(findCertificateFlaw(order('strong-session-serializable', 4, 0, 3, 1), lists)).toBeUndefined();
+    expect(findCertificateFlaw(order('strict-serializable', 0, 3, 1), lists)).toEqual(
       'transaction 3 begins before transaction 1 commits: that had ended before it was invoked',
     );
   });
@@ -73,32 +73,32 @@ describe('an order', () => {
     [[0, 3, 1, 0], 'transaction 0 is in it twice, or not in the log'],
     [[0, 3, 1, 2], 'transaction 2 failed and is in it'],
   ])('%j is none', (transactions, why) => {
-    expect(whyRefused(order('serializable', ...transactions), lists)).toEqual(why);
+    expect(findCertificateFlaw(order('serializable', ...transactions), lists)).toEqual(why);
   });
 
   test('versions follow the ones that they replaced; an unanswered write may be the one between', () => {
-    const versions = log(
+    const versions = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>-',
       'c2 ok 4-5: w x 3>2',
       'c1 ok 6-7: r x 3',
       'c3 info 2-: w x ?>?',
     );
-    expect(whyRefused(order('strict-serializable', 0, 3, 1, 2), versions)).toBeUndefined();
+    expect(findCertificateFlaw(order('strict-serializable', 0, 3, 1, 2), versions)).toBeUndefined();
     const other = 'transaction 1 did not replace the version of x before it in the order';
-    expect(whyRefused(order('serializable', 0, 1, 2, 3), versions)).toEqual(other);
-    expect(whyRefused(order('serializable', 3, 0, 1, 2), versions)).toEqual(
+    expect(findCertificateFlaw(order('serializable', 0, 1, 2, 3), versions)).toEqual(other);
+    expect(findCertificateFlaw(order('serializable', 3, 0, 1, 2), versions)).toEqual(
       'transaction 0 did not replace the version of x before it in the order',
     );
   });
 });
 
 describe('begins and commits', () => {
-  const skew = log('register', 'c0 ok 0-2: r x -, w y 1', 'c1 ok 1-3: r y -, w x 2', 'c0 ok 4-5: r x 2, w x 3');
+  const skew = parseLog('register', 'c0 ok 0-2: r x -, w y 1', 'c1 ok 1-3: r y -, w x 2', 'c0 ok 4-5: r x 2, w x 3');
 
   test('each reads what was committed at its begin', () => {
-    expect(whyRefused(points('strict-snapshot-isolation', 0, 2, 1, 3, 4, 5), skew)).toBeUndefined();
-    expect(whyRefused(points('serializable', 0, 2, 1, 3, 4, 5), skew)).toEqual(
+    expect(findCertificateFlaw(points('strict-snapshot-isolation', 0, 2, 1, 3, 4, 5), skew)).toBeUndefined();
+    expect(findCertificateFlaw(points('serializable', 0, 2, 1, 3, 4, 5), skew)).toEqual(
       'transaction 1 reads y = nothing, which is not the last of it that it sees',
     );
   });
@@ -111,12 +111,12 @@ describe('begins and commits', () => {
     [[0, 2, 1, 3, 4], 'something begins twice, or does not commit'],
     [[2, 3, 4, 5], 'transaction 0 is ok and not in it'],
   ])('%j are none', (list, why) => {
-    expect(whyRefused(points('snapshot-isolation', ...list), skew)).toEqual(why);
+    expect(findCertificateFlaw(points('snapshot-isolation', ...list), skew)).toEqual(why);
   });
 });
 
 describe('an order of commits', () => {
-  const fork = log(
+  const fork = parseLog(
     'append',
     'c0 ok 0-1: w x 1',
     'c1 ok 2-3: w y 2',
@@ -124,45 +124,52 @@ describe('an order of commits', () => {
     'c3 ok 6-7: r x [], r y [2]',
     'c3 ok 8-9: r x [1], r y [2]',
   );
-  const fractured = log('register', 'c0 ok 0-1: w x 1, w y 2', 'c1 ok 2-3: r x 1, r y -', 'c1 ok 4-5: r x -');
+  const fractured = parseLog('register', 'c0 ok 0-1: w x 1, w y 2', 'c1 ok 2-3: r x 1, r y -', 'c1 ok 4-5: r x -');
 
   test('a long fork is causal and no prefix', () => {
-    expect(whyRefused(commits('causal', 0, 1, 2, 3, 4), fork)).toBeUndefined();
+    expect(findCertificateFlaw(commits('causal', 0, 1, 2, 3, 4), fork)).toBeUndefined();
     const old = 'transaction 3 reads x = nothing, which is not the last of it that it sees';
-    expect(whyRefused(commits('prefix', 0, 1, 2, 3, 4), fork)).toEqual(old);
-    expect(whyRefused(commits('serializable', 0, 1, 2, 3, 4), fork)).toEqual(
+    expect(findCertificateFlaw(commits('prefix', 0, 1, 2, 3, 4), fork)).toEqual(old);
+    expect(findCertificateFlaw(commits('serializable', 0, 1, 2, 3, 4), fork)).toEqual(
       'transaction 2 reads y = nothing, which is not the last of it that it sees',
     );
   });
 
   test('half of a transaction is no read-atomic, and where sessions count no read-committed of registers', () => {
     const seen = 'transaction 1 reads y = nothing, which is not the last of it that it sees';
-    expect(whyRefused(commits('read-atomic', 0, 1, 2), fractured)).toEqual(seen);
-    const counting = { ...fractured, sessionsCount: true };
-    expect(whyRefused(commits('read-committed', 0, 1, 2), counting)).toEqual(seen);
-    expect(whyRefused(commits('read-committed', 0, 1, 2), fractured)).toBeUndefined();
+    expect(findCertificateFlaw(commits('read-atomic', 0, 1, 2), fractured)).toEqual(seen);
+    const withSessions = { ...fractured, enforcesSessionOrder: true };
+    expect(findCertificateFlaw(commits('read-committed', 0, 1, 2), withSessions)).toEqual(seen);
+    expect(findCertificateFlaw(commits('read-committed', 0, 1, 2), fractured)).toBeUndefined();
   });
 
   test('what a session has seen counts at causal', () => {
-    const back = log('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: r x 1', 'c1 ok 4-5: r x -');
-    expect(whyRefused(commits('read-atomic', 0, 1, 2), back)).toBeUndefined();
-    expect(whyRefused(commits('causal', 0, 1, 2), back)).toEqual(
+    const back = parseLog('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: r x 1', 'c1 ok 4-5: r x -');
+    expect(findCertificateFlaw(commits('read-atomic', 0, 1, 2), back)).toBeUndefined();
+    expect(findCertificateFlaw(commits('causal', 0, 1, 2), back)).toEqual(
       'transaction 2 reads x = nothing, which is not the last of it that it sees',
     );
-    expect(whyRefused(commits('causal', 0, 2, 1), back)).toEqual(
+    expect(findCertificateFlaw(commits('causal', 0, 2, 1), back)).toEqual(
       'transaction 2 begins before transaction 1 commits: it is the later one of a session',
     );
   });
 });
 
 describe('a cycle', () => {
-  const skew = log('append', 'c0 ok 0-2: r x [], w y 1', 'c1 ok 1-3: r y [], w x 2', 'c0 ok 4-5: r x [2], r y [1]');
+  const skew = parseLog(
+    'append',
+    'c0 ok 0-2: r x [], w y 1',
+    'c1 ok 1-3: r y [], w x 2',
+    'c0 ok 4-5: r x [2], r y [1]',
+  );
   const rw = (from: number, to: number, ...by: [number, number]): CycleEdge => ({ from, to, type: 'rw', by });
   const edges = [rw(0, 1, 0, 3), rw(1, 0, 2, 1)];
 
   test('write skew contradicts serializable, and no less', () => {
-    expect(whyRefused(cycle('serializable', ...edges), skew)).toBeUndefined();
-    expect(whyRefused(cycle('snapshot-isolation', ...edges), skew)).toEqual('the level allows a cycle of rw, rw');
+    expect(findCertificateFlaw(cycle('serializable', ...edges), skew)).toBeUndefined();
+    expect(findCertificateFlaw(cycle('snapshot-isolation', ...edges), skew)).toEqual(
+      'the level allows a cycle of rw, rw',
+    );
   });
 
   test.each<[string, CycleEdge[], string]>([
@@ -182,11 +189,11 @@ describe('a cycle', () => {
     ],
     ['the same to and fro', [rw(0, 0, 0, 1)], 'nothing in the log shows that 0 -rw-> 0'],
   ])('%s', (_, list, why) => {
-    expect(whyRefused(cycle('serializable', ...list), skew)).toEqual(why);
+    expect(findCertificateFlaw(cycle('serializable', ...list), skew)).toEqual(why);
   });
 
   test('an order of registers needs what forces it', () => {
-    const registers = log(
+    const registers = parseLog(
       'register',
       'c0 ok 0-1: w x 1',
       'c1 ok 2-3: w x 2, w y 3',
@@ -200,40 +207,44 @@ describe('a cycle', () => {
     const forced: CycleEdge = { from: 1, to: 0, type: 'ww', by: [1, 0], shownBy: 4, because: [0] };
     const old: CycleEdge = { from: 0, to: 1, type: 'ww', by: [0, 1], shownBy: 8, because: [1, 2] };
     const claim = (level: string, ...edges: CycleEdge[]): Certificate => ({ kind: 'cycle', level, edges, lemmas });
-    expect(whyRefused(claim('causal', forced, old), registers)).toBeUndefined();
-    expect(whyRefused(claim('read-atomic', forced, old), registers)).toEqual('nothing in the log shows that 0 -ww-> 1');
+    expect(findCertificateFlaw(claim('causal', forced, old), registers)).toBeUndefined();
+    expect(findCertificateFlaw(claim('read-atomic', forced, old), registers)).toEqual(
+      'nothing in the log shows that 0 -ww-> 1',
+    );
     for (const because of [undefined, [], [1], [3], [-1]]) {
       const other = { ...forced, because } as CycleEdge;
-      expect(whyRefused(claim('causal', other, old), registers)).toEqual('nothing in the log shows that 1 -ww-> 0');
+      expect(findCertificateFlaw(claim('causal', other, old), registers)).toEqual(
+        'nothing in the log shows that 1 -ww-> 0',
+      );
     }
   });
 
   test('a lemma rests on lemmas before it alone', () => {
-    const registers = log('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: w x 2');
+    const registers = parseLog('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: w x 2');
     const lemmas: CycleEdge[] = [
       { from: 0, to: 1, type: 'ww', by: [0, 1], because: [1] },
       { from: 0, to: 1, type: 'ww', by: [0, 1], because: [0] },
     ];
     const certificate: Certificate = { kind: 'cycle', level: 'serializable', edges: lemmas.slice(1), lemmas };
-    expect(whyRefused(certificate, registers)).toEqual('nothing in the log shows that 0 -ww-> 1');
+    expect(findCertificateFlaw(certificate, registers)).toEqual('nothing in the log shows that 0 -ww-> 1');
   });
 
   test('from snapshot isolation up, who changed what another changed unseen was first', () => {
-    const both = log('append', 'c0 ok 0-2: r x [], w x 1', 'c1 ok 1-3: r x [], w x 2');
+    const both = parseLog('append', 'c0 ok 0-2: r x [], w x 1', 'c1 ok 1-3: r x [], w x 2');
     const edges: CycleEdge[] = [
       { from: 0, to: 1, type: 'rw', by: [0, 3] },
       { from: 1, to: 0, type: 'ww', by: [2, 1] },
     ];
-    expect(whyRefused(cycle('snapshot-isolation', ...edges), both)).toBeUndefined();
-    expect(whyRefused(cycle('prefix', ...edges), both)).toEqual('nothing in the log shows that 1 -ww-> 0');
-    expect(whyRefused(cycle('snapshot-isolation', edges[0]!, { ...edges[1]!, type: 'rw' }), both)).toEqual(
+    expect(findCertificateFlaw(cycle('snapshot-isolation', ...edges), both)).toBeUndefined();
+    expect(findCertificateFlaw(cycle('prefix', ...edges), both)).toEqual('nothing in the log shows that 1 -ww-> 0');
+    expect(findCertificateFlaw(cycle('snapshot-isolation', edges[0]!, { ...edges[1]!, type: 'rw' }), both)).toEqual(
       'the level allows a cycle of rw, rw',
     );
   });
 });
 
 describe('a pair', () => {
-  const lists = log(
+  const lists = parseLog(
     'append',
     'c0 fail 0-1: w x 1',
     'c1 ok 2-3: w y 2, w y 3',
@@ -244,16 +255,16 @@ describe('a pair', () => {
   );
 
   test('of two versions that nobody made and one write that nobody was told of, neither is thin air for certain', () => {
-    const versions = log('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r x 2', 'c2 info 4-: w x ?>?');
-    const one = log('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r y 2', 'c2 info 4-: w x ?>?');
-    expect(whyRefused(pair('serializable', 'thin-air', 0), versions)).toEqual(expect.any(String));
-    expect(whyRefused(pair('serializable', 'thin-air', 1), versions)).toEqual(expect.any(String));
-    expect(whyRefused(pair('serializable', 'thin-air', 0), one)).toEqual(expect.any(String));
-    expect(whyRefused(pair('serializable', 'thin-air', 1), one)).toBeUndefined();
+    const versions = parseLog('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r x 2', 'c2 info 4-: w x ?>?');
+    const one = parseLog('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r y 2', 'c2 info 4-: w x ?>?');
+    expect(findCertificateFlaw(pair('serializable', 'thin-air', 0), versions)).toEqual(expect.any(String));
+    expect(findCertificateFlaw(pair('serializable', 'thin-air', 1), versions)).toEqual(expect.any(String));
+    expect(findCertificateFlaw(pair('serializable', 'thin-air', 0), one)).toEqual(expect.any(String));
+    expect(findCertificateFlaw(pair('serializable', 'thin-air', 1), one)).toBeUndefined();
   });
 
   test('versions in a circle, of one or of two', () => {
-    const circle = log(
+    const circle = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>1',
       'c1 ok 2-3: w x 2>3',
@@ -261,14 +272,16 @@ describe('a pair', () => {
       'c3 ok 6-7: w x ?>?',
     );
     for (const operations of [[0], [1, 2], [2, 1]])
-      expect(whyRefused(pair('serializable', 'incompatible-order', ...operations), circle)).toBeUndefined();
+      expect(findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), circle)).toBeUndefined();
     for (const operations of [[1], [2], [3]])
-      expect(whyRefused(pair('serializable', 'incompatible-order', ...operations), circle)).toEqual(expect.any(String));
+      expect(findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), circle)).toEqual(
+        expect.any(String),
+      );
   });
 
   test('an append and a list that has it are no incompatible order', () => {
-    const appended = log('append', 'c0 ok 0-1: w x 1, w x 2', 'c1 ok 2-3: r x [1 2]');
-    expect(whyRefused(pair('serializable', 'incompatible-order', 1, 2), appended)).toEqual(expect.any(String));
+    const appended = parseLog('append', 'c0 ok 0-1: w x 1, w x 2', 'c1 ok 2-3: r x [1 2]');
+    expect(findCertificateFlaw(pair('serializable', 'incompatible-order', 1, 2), appended)).toEqual(expect.any(String));
   });
 
   test.each<[string, number[], number[], string]>([
@@ -279,23 +292,25 @@ describe('a pair', () => {
     ['thin-air', [8], [4], '2'],
     ['incompatible-order', [8, 9], [3], '2'],
   ])('%s', (anomaly, right, other, order) => {
-    expect(whyRefused(pair('read-committed', anomaly, ...right), lists)).toBeUndefined();
-    expect(whyRefused(pair('read-committed', anomaly, ...other), lists)).toEqual(`the order ${order} will do`);
+    expect(findCertificateFlaw(pair('read-committed', anomaly, ...right), lists)).toBeUndefined();
+    expect(findCertificateFlaw(pair('read-committed', anomaly, ...other), lists)).toEqual(`the order ${order} will do`);
   });
 
   test('two that replace one version, and one that reads two', () => {
-    const versions = log(
+    const versions = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>-',
       'c1 ok 2-3: w x 2>1',
       'c2 ok 4-5: w x 3>1',
       'c3 ok 6-7: r x 1, r x 2',
     );
-    expect(whyRefused(pair('serializable', 'lost-update', 0, 1, 2), versions)).toBeUndefined();
-    expect(whyRefused(pair('serializable', 'lost-update', 1, 2), versions)).toEqual('the order 1, 2 will do');
-    expect(whyRefused(pair('serializable', 'lost-update', 0, 1), versions)).toEqual(expect.any(String));
-    expect(whyRefused(pair('read-atomic', 'non-repeatable-read', 3, 4, 0, 1), versions)).toBeUndefined();
-    expect(whyRefused(pair('read-committed', 'non-repeatable-read', 3, 4, 0, 1), versions)).toEqual(expect.any(String));
+    expect(findCertificateFlaw(pair('serializable', 'lost-update', 0, 1, 2), versions)).toBeUndefined();
+    expect(findCertificateFlaw(pair('serializable', 'lost-update', 1, 2), versions)).toEqual('the order 1, 2 will do');
+    expect(findCertificateFlaw(pair('serializable', 'lost-update', 0, 1), versions)).toEqual(expect.any(String));
+    expect(findCertificateFlaw(pair('read-atomic', 'non-repeatable-read', 3, 4, 0, 1), versions)).toBeUndefined();
+    expect(findCertificateFlaw(pair('read-committed', 'non-repeatable-read', 3, 4, 0, 1), versions)).toEqual(
+      expect.any(String),
+    );
   });
 });
 
@@ -312,11 +327,11 @@ describe('a part of which every order is tried', () => {
         sessionsCount: seed % 3 === 0,
       };
       const all = randomTransactions(seed, shape);
-      const transactions = Array.from(all.outcome, (_, t) => t).filter((t) => all.outcome[t] !== OUTCOME.fail);
-      for (const level of Object.keys(LEVELS) as Level[]) {
-        const answer = whyRefused({ kind: 'exhausted', level, transactions }, all);
+      const transactions = Array.from(all.outcome, (_, t) => t).filter((t) => all.outcome[t] !== TX_OUTCOME.fail);
+      for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[]) {
+        const answer = findCertificateFlaw({ kind: 'exhausted', level, transactions }, all);
         if (answer !== undefined && !answer.startsWith('the order')) continue;
-        const isAllowed = allows(all, level);
+        const isAllowed = isAllowedByBruteForce(all, level);
         expect({ seed, level, noneWillDo: answer === undefined }).toEqual({ seed, level, noneWillDo: !isAllowed });
         answers[isAllowed ? 'allowed' : 'agree']++;
       }
@@ -325,27 +340,27 @@ describe('a part of which every order is tried', () => {
   });
 
   test('it must be small, and what others wrote does not count', () => {
-    const lists = log(
+    const lists = parseLog(
       'append',
       'c0 ok 0-1: w x 1',
       'c1 ok 2-3: r x [1]',
       ...Array.from({ length: 10 }, (_, i) => `c2 ok ${4 + 2 * i}-${5 + 2 * i}: w y ${i}`),
     );
     const part = (...transactions: number[]) =>
-      whyRefused({ kind: 'exhausted', level: 'serializable', transactions }, lists);
+      findCertificateFlaw({ kind: 'exhausted', level: 'serializable', transactions }, lists);
     expect(part(1)).toEqual('the order 1 will do');
     expect(part(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)).toEqual('it has more than 10 transactions');
     expect(part(0, 1)).toEqual('the order 0, 1 will do');
   });
 });
 
-const ONE = log('append', 'c0 ok 0-1: w x 1, r x [1]');
+const ONE = parseLog('append', 'c0 ok 0-1: w x 1, r x [1]');
 
 test.each<[string, Certificate, string]>([
   ['another level', order('linearizable', 0), 'there is no level "linearizable"'],
   ['a weak level made strong', order('strict-causal', 0), 'there is no level "strict-causal"'],
 ])('of no meaning: %s', (_, certificate, message) => {
-  expect(whyRefused(certificate, ONE)).toEqual(message);
+  expect(findCertificateFlaw(certificate, ONE)).toEqual(message);
 });
 
 test.each<[string, Certificate]>([
@@ -358,5 +373,5 @@ test.each<[string, Certificate]>([
   ['operations of a pair', pair('serializable', 'G1a', 7, 8)],
   ['an operation of a pair', pair('serializable', 'incompatible-order', 1, 9)],
 ])('of something beyond the log: %s', (_, certificate) => {
-  expect(whyRefused(certificate, ONE)).toEqual(expect.any(String));
+  expect(findCertificateFlaw(certificate, ONE)).toEqual(expect.any(String));
 });

@@ -1,18 +1,18 @@
-import { NOTHING, type Transactions, UNKNOWN } from '../transactions.js';
 import {
-  addElement,
-  addRead,
-  addWrite,
-  beginList,
+  addDraftRead,
+  addDraftWrite,
+  addListElement,
+  beginListRead,
   beginTransaction,
-  createDraft,
-  type Duplicate,
-  endList,
+  createTransactionsDraft,
+  type DuplicateWrite,
+  endListRead,
   endTransaction,
-  finishDraft,
+  finishTransactionsDraft,
 } from './draft.js';
-import { type Scalar, tokenOf } from './tokens.js';
-import { keyOf, versionOf } from './versions.js';
+import { INITIAL_VERSION, type Transactions, UNKNOWN_VERSION } from './model.js';
+import { type LogScalar, tokenOf } from './tokens.js';
+import { internKey, internVersion } from './version-table.js';
 
 /** Collects transactions one by one. A value `null` is the key as it was at the start, `undefined` is not known. */
 export interface TransactionsBuilder {
@@ -22,59 +22,59 @@ export interface TransactionsBuilder {
    */
   begin(session: number, outcome: number, invoked: number, completed: number): void;
   /** A read. Where the model is `append`, only of what is not known. */
-  read(key: Scalar, value: Scalar | null | undefined): void;
+  read(key: LogScalar, value: LogScalar | null | undefined): void;
   /** `append`: a read of a whole list. */
-  readList(key: Scalar, values: readonly Scalar[]): void;
+  readList(key: LogScalar, values: readonly LogScalar[]): void;
   /** A write; `versioned`: of the version `value`, in place of the version `replaced`. */
-  write(key: Scalar, value: Scalar | undefined, replaced?: Scalar | null): void;
+  write(key: LogScalar, value: LogScalar | undefined, replaced?: LogScalar | null): void;
   end(): void;
   /** The first write, by whatever transaction, of a value of a key that had been written before; not if `versioned`. */
-  duplicate(): Duplicate | undefined;
+  duplicate(): DuplicateWrite | undefined;
   done(): Transactions;
 }
 
 export function createTransactionsBuilder(
   model: Transactions['model'],
-  tells: Pick<Transactions, 'hasRealTime' | 'sessionsCount'>,
+  ordering: Pick<Transactions, 'hasRealTime' | 'enforcesSessionOrder'>,
 ): TransactionsBuilder {
-  const draft = createDraft(model);
+  const draft = createTransactionsDraft(model);
   const { versions } = draft;
-  const key = (name: Scalar) => keyOf(versions, tokenOf(versions.tokens, name));
+  const keyIdOf = (name: LogScalar) => internKey(versions, tokenOf(versions.tokens, name));
   let last = 0;
 
-  function version(at: number, value: Scalar | null | undefined): number {
-    if (value === undefined) return UNKNOWN;
-    return value === null ? NOTHING : versionOf(versions, at, tokenOf(versions.tokens, value));
+  function versionIdOf(keyId: number, value: LogScalar | null | undefined): number {
+    if (value === undefined) return UNKNOWN_VERSION;
+    return value === null ? INITIAL_VERSION : internVersion(versions, keyId, tokenOf(versions.tokens, value));
   }
 
   return {
     begin(session, outcome, invoked, completed) {
-      const place = completed < 0 ? Infinity : completed;
-      if (place < last)
+      const completionOrder = completed < 0 ? Infinity : completed;
+      if (completionOrder < last)
         throw new Error(`transactions come in the order of completion: ${completed} came after ${last}`);
-      last = place;
+      last = completionOrder;
       beginTransaction(draft, session, outcome, invoked, completed);
     },
     read(name, value) {
       if (model === 'append' && value !== undefined) throw new Error('a list is read by readList');
-      const at = key(name);
-      addRead(draft, at, version(at, value));
+      const keyId = keyIdOf(name);
+      addDraftRead(draft, keyId, versionIdOf(keyId, value));
     },
     readList(name, values) {
       if (model !== 'append') throw new Error(`there are no lists in the model ${model}`);
-      beginList(draft, key(name));
-      for (const value of values) addElement(draft, tokenOf(versions.tokens, value));
-      endList(draft);
+      beginListRead(draft, keyIdOf(name));
+      for (const value of values) addListElement(draft, tokenOf(versions.tokens, value));
+      endListRead(draft);
     },
     write(name, value, replaced) {
       if (model !== 'versioned' && value === undefined) throw new Error(`a write has a value in the model ${model}`);
-      const at = key(name);
+      const keyId = keyIdOf(name);
       // The replaced version first: it is the older one.
-      const before = version(at, replaced);
-      addWrite(draft, at, version(at, value), before);
+      const replacedVersion = versionIdOf(keyId, replaced);
+      addDraftWrite(draft, keyId, versionIdOf(keyId, value), replacedVersion);
     },
     end: () => endTransaction(draft),
     duplicate: () => draft.duplicate,
-    done: () => finishDraft(draft, tells),
+    done: () => finishTransactionsDraft(draft, ordering),
   };
 }

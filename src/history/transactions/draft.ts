@@ -1,15 +1,21 @@
-import { MICRO, NOTHING, type Transactions, UNKNOWN } from '../transactions.js';
-import { nameSoleWriters } from './sole-writers.js';
-import type { Token } from './tokens.js';
-import { createVersions, keyName, type Versions, valueName, versionOf } from './versions.js';
+import { INITIAL_VERSION, MICRO_OP, type Transactions, UNKNOWN_VERSION } from './model.js';
+import { inferSoleWriters } from './sole-writers.js';
+import type { ValueToken } from './tokens.js';
+import {
+  createVersionTable,
+  formatKey,
+  formatVersionValue,
+  internVersion,
+  type VersionTable,
+} from './version-table.js';
 
 /**
  * Transactions in the making: columns that grow. A record for functions to work on, for readers that add millions;
  * createTransactionsBuilder is the same for people.
  */
-export interface Draft {
+export interface TransactionsDraft {
   readonly model: Transactions['model'];
-  readonly versions: Versions;
+  readonly versions: VersionTable;
   count: number;
   outcome: Uint8Array;
   invoked: Int32Array;
@@ -31,22 +37,22 @@ export interface Draft {
   longestAt: Int32Array;
   longest: Int32Array;
   /** The first write of something that had been written before. */
-  duplicate: Duplicate | undefined;
+  duplicate: DuplicateWrite | undefined;
 }
 
 /** Two writes of one value of a key; the numbers of their transactions (which may be equal). */
-export interface Duplicate {
+export interface DuplicateWrite {
   key: string;
   value: string;
   first: number;
   second: number;
 }
 
-export function createDraft(model: Transactions['model']): Draft {
+export function createTransactionsDraft(model: Transactions['model']): TransactionsDraft {
   const isAppend = model === 'append';
   return {
     model,
-    versions: createVersions(),
+    versions: createVersionTable(),
     count: 0,
     outcome: new Uint8Array(256),
     invoked: new Int32Array(256),
@@ -71,7 +77,7 @@ export function createDraft(model: Transactions['model']): Draft {
 
 /** Begins the next transaction; they come in the order of their completions, those that never ended (-1) last. */
 export function beginTransaction(
-  draft: Draft,
+  draft: TransactionsDraft,
   session: number,
   outcome: number,
   invoked: number,
@@ -88,54 +94,55 @@ export function beginTransaction(
 }
 
 /** A read of the version, of NOTHING or of what is UNKNOWN; of a list, see beginList. */
-export function addRead(draft: Draft, key: number, version: number): void {
-  addOperation(draft, MICRO.read, key, version);
+export function addDraftRead(draft: TransactionsDraft, key: number, version: number): void {
+  addOperation(draft, MICRO_OP.read, key, version);
 }
 
 /** A write of the version (UNKNOWN only if versioned), which replaced another one. Notes a write of what was written before. */
-export function addWrite(draft: Draft, key: number, version: number, replaced: number): void {
-  addOperation(draft, MICRO.write, key, version);
+export function addDraftWrite(draft: TransactionsDraft, key: number, version: number, replaced: number): void {
+  addOperation(draft, MICRO_OP.write, key, version);
   if (draft.model === 'versioned') {
     draft.replaced[draft.operations - 1] = replaced;
     return;
   }
   if (version >= draft.writer.length) {
-    draft.writer = larger(draft.writer, Math.max(version + 1, draft.writer.length * 2));
+    draft.writer = growColumn(draft.writer, Math.max(version + 1, draft.writer.length * 2));
   }
-  const before = draft.writer[version]!;
-  if (before === 0) draft.writer[version] = draft.count;
+  const previousWriter = draft.writer[version]!;
+  if (previousWriter === 0) draft.writer[version] = draft.count;
   else if (draft.duplicate === undefined) {
-    const names = { key: keyName(draft.versions, key), value: valueName(draft.versions, version) };
-    draft.duplicate = { ...names, first: before - 1, second: draft.count - 1 };
+    const names = { key: formatKey(draft.versions, key), value: formatVersionValue(draft.versions, version) };
+    draft.duplicate = { ...names, first: previousWriter - 1, second: draft.count - 1 };
   }
 }
 
 /** A read of a list, whose elements follow by addElement. */
-export function beginList(draft: Draft, key: number): void {
-  addOperation(draft, MICRO.read, key, NOTHING);
+export function beginListRead(draft: TransactionsDraft, key: number): void {
+  addOperation(draft, MICRO_OP.read, key, INITIAL_VERSION);
   if (key >= draft.longest.length) {
     const capacity = Math.max(key + 1, draft.longest.length * 2);
-    draft.longest = larger(draft.longest, capacity);
-    draft.longestAt = larger(draft.longestAt, capacity);
+    draft.longest = growColumn(draft.longest, capacity);
+    draft.longestAt = growColumn(draft.longestAt, capacity);
   }
 }
 
 /** The next element of the list that was begun last. */
-export function addElement(draft: Draft, value: Token): void {
+export function addListElement(draft: TransactionsDraft, value: ValueToken): void {
   const operation = draft.operations - 1;
   const key = draft.key[operation]!;
   const at = draft.elements++;
-  const place = at - draft.list[operation]!;
-  if (at === draft.lists.length) draft.lists = larger(draft.lists, at * 2);
-  let version = place < draft.longest[key]! ? draft.lists[draft.longestAt[key]! + place]! : NOTHING;
-  if (version === NOTHING || draft.versions.value[version] !== value) version = versionOf(draft.versions, key, value);
+  const index = at - draft.list[operation]!;
+  if (at === draft.lists.length) draft.lists = growColumn(draft.lists, at * 2);
+  let version = index < draft.longest[key]! ? draft.lists[draft.longestAt[key]! + index]! : INITIAL_VERSION;
+  if (version === INITIAL_VERSION || draft.versions.value[version] !== value)
+    version = internVersion(draft.versions, key, value);
   draft.lists[at] = version;
   draft.version[operation] = version;
   draft.list[operation + 1] = at + 1;
 }
 
 /** After the last element of a list. */
-export function endList(draft: Draft): void {
+export function endListRead(draft: TransactionsDraft): void {
   const operation = draft.operations - 1;
   const key = draft.key[operation]!;
   const length = draft.elements - draft.list[operation]!;
@@ -145,14 +152,14 @@ export function endList(draft: Draft): void {
   }
 }
 
-export function endTransaction(draft: Draft): void {
+export function endTransaction(draft: TransactionsDraft): void {
   draft.first[draft.count] = draft.operations;
 }
 
 /** What was drafted, as columns: views of the draft's own, which is not to be used any more. */
-export function finishDraft(
-  draft: Draft,
-  { hasRealTime, sessionsCount }: Pick<Transactions, 'hasRealTime' | 'sessionsCount'>,
+export function finishTransactionsDraft(
+  draft: TransactionsDraft,
+  { hasRealTime, enforcesSessionOrder }: Pick<Transactions, 'hasRealTime' | 'enforcesSessionOrder'>,
 ): Transactions {
   const { count, operations, versions } = draft;
   const log: Transactions = {
@@ -176,45 +183,45 @@ export function finishDraft(
     versions: versions.count,
     keyOf: versions.keyOf.subarray(0, versions.count),
     hasRealTime,
-    sessionsCount,
-    keyName: (key) => keyName(versions, key),
-    valueName: (version) => valueName(versions, version),
+    enforcesSessionOrder,
+    keyName: (key) => formatKey(versions, key),
+    valueName: (version) => formatVersionValue(versions, version),
   };
-  if (draft.model === 'versioned') nameSoleWriters(log);
+  if (draft.model === 'versioned') inferSoleWriters(log);
   return log;
 }
 
-function addOperation(draft: Draft, micro: number, key: number, version: number): void {
+function addOperation(draft: TransactionsDraft, micro: number, key: number, version: number): void {
   const operation = draft.operations++;
   if (operation === draft.micro.length) growOperations(draft, operation * 2);
   draft.micro[operation] = micro;
   draft.key[operation] = key;
   draft.version[operation] = version;
   if (draft.model === 'append') draft.list[operation + 1] = draft.elements;
-  else if (draft.model === 'versioned') draft.replaced[operation] = UNKNOWN;
+  else if (draft.model === 'versioned') draft.replaced[operation] = UNKNOWN_VERSION;
 }
 
-function growTransactions(draft: Draft, capacity: number): void {
+function growTransactions(draft: TransactionsDraft, capacity: number): void {
   const outcome = new Uint8Array(capacity);
   outcome.set(draft.outcome);
   draft.outcome = outcome;
-  draft.invoked = larger(draft.invoked, capacity);
-  draft.completed = larger(draft.completed, capacity);
-  draft.session = larger(draft.session, capacity);
-  draft.first = larger(draft.first, capacity + 1);
+  draft.invoked = growColumn(draft.invoked, capacity);
+  draft.completed = growColumn(draft.completed, capacity);
+  draft.session = growColumn(draft.session, capacity);
+  draft.first = growColumn(draft.first, capacity + 1);
 }
 
-function growOperations(draft: Draft, capacity: number): void {
+function growOperations(draft: TransactionsDraft, capacity: number): void {
   const micro = new Uint8Array(capacity);
   micro.set(draft.micro);
   draft.micro = micro;
-  draft.key = larger(draft.key, capacity);
-  draft.version = larger(draft.version, capacity);
-  if (draft.model === 'versioned') draft.replaced = larger(draft.replaced, capacity);
-  if (draft.model === 'append') draft.list = larger(draft.list, capacity + 1);
+  draft.key = growColumn(draft.key, capacity);
+  draft.version = growColumn(draft.version, capacity);
+  if (draft.model === 'versioned') draft.replaced = growColumn(draft.replaced, capacity);
+  if (draft.model === 'append') draft.list = growColumn(draft.list, capacity + 1);
 }
 
-function larger(column: Int32Array, capacity: number): Int32Array {
+function growColumn(column: Int32Array, capacity: number): Int32Array {
   const grown = new Int32Array(capacity);
   grown.set(column);
   return grown;

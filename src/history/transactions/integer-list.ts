@@ -1,20 +1,20 @@
-import type { Draft } from './draft.js';
-import { versionOf } from './versions.js';
+import type { TransactionsDraft } from './draft.js';
+import { internVersion } from './version-table.js';
 
 /**
  * Adds elements to the list that was begun last: those from `at` on, as long as they are integers from 0 to 2^53 - 1 with
  * blanks or commas between them. Answers the place where it stopped: before a `]`, or before what is none of that. The
  * hot loop of every log of lists: reads of a key mostly begin like the longest one before.
  */
-export function addIntegers(draft: Draft, bytes: Uint8Array, at: number): number {
+export function addIntegerElements(draft: TransactionsDraft, bytes: Uint8Array, at: number): number {
   const { versions } = draft;
   const operation = draft.operations - 1;
   const key = draft.key[operation]!;
   let { lists } = draft;
   let { value: values } = versions;
   let count = draft.elements;
-  let like = draft.longestAt[key]! + count - draft.list[operation]!;
-  const likeEnd = draft.longestAt[key]! + draft.longest[key]!;
+  let predicted = draft.longestAt[key]! + count - draft.list[operation]!;
+  const predictedEnd = draft.longestAt[key]! + draft.longest[key]!;
   let version = -1;
   let p = at;
   for (;;) {
@@ -32,12 +32,12 @@ export function addIntegers(draft: Draft, bytes: Uint8Array, at: number): number
       p = start;
       break;
     }
-    if (like < likeEnd && values[lists[like]!] === value) version = lists[like]!;
+    if (predicted < predictedEnd && values[lists[predicted]!] === value) version = lists[predicted]!;
     else {
-      version = versionOf(versions, key, value);
+      version = internVersion(versions, key, value);
       values = versions.value;
     }
-    like++;
+    predicted++;
     if (count === lists.length) {
       const larger = new Int32Array(count * 2);
       larger.set(lists);

@@ -1,15 +1,15 @@
-import { readJepsen } from '../foreign/jepsen.js';
-import { sourceOf } from '../foreign/source.js';
-import type { Transactions } from '../transactions.js';
-import { transactionsOf } from './of-history.js';
-import { withPreloaded } from './preloaded.js';
+import { readJepsen } from '../import/jepsen/read.js';
+import { createLogSource } from '../import/source.js';
+import { transactionsOf } from './from-history.js';
+import type { Transactions } from './model.js';
+import { assumePreloaded } from './preloaded.js';
 
 const ok = (value: string, process: number) => `{:process ${process} :type :ok :f :txn :value [${value}]}`;
 
 function preloaded(...values: string[]) {
   const text = values.map(ok).join('\n');
-  const log = transactionsOf(readJepsen(sourceOf(Buffer.from(text), 'log.edn'), false, { preloaded: false }));
-  const start = withPreloaded(log as Transactions);
+  const log = transactionsOf(readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false }));
+  const start = assumePreloaded(log as Transactions);
   return start && { ...start, found: [...start.log.version] };
 }
 

@@ -1,29 +1,31 @@
-import { MICRO, OUTCOME, type Transactions, UNKNOWN } from '../transactions.js';
-import { structureOf } from './structure.js';
+import { MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './model.js';
+import { computeTransactionStructure } from './structure.js';
 
 /**
  * Fills in what unanswered writes made (`versioned`), where that is certain: somebody saw one version of a key that no write
  * is known to have made, and one unanswered write of it can have.
  */
-export function nameSoleWriters(log: Transactions): void {
+export function inferSoleWriters(log: Transactions): void {
   const { micro, key, keys, keyOf, outcome, version, versions, replaced } = log;
-  if (!version.includes(UNKNOWN)) return;
-  const { owner, overwritten } = structureOf(log);
-  const isMade = new Uint8Array(versions);
+  if (!version.includes(UNKNOWN_VERSION)) return;
+  const { owner, overwritten } = computeTransactionStructure(log);
+  const isWritten = new Uint8Array(versions);
   const isSeen = new Uint8Array(versions);
-  const able = new Int32Array(keys).fill(-1);
+  const candidateWrite = new Int32Array(keys).fill(-1);
   for (let op = 0; op < micro.length; op++) {
-    const how = outcome[owner[op]!];
-    const isWrite = micro[op] === MICRO.write;
-    if (how === OUTCOME.ok) isSeen[isWrite ? replaced![op]! : version[op]!] = 1;
-    if (isWrite && version[op] !== UNKNOWN) isMade[version[op]!] = 1;
-    else if (isWrite && how === OUTCOME.info && overwritten[op] === 0)
-      able[key[op]!] = able[key[op]!] === -1 ? op : MANY;
+    const txOutcome = outcome[owner[op]!];
+    const isWrite = micro[op] === MICRO_OP.write;
+    if (txOutcome === TX_OUTCOME.ok) isSeen[isWrite ? replaced![op]! : version[op]!] = 1;
+    if (isWrite && version[op] !== UNKNOWN_VERSION) isWritten[version[op]!] = 1;
+    else if (isWrite && txOutcome === TX_OUTCOME.info && overwritten[op] === 0)
+      candidateWrite[key[op]!] = candidateWrite[key[op]!] === -1 ? op : AMBIGUOUS;
   }
-  const hole = new Int32Array(keys).fill(-1);
+  const unexplainedVersion = new Int32Array(keys).fill(-1);
   for (let v = 0; v < versions; v++)
-    if (isSeen[v] === 1 && isMade[v] === 0) hole[keyOf[v]!] = hole[keyOf[v]!] === -1 ? v : MANY;
-  for (let k = 0; k < keys; k++) if (hole[k]! >= 0 && able[k]! >= 0) version[able[k]!] = hole[k]!;
+    if (isSeen[v] === 1 && isWritten[v] === 0)
+      unexplainedVersion[keyOf[v]!] = unexplainedVersion[keyOf[v]!] === -1 ? v : AMBIGUOUS;
+  for (let k = 0; k < keys; k++)
+    if (unexplainedVersion[k]! >= 0 && candidateWrite[k]! >= 0) version[candidateWrite[k]!] = unexplainedVersion[k]!;
 }
 
-const MANY = -2;
+const AMBIGUOUS = -2;

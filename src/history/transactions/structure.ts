@@ -1,7 +1,7 @@
-import { MICRO, NOTHING, OUTCOME, type Transactions } from '../transactions.js';
+import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './model.js';
 
 /** How micro-operations stand to each other within their transactions. */
-export interface Structure {
+export interface TransactionStructure {
   /** By micro-operation: its transaction. */
   owner: Int32Array;
   /** By micro-operation: the last write of its key before it in its transaction, or -1. */
@@ -16,41 +16,41 @@ export interface Structure {
   found: Int32Array;
 }
 
-export const NONE = -3;
-export const INTERNAL = -4;
+export const NO_EXTERNAL_READ = -3;
+export const INTERNAL_ANOMALY = -4;
 
-export function structureOf(log: Transactions): Structure {
+export function computeTransactionStructure(log: Transactions): TransactionStructure {
   const { count, first, micro, key, keys, outcome, version, list, lists } = log;
   const owner = new Int32Array(micro.length);
   const ownBefore = new Int32Array(micro.length).fill(-1);
   const overwritten = new Uint8Array(micro.length);
-  const found = new Int32Array(micro.length).fill(NONE);
-  const last = new Int32Array(keys).fill(-1);
+  const found = new Int32Array(micro.length).fill(NO_EXTERNAL_READ);
+  const lastWrite = new Int32Array(keys).fill(-1);
   for (let t = 0; t < count; t++) {
     for (let op = first[t]!; op < first[t + 1]!; op++) {
-      const before = last[key[op]!]!;
+      const before = lastWrite[key[op]!]!;
       owner[op] = t;
       if (before >= first[t]!) ownBefore[op] = before;
-      if (micro[op] === MICRO.write) {
+      if (micro[op] === MICRO_OP.write) {
         if (before >= first[t]!) overwritten[before] = 1;
-        last[key[op]!] = op;
-      } else if (outcome[t] === OUTCOME.ok && version[op]! >= NOTHING) {
-        found[op] = list === undefined ? foundAlone(op) : foundInList(op, list[op]!, list[op + 1]!);
+        lastWrite[key[op]!] = op;
+      } else if (outcome[t] === TX_OUTCOME.ok && version[op]! >= INITIAL_VERSION) {
+        found[op] = list === undefined ? externalRegisterRead(op) : externalListRead(op, list[op]!, list[op + 1]!);
       }
     }
   }
   return { owner, ownBefore, overwritten, found };
 
-  function foundAlone(op: number): number {
+  function externalRegisterRead(op: number): number {
     const own = ownBefore[op]!;
     if (own < 0) return version[op]!;
-    return version[op] === version[own] ? NONE : INTERNAL;
+    return version[op] === version[own] ? NO_EXTERNAL_READ : INTERNAL_ANOMALY;
   }
 
-  function foundInList(op: number, begin: number, length: number): number {
-    let end = length;
+  function externalListRead(op: number, begin: number, listEnd: number): number {
+    let end = listEnd;
     for (let own = ownBefore[op]!; own >= 0; own = ownBefore[own]!)
-      if (end === begin || lists![--end] !== version[own]) return INTERNAL;
-    return end > begin ? lists![end - 1]! : NOTHING;
+      if (end === begin || lists![--end] !== version[own]) return INTERNAL_ANOMALY;
+    return end > begin ? lists![end - 1]! : INITIAL_VERSION;
   }
 }

@@ -1,33 +1,33 @@
 import fc from 'fast-check';
-import type { DiskIlls } from '../../node/machine.js';
-import { createAgenda } from './agenda.js';
-import { createDisk } from './disk.js';
-import { createContents } from './disk-contents.js';
+import type { DiskFaults } from '../../node-api/machine-faults.js';
+import { createSimulatedDisk } from './disk.js';
+import { createDiskContents } from './disk-contents.js';
+import { createEventQueue } from './event-queue.js';
 
-function lab(ills: DiskIlls = {}, seed = 1) {
-  const agenda = createAgenda();
-  const rows: string[] = [];
-  const simulated = createDisk('n1', seed, agenda, (life, kind, fields) =>
-    rows.push(`${life} ${kind} ${Object.values(fields).join(' ')}`),
+function setup(faults: DiskFaults = {}, seed = 1) {
+  const queue = createEventQueue();
+  const events: string[] = [];
+  const simulated = createSimulatedDisk('n1', seed, queue, (incarnation, kind, fields) =>
+    events.push(`${incarnation} ${kind} ${Object.values(fields).join(' ')}`),
   );
-  Object.assign(simulated.ills, ills);
-  let life = 0;
+  Object.assign(simulated.faults, faults);
+  let incarnation = 0;
   const open = () => {
-    const number = ++life;
+    const number = ++incarnation;
     return simulated.open(
       number,
-      () => number === life,
-      (action) => number === life && action(),
+      () => number === incarnation,
+      (action) => number === incarnation && action(),
     );
   };
   const crash = () => {
-    life++;
+    incarnation++;
     simulated.crash();
   };
   const run = () => {
-    while (agenda.step());
+    while (queue.step());
   };
-  return { agenda, rows, open, crash, run, ills: simulated.ills };
+  return { agenda: queue, rows: events, open, crash, run, ills: simulated.faults };
 }
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
@@ -35,7 +35,7 @@ const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 test('what was synced outlives every crash, and what was not is lost but for a beginning of it', () => {
   const outcomes = new Set<string>();
   for (let seed = 0; seed < 200; seed++) {
-    const { open, crash, run } = lab({}, seed);
+    const { open, crash, run } = setup({}, seed);
     const disk = open();
     disk.append(Buffer.from('safe.'));
     disk.sync(() => {});
@@ -49,10 +49,10 @@ test('what was synced outlives every crash, and what was not is lost but for a b
 });
 
 test('syncs take time and are shared by those who wait', () => {
-  const { agenda, rows, open, run } = lab({ slow: { constant: 10e6 } });
+  const { agenda: queue, rows: events, open, run } = setup({ slow: { constant: 10e6 } });
   const disk = open();
   const done: string[] = [];
-  const sync = (name: string) => disk.sync(() => done.push(`${name} at ${Math.floor(agenda.now() / 10e6)}0 ms`));
+  const sync = (name: string) => disk.sync(() => done.push(`${name} at ${Math.floor(queue.now() / 10e6)}0 ms`));
   disk.append(Buffer.from('a'));
   sync('first');
   disk.append(Buffer.from('b'));
@@ -60,19 +60,19 @@ test('syncs take time and are shared by those who wait', () => {
   sync('third');
   run();
   expect(done).toEqual(['first at 10 ms', 'second at 20 ms', 'third at 20 ms']);
-  expect(rows).toEqual(['1 append 0 1', '1 append 1 1', '1 sync 1', '1 sync 1']);
+  expect(events).toEqual(['1 append 0 1', '1 append 1 1', '1 sync 1', '1 sync 1']);
 });
 
 test('a sync that fails makes nothing safe', () => {
-  const { rows, open, run, crash } = lab({ fail: 1, tear: 1 });
+  const { rows: events, open, run, crash } = setup({ fail: 1, tear: 1 });
   const disk = open();
-  const answers: (string | undefined)[] = [];
+  const results: (string | undefined)[] = [];
   disk.append(Buffer.from('ab'));
-  disk.sync((error) => answers.push(error));
+  disk.sync((error) => results.push(error));
   run();
   crash();
-  expect(answers).toEqual(['the disk reports an error']);
-  expect(rows).toEqual(['1 append 0 2', '1 failed 1 2']);
+  expect(results).toEqual(['the disk reports an error']);
+  expect(events).toEqual(['1 append 0 2', '1 failed 1 2']);
   expect(text(open().contents())).toBe('');
 });
 
@@ -104,7 +104,7 @@ test('what was cut off leaves no hole', () => {
 
 /** A disk whose first sync has failed, behind this. */
 function afterFailure(written: string) {
-  const { open, run, crash, ills } = lab({ fail: 1 });
+  const { open, run, crash, ills: faults } = setup({ fail: 1 });
   const disk = open();
   const sync = () => {
     disk.sync(() => {});
@@ -112,14 +112,14 @@ function afterFailure(written: string) {
   };
   disk.append(Buffer.from(written));
   sync();
-  ills.fail = 0;
+  faults.fail = 0;
   return { disk, crash, open, sync };
 }
 
 test('a crash may undo a cut as well', () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
-    const { open, crash, run } = lab({}, seed);
+    const { open, crash, run } = setup({}, seed);
     const disk = open();
     disk.append(Buffer.from('log'));
     disk.sync(() => {});
@@ -135,7 +135,7 @@ test('a crash may undo a cut as well', () => {
 test('a crash leaves what was replaced or what has replaced it, never a mixture', () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < 100; seed++) {
-    const { open, crash, run } = lab({}, seed);
+    const { open, crash, run } = setup({}, seed);
     const disk = open();
     disk.append(Buffer.from('old'));
     disk.sync(() => {});
@@ -150,7 +150,7 @@ test('a crash leaves what was replaced or what has replaced it, never a mixture'
 });
 
 test('bits turn over when a crash is told to do so', () => {
-  const { rows, open, crash, run } = lab({ flip: 1 });
+  const { rows: events, open, crash, run } = setup({ flip: 1 });
   const disk = open();
   disk.append(new Uint8Array(4));
   disk.sync(() => {});
@@ -159,21 +159,21 @@ test('bits turn over when a crash is told to do so', () => {
   const after = open().contents();
   const ones = [...after].reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0);
   expect(ones).toBe(1);
-  expect(rows[rows.length - 1]).toMatch(/^1 flipped [0-3] [0-7]$/);
+  expect(events[events.length - 1]).toMatch(/^1 flipped [0-3] [0-7]$/);
 });
 
 test('a life that is over writes nothing and hears of no sync', () => {
-  const { rows, open, crash, run } = lab();
+  const { rows: events, open, crash, run } = setup();
   const disk = open();
-  let heard = false;
+  let notified = false;
   disk.sync(() => {
-    heard = true;
+    notified = true;
   });
   crash();
   disk.append(Buffer.from('late'));
   const next = open();
   run();
-  expect({ heard, text: text(next.contents()), rows }).toEqual({ heard: false, text: '', rows: [] });
+  expect({ heard: notified, text: text(next.contents()), rows: events }).toEqual({ heard: false, text: '', rows: [] });
 });
 
 test('forgetting unsafe writes gives what the safe ones alone would give', () => {
@@ -185,7 +185,7 @@ test('forgetting unsafe writes gives what the safe ones alone would give', () =>
   fc.assert(
     fc.property(fc.array(write, { maxLength: 12 }), fc.nat(12), (writes, keep) => {
       const apply = (some: typeof writes) => {
-        const contents = createContents();
+        const contents = createDiskContents();
         let done = 0;
         for (const each of some) {
           if ('append' in each) contents.append(each.append);
@@ -198,7 +198,7 @@ test('forgetting unsafe writes gives what the safe ones alone would give', () =>
       };
       const all = apply(writes);
       const whole = Math.min(keep, all.done);
-      all.contents.forget(whole, 0);
+      all.contents.rollBack(whole, 0);
       const effective = (): typeof writes => {
         for (let n = 0; n <= writes.length; n++)
           if (apply(writes.slice(0, n)).done === whole) return writes.slice(0, n);

@@ -1,11 +1,11 @@
-import { chanceOf, integerIn } from '../../node/chance.js';
-import { type Letter, messageOf } from '../../node/letter.js';
-import { type Skew, skewed } from '../../node/machine.js';
-import type { NodeProgram } from '../../node/program.js';
+import { decodeMessage, type Envelope } from '../../node-api/envelope.js';
+import { type ClockSkew, skewedTime } from '../../node-api/machine-faults.js';
+import type { NodeProgram } from '../../node-api/program.js';
+import { integerIn, keyedRandom } from '../../node-api/random.js';
 import type { Host, HostListener } from '../host.js';
-import { createLife } from '../node-life.js';
-import { createAgenda } from './agenda.js';
-import { createDisk, type SimulatedDisk } from './disk.js';
+import { createNodeRuntime } from '../node-runtime.js';
+import { createSimulatedDisk, type SimulatedDisk } from './disk.js';
+import { createEventQueue } from './event-queue.js';
 
 export interface SimulatorOptions {
   seed: number;
@@ -22,23 +22,23 @@ export interface Simulator extends Host {
 }
 
 /** A life that is to fall soon makes so many more calls, and lives so many more ns, at most. */
-const MOST_LAST_CALLS = 4;
-const LONGEST_LAST_MOMENT = 2_000_000;
+const MAX_CALLS_BEFORE_CRASH = 4;
+const MAX_CRASH_DELAY = 2_000_000;
 
 /**
  * Nodes in virtual time, in this process. Deterministic: the same seed and programs give the same calls to the
  * listener. Delivered is not consumed: a delivery waits in its node's inbox for a drawn while, in order.
  */
 export function createSimulator(options: SimulatorOptions, listener: HostListener): Simulator {
-  const agenda = createAgenda();
-  const lives = new Map<string, SimulatedLife>();
+  const queue = createEventQueue();
+  const running = new Map<string, SimulatedNode>();
   const machines = new Map<string, Machine>();
 
   function machineOf(node: string): Machine {
     let machine = machines.get(node);
     if (machine === undefined) {
-      const disk = createDisk(node, options.seed, agenda, (life, kind, fields) =>
-        listener.disk?.(node, life, kind, fields),
+      const disk = createSimulatedDisk(node, options.seed, queue, (incarnation, kind, fields) =>
+        listener.disk?.(node, incarnation, kind, fields),
       );
       machine = { disk, skew: undefined, skewedAt: 0 };
       machines.set(node, machine);
@@ -46,105 +46,105 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     return machine;
   }
 
-  function start(node: string, number: number): void {
+  function start(node: string, incarnation: number): void {
     const machine = machineOf(node);
-    const lag = chanceOf(options.seed, 'inbox lag', `${node}.${number}`);
-    const alive = () => lives.get(node) === life;
+    const lag = keyedRandom(options.seed, 'inbox lag', `${node}.${incarnation}`);
+    const alive = () => running.get(node) === instance;
     /** Asked before each call of its context. A life that is to fall soon may fall between any two. */
-    const may = (): boolean => {
+    const allowCall = (): boolean => {
       if (!alive()) return false;
-      if (life.callsLeft === undefined || life.callsLeft-- > 0) return true;
-      fall(node, life);
+      if (instance.callsLeft === undefined || instance.callsLeft-- > 0) return true;
+      crash(node, instance);
       return false;
     };
     /** Lets the life do something, unless it is over; if it is paused, when it goes on. */
-    const act = (action: () => void): void => {
+    const runCallback = (action: () => void): void => {
       if (!alive()) return;
-      if (life.paused) return void life.put.push(action);
+      if (instance.paused) return void instance.deferred.push(action);
       try {
         action();
       } catch (error) {
         if (!alive()) return;
-        lives.delete(node);
+        running.delete(node);
         machine.disk.close();
-        const lastWords = error instanceof Error ? error.message : String(error);
-        listener.exited(node, number, { code: 1, signal: null, planned: false, lastWords });
+        const stderrTail = error instanceof Error ? error.message : String(error);
+        listener.exited(node, incarnation, { code: 1, signal: null, planned: false, stderrTail });
       }
     };
-    const program = createLife(node, options.programs[node]!, {
+    const runtime = createNodeRuntime(node, options.programs[node]!, {
       publish: (to, body, seq, seen) =>
-        may() && listener.published(node, number, to, { src: node, dest: to, body }, { seq, seen }),
-      report: (event, seq, seen) => may() && listener.reported(node, number, event, { seq, seen }),
-      arm(ms, action) {
+        allowCall() && listener.published(node, incarnation, to, { src: node, dest: to, body }, { seq, seen }),
+      report: (event, seq, seen) => allowCall() && listener.reported(node, incarnation, event, { seq, seen }),
+      setTimer(ms, action) {
         const wait = Math.round((ms * 1e6) / (1 + (machine.skew?.drift ?? 0)));
-        return agenda.schedule(agenda.now() + wait, () => act(action));
+        return queue.schedule(queue.now() + wait, () => runCallback(action));
       },
-      now: () => (machine.skew === undefined ? agenda.now() : skewed(agenda.now(), machine.skewedAt, machine.skew)),
-      disk: machine.disk.open(number, may, act),
+      now: () => (machine.skew === undefined ? queue.now() : skewedTime(queue.now(), machine.skewedAt, machine.skew)),
+      disk: machine.disk.open(incarnation, allowCall, runCallback),
     });
-    const life: SimulatedLife = {
-      number,
+    const instance: SimulatedNode = {
+      incarnation,
       paused: false,
       callsLeft: undefined,
-      put: [],
+      deferred: [],
       busyUntil: 0,
-      act,
+      runCallback,
       consume(delivery, payload) {
         const wait = integerIn(lag(delivery), 0, options.inbox);
-        life.busyUntil = Math.max(life.busyUntil, agenda.now() + wait);
-        agenda.schedule(life.busyUntil, () => act(() => program.consume(delivery, messageOf(payload))));
+        instance.busyUntil = Math.max(instance.busyUntil, queue.now() + wait);
+        queue.schedule(instance.busyUntil, () => runCallback(() => runtime.consume(delivery, decodeMessage(payload))));
       },
     };
-    lives.set(node, life);
-    agenda.schedule(agenda.now(), () => alive() && listener.started(node, number));
+    running.set(node, instance);
+    queue.schedule(queue.now(), () => alive() && listener.started(node, incarnation));
   }
 
   /** Ends a life as a crash does: the power fails. */
-  function fall(node: string, life: SimulatedLife): void {
-    if (lives.get(node) !== life) return;
-    lives.delete(node);
+  function crash(node: string, instance: SimulatedNode): void {
+    if (running.get(node) !== instance) return;
+    running.delete(node);
     machineOf(node).disk.crash();
     const status = { code: null, signal: 'SIGKILL', planned: true };
-    agenda.schedule(agenda.now(), () => listener.exited(node, life.number, status));
+    queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
 
   /** A crash falls between any two calls of the program: after a drawn few of them, or else before long. */
-  function fallSoon(node: string, life: SimulatedLife): void {
-    const calls = integerIn(chanceOf(options.seed, 'fall', node)(life.number), 0, MOST_LAST_CALLS);
-    if (calls === 0 || life.paused) return fall(node, life);
-    life.callsLeft ??= calls;
-    agenda.schedule(agenda.now() + LONGEST_LAST_MOMENT, () => fall(node, life));
+  function crashSoon(node: string, instance: SimulatedNode): void {
+    const calls = integerIn(keyedRandom(options.seed, 'fall', node)(instance.incarnation), 0, MAX_CALLS_BEFORE_CRASH);
+    if (calls === 0 || instance.paused) return crash(node, instance);
+    instance.callsLeft ??= calls;
+    queue.schedule(queue.now() + MAX_CRASH_DELAY, () => crash(node, instance));
   }
 
   return {
     kind: 'sim',
-    now: agenda.now,
-    schedule: agenda.schedule,
+    now: queue.now,
+    schedule: queue.schedule,
     start,
-    end(node, number, how) {
-      const life = lives.get(node);
-      if (life?.number !== number) return;
-      if (how === 'kill') return fall(node, life);
-      if (how === 'kill soon') return fallSoon(node, life);
-      lives.delete(node);
+    end(node, incarnation, how) {
+      const instance = running.get(node);
+      if (instance?.incarnation !== incarnation) return;
+      if (how === 'kill') return crash(node, instance);
+      if (how === 'kill soon') return crashSoon(node, instance);
+      running.delete(node);
       machineOf(node).disk.close();
       const status = { code: null, signal: 'SIGTERM', planned: true };
-      agenda.schedule(agenda.now(), () => listener.exited(node, number, status));
+      queue.schedule(queue.now(), () => listener.exited(node, incarnation, status));
     },
-    pause(node, number, paused) {
-      const life = lives.get(node);
-      if (life?.number !== number) return;
-      life.paused = paused;
-      if (!paused) for (const action of life.put.splice(0)) life.act(action);
+    pause(node, incarnation, paused) {
+      const instance = running.get(node);
+      if (instance?.incarnation !== incarnation) return;
+      instance.paused = paused;
+      if (!paused) for (const action of instance.deferred.splice(0)) instance.runCallback(action);
     },
-    setClock: (node, skew) => void Object.assign(machineOf(node), { skew, skewedAt: agenda.now() }),
-    setDisk: (node, ills) => void Object.assign(machineOf(node).disk.ills, ills),
-    deliver(node, number, delivery, payload) {
-      const life = lives.get(node);
-      if (life?.number === number) life.consume(delivery, payload);
+    setClock: (node, skew) => void Object.assign(machineOf(node), { skew, skewedAt: queue.now() }),
+    setDisk: (node, faults) => void Object.assign(machineOf(node).disk.faults, faults),
+    deliver(node, incarnation, delivery, payload) {
+      const instance = running.get(node);
+      if (instance?.incarnation === incarnation) instance.consume(delivery, payload);
     },
     run(done) {
-      while (!done() && agenda.step());
+      while (!done() && queue.step());
     },
   };
 }
@@ -152,19 +152,19 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
 /** What a node runs on. */
 interface Machine {
   disk: SimulatedDisk;
-  skew: Skew | undefined;
+  skew: ClockSkew | undefined;
   skewedAt: number;
 }
 
-interface SimulatedLife {
-  number: number;
+interface SimulatedNode {
+  incarnation: number;
   paused: boolean;
   /** Calls of its context that it may still make; undefined: any number. */
   callsLeft: number | undefined;
   /** What was put off because it is paused. */
-  put: (() => void)[];
-  act(action: () => void): void;
+  deferred: (() => void)[];
+  runCallback(action: () => void): void;
   /** When the last delivery so far will have been consumed. */
   busyUntil: number;
-  consume(delivery: number, payload: Uint8Array | Letter): void;
+  consume(delivery: number, payload: Uint8Array | Envelope): void;
 }

@@ -1,32 +1,32 @@
 import type { History } from '../../history/history.js';
-import { forXml } from '../escape.js';
-import { whatHappened, whoOf } from '../event-line.js';
-import { clockTime } from '../words.js';
+import { escapeXml } from '../escape.js';
+import { formatTimestamp } from '../format.js';
+import { describeEvent, eventActor } from '../terminal/event-line.js';
 import { clientsFirst } from './lane-order.js';
 
 /** Pixels from one event to the next. */
-const ROW = 26;
+const ROW_HEIGHT = 26;
 
 /**
  * Some events as a picture: a lane for each participant, time from top to bottom, messages as arrows; beside it what happened, a line an
  * event. Those that prove something are marked. Plain HTML and SVG: build servers run no scripts.
  */
-export function diagram(history: History, rows: readonly number[], witness: ReadonlySet<number>): string {
+export function renderSequenceDiagram(history: History, rows: readonly number[], witness: ReadonlySet<number>): string {
   const lanes = [...new Set(rows.flatMap((row) => laneOf(history, row) ?? []))].sort(
     clientsFirst(history.header.nodes),
   );
   // A few lanes have room for their names.
-  const apart = lanes.length <= 6 ? 58 : 34;
-  const place = new Map(rows.map((row, i) => [row, i]));
-  const x = (lane: string) => apart / 2 + lanes.indexOf(lane) * apart;
-  const y = (row: number) => ROW / 2 + place.get(row)! * ROW;
-  const [width, height] = [lanes.length * apart, rows.length * ROW];
+  const laneWidth = lanes.length <= 6 ? 58 : 34;
+  const positions = new Map(rows.map((row, i) => [row, i]));
+  const x = (lane: string) => laneWidth / 2 + lanes.indexOf(lane) * laneWidth;
+  const y = (row: number) => ROW_HEIGHT / 2 + positions.get(row)! * ROW_HEIGHT;
+  const [width, height] = [lanes.length * laneWidth, rows.length * ROW_HEIGHT];
 
   const marks = rows.flatMap((row) => {
     const lane = laneOf(history, row);
     if (lane === undefined) return [];
     const sent = history.ref[row]!;
-    const from = place.has(sent) ? laneOf(history, sent) : undefined;
+    const from = positions.has(sent) ? laneOf(history, sent) : undefined;
     const { v, k } = history.kinds[history.kind[row]!]!;
     const isArrival = v === 'relay' && k !== 'send' && from !== undefined && from !== lane;
     const isLost = isArrival && k !== 'deliver';
@@ -36,21 +36,21 @@ export function diagram(history: History, rows: readonly number[], witness: Read
       : '';
     return [`${arrow}<circle cx="${x(lane)}" cy="${y(row)}" r="${witness.has(row) ? 5 : 3}"${kind}/>`];
   });
-  const threads = lanes.map((lane) => `<line class="lane" x1="${x(lane)}" y1="0" x2="${x(lane)}" y2="${height}"/>`);
-  const heads = lanes.map((lane) => `<span style="width:${apart}px">${forXml(lane)}</span>`);
+  const lifelines = lanes.map((lane) => `<line class="lane" x1="${x(lane)}" y1="0" x2="${x(lane)}" y2="${height}"/>`);
+  const headings = lanes.map((lane) => `<span style="width:${laneWidth}px">${escapeXml(lane)}</span>`);
   return [
     '<div class="diagram">',
-    `<div class="lanes" style="width:${width}px">${heads.join('')}</div><div></div>`,
-    `<svg width="${width}" height="${height}" aria-hidden="true">${threads.join('')}${marks.join('')}</svg>`,
-    `<ol>${rows.map((row) => `<li${witness.has(row) ? ' class="proof"' : ''}>${line(history, row)}</li>`).join('')}</ol>`,
+    `<div class="lanes" style="width:${width}px">${headings.join('')}</div><div></div>`,
+    `<svg width="${width}" height="${height}" aria-hidden="true">${lifelines.join('')}${marks.join('')}</svg>`,
+    `<ol>${rows.map((row) => `<li${witness.has(row) ? ' class="proof"' : ''}>${renderEventText(history, row)}</li>`).join('')}</ol>`,
     '</div>',
   ].join('\n');
 }
 
-function line(history: History, row: number): string {
-  const what = forXml(whatHappened(history, row));
-  const when = clockTime(history.time[row]!);
-  return `<small>#${row} ${when}</small> <b>${forXml(whoOf(history, row))}</b> <span title="${what}">${what}</span>`;
+function renderEventText(history: History, row: number): string {
+  const what = escapeXml(describeEvent(history, row));
+  const when = formatTimestamp(history.time[row]!);
+  return `<small>#${row} ${when}</small> <b>${escapeXml(eventActor(history, row))}</b> <span title="${what}">${what}</span>`;
 }
 
 function laneOf(history: History, row: number): string | undefined {

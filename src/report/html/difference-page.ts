@@ -1,41 +1,48 @@
 import type { History } from '../../history/history.js';
-import { forXml } from '../escape.js';
-import { whatHappened } from '../event-line.js';
-import type { Difference } from '../first-difference.js';
-import { surroundings } from '../story.js';
-import { counted } from '../words.js';
-import { diagram } from './diagram.js';
-import { framed } from './frame.js';
+import { escapeXml } from '../escape.js';
+import type { HistoryDifference } from '../first-difference.js';
+import { pluralize } from '../format.js';
+import { describeEvent } from '../terminal/event-line.js';
+import { contextRows } from '../terminal/event-list.js';
+import { renderSequenceDiagram } from './diagram.js';
+import { renderHtmlDocument } from './document.js';
 
-export interface Named {
+export interface NamedHistory {
   name: string;
   history: History;
 }
 
 /** Where two runs come apart, as one sentence. */
-export function spellDifference({ who, alike, rows }: Difference, runs: readonly [Named, Named]): string {
+export function formatHistoryDifference(
+  { participant, equalEvents, rows }: HistoryDifference,
+  runs: readonly [NamedHistory, NamedHistory],
+): string {
   const [first, second] = runs.map(({ history }, i) =>
-    rows[i] === undefined ? 'nothing' : whatHappened(history, rows[i]!),
+    rows[i] === undefined ? 'nothing' : describeEvent(history, rows[i]!),
   );
-  return `${who} comes apart after ${counted(alike, 'event')} that are the same: first ${first}, and then ${second}`;
+  return `${participant} comes apart after ${pluralize(equalEvents, 'event')} that are the same: first ${first}, and then ${second}`;
 }
 
 /** Where two runs come apart as a page: what happened around it, in the one and in the other. */
-export function differencePage(difference: Difference | undefined, runs: readonly [Named, Named]): string {
+export function renderDifferencePage(
+  difference: HistoryDifference | undefined,
+  runs: readonly [NamedHistory, NamedHistory],
+): string {
   const names = runs.map(({ name }) => name).join(' and ');
-  const says = difference === undefined ? 'Everybody did the same in both.' : `${spellDifference(difference, runs)}.`;
-  const head = `<header><p class="verdict">${difference === undefined ? 'THE SAME' : 'DIFFERENT'}</p><h1>${forXml(names)}</h1><p class="because">${forXml(says)}</p></header>`;
+  const summary =
+    difference === undefined ? 'Everybody did the same in both.' : `${formatHistoryDifference(difference, runs)}.`;
+  const head = `<header><p class="verdict">${difference === undefined ? 'THE SAME' : 'DIFFERENT'}</p><h1>${escapeXml(names)}</h1><p class="because">${escapeXml(summary)}</p></header>`;
   const sections = runs.map(({ name, history }, i) => {
     const row = difference?.rows[i];
     if (difference === undefined) return '';
-    const what =
+    const content =
       row === undefined
-        ? `<p>${forXml(difference.who)} does nothing more.</p>`
-        : diagram(history, surroundings(history, [row], REACH), new Set([row]));
-    return `<section><h2>${forXml(name)}</h2>${what}</section>`;
+        ? `<p>${escapeXml(difference.participant)} does nothing more.</p>`
+        : renderSequenceDiagram(history, contextRows(history, [row], CONTEXT_EVENTS), new Set([row]));
+    return `<section><h2>${escapeXml(name)}</h2>${content}</section>`;
   });
-  return framed(`first difference: ${names}`, [head, '<main>', ...sections, '</main>']);
+  return renderHtmlDocument(`first difference: ${names}`, [head, '<main>', ...sections, '</main>']);
 }
 
 /** Events of the participant that are shown on each side. */
-const REACH = 10;
+const CONTEXT_EVENTS = 10;

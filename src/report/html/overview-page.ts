@@ -1,31 +1,31 @@
 import type { History } from '../../history/history.js';
-import { forXml } from '../escape.js';
-import { missedBy, nameOf, outcomeOf, type Report } from '../report.js';
-import { firstOfEachRule } from '../violations.js';
-import { framed } from './frame.js';
-import { checksSection, violationSection } from './sections.js';
+import { escapeXml } from '../escape.js';
+import { describeMissedExpectation, type Report, reportOutcome, reportTitle } from '../report.js';
+import { firstViolationPerRule } from '../violations.js';
+import { renderHtmlDocument } from './document.js';
+import { renderChecksSection, renderViolationSection } from './sections.js';
 
 /** Violations of one history that an overview has pictures of. */
-const MOST = 3;
+const MAX_DIAGRAMS = 3;
 
 /** What one of many verdicts says: a line that opens to its violations and checks. `history`: absent where it could not be read. */
-export function entryOf(report: Report, history: History | undefined): string {
-  const word = outcomeOf(report);
-  const firsts = history === undefined ? [] : firstOfEachRule(report.checks).slice(0, MOST);
-  const isTold = (summary: string) => report.because.includes(summary);
+export function renderOverviewEntry(report: Report, history: History | undefined): string {
+  const outcome = reportOutcome(report);
+  const violations = history === undefined ? [] : firstViolationPerRule(report.checks).slice(0, MAX_DIAGRAMS);
+  const isInHeadline = (summary: string) => report.because.includes(summary);
   return [
-    `<details class="${word}"><summary><b>${word}</b> ${forXml(nameOf(report))}`,
-    `<span>${forXml(missedBy(report) ?? report.because)}</span></summary>`,
-    ...firsts.map((one) =>
-      violationSection(history!, one, { isTold: isTold(one.violation.summary), hasTimeLine: false }),
+    `<details class="${outcome}"><summary><b>${outcome}</b> ${escapeXml(reportTitle(report))}`,
+    `<span>${escapeXml(describeMissedExpectation(report) ?? report.because)}</span></summary>`,
+    ...violations.map((one) =>
+      renderViolationSection(history!, one, { isInHeadline: isInHeadline(one.violation.summary), hasTimeline: false }),
     ),
-    ...(report.checks.length === 0 ? [] : [checksSection(report)]),
+    ...(report.checks.length === 0 ? [] : [renderChecksSection(report)]),
     '</details>',
   ].join('\n');
 }
 
 /** Many verdicts as one page. */
-export function overviewPage(entries: readonly string[], passed: number): string {
-  const says = `${passed} of ${entries.length} pass`;
-  return framed(says, [`<header><p class="verdict">${says}</p></header><main>`, ...entries, '</main>']);
+export function renderOverviewPage(entries: readonly string[], passed: number): string {
+  const title = `${passed} of ${entries.length} pass`;
+  return renderHtmlDocument(title, [`<header><p class="verdict">${title}</p></header><main>`, ...entries, '</main>']);
 }

@@ -1,5 +1,5 @@
 /** Light and dark as the reader has it, down to a phone's width, and on paper. */
-export const STYLE = `
+export const REPORT_CSS = `
 :root { color-scheme: light dark; --text: light-dark(#1d1f23, #e8e8ea); --faint: light-dark(#62666d, #a2a6ad); --page: light-dark(#fff, #17181b);
   --line: light-dark(#d9dbdf, #3a3d43); --good: light-dark(#1f7a33, #62c27a); --bad: light-dark(#b3261e, #ff8a80); --open: light-dark(#8a5a00, #e8b44c);
   --past: light-dark(#1f5fbf, #8ab4f8); --future: light-dark(#8a3ffc, #c8a2ff); }

@@ -1,7 +1,7 @@
-import type { BankFile } from './original/bank-file.js';
+import type { BankFile } from './assignment/bank-file.js';
 
 /** The account that all branches hold. */
-export const ACCOUNT = 'joint';
+export const JOINT_ACCOUNT = 'joint';
 
 /** What every node receives in `init`. */
 export interface BranchConfig {
@@ -18,7 +18,7 @@ export interface BranchConfig {
 const LABELS = { type: 'array', items: { type: 'integer' } };
 
 /** JSON Schema of `config` in a scenario. */
-export const CONFIG_SCHEMA = {
+export const BRANCH_CONFIG_SCHEMA = {
   type: 'object',
   additionalProperties: false,
   properties: {
@@ -56,11 +56,11 @@ export const CONFIG_SCHEMA = {
 };
 
 /** Fills in defaults. */
-export function configure(given: Record<string, unknown>): BranchConfig {
+export function resolveBranchConfig(config: Record<string, unknown>): BranchConfig {
   return {
-    initialBalance: (given.initialBalance ?? 1000) as number,
-    retransmitMs: (given.retransmitMs ?? 100) as number,
-    decimals: (given.decimals ?? 0) as number,
-    ...(given.original === undefined ? {} : { original: given.original as NonNullable<BranchConfig['original']> }),
+    initialBalance: (config.initialBalance ?? 1000) as number,
+    retransmitMs: (config.retransmitMs ?? 100) as number,
+    decimals: (config.decimals ?? 0) as number,
+    ...(config.original === undefined ? {} : { original: config.original as NonNullable<BranchConfig['original']> }),
   };
 }

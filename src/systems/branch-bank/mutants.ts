@@ -1,12 +1,12 @@
-import type { Bug } from '../mutant.js';
+import type { MutantDefinition } from '../mutant.js';
 
 /** Bugs to plant, most of them seen in real implementations of this protocol. */
-export const BUGS: Record<string, Bug> = {
+export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
   'clock-without-max': {
     bug: 'on receipt the clock moves by one and does not catch up with the message',
     diff: `
       src/systems/branch-bank/node.ts
-      - clock = Math.max(clock, told) + 1;
+      - clock = Math.max(clock, messageClock) + 1;
       + clock += 1;`,
     kills: ['lamport-clock/receive'],
   },
@@ -14,8 +14,8 @@ export const BUGS: Record<string, Bug> = {
     bug: 'on receipt the clock catches up with the message, but the receipt itself does not count',
     diff: `
       src/systems/branch-bank/node.ts
-      - clock = Math.max(clock, told) + 1;
-      + clock = Math.max(clock, told);`,
+      - clock = Math.max(clock, messageClock) + 1;
+      + clock = Math.max(clock, messageClock);`,
     kills: ['lamport-clock/program-order', 'lamport-clock/receive'],
   },
   'sends-not-counted': {
@@ -47,7 +47,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'branches pass on their new balance instead of the change: of two writes at once one is lost',
     diff: `
       src/systems/branch-bank/node.ts
-      - apply(write, replica.balance + changeOf(write));
+      - apply(write, replica.balance + signedAmountOf(write));
       + apply(write, write.balance);`,
     kills: ['money-conservation/balance', 'replica-agreement/final-balances'],
   },
@@ -55,7 +55,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'a withdrawal of another branch is handled by the code for deposits, and paid in',
     diff: `
       src/systems/branch-bank/node.ts
-      - apply(write, replica.balance + changeOf(write));
+      - apply(write, replica.balance + signedAmountOf(write));
       + apply(write, replica.balance + write.amount);`,
     kills: ['money-conservation/balance', 'replica-agreement/final-balances'],
   },
@@ -63,8 +63,8 @@ export const BUGS: Record<string, Bug> = {
     bug: "a branch books another's write under its own number: a variable of the wrong name",
     diff: `
       src/systems/branch-bank/node.ts
-      - apply(write, replica.balance + changeOf(write));
-      + apply({ ...write, by: node.id }, replica.balance + changeOf(write));`,
+      - apply(write, replica.balance + signedAmountOf(write));
+      + apply({ ...write, by: node.id }, replica.balance + signedAmountOf(write));`,
     kills: ['exactly-once/identity', 'replica-agreement/missing-writes'],
   },
   'funds-unchecked': {
@@ -79,14 +79,14 @@ export const BUGS: Record<string, Bug> = {
     bug: 'the balance is checked when the customer asks, not when the withdrawal is done after it was held',
     diff: `
       src/systems/branch-bank/node.ts
-        customers: Message[];
+        requests: Message[];
       + balanceWhenAsked: number;
 
       - if (change === 'withdraw' && amount > replica.balance) {
       + if (change === 'withdraw' && amount > job.balanceWhenAsked) {
 
-      - const job = { change, amount, tx, request, customers: [message] };
-      + const job = { change, amount, tx, request, customers: [message], balanceWhenAsked: replica.balance };`,
+      - const job = { change, amount, tx, request, requests: [message] };
+      + const job = { change, amount, tx, request, requests: [message], balanceWhenAsked: replica.balance };`,
     kills: ['money-conservation/overdraft'],
   },
   'exact-balance-refused': {
@@ -110,7 +110,7 @@ export const BUGS: Record<string, Bug> = {
       src/systems/branch-bank/node.ts
         if (change === 'withdraw' && amount > replica.balance) {
       +   const balance = replica.balance - amount;
-      +   passOn({ by: node.id, seq: accepted + 1, change, amount, tx, balance, request }, replica.set);`,
+      +   propagate({ by: node.id, seq: lastSeq + 1, change, amount, tx, balance, request }, replica.set);`,
     kills: ['exactly-once/ghost', 'replica-agreement/missing-writes'],
   },
   'refused-counted': {
@@ -119,38 +119,38 @@ export const BUGS: Record<string, Bug> = {
       src/systems/branch-bank/node.ts
         if (change === 'withdraw' && amount > replica.balance) {
       +   const { balance } = replica;
-      +   accepted += 1;
-      +   put(replica, { by: node.id, seq: accepted, change, amount, tx, balance }, balance);`,
+      +   lastSeq += 1;
+      +   recordWrite(replica, { by: node.id, seq: lastSeq, change, amount, tx, balance }, balance);`,
     kills: ['progress/unanswered', 'replica-agreement/missing-writes'],
   },
   'passed-on-to-nobody': {
     bug: 'writes are not passed on at all',
     diff: `
       src/systems/branch-bank/node.ts
-      - for (const peer of node.peers) outbox.offer(peer, { by, seq }, body);`,
+      - for (const peer of node.peers) outbox.send(peer, { by, seq }, body);`,
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'passed-on-to-one': {
     bug: 'all connections lead to the same branch: one address was used for all',
     diff: `
       src/systems/branch-bank/node.ts
-      - for (const peer of node.peers) outbox.offer(peer, { by, seq }, body);
-      + for (const _peer of node.peers) outbox.offer(node.peers[0]!, { by, seq }, body);`,
+      - for (const peer of node.peers) outbox.send(peer, { by, seq }, body);
+      + for (const _peer of node.peers) outbox.send(node.peers[0]!, { by, seq }, body);`,
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'sent-once': {
     bug: 'a write is passed on once, and nobody asks whether it has come',
     diff: `
       src/systems/branch-bank/outbox.ts
-        unacknowledged.get(peer)!.set(String(idOf(write)), { body, waited: false });
-      - wait();`,
+        unacknowledged.get(peer)!.set(String(branchWriteId(write)), { body, isDue: false });
+      - startTimer();`,
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'early-forgotten': {
     bug: 'a write that comes before one it depends on is acknowledged and not kept',
     diff: `
       src/systems/branch-bank/node.ts
-      - } else early.push({ write, needs, message });
+      - } else buffered.push({ write, needs, message });
       + } else acknowledge(message);`,
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
@@ -158,7 +158,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'a write that the network repeats is applied again',
     diff: `
       src/systems/branch-bank/node.ts
-      - if (includes(replica.set, idOf(write))) return acknowledge(message);`,
+      - if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);`,
     kills: [
       'causal-delivery/duplicate',
       'exactly-once/twice',
@@ -170,7 +170,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'write ids are a number alone: those of two branches collide, and the second counts as known',
     diff: `
       src/systems/branch-bank/node.ts
-      - if (includes(replica.set, idOf(write))) return acknowledge(message);
+      - if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);
       + if (Object.values(replica.set.seen).some((last) => seq <= last)) return acknowledge(message);`,
     kills: ['progress/unsettled'],
   },
@@ -178,56 +178,56 @@ export const BUGS: Record<string, Bug> = {
     bug: 'a request that reaches the branch twice is done twice',
     diff: `
       src/systems/branch-bank/node.ts
-      - if (known !== undefined) {
-      -   const isThis = known.change === change && known.amount === amount;
-      -   return finish(job, isThis ? applied(known) : anotherOne(tx));
+      - if (existing !== undefined) {
+      -   const isSameWrite = existing.change === change && existing.amount === amount;
+      -   return finish(job, isSameWrite ? appliedReply(existing) : txReusedError(tx));
       - }
 
-      - if (known !== undefined) return askedAgain(known, change, amount, message);`,
+      - if (existing !== undefined) return handleRetry(existing, change, amount, message);`,
     kills: ['exactly-once/identity', 'exactly-once/twice'],
   },
   'reads-not-held': {
     bug: 'a query is answered at once, whatever its customer has written or read elsewhere',
     diff: `
       src/systems/branch-bank/node.ts
-      - const next = waiting.find(({ needs }) => covers(replica.set, needs));
-      + const next = waiting.find(({ kind, needs }) => kind === 'query' || covers(replica.set, needs));`,
+      - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
+      + const next = held.find(({ kind, needs }) => kind === 'query' || hasAllWrites(replica.set, needs));`,
     kills: ['monotonic-reads/went-back', 'read-your-writes/stale-read'],
   },
   'withdrawals-not-held': {
     bug: 'a withdrawal is decided on at once, without what its customer has paid in elsewhere',
     diff: `
       src/systems/branch-bank/node.ts
-      - const next = waiting.find(({ needs }) => covers(replica.set, needs));
-      + const next = waiting.find(({ kind, needs }) => kind === 'withdraw' || covers(replica.set, needs));`,
+      - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
+      + const next = held.find(({ kind, needs }) => kind === 'withdraw' || hasAllWrites(replica.set, needs));`,
     kills: ['read-your-writes/stale-refusal'],
   },
   'deposits-not-held': {
     bug: 'a deposit is applied at once, before what its customer has written or read elsewhere',
     diff: `
       src/systems/branch-bank/node.ts
-      - const next = waiting.find(({ needs }) => covers(replica.set, needs));
-      + const next = waiting.find(({ kind, needs }) => kind === 'deposit' || covers(replica.set, needs));`,
+      - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
+      + const next = held.find(({ kind, needs }) => kind === 'deposit' || hasAllWrites(replica.set, needs));`,
     kills: ['monotonic-writes/order', 'writes-follow-reads/order'],
   },
   'counted-not-compared': {
     bug: 'write sets are compared by their size: as many writes, but not the same',
     diff: `
       src/systems/branch-bank/node.ts
-      - const next = waiting.find(({ needs }) => covers(replica.set, needs));
-      + const next = waiting.find(({ needs }) => sizeOf(replica.set) >= sizeOf(needs));`,
+      - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
+      + const next = held.find(({ needs }) => countWritesInSet(replica.set) >= countWritesInSet(needs));`,
     kills: ['read-your-writes/stale-read'],
   },
   'set-marked-not-awaited': {
     bug: "the customer's writes are put into the branch's set to satisfy the comparison, without being applied",
     diff: `
       src/systems/branch-bank/node.ts
-      - import { covers, includes, setIn, sizeOf, type WriteSet } from './write-set.js';
-      + import { covers, includes, setIn, sizeOf, union, type WriteSet } from './write-set.js';
+      - import { hasAllWrites, hasWrite, parseWriteSet, countWritesInSet, type BranchWriteSet } from './write-set.js';
+      + import { hasAllWrites, hasWrite, parseWriteSet, countWritesInSet, union, type BranchWriteSet } from './write-set.js';
 
-      - const next = waiting.find(({ needs }) => covers(replica.set, needs));
+      - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
       - if (next === undefined) return;
-      + const [next] = waiting;
+      + const [next] = held;
       + if (next === undefined) return;
       + replica.set = union(replica.set, next.needs);`,
     kills: ['exactly-once/everywhere', 'money-conservation/balance', 'replica-agreement/missing-writes'],
@@ -236,8 +236,8 @@ export const BUGS: Record<string, Bug> = {
     bug: 'writes are applied as they arrive',
     diff: `
       src/systems/branch-bank/node.ts
-        const needs = setIn(message.body);
-      - if (covers(replica.set, needs)) {
+        const needs = parseWriteSet(message.body);
+      - if (hasAllWrites(replica.set, needs)) {
       + if (true) {`,
     kills: ['causal-delivery/causal', 'monotonic-writes/elsewhere'],
   },
@@ -263,7 +263,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'writes of other branches change the balance and are not put into the write set that customers are told',
     diff: `
       src/systems/branch-bank/node.ts
-        function answer(kind: 'query' | Change, fields: object): Body {
+        function buildReply(kind: 'query' | BranchWriteKind, fields: object): Body {
       -   const { balance, set } = replica;
       +   const { balance } = replica;
       +   const own = Object.entries(replica.set.seen).filter(([by]) => by === node.id);
@@ -274,8 +274,8 @@ export const BUGS: Record<string, Bug> = {
     bug: "a branch's counter is never moved: all its writes bear the same number",
     diff: `
       src/systems/branch-bank/node.ts
-      - accepted += 1;
-      + accepted = 1;`,
+      - lastSeq += 1;
+      + lastSeq = 1;`,
     kills: [
       'exactly-once/everywhere',
       'exactly-once/identity',
@@ -289,7 +289,7 @@ export const BUGS: Record<string, Bug> = {
       src/systems/branch-bank/node.ts
         const before = replica.set;
       - apply(write, balance);
-        passOn(write, before);`,
+        propagate(write, before);`,
     kills: ['exactly-once/everywhere', 'exactly-once/lost', 'replica-agreement/missing-writes'],
   },
   'amount-rounded': {
@@ -313,7 +313,7 @@ export const BUGS: Record<string, Bug> = {
     bug: 'an error after the write makes the branch report a failure although the money has moved',
     diff: `
       src/systems/branch-bank/node.ts
-      - finish(job, applied(write));
+      - finish(job, appliedReply(write));
       + finish(job, errorBody('abort', 'transaction ' + tx + ' failed'));`,
     kills: ['exactly-once/ghost'],
   },

@@ -1,50 +1,57 @@
-import { errorBody } from '../../node/errors.js';
-import type { Body, Message } from '../../node/message.js';
-import type { Handlers, NodeProgram } from '../../node/program.js';
-import { ACCOUNT, type BranchConfig } from './config.js';
-import { createOutbox } from './outbox.js';
-import { type Change, changeOf, createReplica, idOf, put, type Write } from './replica.js';
-import { covers, includes, setIn, sizeOf, type WriteSet } from './write-set.js';
+import { errorBody } from '../../node-api/errors.js';
+import type { Body, Message } from '../../node-api/message.js';
+import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { type BranchConfig, JOINT_ACCOUNT } from './config.js';
+import { createBranchOutbox } from './outbox.js';
+import {
+  type BranchWrite,
+  type BranchWriteKind,
+  branchWriteId,
+  createBranchReplica,
+  recordWrite,
+  signedAmountOf,
+} from './replica.js';
+import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, parseWriteSet } from './write-set.js';
 
 /** A deposit or withdrawal that a customer has asked this branch for. */
 interface Job {
-  change: Change;
+  change: BranchWriteKind;
   amount: number;
   tx: string;
   request: number | undefined;
   /** Requests to answer: more than one when a customer asks again. */
-  customers: Message[];
-  answer?: Body;
+  requests: Message[];
+  reply?: Body;
 }
 
 /** A request that waits until this branch has what its customer has written and read. */
-interface Waiting {
-  kind: 'query' | Change;
-  needs: WriteSet;
+interface HeldRequest {
+  kind: 'query' | BranchWriteKind;
+  needs: BranchWriteSet;
   serve(): void;
 }
 
 /** A write of another branch that waits for those that it depends on. */
-interface Early {
-  write: Write;
-  needs: WriteSet;
+interface BufferedWrite {
+  write: BranchWrite;
+  needs: BranchWriteSet;
   message: Message;
 }
 
 /** A branch of the bank. */
 export const program: NodeProgram<BranchConfig> = (node, config) => {
-  const replica = createReplica(config.initialBalance);
+  const replica = createBranchReplica(config.initialBalance);
   const jobs = new Map<string, Job>();
-  const outbox = createOutbox(node, config.retransmitMs, sendStamped);
+  const outbox = createBranchOutbox(node, config.retransmitMs, sendStamped);
   let clock = 0;
-  let accepted = 0;
-  let waiting: Waiting[] = [];
-  let early: Early[] = [];
+  let lastSeq = 0;
+  let held: HeldRequest[] = [];
+  let buffered: BufferedWrite[] = [];
 
   /** Every message that carries a clock is heard, and reported, before anything comes of it. */
-  function hear({ src, body }: Message): void {
-    const told = Number.isSafeInteger(body.clock) ? (body.clock as number) : 0;
-    clock = Math.max(clock, told) + 1;
+  function onReceive({ src, body }: Message): void {
+    const messageClock = Number.isSafeInteger(body.clock) ? (body.clock as number) : 0;
+    clock = Math.max(clock, messageClock) + 1;
     const { request, by, seq } = body;
     node.record('receive', {
       clock,
@@ -60,116 +67,119 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
     node.send(dest, { ...body, clock });
   }
 
-  function serveOrHold(request: Waiting, message: Message): void {
-    waiting.push(request);
-    serveThoseThatMay();
-    if (waiting.includes(request)) node.record('hold', { interface: request.kind, from: message.src });
+  function serveOrHold(request: HeldRequest, message: Message): void {
+    held.push(request);
+    serveReadyRequests();
+    if (held.includes(request)) node.record('hold', { interface: request.kind, from: message.src });
   }
 
-  function serveThoseThatMay(): void {
+  function serveReadyRequests(): void {
     for (;;) {
-      const next = waiting.find(({ needs }) => covers(replica.set, needs));
+      const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
       if (next === undefined) return;
-      waiting = waiting.filter((other) => other !== next);
+      held = held.filter((other) => other !== next);
       next.serve();
     }
   }
 
   function perform(job: Job): void {
     const { change, amount, tx, request } = job;
-    const known = replica.byTx.get(tx);
-    if (known !== undefined) {
-      const isThis = known.change === change && known.amount === amount;
-      return finish(job, isThis ? applied(known) : anotherOne(tx));
+    const existing = replica.byTx.get(tx);
+    if (existing !== undefined) {
+      const isSameWrite = existing.change === change && existing.amount === amount;
+      return finish(job, isSameWrite ? appliedReply(existing) : txReusedError(tx));
     }
     if (change === 'withdraw' && amount > replica.balance) {
-      return finish(job, answer(change, { result: 'refused', tx }));
+      return finish(job, buildReply(change, { result: 'refused', tx }));
     }
-    accepted += 1;
-    const balance = replica.balance + changeOf({ change, amount });
-    const write: Write = { by: node.id, seq: accepted, change, amount, tx, balance, request };
+    lastSeq += 1;
+    const balance = replica.balance + signedAmountOf({ change, amount });
+    const write: BranchWrite = { by: node.id, seq: lastSeq, change, amount, tx, balance, request };
     const before = replica.set;
     apply(write, balance);
-    passOn(write, before);
-    finish(job, applied(write));
+    propagate(write, before);
+    finish(job, appliedReply(write));
   }
 
   function finish(job: Job, reply: Body): void {
-    job.answer = reply;
-    for (const customer of job.customers) node.reply(customer, reply);
+    job.reply = reply;
+    for (const customer of job.requests) node.reply(customer, reply);
   }
 
-  function apply(write: Write, balance: number): void {
-    put(replica, write, balance);
+  function apply(write: BranchWrite, balance: number): void {
+    recordWrite(replica, write, balance);
     const { by, seq, tx } = write;
-    node.record('apply', { by, seq, tx, account: ACCOUNT, change: changeOf(write), balance });
+    node.record('apply', { by, seq, tx, account: JOINT_ACCOUNT, change: signedAmountOf(write), balance });
   }
 
-  function passOn({ by, seq, change, amount, tx, balance, request }: Write, dependencies: WriteSet): void {
-    const numbered = request === undefined ? {} : { request };
-    const body = { type: `propagate_${change}`, by, seq, tx, amount, balance, ...dependencies, ...numbered };
-    for (const peer of node.peers) outbox.offer(peer, { by, seq }, body);
+  function propagate(
+    { by, seq, change, amount, tx, balance, request }: BranchWrite,
+    dependencies: BranchWriteSet,
+  ): void {
+    const requestField = request === undefined ? {} : { request };
+    const body = { type: `propagate_${change}`, by, seq, tx, amount, balance, ...dependencies, ...requestField };
+    for (const peer of node.peers) outbox.send(peer, { by, seq }, body);
   }
 
-  function answer(kind: 'query' | Change, fields: object): Body {
+  function buildReply(kind: 'query' | BranchWriteKind, fields: object): Body {
     const { balance, set } = replica;
-    return { type: `${kind}_ok`, account: ACCOUNT, balance, ...set, ...fields };
+    return { type: `${kind}_ok`, account: JOINT_ACCOUNT, balance, ...set, ...fields };
   }
 
-  function applied({ by, seq, change, tx }: Write): Body {
-    return answer(change, { result: 'applied', tx, write: [by, seq] });
+  function appliedReply({ by, seq, change, tx }: BranchWrite): Body {
+    return buildReply(change, { result: 'applied', tx, write: [by, seq] });
   }
 
-  function onChange(change: Change): (message: Message) => void {
+  function onChange(change: BranchWriteKind): (message: Message) => void {
     return (message) => {
-      hear(message);
-      const { tx, amount, request } = message.body as Body & Pick<Write, 'tx' | 'amount' | 'request'>;
-      const wrong = objectionTo(change, tx, amount);
-      if (wrong !== undefined) return node.reply(message, errorBody('malformedRequest', wrong));
-      const known = jobs.get(tx);
-      if (known !== undefined) return askedAgain(known, change, amount, message);
-      const job = { change, amount, tx, request, customers: [message] };
+      onReceive(message);
+      const { tx, amount, request } = message.body as Body & Pick<BranchWrite, 'tx' | 'amount' | 'request'>;
+      const error = validateWrite(change, tx, amount);
+      if (error !== undefined) return node.reply(message, errorBody('malformedRequest', error));
+      const existing = jobs.get(tx);
+      if (existing !== undefined) return handleRetry(existing, change, amount, message);
+      const job = { change, amount, tx, request, requests: [message] };
       jobs.set(tx, job);
-      serveOrHold({ kind: change, needs: setIn(message.body), serve: () => perform(job) }, message);
+      serveOrHold({ kind: change, needs: parseWriteSet(message.body), serve: () => perform(job) }, message);
     };
   }
 
   /** A customer asks again for what it has asked for: it is not done twice. */
-  function askedAgain(job: Job, change: Change, amount: number, message: Message): void {
+  function handleRetry(job: Job, change: BranchWriteKind, amount: number, message: Message): void {
     if (job.change !== change || job.amount !== amount) {
-      node.reply(message, anotherOne(job.tx));
-    } else if (job.answer === undefined) job.customers.push(message);
-    else node.reply(message, job.answer);
+      node.reply(message, txReusedError(job.tx));
+    } else if (job.reply === undefined) job.requests.push(message);
+    else node.reply(message, job.reply);
   }
 
-  function onPropagation(change: Change): (message: Message) => void {
+  function onPropagation(change: BranchWriteKind): (message: Message) => void {
     return (message) => {
-      hear(message);
-      const { by, seq, tx, amount, balance, request } = message.body as Body & Write;
-      const write: Write = { by, seq, change, amount, tx, balance, request };
-      if (early.some((other) => String(idOf(other.write)) === String(idOf(write)))) return;
+      onReceive(message);
+      const { by, seq, tx, amount, balance, request } = message.body as Body & BranchWrite;
+      const write: BranchWrite = { by, seq, change, amount, tx, balance, request };
+      if (buffered.some((other) => String(branchWriteId(other.write)) === String(branchWriteId(write)))) return;
       // Whoever sends again what is applied may have missed the thanks.
-      if (includes(replica.set, idOf(write))) return acknowledge(message);
-      const needs = setIn(message.body);
-      if (covers(replica.set, needs)) {
-        take({ write, needs, message });
-        takeThoseThatMay();
-        serveThoseThatMay();
-      } else early.push({ write, needs, message });
+      if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);
+      const needs = parseWriteSet(message.body);
+      if (hasAllWrites(replica.set, needs)) {
+        applyRemote({ write, needs, message });
+        applyReadyWrites();
+        serveReadyRequests();
+      } else buffered.push({ write, needs, message });
     };
   }
 
-  function take({ write, message }: Early): void {
-    apply(write, replica.balance + changeOf(write));
+  function applyRemote({ write, message }: BufferedWrite): void {
+    apply(write, replica.balance + signedAmountOf(write));
     acknowledge(message);
   }
 
-  function takeThoseThatMay(): void {
+  function applyReadyWrites(): void {
     for (;;) {
-      const next = early.find(({ needs }) => covers(replica.set, needs));
+      const next = buffered.find(({ needs }) => hasAllWrites(replica.set, needs));
       if (next === undefined) return;
-      early = early.filter((other) => other !== next);
-      take(next);
+      buffered = buffered.filter((other) => other !== next);
+      applyRemote(next);
     }
   }
 
@@ -179,14 +189,14 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
   }
 
   function onAcknowledged({ src, body }: Message): void {
-    outbox.acknowledged(src, body as Body & Write);
+    outbox.onAck(src, body as Body & BranchWrite);
   }
 
   return {
     query(message) {
-      hear(message);
-      const serve = () => node.reply(message, answer('query', { result: 'read' }));
-      serveOrHold({ kind: 'query', needs: setIn(message.body), serve }, message);
+      onReceive(message);
+      const serve = () => node.reply(message, buildReply('query', { result: 'read' }));
+      serveOrHold({ kind: 'query', needs: parseWriteSet(message.body), serve }, message);
     },
     deposit: onChange('deposit'),
     withdraw: onChange('withdraw'),
@@ -196,13 +206,13 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
     propagate_withdraw_ok: onAcknowledged,
     dump(message) {
       const { balance, set } = replica;
-      const all = [{ account: ACCOUNT, version: sizeOf(set), balance, ...set }];
+      const all = [{ account: JOINT_ACCOUNT, version: countWritesInSet(set), balance, ...set }];
       const accounts = all.filter(({ account }) => account > ((message.body.after ?? '') as string));
       node.reply(message, { type: 'dump_ok', accounts, more: false });
     },
     outcome(message) {
       const tx = message.body.tx as string;
-      const wasRefused = jobs.get(tx)?.answer?.result === 'refused';
+      const wasRefused = jobs.get(tx)?.reply?.result === 'refused';
       const outcome = replica.byTx.has(tx) ? 'applied' : wasRefused ? 'never' : 'unknown';
       node.reply(message, { type: 'outcome_ok', tx, outcome });
     },
@@ -210,12 +220,12 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
 };
 
 /** What is wrong with a deposit or withdrawal, if anything. */
-function objectionTo(change: Change, tx: unknown, amount: unknown): string | undefined {
+function validateWrite(change: BranchWriteKind, tx: unknown, amount: unknown): string | undefined {
   if (typeof tx !== 'string' || tx === '') return `a ${change} needs a tx`;
   if (!Number.isSafeInteger(amount) || (amount as number) <= 0) return 'the amount must be a positive integer';
   return undefined;
 }
 
-function anotherOne(tx: string): Body {
+function txReusedError(tx: string): Body {
   return errorBody('malformedRequest', `transaction ${tx} is another one`);
 }

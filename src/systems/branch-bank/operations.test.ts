@@ -1,9 +1,9 @@
-import type { Memory } from '../../workload/operation.js';
-import { OPERATIONS } from './operations.js';
+import type { SessionMemory } from '../../run/workload/operation.js';
+import { BRANCH_OPERATIONS } from './operations.js';
 
 test('a customer counts its own requests, and carries to the next branch what it has written and read', () => {
-  const { deposit, query } = OPERATIONS;
-  const memory: Memory = {};
+  const { deposit, query } = BRANCH_OPERATIONS;
+  const memory: SessionMemory = {};
   expect(deposit!.request({ amount: 4, request: 9 }, 't1', memory)).toEqual({
     type: 'deposit',
     amount: 4,
@@ -31,5 +31,5 @@ test.each([
   ['deposit', { type: 'withdraw_ok', result: 'applied' }],
   ['withdraw', { type: 'withdraw_ok', result: 'read' }],
 ])('%s is not answered by %j', (operation, reply) => {
-  expect(OPERATIONS[operation]!.outcome(reply, {})).toBeUndefined();
+  expect(BRANCH_OPERATIONS[operation]!.outcome(reply, {})).toBeUndefined();
 });

@@ -1,33 +1,33 @@
-import { integerIn } from '../../node/chance.js';
-import type { Body } from '../../node/message.js';
-import type { Memory, Question } from '../../workload/operation.js';
-import { outcomeOf } from '../../workload/operation-forms.js';
-import { NOTHING, setIn, union, type WriteSet } from './write-set.js';
+import type { Body } from '../../node-api/message.js';
+import { integerIn } from '../../node-api/random.js';
+import type { SessionMemory, SingleRequestOperation } from '../../run/workload/operation.js';
+import { createReplyParser } from '../../run/workload/operation-builders.js';
+import { type BranchWriteSet, EMPTY_WRITE_SET, parseWriteSet, unionWriteSets } from './write-set.js';
 
 /** What a customer keeps in mind: its clock, and the writes that it has made or seen. */
-interface Mind extends Memory {
+interface SessionState extends SessionMemory {
   clock?: number;
-  set?: WriteSet;
+  set?: BranchWriteSet;
 }
 
 /** In phase 2 of the original a request has a number, which everything that comes of it carries. */
 const REQUEST = { type: 'integer', description: "The original's number of this request." };
 
-const query: Question = {
+const query: SingleRequestOperation = {
   says: 'read the balance at the branch asked',
   arguments: { type: 'object', additionalProperties: false, properties: { request: REQUEST } },
   draw: () => ({}),
-  request: (args, _tx, memory) => asked('query', args, memory),
-  outcome: learnt('query', 'read'),
+  request: (args, _tx, memory) => buildRequest('query', args, memory),
+  outcome: trackObservedWrites('query', 'read'),
 };
 
-export const OPERATIONS: Record<string, Question> = {
+export const BRANCH_OPERATIONS: Record<string, SingleRequestOperation> = {
   query,
-  deposit: change('deposit', 'pay an amount in at the branch asked'),
-  withdraw: change('withdraw', 'take an amount out at the branch asked, if the balance there covers it'),
+  deposit: writeOperation('deposit', 'pay an amount in at the branch asked'),
+  withdraw: writeOperation('withdraw', 'take an amount out at the branch asked, if the balance there covers it'),
 };
 
-function change(name: 'deposit' | 'withdraw', says: string): Question {
+function writeOperation(name: 'deposit' | 'withdraw', says: string): SingleRequestOperation {
   return {
     says,
     arguments: {
@@ -37,25 +37,26 @@ function change(name: 'deposit' | 'withdraw', says: string): Question {
       properties: { amount: { type: 'integer' }, request: REQUEST },
     },
     draw: ({ amount: [low, high], draw }) => ({ amount: integerIn(draw('amount'), low, high) }),
-    request: (args, tx, memory) => asked(name, { ...args, tx }, memory),
-    outcome: learnt(name, 'applied', 'refused'),
+    request: (args, tx, memory) => buildRequest(name, { ...args, tx }, memory),
+    outcome: trackObservedWrites(name, 'applied', 'refused'),
   };
 }
 
 /** A customer's clock goes up before it sends; it does not take in those of others, as replies carry none. */
-function asked(type: string, args: Record<string, unknown>, memory: Memory): Body {
-  const mind = memory as Mind;
-  mind.clock = (mind.clock ?? 0) + 1;
-  return { type, ...args, clock: mind.clock, ...(mind.set ?? NOTHING) };
+function buildRequest(type: string, args: Record<string, unknown>, memory: SessionMemory): Body {
+  const session = memory as SessionState;
+  session.clock = (session.clock ?? 0) + 1;
+  return { type, ...args, clock: session.clock, ...(session.set ?? EMPTY_WRITE_SET) };
 }
 
 /** A customer keeps in mind the writes that an answer tells of. */
-function learnt(name: string, ...results: string[]): Question['outcome'] {
-  const read = outcomeOf(name, ...results);
+function trackObservedWrites(name: string, ...results: string[]): SingleRequestOperation['outcome'] {
+  const read = createReplyParser(name, ...results);
   return (reply, memory) => {
     const outcome = read(reply, memory);
-    const mind = memory as Mind;
-    if (outcome !== undefined) mind.set = union(mind.set ?? NOTHING, setIn(outcome.result));
+    const session = memory as SessionState;
+    if (outcome !== undefined)
+      session.set = unionWriteSets(session.set ?? EMPTY_WRITE_SET, parseWriteSet(outcome.result));
     return outcome;
   };
 }

@@ -1,54 +1,58 @@
-import type { Body } from '../../node/message.js';
-import type { NodeContext } from '../../node/program.js';
-import { idOf, type Write } from './replica.js';
+import type { Body } from '../../node-api/message.js';
+import type { NodeContext } from '../../node-api/program.js';
+import { type BranchWrite, branchWriteId } from './replica.js';
 
 /** How many writes a branch sends again to one other branch at a time, the oldest first. */
-const AT_ONCE = 4;
+const MAX_RETRANSMIT_BATCH = 4;
 
 /** What a branch has passed on and not been thanked for. */
-export interface Outbox {
+export interface BranchOutbox {
   /** Sends a write, and sends it again until it is acknowledged. */
-  offer(peer: string, write: Pick<Write, 'by' | 'seq'>, body: Body): void;
-  acknowledged(peer: string, write: Pick<Write, 'by' | 'seq'>): void;
+  send(peer: string, write: Pick<BranchWrite, 'by' | 'seq'>, body: Body): void;
+  onAck(peer: string, write: Pick<BranchWrite, 'by' | 'seq'>): void;
 }
 
 interface Entry {
   body: Body;
   /** Whether it has been out for one whole wait. */
-  waited: boolean;
+  isDue: boolean;
 }
 
 /** One timer for all, which runs as long as anything is unacknowledged. */
-export function createOutbox(node: NodeContext, waitMs: number, send: (peer: string, body: Body) => void): Outbox {
+export function createBranchOutbox(
+  node: NodeContext,
+  retransmitMs: number,
+  send: (peer: string, body: Body) => void,
+): BranchOutbox {
   const unacknowledged = new Map<string, Map<string, Entry>>();
-  let isWaiting = false;
+  let isTimerSet = false;
 
-  function wait(): void {
-    if (isWaiting) return;
-    isWaiting = true;
-    node.after(waitMs, () => {
-      isWaiting = false;
-      for (const [peer, entries] of unacknowledged) sendOldest(peer, entries);
-      if ([...unacknowledged.values()].some((entries) => entries.size > 0)) wait();
+  function startTimer(): void {
+    if (isTimerSet) return;
+    isTimerSet = true;
+    node.after(retransmitMs, () => {
+      isTimerSet = false;
+      for (const [peer, entries] of unacknowledged) retransmitOldest(peer, entries);
+      if ([...unacknowledged.values()].some((entries) => entries.size > 0)) startTimer();
     });
   }
 
-  function sendOldest(peer: string, entries: Map<string, Entry>): void {
-    for (const entry of [...entries.values()].slice(0, AT_ONCE)) {
-      if (entry.waited) send(peer, entry.body);
-      entry.waited = true;
+  function retransmitOldest(peer: string, entries: Map<string, Entry>): void {
+    for (const entry of [...entries.values()].slice(0, MAX_RETRANSMIT_BATCH)) {
+      if (entry.isDue) send(peer, entry.body);
+      entry.isDue = true;
     }
   }
 
   return {
-    offer(peer, write, body) {
+    send(peer, write, body) {
       send(peer, body);
       if (!unacknowledged.has(peer)) unacknowledged.set(peer, new Map());
-      unacknowledged.get(peer)!.set(String(idOf(write)), { body, waited: false });
-      wait();
+      unacknowledged.get(peer)!.set(String(branchWriteId(write)), { body, isDue: false });
+      startTimer();
     },
-    acknowledged(peer, write) {
-      unacknowledged.get(peer)?.delete(String(idOf(write)));
+    onAck(peer, write) {
+      unacknowledged.get(peer)?.delete(String(branchWriteId(write)));
     },
   };
 }

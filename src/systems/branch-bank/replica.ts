@@ -1,12 +1,12 @@
-import { NOTHING, type WriteId, type WriteSet, withWrite } from './write-set.js';
+import { type BranchWriteId, type BranchWriteSet, EMPTY_WRITE_SET, withWrite } from './write-set.js';
 
-export type Change = 'deposit' | 'withdraw';
+export type BranchWriteKind = 'deposit' | 'withdraw';
 
 /** A deposit or a withdrawal that a branch has accepted. */
-export interface Write {
+export interface BranchWrite {
   by: string;
   seq: number;
-  change: Change;
+  change: BranchWriteKind;
   amount: number;
   tx: string;
   /** What the account held at the branch that accepted it, right after it. */
@@ -16,27 +16,27 @@ export interface Write {
 }
 
 /** A branch's copy of the account: its balance, and the writes that made it what it is. */
-export interface Replica {
+export interface BranchReplica {
   balance: number;
-  set: WriteSet;
-  readonly byTx: Map<string, Write>;
+  set: BranchWriteSet;
+  readonly byTx: Map<string, BranchWrite>;
 }
 
-export function createReplica(balance: number): Replica {
-  return { balance, set: NOTHING, byTx: new Map() };
+export function createBranchReplica(balance: number): BranchReplica {
+  return { balance, set: EMPTY_WRITE_SET, byTx: new Map() };
 }
 
-export function put(replica: Replica, write: Write, balance: number): void {
+export function recordWrite(replica: BranchReplica, write: BranchWrite, balance: number): void {
   replica.balance = balance;
-  replica.set = withWrite(replica.set, idOf(write));
+  replica.set = withWrite(replica.set, branchWriteId(write));
   replica.byTx.set(write.tx, write);
 }
 
-export function idOf({ by, seq }: Pick<Write, 'by' | 'seq'>): WriteId {
+export function branchWriteId({ by, seq }: Pick<BranchWrite, 'by' | 'seq'>): BranchWriteId {
   return [by, seq];
 }
 
 /** What a write adds to the account. */
-export function changeOf({ change, amount }: Pick<Write, 'change' | 'amount'>): number {
+export function signedAmountOf({ change, amount }: Pick<BranchWrite, 'change' | 'amount'>): number {
   return change === 'deposit' ? amount : -amount;
 }

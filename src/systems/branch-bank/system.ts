@@ -1,26 +1,26 @@
-import { mutantsOf } from '../mutant.js';
-import { readSpec } from '../spec-file.js';
+import { defineMutants } from '../mutant.js';
+import { readSystemSpec } from '../spec-file.js';
 import type { System } from '../system.js';
-import { ACCOUNT, type BranchConfig, CONFIG_SCHEMA, configure } from './config.js';
-import { readInput } from './input.js';
-import { BUGS } from './mutants.js';
+import { readBranchInput } from './assignment/input.js';
+import { readBranchOutput } from './assignment/output.js';
+import { createBranchPrinter } from './assignment/printer.js';
+import { BRANCH_CONFIG_SCHEMA, type BranchConfig, JOINT_ACCOUNT, resolveBranchConfig } from './config.js';
+import { BRANCH_MUTANTS } from './mutants.js';
 import { program } from './node.js';
-import { OPERATIONS } from './operations.js';
-import { readOutput } from './outputs/read-output.js';
-import { createPrints } from './prints.js';
+import { BRANCH_OPERATIONS } from './operations.js';
 
 /** Branches that replicate deposits and withdrawals of one account, each customer finding what it has written and read. */
 export const branchBank: System<BranchConfig> = {
   name: 'branch-bank',
   says: 'branches replicate deposits and withdrawals; a customer finds its own writes at every branch',
-  spec: readSpec('branch-bank'),
-  configSchema: CONFIG_SCHEMA,
-  configure,
-  accounts: ({ initialBalance }) => ({ [ACCOUNT]: initialBalance }),
+  spec: readSystemSpec('branch-bank'),
+  configSchema: BRANCH_CONFIG_SCHEMA,
+  configure: resolveBranchConfig,
+  accounts: ({ initialBalance }) => ({ [JOINT_ACCOUNT]: initialBalance }),
   program,
-  mutants: mutantsOf('branch-bank', BUGS),
-  operations: OPERATIONS,
-  readInput: (text, file) => [readInput(text, file)],
-  prints: createPrints,
-  readOutput,
+  mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
+  operations: BRANCH_OPERATIONS,
+  readInput: (text, file) => [readBranchInput(text, file)],
+  createPrinter: createBranchPrinter,
+  readOutput: readBranchOutput,
 };

@@ -1,5 +1,5 @@
 import { HASH_PROFILES } from '../../history/block-hash.js';
-import { balancesOf, initialBalanceSchema } from '../for-every-node.js';
+import { initialBalanceSchema, resolveInitialBalances } from '../per-node-config.js';
 
 /** What every node receives in `init`. */
 export interface LedgerConfig {
@@ -13,14 +13,14 @@ export interface LedgerConfig {
   decimals: number;
 }
 
-const USUAL_BALANCE = 10;
+const DEFAULT_BALANCE = 10;
 
 /** JSON Schema of `config` in a scenario. */
-export const CONFIG_SCHEMA = {
+export const LEDGER_CONFIG_SCHEMA = {
   type: 'object',
   additionalProperties: false,
   properties: {
-    initialBalance: initialBalanceSchema(USUAL_BALANCE),
+    initialBalance: initialBalanceSchema(DEFAULT_BALANCE),
     holdMs: {
       description: 'How long a node stays in its critical section, in milliseconds.',
       type: 'integer',
@@ -44,11 +44,14 @@ export const CONFIG_SCHEMA = {
 };
 
 /** Fills in defaults and gives every node's account its balance. Throws ConfigError where it speaks of other nodes. */
-export function configure(given: Record<string, unknown>, nodes: readonly string[]): LedgerConfig {
+export function resolveLedgerConfig(config: Record<string, unknown>, nodes: readonly string[]): LedgerConfig {
   return {
-    balances: balancesOf((given.initialBalance ?? USUAL_BALANCE) as number | Record<string, number>, nodes),
-    holdMs: (given.holdMs ?? 0) as number,
-    hashProfile: (given.hashProfile ?? 'netstring') as string,
-    decimals: (given.decimals ?? 0) as number,
+    balances: resolveInitialBalances(
+      (config.initialBalance ?? DEFAULT_BALANCE) as number | Record<string, number>,
+      nodes,
+    ),
+    holdMs: (config.holdMs ?? 0) as number,
+    hashProfile: (config.hashProfile ?? 'netstring') as string,
+    decimals: (config.decimals ?? 0) as number,
   };
 }

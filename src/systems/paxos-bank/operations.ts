@@ -1,10 +1,20 @@
-import type { Body } from '../../node/message.js';
-import type { ClientProgram, ClientView, Course, Memory, Operation } from '../../workload/operation.js';
-import { payment, reading, resultIn } from '../sharded/questions.js';
+import type { Body } from '../../node-api/message.js';
+import type {
+  ClientContext,
+  ClientOperation,
+  ClientProgram,
+  OperationCoroutine,
+  SessionMemory,
+} from '../../run/workload/operation.js';
+import {
+  CLUSTER_READ_ARGUMENTS,
+  clusterTransferArguments,
+  withoutEnvelope,
+} from '../cluster-bank/operation-arguments.js';
 
 /** How long a client waits for an answer before it asks another node, in ns, and how often it asks. */
-const PATIENCE = 200e6;
-const ATTEMPTS = 15;
+const REPLY_TIMEOUT_NS = 200e6;
+const MAX_ATTEMPTS = 15;
 
 /** What a read promises, by the name of its operation. */
 const READS = {
@@ -14,61 +24,72 @@ const READS = {
   'balance-own-writes': ['own-writes', 'read an item with all that this client knows of it'],
 } as const;
 
-export type ReadMode = (typeof READS)[keyof typeof READS][0];
+export type PaxosBankReadMode = (typeof READS)[keyof typeof READS][0];
 
 /** What a client has last seen of each account. */
-interface Known extends Memory {
+interface Known extends SessionMemory {
   versions?: Record<string, number>;
 }
 
 const transfer: ClientProgram = {
   says: 'pay an amount from one item to another, of the same cluster or not',
-  ...payment(),
+  ...clusterTransferArguments(),
   program: ({ from, to, amount }, client) =>
-    ask(client, String(from), { type: 'transfer', tx: client.tx, from: String(from), to: String(to), amount }),
+    requestWithRetries(client, String(from), {
+      type: 'transfer',
+      tx: client.tx,
+      from: String(from),
+      to: String(to),
+      amount,
+    }),
 };
 
-function read(mode: ReadMode, says: string): ClientProgram {
+function createReadOperation(mode: PaxosBankReadMode, says: string): ClientProgram {
   return {
     says,
-    ...reading,
+    ...CLUSTER_READ_ARGUMENTS,
     program({ account }, client) {
       const since = mode === 'own-writes' ? { since: (client.memory as Known).versions?.[String(account)] ?? 0 } : {};
-      return ask(client, String(account), { type: 'balance', account: String(account), read: mode, ...since });
+      return requestWithRetries(client, String(account), {
+        type: 'balance',
+        account: String(account),
+        read: mode,
+        ...since,
+      });
     },
   };
 }
 
-export const OPERATIONS: Record<string, Operation> = {
+export const PAXOS_BANK_OPERATIONS: Record<string, ClientOperation> = {
   transfer,
-  ...Object.fromEntries(Object.entries(READS).map(([name, [mode, says]]) => [name, read(mode, says)])),
+  ...Object.fromEntries(Object.entries(READS).map(([name, [mode, says]]) => [name, createReadOperation(mode, says)])),
 };
 
 /** Asks the nodes that hold an account, one after the other, until one of them knows the answer. */
-function* ask({ at, holders, memory }: ClientView, account: string, body: Body): Course {
+function* requestWithRetries({ at, holders, memory }: ClientContext, account: string, body: Body): OperationCoroutine {
   const nodes = holders(account);
-  let place = Math.max(0, nodes.indexOf(at));
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    let answer = yield { ask: [{ to: nodes[place % nodes.length]!, body }], wait: PATIENCE };
+  let index = Math.max(0, nodes.indexOf(at));
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    let reply = yield { ask: [{ to: nodes[index % nodes.length]!, body }], wait: REPLY_TIMEOUT_NS };
     // Who is refused for the moment waits, in which an earlier question may still be answered.
-    while (answer !== undefined && isPassing(answer.body)) answer = yield { wait: PATIENCE / 4 };
-    place++;
-    if (answer === undefined) continue;
-    if (answer.body.type !== `${body.type}_ok`) return undefined;
-    const result = resultIn(answer.body);
-    remember(memory, result);
+    while (reply !== undefined && isTransientError(reply.body)) reply = yield { wait: REPLY_TIMEOUT_NS / 4 };
+    index++;
+    if (reply === undefined) continue;
+    if (reply.body.type !== `${body.type}_ok`) return undefined;
+    const result = withoutEnvelope(reply.body);
+    rememberVersions(memory, result);
     return { result };
   }
   return undefined;
 }
 
 /** Nobody leads, or another payment holds the item: that passes. */
-function isPassing({ code }: Body): boolean {
+function isTransientError({ code }: Body): boolean {
   return code === 11 || code === 30;
 }
 
-function remember(memory: Known, { legs, account, version }: Record<string, unknown>): void {
+function rememberVersions(memory: Known, { legs, account, version }: Record<string, unknown>): void {
   memory.versions ??= {};
-  const told = (legs ?? [{ account, version }]) as { account: string; version: number }[];
-  for (const one of told) memory.versions[one.account] = Math.max(one.version, memory.versions[one.account] ?? 0);
+  const observed = (legs ?? [{ account, version }]) as { account: string; version: number }[];
+  for (const leg of observed) memory.versions[leg.account] = Math.max(leg.version, memory.versions[leg.account] ?? 0);
 }

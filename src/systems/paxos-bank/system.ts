@@ -1,32 +1,38 @@
-import { mutantsOf } from '../mutant.js';
-import { accounts, CONFIG_SCHEMA, configure, longestSilence, type ShardedConfig } from '../sharded/clusters.js';
-import { SHARED_BUGS } from '../sharded/mutants.js';
-import { createReadInput } from '../sharded/original/input.js';
-import { createReadOutput } from '../sharded/original/output.js';
-import { createPrints } from '../sharded/original/prints.js';
-import { readSpec } from '../spec-file.js';
+import { createClusterInputReader } from '../cluster-bank/assignment/input.js';
+import { createClusterOutputReader } from '../cluster-bank/assignment/output.js';
+import { createClusterPrinter } from '../cluster-bank/assignment/printer.js';
+import {
+  CLUSTER_BANK_CONFIG_SCHEMA,
+  type ClusterBankConfig,
+  clusterBankBalances,
+  clusterBankMaxSilence,
+  configureClusterBank,
+} from '../cluster-bank/config.js';
+import { CLUSTER_BANK_BUGS } from '../cluster-bank/mutants/catalog.js';
+import { defineMutants } from '../mutant.js';
+import { readSystemSpec } from '../spec-file.js';
 import type { System } from '../system.js';
-import { ANSWER_BUGS } from './mutants/answers.js';
-import { COMMITMENT_BUGS } from './mutants/commitment.js';
+import { CLIENT_REPLY_BUGS } from './mutants/client-replies.js';
+import { PAXOS_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
-import { OPERATIONS } from './operations.js';
+import { PAXOS_BANK_OPERATIONS } from './operations.js';
 
 /** Clusters that each hold a part of the items, by Multi-Paxos, and commit together what concerns two of them. */
-export const paxosBank: System<ShardedConfig> = {
+export const paxosBank: System<ClusterBankConfig> = {
   name: 'paxos-bank',
   says: 'clusters of nodes hold items by Multi-Paxos, and pay each other by two-phase commit',
-  spec: readSpec('paxos-bank'),
-  configSchema: CONFIG_SCHEMA,
-  configure,
-  accounts,
+  spec: readSystemSpec('paxos-bank'),
+  configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
+  configure: configureClusterBank,
+  accounts: clusterBankBalances,
   groups: ({ groups }) => groups,
-  longestSilence,
+  maxIdleMs: clusterBankMaxSilence,
   program,
-  mutants: mutantsOf('paxos-bank', { ...SHARED_BUGS, ...COMMITMENT_BUGS, ...ANSWER_BUGS }),
-  operations: OPERATIONS,
-  readInput: createReadInput({
+  mutants: defineMutants('paxos-bank', { ...CLUSTER_BANK_BUGS, ...PAXOS_BANK_COMMIT_BUGS, ...CLIENT_REPLY_BUGS }),
+  operations: PAXOS_BANK_OPERATIONS,
+  readInput: createClusterInputReader({
     items: 9000,
-    isFlushed: true,
+    resetsBetweenSets: true,
     reads: {
       // What was answered before has to be seen, in the other cluster as well.
       leader: 'balance-linearizable',
@@ -36,6 +42,6 @@ export const paxosBank: System<ShardedConfig> = {
     },
     prints: ['PrintDB', 'PrintView', 'Performance'],
   }),
-  readOutput: createReadOutput('paxos-bank', { items: 9000, isFlushed: true }),
-  prints: createPrints('n'),
+  readOutput: createClusterOutputReader('paxos-bank', { items: 9000, resetsBetweenSets: true }),
+  createPrinter: createClusterPrinter('n'),
 };

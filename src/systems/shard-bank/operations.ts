@@ -1,37 +1,42 @@
-import type { ClientProgram, Operation } from '../../workload/operation.js';
-import { payment, reading, resultIn } from '../sharded/questions.js';
-import { askOne, contactsOf, payBetween } from './coordinator.js';
+import type { ClientOperation, ClientProgram } from '../../run/workload/operation.js';
+import {
+  CLUSTER_READ_ARGUMENTS,
+  clusterTransferArguments,
+  withoutEnvelope,
+} from '../cluster-bank/operation-arguments.js';
+import { contactServersOf, coordinateTransfer, requestFromCluster } from './coordinator.js';
 
 const transfer: ClientProgram = {
   says: 'pay an amount from one item to another; the client coordinates what concerns two clusters',
-  ...payment({
+  ...clusterTransferArguments({
     via: { type: 'string', format: 'node', description: "the contact server of the receiver's cluster" },
   }),
   contacts: { via: 'to' },
   *program({ from, to, amount, via }, client) {
-    const asked = { tx: client.tx, from: String(from), to: String(to), amount: amount as number };
-    const payer = contactsOf(client, asked.from, client.at);
-    const receiver = contactsOf(client, asked.to, via as string | undefined);
-    if (!payer.includes(receiver[0]!)) return yield* payBetween(asked, [payer, receiver]);
-    const answer = yield* askOne(payer, { type: 'transfer', ...asked });
-    return answer?.type === 'transfer_ok' ? { result: resultIn(answer) } : undefined;
+    const request = { tx: client.tx, from: String(from), to: String(to), amount: amount as number };
+    const senderNodes = contactServersOf(client, request.from, client.at);
+    const receiverNodes = contactServersOf(client, request.to, via as string | undefined);
+    if (!senderNodes.includes(receiverNodes[0]!))
+      return yield* coordinateTransfer(request, [senderNodes, receiverNodes]);
+    const reply = yield* requestFromCluster(senderNodes, { type: 'transfer', ...request });
+    return reply?.type === 'transfer_ok' ? { result: withoutEnvelope(reply) } : undefined;
   },
 };
 
-function read(which: 'latest' | 'copy', says: string): ClientProgram {
+function createReadOperation(mode: 'latest' | 'copy', says: string): ClientProgram {
   return {
     says,
-    ...reading,
+    ...CLUSTER_READ_ARGUMENTS,
     *program({ account }, client) {
-      const nodes = contactsOf(client, String(account), client.at);
-      const answer = yield* askOne(nodes, { type: 'balance', account: String(account), read: which });
-      return answer?.type === 'balance_ok' ? { result: resultIn(answer) } : undefined;
+      const nodes = contactServersOf(client, String(account), client.at);
+      const reply = yield* requestFromCluster(nodes, { type: 'balance', account: String(account), read: mode });
+      return reply?.type === 'balance_ok' ? { result: withoutEnvelope(reply) } : undefined;
     },
   };
 }
 
-export const OPERATIONS: Record<string, Operation> = {
+export const SHARD_BANK_OPERATIONS: Record<string, ClientOperation> = {
   transfer,
-  balance: read('latest', 'read an item as it is after all that was answered before'),
-  'balance-copy': read('copy', 'read an item from the copy of the node asked'),
+  balance: createReadOperation('latest', 'read an item as it is after all that was answered before'),
+  'balance-copy': createReadOperation('copy', 'read an item from the copy of the node asked'),
 };

@@ -1,35 +1,41 @@
-import { mutantsOf } from '../mutant.js';
-import { accounts, CONFIG_SCHEMA, configure, longestSilence, type ShardedConfig } from '../sharded/clusters.js';
-import { createReadInput } from '../sharded/original/input.js';
-import { createReadOutput } from '../sharded/original/output.js';
-import { createPrints } from '../sharded/original/prints.js';
-import { readSpec } from '../spec-file.js';
+import { createClusterInputReader } from '../cluster-bank/assignment/input.js';
+import { createClusterOutputReader } from '../cluster-bank/assignment/output.js';
+import { createClusterPrinter } from '../cluster-bank/assignment/printer.js';
+import {
+  CLUSTER_BANK_CONFIG_SCHEMA,
+  type ClusterBankConfig,
+  clusterBankBalances,
+  clusterBankMaxSilence,
+  configureClusterBank,
+} from '../cluster-bank/config.js';
+import { defineMutants } from '../mutant.js';
+import { readSystemSpec } from '../spec-file.js';
 import type { System } from '../system.js';
-import { COORDINATION_BUGS } from './mutants/coordination.js';
-import { SEEN_HERE } from './mutants/seen-here.js';
+import { SHARD_BANK_INHERITED_BUGS } from './mutants/inherited.js';
+import { SHARD_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
-import { OPERATIONS } from './operations.js';
+import { SHARD_BANK_OPERATIONS } from './operations.js';
 
 /** Clusters that each hold a part of the items, by Paxos; clients coordinate what concerns two of them. */
-export const shardBank: System<ShardedConfig> = {
+export const shardBank: System<ClusterBankConfig> = {
   name: 'shard-bank',
   says: 'clusters of nodes hold items by Paxos; clients coordinate payments between them',
-  spec: readSpec('shard-bank'),
-  configSchema: CONFIG_SCHEMA,
-  configure,
-  accounts,
+  spec: readSystemSpec('shard-bank'),
+  configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
+  configure: configureClusterBank,
+  accounts: clusterBankBalances,
   groups: ({ groups }) => groups,
-  longestSilence,
+  maxIdleMs: clusterBankMaxSilence,
   program,
-  mutants: mutantsOf('shard-bank', { ...SEEN_HERE, ...COORDINATION_BUGS }),
-  operations: OPERATIONS,
-  readInput: createReadInput({
+  mutants: defineMutants('shard-bank', { ...SHARD_BANK_INHERITED_BUGS, ...SHARD_BANK_COMMIT_BUGS }),
+  operations: SHARD_BANK_OPERATIONS,
+  readInput: createClusterInputReader({
     items: 3000,
-    isFlushed: false,
+    resetsBetweenSets: false,
     reads: { leader: 'balance', linearizable: 'balance', eventual: 'balance-copy', 'own-writes': 'balance' },
     via: 'via',
     prints: ['PrintDB', 'PrintDatastore', 'Performance'],
   }),
-  readOutput: createReadOutput('shard-bank', { items: 3000, isFlushed: false }),
-  prints: createPrints('S'),
+  readOutput: createClusterOutputReader('shard-bank', { items: 3000, resetsBetweenSets: false }),
+  createPrinter: createClusterPrinter('S'),
 };

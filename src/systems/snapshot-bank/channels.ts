@@ -1,8 +1,8 @@
-import type { Message } from '../../node/message.js';
-import type { NodeContext } from '../../node/program.js';
+import type { Message } from '../../node-api/message.js';
+import type { NodeContext } from '../../node-api/program.js';
 
 /** What has arrived at one node and is not consumed, by sender, where nodes consume only when they are told to. */
-export interface Channels {
+export interface InboundChannels {
   /** Keeps a message that has just arrived. */
   put(message: Message): void;
   /** Consumes the next message from that node, or from a random one of those from whom something has come. */
@@ -10,24 +10,24 @@ export interface Channels {
   /** Consumes everything, in random order, and from then on whatever comes. `done` is called when nothing is left. */
   drain(done: () => void): void;
   /** Keeps again what comes. `done` is called when nothing is left. */
-  keep(done: () => void): void;
+  stopDraining(done: () => void): void;
 }
 
 /** Longest pause before the next message is consumed, in milliseconds. */
-const LONGEST_PAUSE = 1;
+const MAX_PAUSE_MS = 1;
 
 /** `consume` deals with a message: false for one that was only a repetition of another. */
-export function createChannels(node: NodeContext, consume: (message: Message) => boolean): Channels {
+export function createInboundChannels(node: NodeContext, consume: (message: Message) => boolean): InboundChannels {
   const channels = new Map<string, Message[]>(node.peers.map((peer) => [peer, []]));
   let isDraining = false;
-  let isArmed = false;
+  let isTimerSet = false;
   let waiting: (() => void)[] = [];
 
-  const ready = () => [...channels.keys()].filter((from) => channels.get(from)!.length > 0);
+  const nonEmptyChannels = () => [...channels.keys()].filter((from) => channels.get(from)!.length > 0);
 
   function take(from?: string): Message | undefined {
     for (;;) {
-      const chosen = from ?? oneOf(ready());
+      const chosen = from ?? pickRandom(nonEmptyChannels());
       if (chosen === undefined) return undefined;
       const message = channels.get(chosen)!.shift();
       // A repetition of another message is nothing that could be received: the next one is.
@@ -35,46 +35,46 @@ export function createChannels(node: NodeContext, consume: (message: Message) =>
     }
   }
 
-  function oneOf(choices: readonly string[]): string | undefined {
+  function pickRandom(choices: readonly string[]): string | undefined {
     return choices[Math.floor(node.random() * choices.length)];
   }
 
   /** Consumes one message after the other, if that is what there is to do, until nothing is left. */
-  function goOn(): void {
-    if (ready().length === 0) return finish();
-    if (isArmed || !isDraining) return;
-    isArmed = true;
-    node.after(Math.round(node.random() * LONGEST_PAUSE), () => {
-      isArmed = false;
+  function continueDraining(): void {
+    if (nonEmptyChannels().length === 0) return finish();
+    if (isTimerSet || !isDraining) return;
+    isTimerSet = true;
+    node.after(Math.round(node.random() * MAX_PAUSE_MS), () => {
+      isTimerSet = false;
       if (!isDraining) return;
       take();
-      goOn();
+      continueDraining();
     });
   }
 
   function finish(): void {
-    const due = waiting;
+    const callbacks = waiting;
     waiting = [];
-    for (const done of due) done();
+    for (const done of callbacks) done();
   }
 
   return {
     take,
     put(message) {
       channels.get(message.src)!.push(message);
-      goOn();
+      continueDraining();
     },
     drain(done) {
       isDraining = true;
       waiting.push(done);
-      goOn();
+      continueDraining();
     },
-    keep(done) {
+    stopDraining(done) {
       waiting.push(() => {
         isDraining = false;
         done();
       });
-      goOn();
+      continueDraining();
     },
   };
 }

@@ -1,9 +1,9 @@
-import { configure } from './config.js';
+import { resolveSnapshotConfig } from './config.js';
 
 const nodes = ['n1', 'n2'];
 
 test('has an answer for everything', () => {
-  expect(configure({}, nodes)).toEqual({
+  expect(resolveSnapshotConfig({}, nodes)).toEqual({
     balances: { n1: 100, n2: 100 },
     manual: false,
     late: [],
@@ -13,7 +13,7 @@ test('has an answer for everything', () => {
 
 test('takes what a scenario says', () => {
   const given = { initialBalance: { n1: 5, n2: 0 }, manual: true, late: ['n2'], labels: { n1: 0, n2: 10 } };
-  expect(configure(given, nodes)).toEqual({
+  expect(resolveSnapshotConfig(given, nodes)).toEqual({
     balances: { n1: 5, n2: 0 },
     manual: true,
     late: ['n2'],
@@ -28,5 +28,5 @@ test.each([
   [{ late: ['n3'] }, 'late names n3, which is no node here: there are n1, n2'],
   [{ labels: { n1: 4 } }, 'labels has no entry for n2: give one for each node'],
 ])('%j is refused with the reason', (given, message) => {
-  expect(() => configure(given, nodes)).toThrow(message);
+  expect(() => resolveSnapshotConfig(given, nodes)).toThrow(message);
 });

@@ -1,7 +1,7 @@
-import { balancesOf, forEveryNode, initialBalanceSchema, refuseOthers } from '../for-every-node.js';
+import { initialBalanceSchema, requireKnownNode, resolveInitialBalances, resolvePerNode } from '../per-node-config.js';
 
 /** What every node receives in `init`. */
-export interface BankConfig {
+export interface SnapshotBankConfig {
   /** Money of each node's account at the start, in minor units. */
   balances: Record<string, number>;
   /** Nodes consume what other nodes send them only when a client tells them to. */
@@ -12,14 +12,14 @@ export interface BankConfig {
   labels: Record<string, number>;
 }
 
-const USUAL_BALANCE = 100;
+const DEFAULT_BALANCE = 100;
 
 /** JSON Schema of `config` in a scenario. */
-export const CONFIG_SCHEMA = {
+export const SNAPSHOT_CONFIG_SCHEMA = {
   type: 'object',
   additionalProperties: false,
   properties: {
-    initialBalance: initialBalanceSchema(USUAL_BALANCE),
+    initialBalance: initialBalanceSchema(DEFAULT_BALANCE),
     manual: {
       description: 'Whether nodes consume what other nodes send them only when a client tells them to.',
       type: 'boolean',
@@ -41,11 +41,14 @@ export const CONFIG_SCHEMA = {
 };
 
 /** Fills in defaults and gives every node's account its balance. Throws ConfigError where it speaks of other nodes. */
-export function configure(given: Record<string, unknown>, nodes: readonly string[]): BankConfig {
-  const balances = balancesOf((given.initialBalance ?? USUAL_BALANCE) as number | Record<string, number>, nodes);
-  const late = (given.late ?? []) as string[];
-  for (const [place, name] of late.entries()) refuseOthers(name, nodes, 'late', place);
-  const usual = Object.fromEntries(nodes.map((node, place) => [node, place + 1]));
-  const labels = forEveryNode('labels', (given.labels ?? usual) as Record<string, number>, nodes);
-  return { balances, manual: (given.manual ?? false) as boolean, late, labels };
+export function resolveSnapshotConfig(config: Record<string, unknown>, nodes: readonly string[]): SnapshotBankConfig {
+  const balances = resolveInitialBalances(
+    (config.initialBalance ?? DEFAULT_BALANCE) as number | Record<string, number>,
+    nodes,
+  );
+  const late = (config.late ?? []) as string[];
+  for (const [index, name] of late.entries()) requireKnownNode(name, nodes, 'late', index);
+  const defaultLabels = Object.fromEntries(nodes.map((node, index) => [node, index + 1]));
+  const labels = resolvePerNode('labels', (config.labels ?? defaultLabels) as Record<string, number>, nodes);
+  return { balances, manual: (config.manual ?? false) as boolean, late, labels };
 }

@@ -1,31 +1,31 @@
-import { errorBody } from '../../node/errors.js';
-import type { Body, Message } from '../../node/message.js';
-import type { Handlers, NodeProgram } from '../../node/program.js';
-import { createChannels } from './channels.js';
-import { createClock } from './clock.js';
-import type { BankConfig } from './config.js';
-import { createSnapshots } from './snapshots.js';
+import { errorBody } from '../../node-api/errors.js';
+import type { Body, Message } from '../../node-api/message.js';
+import type { Handlers, NodeProgram } from '../../node-api/program.js';
+import { createInboundChannels } from './channels.js';
+import type { SnapshotBankConfig } from './config.js';
+import { createSnapshotRecorder } from './snapshots.js';
+import { createNodeVectorClock } from './vector-clock.js';
 
 /** What travels by channels, and waits in them where nodes consume only when they are told to. */
-const CHANNELLED = ['Transfer', 'SnapshotToken'];
+const CHANNEL_MESSAGE_TYPES = ['Transfer', 'SnapshotToken'];
 
 /** A node of the bank. */
-export const program: NodeProgram<BankConfig> = (node, config) => {
+export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
   let balance = config.balances[node.id]!;
   let version = 0;
-  const clock = createClock(node);
-  const consumed = config.manual ? node.keep(CHANNELLED) : () => {};
-  const heard = new Map<string, Set<number>>(node.peers.map((peer) => [peer, new Set()]));
+  const clock = createNodeVectorClock(node);
+  const markConsumed = config.manual ? node.keep(CHANNEL_MESSAGE_TYPES) : () => {};
+  const seenMsgIds = new Map<string, Set<number>>(node.peers.map((peer) => [peer, new Set()]));
   /** Answers to transfers, by transaction. */
-  const answers = new Map<string, { to: unknown; amount: unknown; answer: Body }>();
-  const isLate = new Set(config.late);
+  const replies = new Map<string, { to: unknown; amount: unknown; reply: Body }>();
+  const lateNodes = new Set(config.late);
   let isMember = false;
-  let members = node.peers.filter((peer) => !isLate.has(peer));
+  let members = node.peers.filter((peer) => !lateNodes.has(peer));
   /** Requests to be created, and how many others do not know of it yet. */
-  let creating: Message[] = [];
-  let unaware = node.peers.length;
+  let pendingCreates: Message[] = [];
+  let pendingHellos = node.peers.length;
 
-  const snapshots = createSnapshots({
+  const snapshots = createSnapshotRecorder({
     balance: () => balance,
     members: () => members,
     record,
@@ -33,7 +33,7 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
       for (const peer of to) node.send(peer, stamped({ type: 'SnapshotToken', snapshot }));
     },
   });
-  const channels = createChannels(node, consume);
+  const channels = createInboundChannels(node, consume);
 
   /** A message to another node, with the clock. */
   function stamped(body: Body): Body {
@@ -50,25 +50,25 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
   }
 
   /** Moves the account on by one version. */
-  function change(kind: string, tx: string, amount: number, by: number): void {
+  function changeBalance(kind: string, tx: string, amount: number, delta: number): void {
     const previous = version;
     version += 1;
-    balance += by;
+    balance += delta;
     record(kind, { tx, account: node.id, amount, previous, version, balance });
   }
 
   /** Takes in a message of another node: false for one that was heard before. */
   function consume(message: Message): boolean {
-    consumed(message);
+    markConsumed(message);
     if (!isNew(message)) return false;
-    clock.hear(message);
+    clock.merge(message);
     if (message.body.type === 'Transfer') onTransfer(message);
     else snapshots.onMarker(message.body.snapshot as string, message.src);
     return true;
   }
 
   function isNew({ src, body }: Message): boolean {
-    const ids = heard.get(src)!;
+    const ids = seenMsgIds.get(src)!;
     if (ids.has(body.msg_id!)) return false;
     ids.add(body.msg_id!);
     return true;
@@ -76,20 +76,20 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
 
   function onTransfer({ src, body }: Message): void {
     const { amount, tx } = body as Body & { amount: number; tx: string };
-    change('credit', tx, amount, amount);
+    changeBalance('credit', tx, amount, amount);
     snapshots.onTransfer(src, amount, tx);
   }
 
-  function arrives(message: Message): void {
+  function onArrival(message: Message): void {
     if (config.manual) channels.put(message);
     else consume(message);
   }
 
-  function pay(to: string, amount: number, tx: string): Body {
+  function transfer(to: string, amount: number, tx: string): Body {
     if (amount > balance) {
       return { type: 'send_ok', result: 'refused', tx, account: node.id, version, balance };
     }
-    change('debit', tx, amount, -amount);
+    changeBalance('debit', tx, amount, -amount);
     node.send(to, stamped({ type: 'Transfer', amount, tx }));
     return { type: 'send_ok', result: 'applied', tx, account: node.id, previous: version - 1, version, balance };
   }
@@ -112,28 +112,28 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
 
   const state = () => ({ account: node.id, version, balance });
 
-  if (!isLate.has(node.id)) join();
+  if (!lateNodes.has(node.id)) join();
   return {
     create(message) {
-      if (isMember && creating.length === 0) return node.reply(message, { type: 'create_ok', result: 'created' });
-      creating.push(message);
+      if (isMember && pendingCreates.length === 0) return node.reply(message, { type: 'create_ok', result: 'created' });
+      pendingCreates.push(message);
       if (isMember) return;
       join();
       for (const peer of node.peers) node.send(peer, stamped({ type: 'Hello' }));
-      if (node.peers.length === 0) created();
+      if (node.peers.length === 0) finishCreate();
     },
     Hello(message) {
-      clock.hear(message);
+      clock.merge(message);
       if (!members.includes(message.src))
-        members = node.peers.filter((one) => one === message.src || members.includes(one));
+        members = node.peers.filter((peer) => peer === message.src || members.includes(peer));
       node.reply(message, stamped({ type: 'Hello_ok' }));
     },
     Hello_ok(message) {
-      clock.hear(message);
-      if (isNew(message) && --unaware === 0) created();
+      clock.merge(message);
+      if (isNew(message) && --pendingHellos === 0) finishCreate();
     },
-    Transfer: arrives,
-    SnapshotToken: arrives,
+    Transfer: onArrival,
+    SnapshotToken: onArrival,
     send: whenMember((message) => {
       const { to, amount, tx } = message.body as Body & { to: string; amount: number; tx: string };
       if (typeof tx !== 'string' || tx === '') {
@@ -145,12 +145,12 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
       if (!members.includes(to)) {
         return node.reply(message, errorBody('nodeNotFound', `${node.id} has no channel to ${to}`));
       }
-      const known = answers.get(tx) ?? { to, amount, answer: pay(to, amount, tx) };
-      if (known.to !== to || known.amount !== amount) {
+      const entry = replies.get(tx) ?? { to, amount, reply: transfer(to, amount, tx) };
+      if (entry.to !== to || entry.amount !== amount) {
         return node.reply(message, errorBody('malformedRequest', `transaction ${tx} is of another transfer`));
       }
-      answers.set(tx, known);
-      node.reply(message, known.answer);
+      replies.set(tx, entry);
+      node.reply(message, entry.reply);
     }),
     balance: (message) => node.reply(message, { type: 'balance_ok', result: 'read', ...state() }),
     receive: whenManual((message) => {
@@ -160,8 +160,8 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
       }
       const taken = channels.take(from);
       if (taken === undefined) {
-        const what = from === undefined ? 'nothing has come' : `nothing has come from ${from}`;
-        return node.reply(message, errorBody('preconditionFailed', what));
+        const text = from === undefined ? 'nothing has come' : `nothing has come from ${from}`;
+        return node.reply(message, errorBody('preconditionFailed', text));
       }
       const { type, vclock: _vclock, msg_id: _msgId, ...content } = taken.body;
       node.reply(message, {
@@ -177,7 +177,7 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
       channels.drain(() => node.reply(message, { type: 'receiveAll_ok', result: 'received' }));
     }),
     keep: whenManual((message) => {
-      channels.keep(() => node.reply(message, { type: 'keep_ok', result: 'kept' }));
+      channels.stopDraining(() => node.reply(message, { type: 'keep_ok', result: 'kept' }));
     }),
     snapshot: whenMember((message) => {
       const snapshot = message.body.snapshot as string;
@@ -185,7 +185,7 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
       else node.reply(message, errorBody('keyAlreadyExists', `there is a snapshot ${snapshot} already`));
     }),
     collect: whenMember((message) => {
-      const part = snapshots.part(message.body.snapshot as string | undefined);
+      const part = snapshots.localSnapshot(message.body.snapshot as string | undefined);
       if (part === undefined)
         node.reply(message, errorBody('temporarilyUnavailable', 'the snapshot is not complete here'));
       else node.reply(message, { type: 'collect_ok', result: 'collected', account: node.id, ...part });
@@ -196,14 +196,14 @@ export const program: NodeProgram<BankConfig> = (node, config) => {
     },
     outcome(message) {
       const tx = message.body.tx as string;
-      const result = answers.get(tx)?.answer.result;
+      const result = replies.get(tx)?.reply.result;
       const outcome = result === undefined ? 'unknown' : result === 'applied' ? 'applied' : 'never';
       node.reply(message, { type: 'outcome_ok', tx, outcome });
     },
   } satisfies Handlers;
 
-  function created(): void {
-    for (const request of creating) node.reply(request, { type: 'create_ok', result: 'created' });
-    creating = [];
+  function finishCreate(): void {
+    for (const request of pendingCreates) node.reply(request, { type: 'create_ok', result: 'created' });
+    pendingCreates = [];
   }
 };

@@ -1,15 +1,15 @@
 /** A node's part of all snapshots. */
-export interface Snapshots {
+export interface SnapshotRecorder {
   /** Begins one here; false: its name is taken. */
   begin(snapshot: string): boolean;
   onMarker(snapshot: string, from: string): void;
   /** A transfer has been consumed. */
   onTransfer(from: string, amount: number, tx: string): void;
   /** The own part of the snapshot; without a name, of the last that is complete here. Undefined: not complete. */
-  part(snapshot?: string): Part | undefined;
+  localSnapshot(snapshot?: string): LocalSnapshot | undefined;
 }
 
-export interface Part {
+export interface LocalSnapshot {
   snapshot: string;
   balance: number;
   channels: { from: string; amount: number }[];
@@ -33,7 +33,7 @@ interface Channel {
 interface Recording {
   snapshot: string;
   /** A client has asked this node for it. */
-  isOwn: boolean;
+  isInitiator: boolean;
   balance: number;
   channels: Map<string, Channel>;
   /** Channels that are still being recorded. */
@@ -45,24 +45,24 @@ interface Recording {
  * channels that keep order and lose nothing. Several snapshots may be under way at once: each has a name, which its
  * markers carry, and a state of its own.
  */
-export function createSnapshots(ports: SnapshotPorts): Snapshots {
+export function createSnapshotRecorder(ports: SnapshotPorts): SnapshotRecorder {
   const recordings = new Map<string, Recording>();
   /** Those that are not complete here, the oldest first. */
-  let underWay: Recording[] = [];
+  let inProgress: Recording[] = [];
   let lastComplete: Recording | undefined;
 
   /** Records the own state, sends a marker by each channel, and begins to record what comes by the others. */
-  function start(snapshot: string, isOwn: boolean): Recording {
+  function start(snapshot: string, isInitiator: boolean): Recording {
     const members = ports.members();
     const recording: Recording = {
       snapshot,
-      isOwn,
+      isInitiator,
       balance: ports.balance(),
       channels: new Map(members.map((from) => [from, { amount: 0, transfers: [] }])),
       open: [...members],
     };
     recordings.set(snapshot, recording);
-    underWay.push(recording);
+    inProgress.push(recording);
     ports.record('record', { snapshot, balance: recording.balance });
     ports.sendMarkers(members, snapshot);
     if (members.length === 0) complete(recording);
@@ -77,28 +77,28 @@ export function createSnapshots(ports: SnapshotPorts): Snapshots {
   }
 
   function complete(recording: Recording): void {
-    underWay = underWay.filter((other) => other !== recording);
+    inProgress = inProgress.filter((other) => other !== recording);
     lastComplete = recording;
   }
 
   return {
     begin(snapshot) {
       const recording = recordings.get(snapshot) ?? start(snapshot, true);
-      return recording.isOwn;
+      return recording.isInitiator;
     },
     onMarker(snapshot, from) {
       const recording = recordings.get(snapshot) ?? start(snapshot, false);
       if (recording.open.includes(from)) close(recording, from);
     },
     onTransfer(from, amount, tx) {
-      for (const { channels, open } of underWay) {
+      for (const { channels, open } of inProgress) {
         if (!open.includes(from)) continue;
         const channel = channels.get(from)!;
         channel.amount += amount;
         channel.transfers.push(tx);
       }
     },
-    part(snapshot) {
+    localSnapshot(snapshot) {
       const recording = snapshot === undefined ? lastComplete : recordings.get(snapshot);
       if (recording === undefined || recording.open.length > 0) return undefined;
       const channels = [...recording.channels].map(([from, { amount }]) => ({ from, amount }));

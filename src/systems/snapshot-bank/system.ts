@@ -1,28 +1,32 @@
-import { mutantsOf } from '../mutant.js';
-import { readSpec } from '../spec-file.js';
+import { defineMutants } from '../mutant.js';
+import { readSystemSpec } from '../spec-file.js';
 import type { System } from '../system.js';
-import { type BankConfig, CONFIG_SCHEMA, configure } from './config.js';
-import { readInput } from './input.js';
-import { CLOCK_BUGS } from './mutants/clocks.js';
-import { MONEY_BUGS } from './mutants/money.js';
-import { SNAPSHOT_BUGS } from './mutants/snapshots.js';
+import { readSnapshotInput } from './assignment/input.js';
+import { readSnapshotOutput } from './assignment/output.js';
+import { createSnapshotPrinter } from './assignment/printer.js';
+import { resolveSnapshotConfig, SNAPSHOT_CONFIG_SCHEMA, type SnapshotBankConfig } from './config.js';
+import { SNAPSHOT_CLOCK_MUTANTS } from './mutants/clocks.js';
+import { SNAPSHOT_TRANSFER_MUTANTS } from './mutants/money.js';
+import { SNAPSHOT_RECORDING_MUTANTS } from './mutants/snapshots.js';
 import { program } from './node.js';
-import { OPERATIONS } from './operations.js';
-import { readOutput } from './outputs/read-output.js';
-import { createPrints } from './prints.js';
+import { SNAPSHOT_OPERATIONS } from './operations.js';
 
 /** Nodes that send money to each other while snapshots of the whole bank are taken. */
-export const snapshotBank: System<BankConfig> = {
+export const snapshotBank: System<SnapshotBankConfig> = {
   name: 'snapshot-bank',
   says: 'nodes send each other money, and observers take snapshots of all accounts and channels, as of Chandy and Lamport',
-  spec: readSpec('snapshot-bank'),
-  configSchema: CONFIG_SCHEMA,
-  configure,
+  spec: readSystemSpec('snapshot-bank'),
+  configSchema: SNAPSHOT_CONFIG_SCHEMA,
+  configure: resolveSnapshotConfig,
   accounts: (config) => config.balances,
   program,
-  mutants: mutantsOf('snapshot-bank', { ...SNAPSHOT_BUGS, ...CLOCK_BUGS, ...MONEY_BUGS }),
-  operations: OPERATIONS,
-  readInput: (text, file) => [readInput(text, file)],
-  prints: createPrints,
-  readOutput,
+  mutants: defineMutants('snapshot-bank', {
+    ...SNAPSHOT_RECORDING_MUTANTS,
+    ...SNAPSHOT_CLOCK_MUTANTS,
+    ...SNAPSHOT_TRANSFER_MUTANTS,
+  }),
+  operations: SNAPSHOT_OPERATIONS,
+  readInput: (text, file) => [readSnapshotInput(text, file)],
+  createPrinter: createSnapshotPrinter,
+  readOutput: readSnapshotOutput,
 };

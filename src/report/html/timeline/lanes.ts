@@ -1,100 +1,101 @@
-import { forTerminal } from '../../escape.js';
+import { escapeTerminal } from '../../escape.js';
 import { clientsFirst } from '../lane-order.js';
-import type { Opened } from './open.js';
+import type { UnpackedHistory } from './unpack.js';
 
 /** One participant on the page. */
-export interface Lane {
+export interface TimelineLane {
   name: string;
   /** Its events and what came to it, in order. */
-  places: Int32Array;
+  positions: Int32Array;
   /** Of each life its first and last event. */
-  lives: [first: number, last: number][];
+  incarnations: [first: number, last: number][];
 }
 
 /** What lasts: an operation, a critical section, the time of a leader, a lock for a transaction. */
-export interface Stretch {
+export interface LaneInterval {
   lane: number;
   from: number;
   to: number;
 }
 
-export interface Lanes {
-  lanes: readonly Lane[];
+export interface TimelineLanes {
+  lanes: readonly TimelineLane[];
   /** Lane of a process. */
-  of: Int32Array;
-  stretches: readonly Stretch[];
+  laneOfProcess: Int32Array;
+  intervals: readonly LaneInterval[];
   /** From when to when faults were at work. */
-  faults: readonly Omit<Stretch, 'lane'>[];
+  faults: readonly Omit<LaneInterval, 'lane'>[];
 }
 
 /** Who has a lane, clients above nodes, and what lasts in it. */
-export function lanesOf(history: Opened): Lanes {
+export function buildLanes(history: UnpackedHistory): TimelineLanes {
   const { processes, process, length, kinds, kind, ref, seq } = history;
   const seen = new Uint8Array(processes.length);
   for (let i = 0; i < length; i++) if (process[i]! >= 0) seen[process[i]!] = 1;
   const names = [...new Set(processes.flatMap(({ participant }, p) => (seen[p] === 1 ? [participant] : [])))].sort(
     clientsFirst(history.nodes),
   );
-  const of = Int32Array.from(processes, ({ participant }) => names.indexOf(participant));
-  const places: number[][] = names.map(() => []);
-  const lives = new Map<number, [first: number, last: number]>();
-  const stretches: Stretch[] = [];
-  const faults = new Map<number, Omit<Stretch, 'lane'>>();
+  const laneOfProcess = Int32Array.from(processes, ({ participant }) => names.indexOf(participant));
+  const positions: number[][] = names.map(() => []);
+  const incarnations = new Map<number, [first: number, last: number]>();
+  const intervals: LaneInterval[] = [];
+  const faults = new Map<number, Omit<LaneInterval, 'lane'>>();
   for (let i = 0; i < length; i++) {
     const p = process[i]!;
     const { v, k } = kinds[kind[i]!]!;
     if (v === 'fault' && k === 'begin') faults.set(seq[i]!, { from: i, to: length - 1 });
     if (v === 'fault' && k === 'end' && faults.has(seq[i]!)) faults.get(seq[i]!)!.to = i;
     if (p < 0) continue;
-    const lane = of[p]!;
-    places[lane]!.push(i);
-    const life = lives.get(p);
-    if (life === undefined) lives.set(p, [i, i]);
+    const lane = laneOfProcess[p]!;
+    positions[lane]!.push(i);
+    const incarnation = incarnations.get(p);
+    if (incarnation === undefined) incarnations.set(p, [i, i]);
     // What is lost on its way to somebody who has fallen is no sign of life.
-    else if (k !== 'drop' && k !== 'hold') life[1] = i;
-    if (v === 'client' && k !== 'invoke' && ref[i]! >= 0) stretches.push({ lane, from: ref[i]!, to: i });
+    else if (k !== 'drop' && k !== 'hold') incarnation[1] = i;
+    if (v === 'client' && k !== 'invoke' && ref[i]! >= 0) intervals.push({ lane, from: ref[i]!, to: i });
   }
   return {
     lanes: names.map((name, lane) => ({
-      name: forTerminal(name),
-      places: Int32Array.from(places[lane]!),
-      lives: [...lives].flatMap(([p, life]) => (of[p] === lane ? [life] : [])),
+      name: escapeTerminal(name),
+      positions: Int32Array.from(positions[lane]!),
+      incarnations: [...incarnations].flatMap(([p, incarnation]) => (laneOfProcess[p] === lane ? [incarnation] : [])),
     })),
-    of,
-    stretches: [...stretches, ...lastingOf(history, of, lives)],
+    laneOfProcess,
+    intervals: [...intervals, ...findNodeIntervals(history, laneOfProcess, incarnations)],
     faults: [...faults.values()],
   };
 }
 
 /** What lasts by what nodes tell: it begins with one kind of event, and ends with another. */
-const LASTING = [
+const INTERVAL_KINDS = [
   { begins: 'enter', ends: ['leave'] },
   { begins: 'lead', ends: ['resign'] },
   { begins: 'hold', ends: ['release', 'post'], isForTransaction: true },
 ];
 
-function lastingOf(
-  { kinds, kind, process, tx, length }: Opened,
-  of: Int32Array,
-  lives: ReadonlyMap<number, readonly [first: number, last: number]>,
-): Stretch[] {
-  const stretches: Stretch[] = [];
-  for (const { begins, ends, isForTransaction = false } of LASTING) {
+function findNodeIntervals(
+  { kinds, kind, process, tx, length }: UnpackedHistory,
+  laneOfProcess: Int32Array,
+  incarnations: ReadonlyMap<number, readonly [first: number, last: number]>,
+): LaneInterval[] {
+  const intervals: LaneInterval[] = [];
+  for (const { begins, ends, isForTransaction = false } of INTERVAL_KINDS) {
     const isBegin = kinds.map(({ v, k }) => v === 'node' && k === begins);
     const isEnd = kinds.map(({ v, k }) => v === 'node' && ends.includes(k));
     /** By process, and by transaction where it has one. */
-    const begun = new Map<number, number>();
-    const keyOf = (i: number) => process[i]! + (isForTransaction ? (tx[i]! + 1) * of.length : 0);
+    const openIntervals = new Map<number, number>();
+    const keyOf = (i: number) => process[i]! + (isForTransaction ? (tx[i]! + 1) * laneOfProcess.length : 0);
     for (let i = 0; i < length; i++) {
       if (!isBegin[kind[i]!] && !isEnd[kind[i]!]) continue;
-      const from = begun.get(keyOf(i));
-      if (from !== undefined) stretches.push({ lane: of[process[i]!]!, from, to: i });
-      begun.delete(keyOf(i));
-      if (isBegin[kind[i]!]) begun.set(keyOf(i), i);
+      const from = openIntervals.get(keyOf(i));
+      if (from !== undefined) intervals.push({ lane: laneOfProcess[process[i]!]!, from, to: i });
+      openIntervals.delete(keyOf(i));
+      if (isBegin[kind[i]!]) openIntervals.set(keyOf(i), i);
     }
     // A leader who falls leads to the end of his life.
     if (isForTransaction) continue;
-    for (const [p, from] of begun) stretches.push({ lane: of[p]!, from, to: lives.get(p)![1] });
+    for (const [p, from] of openIntervals)
+      intervals.push({ lane: laneOfProcess[p]!, from, to: incarnations.get(p)![1] });
   }
-  return stretches;
+  return intervals;
 }

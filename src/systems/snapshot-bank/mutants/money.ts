@@ -1,7 +1,7 @@
-import type { Bug } from '../../mutant.js';
+import type { MutantDefinition } from '../../mutant.js';
 
 /** What goes wrong with transfers, and with the channels by which they travel. */
-export const MONEY_BUGS: Record<string, Bug> = {
+export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
   'drained-once': {
     bug: 'told to receive everything, a node does so once, and leaves what comes of it in its channels',
     diff: `
@@ -22,8 +22,8 @@ export const MONEY_BUGS: Record<string, Bug> = {
     bug: "a random receive may choose the observer's own channel, in which no message of a node can be",
     diff: `
       src/systems/snapshot-bank/channels.ts
-      - const chosen = from ?? oneOf(ready());
-      + const chosen = from ?? oneOf([...ready(), 'observer']);`,
+      - const chosen = from ?? pickRandom(nonEmptyChannels());
+      + const chosen = from ?? pickRandom([...nonEmptyChannels(), 'observer']);`,
     kills: ['progress/silent', 'progress/unanswered', 'protocol/died'],
   },
   'token-jumps-queue': {
@@ -48,8 +48,8 @@ export const MONEY_BUGS: Record<string, Bug> = {
     bug: 'the receiver of a transfer adds it to its account twice',
     diff: `
       src/systems/snapshot-bank/node.ts
-      - change('credit', tx, amount, amount);
-      + change('credit', tx, amount, 2 * amount);`,
+      - changeBalance('credit', tx, amount, amount);
+      + changeBalance('credit', tx, amount, 2 * amount);`,
     kills: ['money-conservation/balance'],
   },
   'repetition-credited': {
@@ -110,8 +110,8 @@ export const MONEY_BUGS: Record<string, Bug> = {
     bug: 'a transfer that reaches the node twice is sent twice',
     diff: `
       src/systems/snapshot-bank/node.ts
-      - const known = answers.get(tx) ?? { to, amount, answer: pay(to, amount, tx) };
-      + const known = { to, amount, answer: pay(to, amount, tx) };`,
+      - const entry = replies.get(tx) ?? { to, amount, reply: transfer(to, amount, tx) };
+      + const entry = { to, amount, reply: transfer(to, amount, tx) };`,
     kills: ['money-conservation/credit', 'money-conservation/debit'],
   },
 };

@@ -1,7 +1,7 @@
-import type { Bug } from '../../mutant.js';
+import type { MutantDefinition } from '../../mutant.js';
 
 /** What goes wrong when a snapshot is taken or told: most of these were seen in real implementations of the protocol. */
-export const SNAPSHOT_BUGS: Record<string, Bug> = {
+export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
   'last-snapshot-kept': {
     bug: 'what was recorded is not cleared between snapshots: channels still hold what they held in the last one',
     diff: `
@@ -40,14 +40,14 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
       - ports.record('record', { snapshot, balance: recording.balance });
       - ports.sendMarkers(members, snapshot);
       + ports.sendMarkers(members, snapshot);
-      + ports.later(() => {
+      + ports.schedule(() => {
       +   recording.balance = ports.balance();
       +   ports.record('record', { snapshot, balance: recording.balance });
       + });
 
       src/systems/snapshot-bank/node.ts
         balance: () => balance,
-      + later: (action) => void node.after(50, action),`,
+      + schedule: (action) => void node.after(50, action),`,
     kills: ['snapshot-consistency/first-marker', 'snapshot-consistency/initiator', 'snapshot-consistency/marker'],
   },
   'recorded-after-next-message': {
@@ -64,7 +64,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
       +   ports.record('record', { snapshot, balance: recording.balance });
       +   ports.sendMarkers(members, snapshot);
       + };
-      + if (isOwn) record();
+      + if (isInitiator) record();
       + else afterNext.push(record);
 
         onMarker(snapshot, from) {
@@ -151,7 +151,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
       - channels: new Map(members.map((from) => [from, { amount: 0, transfers: [] }])),
       + channels: new Map(members.map((from) => [from, before.get(from) ?? { amount: 0, transfers: [] }])),
 
-        underWay.push(recording);
+        inProgress.push(recording);
       + before = new Map();
 
         onTransfer(from, amount, tx) {
@@ -182,7 +182,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         let lastComplete: Recording | undefined;
-      + let kept: Omit<Part, 'snapshot'> | undefined;
+      + let kept: Omit<LocalSnapshot, 'snapshot'> | undefined;
 
       - return { snapshot: recording.snapshot, balance: recording.balance, channels };
       + kept ??= { balance: recording.balance, channels };
@@ -233,7 +233,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
     bug: 'tokens go only to those whom the node knew when it was created',
     diff: `
       src/systems/snapshot-bank/node.ts
-        let members = node.peers.filter((peer) => !isLate.has(peer));
+        let members = node.peers.filter((peer) => !lateNodes.has(peer));
       + let atJoining = members;
 
         isMember = true;
@@ -256,7 +256,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         const recording = recordings.get(snapshot) ?? start(snapshot, false);
-      + if (recording.isOwn) {
+      + if (recording.isInitiator) {
       +   recording.balance = ports.balance();
       +   ports.record('record', { snapshot, balance: recording.balance });
       + }`,
@@ -281,7 +281,7 @@ export const SNAPSHOT_BUGS: Record<string, Bug> = {
       src/systems/snapshot-bank/snapshots.ts
       - onMarker(snapshot, from) {
       + onMarker(named, from) {
-      +   const snapshot = underWay.at(-1)?.snapshot ?? named;`,
+      +   const snapshot = inProgress.branchVectors(-1)?.snapshot ?? named;`,
     kills: ['snapshot-consistency/closing'],
   },
 };

@@ -1,9 +1,0 @@
-import { minimalHeader } from '../src/history/files/from-lines.js';
-
-/** Fixture: what the header says of a bank whose branches pass their writes on in sets. */
-export const BRANCHES = {
-  ...minimalHeader().spec,
-  observation: 'set',
-  writeSets: { apply: 'apply' },
-  changes: { deposit: 1, withdraw: -1 },
-} as const;

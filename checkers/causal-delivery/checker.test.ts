@@ -1,0 +1,126 @@
+import fc from 'fast-check';
+import type { EventLine } from '../../src/history/event.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { causalDelivery } from './checker.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+
+/** A tiny run of broadcasts and single messages, given to the applications in any order. */
+interface Run {
+  lines: EventLine[];
+  /** By message: its sender, and where among the events of the sender it was sent. */
+  messages: { from: number; position: number; to: number[] }[];
+  /** By node, in order: the message that was sent (`s`) or given (`g`). */
+  events: { is: 's' | 'g'; message: number }[][];
+}
+
+type Choice = [node: number, act: number, pick: number];
+
+function buildRun(script: readonly Choice[]): Run {
+  const run: Run = { lines: [], messages: [], events: [[], [], []] };
+  const waiting: number[][] = [[], [], []];
+  for (const [node, action, choice] of script) {
+    if (action < 35) {
+      const message = run.messages.length;
+      const to = choice < 8 ? [0, 1, 2].filter((other) => other !== node) : [(node + 1 + (choice % 2)) % 3];
+      run.messages.push({ from: node, position: run.events[node]!.length, to });
+      run.events[node]!.push({ is: 's', message });
+      const body = `{"id":${message}}`;
+      for (const other of to) {
+        run.lines.push({ v: 'relay', k: 'send', node: NODES[node]!, to: NODES[other]!, type: 'M', body });
+        waiting[other]!.push(message);
+      }
+    } else {
+      const [message] = waiting[node]!.splice((choice < 3 ? 0 : choice) % Math.max(waiting[node]!.length, 1), 1);
+      if (message === undefined) continue;
+      run.events[node]!.push({ is: 'g', message });
+      run.lines.push({ v: 'node', k: 'given', node: NODES[node]!, body: `{"id":${message}}` });
+    }
+  }
+  return run;
+}
+
+/** Whether one message was sent because of another, or after it by the same node: by the definition, over all paths. */
+function causes(run: Run, first: number, second: number): boolean {
+  const { from, position } = run.messages[second]!;
+  return run.events[from]!.slice(0, position).some(({ message }) => message === first || causes(run, first, message));
+}
+
+/** Late deliveries `node:message`: one that it caused, or by the same sender a later one, was given before it. */
+function lateDeliveries(run: Run, onlyFifo: boolean): string[] {
+  return run.events.flatMap((events, node) => {
+    const delivered = events.filter(({ is }) => is === 'g').map(({ message }) => message);
+    return delivered
+      .filter((message, position) =>
+        delivered.slice(0, position).some((earlier) => {
+          const isSame = run.messages[earlier]!.from === run.messages[message]!.from;
+          return onlyFifo ? isSame && earlier > message : causes(run, message, earlier);
+        }),
+      )
+      .map((message) => `${NODES[node]}:${message}`);
+  });
+}
+
+function permutations(messages: readonly number[]): number[][] {
+  if (messages.length === 0) return [[]];
+  return messages.flatMap((message) =>
+    permutations(messages.filter((other) => other !== message)).map((rest) => [message, ...rest]),
+  );
+}
+
+/** Whether some order of all messages is the order of each node. */
+function hasTotalOrder(run: Run): boolean {
+  const delivered = run.events.map((events) => events.filter(({ is }) => is === 'g').map(({ message }) => message));
+  const all = [...new Set(delivered.flat())];
+  return permutations(all).some((order) =>
+    delivered.every((list) => list.every((m, k) => k === 0 || order.indexOf(list[k - 1]!) < order.indexOf(m))),
+  );
+}
+
+function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
+  const delivery = { order, messages: ['M'], deliver: 'given', id: ['id'] };
+  const history = historyFromEvents(
+    { spec: { ...minimalHeader().spec, delivery }, nodes: NODES, clients: [] },
+    run.lines,
+  );
+  const { violations } = causalDelivery.check(history, {});
+  const late = violations.map(({ events }) => {
+    const row = events.at(-1)!;
+    return `${history.processes[history.process[row]!]!.participant}:${history.body(row).id}`;
+  });
+  return { violations, late };
+}
+
+const script = (minLength: number, maxLength: number) =>
+  fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: minLength, maxLength: maxLength });
+
+test('late deliveries are exactly those before which something was given that they caused', () => {
+  const seen = { causal: 0, fifo: 0 };
+  fc.assert(
+    fc.property(script(12, 20), (choices) => {
+      const run = buildRun(choices);
+      for (const order of ['causal', 'fifo'] as const) {
+        const expected = lateDeliveries(run, order === 'fifo');
+        seen[order] += Number(expected.length > 0);
+        expect(checkRun(run, order).late.sort()).toEqual(expected.sort());
+      }
+    }),
+    { seed: 1, numRuns: 400 },
+  );
+  expect([seen.causal > seen.fifo, seen.fifo > 50, seen.causal < 350]).toEqual([true, true, true]);
+});
+
+test('a total order is found broken exactly where no order of the messages is that of every node', () => {
+  let violated = 0;
+  fc.assert(
+    fc.property(script(12, 18), (choices) => {
+      const run = buildRun(choices);
+      fc.pre(new Set(run.events.flat().map(({ message }) => message)).size < 6);
+      const expected = hasTotalOrder(run);
+      violated += Number(!expected);
+      expect(checkRun(run, 'total').violations.length === 0).toBe(expected);
+    }),
+    { seed: 2, numRuns: 400 },
+  );
+  expect(violated > 20 && violated < 380).toBe(true);
+});

@@ -1,0 +1,48 @@
+import type { EventLine } from '../../src/history/event.js';
+import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { runWarningsOf } from './run-warnings.js';
+
+const SEND: EventLine = { v: 'relay', k: 'send', node: 'n1', seq: 1, to: 'n2', type: 'REQUEST' };
+const DELIVER: EventLine = { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', fromSeq: 1 };
+const HOLD: EventLine = { v: 'relay', k: 'hold', node: 'n2', from: 'n1', fromSeq: 1, why: 'partition' };
+const BEGIN: EventLine = { v: 'fault', k: 'begin', fault: 1 };
+const END: EventLine = { v: 'fault', k: 'end', fault: 1 };
+const [PARTITION, DELAY] = [
+  { at: '10ms', for: '5ms', partition: { isolate: 'n1' } },
+  { at: '10ms', delay: '5ms' },
+];
+
+const NO_EFFECT = 'fault 1 (partition) of the scenario met no message';
+
+test.each<[what: string, fault: object, lines: EventLine[], remarks: string[]]>([
+  ['a fault that never began', PARTITION, [SEND, DELIVER], ['fault 1 (partition) of the scenario never struck']],
+  ['a partition in a quiet moment', PARTITION, [BEGIN, END, SEND, DELIVER], [NO_EFFECT]],
+  ['one between whose ends a message came through', PARTITION, [SEND, BEGIN, DELIVER, END], [NO_EFFECT]],
+  ['one that held a message', PARTITION, [BEGIN, SEND, HOLD, END, DELIVER], []],
+  [
+    'one that held none, while something else did',
+    PARTITION,
+    [BEGIN, SEND, { ...HOLD, why: 'delay' }, END, DELIVER],
+    [NO_EFFECT],
+  ],
+  ['one that kept a message which was under way', PARTITION, [SEND, BEGIN, END, DELIVER], []],
+  ['a delay is no partition', DELAY, [BEGIN, END], []],
+])('%s', (_, fault, lines, warnings) => {
+  const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
+  expect(runWarningsOf(historyFromEvents(header, lines))).toEqual(warnings);
+});
+
+test('a system that never came to rest was not asked for its end, if anybody had asked it for anything', () => {
+  const operation: EventLine[] = [
+    { v: 'client', k: 'invoke', node: 'c1', body: '{"do":"balance","at":"n1"}' },
+    { v: 'client', k: 'ok', node: 'c1' },
+  ];
+  const unsettled: EventLine = { v: 'run', k: 'unsettled' };
+  const warningsFor = (...lines: EventLine[]) =>
+    runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines));
+  expect(warningsFor(...operation, unsettled)).toEqual([
+    'the system never came to rest, so that nothing was asked of its end',
+  ]);
+  expect(warningsFor(unsettled)).toEqual([]);
+  expect(warningsFor(...operation)).toEqual([]);
+});

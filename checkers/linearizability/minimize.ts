@@ -1,0 +1,64 @@
+import { ddmin } from '../../src/support/ddmin.js';
+import { BudgetExhaustedError, createSearchBudget } from '../core/search-budget.js';
+import { type LinearizationFailure, type SequentialModel, searchLinearization, type TimedOp } from './search.js';
+
+/** Steps of one trial, and of all together. */
+const STEPS_PER_TRIAL = 20_000;
+const MAX_TOTAL_STEPS = 5_000_000;
+/** States from which a window is tried. */
+const MAX_STATES = 5_000;
+
+/**
+ * Few operations that cannot all be right whatever came before them: no state that the object ever was in lets them pass. Of the
+ * other operations nobody asks what they found, or whether they have happened. None where none were found in time.
+ */
+export function minimizeCounterexample<State, Op>(
+  model: SequentialModel<State, Op>,
+  tasks: readonly TimedOp<Op>[],
+  { task: stuck, seen }: LinearizationFailure<State, Op>,
+): TimedOp<Op>[] {
+  if (seen.length > MAX_STATES) return [];
+  let stepsLeft = MAX_TOTAL_STEPS;
+  const before = tasks.filter(({ invoke }) => invoke <= stuck.end!).sort((a, b) => endOf(a) - endOf(b));
+  const last = before.indexOf(stuck);
+  for (let size = 1; ; size *= 2) {
+    const from = Math.max(0, last + 1 - size);
+    const since = from === 0 ? Number.NEGATIVE_INFINITY : endOf(before[from - 1]);
+    const window = before.flatMap((task) => {
+      if (endOf(task) <= since) return [];
+      return task.invoke < since ? relax(task, since) : [task];
+    });
+    const initialStates = from === 0 ? model.initialStates : seen;
+    const fails = (kept: readonly TimedOp<Op>[]) => hasNoOrder({ ...model, initialStates }, window, new Set(kept));
+    if (fails(window)) return ddmin(window, fails);
+    if (from === 0) return [];
+  }
+
+  /** What began earlier may have happened by then, or found what was so by then. */
+  function relax({ end: _, ...task }: TimedOp<Op>, since = task.invoke): TimedOp<Op>[] {
+    return model.isRead(task.op) ? [] : [{ ...task, invoke: Math.max(task.invoke, since) }];
+  }
+
+  /** Who runs out of steps has found none that fails. */
+  function hasNoOrder(
+    from: SequentialModel<State, Op>,
+    window: readonly TimedOp<Op>[],
+    kept: ReadonlySet<TimedOp<Op>>,
+  ): boolean {
+    const budget = createSearchBudget(Math.min(STEPS_PER_TRIAL, stepsLeft));
+    stepsLeft -= budget.steps;
+    const all = window.flatMap((task) => (kept.has(task) ? [task] : relax(task)));
+    try {
+      return searchLinearization(from, all, budget) !== undefined;
+    } catch (error) {
+      if (!(error instanceof BudgetExhaustedError)) throw error;
+      return false;
+    } finally {
+      stepsLeft += budget.steps;
+    }
+  }
+}
+
+function endOf<Op>({ end = Number.POSITIVE_INFINITY }: TimedOp<Op>): number {
+  return end;
+}

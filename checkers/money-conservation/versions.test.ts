@@ -1,0 +1,68 @@
+import { GROUPED_HISTORY_FORMAT, type Header } from '../../src/history/header.js';
+import type { HandWrittenEvent } from '../../src/history/io/hand-written.js';
+import { historyFromEvents, minimalHeader } from '../../src/history/io/hand-written.js';
+import { moneyConservation } from './checker.js';
+
+const POST = { says: 'an account has changed', fields: {} };
+const HEADER: Partial<Header> = {
+  format: GROUPED_HISTORY_FORMAT,
+  spec: { ...minimalHeader().spec, events: { post: POST, lead: POST }, postings: { post: 'post' } },
+  accounts: { '1': 10, '2': 10 },
+  nodes: ['n1', 'n2'],
+  groups: { g1: { nodes: ['n1'], accounts: ['1'] }, g2: { nodes: ['n2'], accounts: ['2'] } },
+};
+
+/** A node says that c1-1 has changed its account. */
+function post(node: string, account: string, change: number, version = 1, life = 1): HandWrittenEvent {
+  const balance = 10 + version * change;
+  const body = JSON.stringify({ tx: 'c1-1', account, change, version, balance });
+  return { v: 'node', k: 'post', node, life, tx: 'c1-1', body };
+}
+
+const leg = (account: string, balance: number) => ({ account, previous: 0, version: 1, balance });
+const invoked: HandWrittenEvent = {
+  ...{ v: 'client', k: 'invoke', node: 'c1', life: 1, op: 1, tx: 'c1-1' },
+  body: JSON.stringify({ do: 'transfer', at: 'n1', from: '1', to: '2', amount: 3, tx: 'c1-1' }),
+};
+const acknowledged: HandWrittenEvent = {
+  ...{ v: 'client', k: 'ok', node: 'c1', life: 1, op: 1 },
+  body: JSON.stringify({ result: 'applied', tx: 'c1-1', legs: [leg('1', 7), leg('2', 13)] }),
+};
+const [debit, credit] = [post('n1', '1', -3), post('n2', '2', 3)];
+
+const violationsOf = (...events: HandWrittenEvent[]) =>
+  moneyConservation
+    .check(historyFromEvents(HEADER, events), {})
+    .violations.map(({ rule, summary }) => `${rule}: ${summary}`);
+
+test('a client may be told of what another group is committed to and has not done yet', () => {
+  expect(violationsOf(invoked, debit, acknowledged, credit)).toEqual([]);
+  const silent: HandWrittenEvent = { v: 'node', k: 'lead', node: 'n2', life: 1, body: '{"kind":"lead"}' };
+  const never = expect.stringMatching(
+    /^balance: c1 was told that .* was done and left 13 in account 2, but g2 never made that change$/,
+  );
+  const settled: HandWrittenEvent = { v: 'run', k: 'settled' };
+  expect(violationsOf(silent, invoked, debit, acknowledged, settled)).toContainEqual(never);
+  expect(violationsOf(silent, invoked, debit, acknowledged)).toEqual([]);
+});
+
+test('a later life may tell again how an account has come to be as it is; the same life may not', () => {
+  const crash: HandWrittenEvent = { v: 'run', k: 'crash', node: 'n2', life: 1 };
+  expect(violationsOf(invoked, debit, credit, acknowledged, crash, post('n2', '2', 3, 1, 2))).toEqual([]);
+  const twice = expect.stringMatching(/^credit: transfer c1-1 was credited twice, at n2/);
+  expect(violationsOf(invoked, debit, credit, post('n2', '2', 3, 2), acknowledged)).toContainEqual(twice);
+  expect(violationsOf(invoked, debit, credit, acknowledged, crash, post('n2', '2', 3, 2, 2))).toContainEqual(twice);
+});
+
+test('who asks for one account is not told of another', () => {
+  const request: HandWrittenEvent = {
+    ...{ v: 'client', k: 'invoke', node: 'c1', life: 1, op: 1 },
+    body: JSON.stringify({ do: 'balance', at: 'n1', account: '1' }),
+  };
+  const reply = (account: string): HandWrittenEvent => ({
+    ...{ v: 'client', k: 'ok', node: 'c1', life: 1, op: 1 },
+    body: JSON.stringify({ result: 'read', account, version: 0, balance: 10 }),
+  });
+  expect(violationsOf(request, reply('1'))).toEqual([]);
+  expect(violationsOf(request, reply('2'))).toEqual(['balance: c1 asked n1 for account 1, and was told of 2']);
+});

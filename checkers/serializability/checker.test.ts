@@ -1,0 +1,89 @@
+import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { createTransactionsBuilder } from '../../src/history/transactions/builder.js';
+import { setTransactions } from '../../src/history/transactions/from-history.js';
+import { TX_OUTCOME } from '../../src/history/transactions/model.js';
+import { runChecker } from '../core/run-checker.js';
+import { serializability } from './checker.js';
+
+type Micro = ['append', string, number] | ['r', string, number[]];
+
+/** A history of one transaction after the other. */
+function sequentialHistory(...transactions: [client: string, ...operations: Micro[]][]) {
+  const counts = new Map<string, number>();
+  return historyFromEvents(
+    {},
+    transactions.flatMap(([node, ...ops]) => {
+      const op = (counts.get(node) ?? 0) + 1;
+      counts.set(node, op);
+      const requested = ops.map(([kind, key, value]) => [kind, key, kind === 'r' ? null : value]);
+      return [
+        { v: 'client', k: 'invoke', node, op, body: JSON.stringify({ do: 'txn', ops: requested }) },
+        { v: 'client', k: 'ok', node, op, body: JSON.stringify({ ops }) },
+      ] as const;
+    }),
+  );
+}
+
+test('a cycle is told in words, each step with its events, and what it leaves', () => {
+  const history = sequentialHistory(['c1', ['append', 'x', 1]], ['c2', ['append', 'x', 2]], ['c3', ['r', 'x', [1]]]);
+  const { verdict, violations, coverage } = runChecker(serializability, history, { level: 'strict' });
+  expect(verdict).toBe('fail');
+  expect(violations).toEqual([
+    {
+      rule: 'G-single-realtime',
+      summary:
+        "c3's transaction 1 read x as [1], although c2's transaction 1, which had ended before that began, appended 2 to x",
+      vantage: 'client',
+      events: [3, 4, 5],
+      steps: [
+        {
+          why: "c3's transaction 1 came before c2's transaction 1: the former read x as [1], before the latter appended 2 to x",
+          events: [3, 5],
+        },
+        {
+          why: "yet c2's transaction 1 came before c3's transaction 1: it had ended when the other one began",
+          events: [3, 4],
+        },
+      ],
+    },
+  ]);
+  expect(coverage.warnings).toEqual([
+    'what was found rules out strict-snapshot-isolation and all that is stronger; strong-session-serializable still holds',
+  ]);
+});
+
+function checkWithoutRealTime(second: number | null) {
+  const history = sequentialHistory(['c1'], ['c1'], ['c2']);
+  const builder = createTransactionsBuilder('register', { hasRealTime: false, enforcesSessionOrder: true });
+  builder.begin(0, TX_OUTCOME.ok, 0, 1);
+  builder.write('x', 1);
+  builder.end();
+  builder.begin(0, TX_OUTCOME.ok, 2, 3);
+  builder.read('x', second);
+  builder.end();
+  builder.begin(1, TX_OUTCOME.ok, 4, 5);
+  builder.read('x', 1);
+  builder.end();
+  setTransactions(history, builder.done());
+  return runChecker(serializability, history, { level: 'strict' });
+}
+
+test('a log that does not tell real time is never strict, but may fail to be for other reasons', () => {
+  expect(checkWithoutRealTime(1)).toMatchObject({ verdict: 'unknown', reason: 'unsupported' });
+  expect(checkWithoutRealTime(null)).toMatchObject({ verdict: 'fail', violations: [{ rule: 'G-single-session' }] });
+});
+
+test('a log that cannot be read in one way does not pass', () => {
+  const history = sequentialHistory(['c1'], ['c2'], ['c3']);
+  const builder = createTransactionsBuilder('register', { hasRealTime: true, enforcesSessionOrder: true });
+  for (const session of [0, 1]) {
+    builder.begin(session, TX_OUTCOME.ok, 2 * session, 2 * session + 1);
+    builder.write('x', 1);
+    builder.end();
+  }
+  builder.begin(2, TX_OUTCOME.ok, 4, 5);
+  builder.read('x', 1);
+  builder.end();
+  setTransactions(history, builder.done());
+  expect(runChecker(serializability, history, {})).toMatchObject({ verdict: 'unknown', reason: 'precondition' });
+});

@@ -1,0 +1,142 @@
+import type { History } from '../../src/history/history.js';
+import { transactionsOf } from '../../src/history/transactions/from-history.js';
+import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
+import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
+import type { Checker, Findings, TimeBudget } from '../core/checker.js';
+import { createFindings, unsupportedFindings } from '../core/findings.js';
+import { createSearchBudget } from '../core/search-budget.js';
+import { ANOMALY_DESCRIPTIONS } from './anomalies.js';
+import { noCertificate } from './known-order/certify.js';
+import { checkKnownOrder } from './known-order/check.js';
+import { ISOLATION_LEVELS, type IsolationLevel, LEVEL_ALIASES, levelImplies } from './levels.js';
+import { reportAnomaly } from './report-anomaly.js';
+import type { IsolationResult } from './result.js';
+import { checkUnknownOrder } from './unknown-order/check.js';
+
+/**
+ * Transactions at every isolation level from read committed to strict serializability, defined in transactions/levels.ts,
+ * on what clients asked for and were told alone.
+ */
+export const serializability: Checker = {
+  name: 'serializability',
+  says: 'the transactions have an order that explains what they read, as far as the level asked for wants one',
+  rules: Object.fromEntries(
+    Object.entries(ANOMALY_DESCRIPTIONS).map(([rule, says]) => [rule, { says, kind: 'safety' }]),
+  ),
+  needs: { observations: 'a transaction that reads what another one wrote' },
+  evidence: 'the log tells it',
+  options: {
+    type: 'object',
+    additionalProperties: false,
+    properties: {
+      level: {
+        description: 'the isolation level that must hold',
+        enum: Object.keys(LEVEL_ALIASES),
+        default: 'serializable',
+      },
+    },
+  },
+  check,
+};
+
+function check(history: History, options: Record<string, unknown>, timeLimit?: TimeBudget): Findings {
+  const transactions = transactionsOf(history);
+  if ('unsupported' in transactions) return unsupportedFindings(serializability, transactions.unsupported);
+  const requested = LEVEL_ALIASES[String(options.level ?? 'serializable')] ?? 'serializable';
+  const hasTime = ISOLATION_LEVELS[requested].order !== 'real-time' || transactions.hasRealTime;
+  const level = hasTime ? requested : LEVEL_WITHOUT_REAL_TIME[requested]!;
+  const checkLevel = transactions.model === 'register' ? checkUnknownOrder : checkKnownOrder;
+  const steps = timeLimit?.seconds && timeLimit.seconds * STEPS_PER_SECOND;
+  const result = checkLevel(transactions, level, createSearchBudget(steps, undefined, timeLimit?.isOver));
+
+  const findings = createFindings(history);
+  for (const anomaly of result.anomalies) reportAnomaly(anomaly, history, transactions, findings);
+  for (const warning of [...(result.warnings ?? []), ...describeOtherLevels(result, level)]) findings.warn(warning);
+  const isUndecided = transactions.assumedInitialValue !== undefined && result.anomalies.length === 0;
+  if (transactions.assumedInitialValue !== undefined)
+    (isUndecided ? markAmbiguous : findings.warn)(describeAmbiguousInitialValue(transactions.assumedInitialValue));
+  if (result.unknown !== undefined) findings.unjudged('G2-item', result.unknown.reason, result.unknown.why);
+  if (!hasTime)
+    findings.unjudged(
+      'G2-item-realtime',
+      'unsupported',
+      `the log does not tell real time, without which ${requested} cannot be judged`,
+    );
+  const observations = countObservations(transactions);
+  if (observations === 0)
+    findings.unjudged('G2-item', 'vacuous', 'no transaction tells of a key that another one wrote');
+  const certificate = isUndecided
+    ? noCertificate(level, describeAmbiguousInitialValue(transactions.assumedInitialValue!))
+    : result.certificate;
+  return findings.done({ ...countOutcomes(transactions), ...result.counts, observations }, certificate);
+
+  function markAmbiguous(why: string): void {
+    findings.unjudged('thin-air', 'ambiguous', why);
+  }
+}
+
+/** More than a machine takes, so that it is the clock that ends a search. */
+const STEPS_PER_SECOND = 2e8;
+
+/** What can be judged of a strict level without real time. */
+const LEVEL_WITHOUT_REAL_TIME: Partial<Record<IsolationLevel, IsolationLevel>> = {
+  'strict-serializable': 'strong-session-serializable',
+  'strict-snapshot-isolation': 'strong-session-snapshot-isolation',
+};
+
+function countOutcomes({ count, outcome }: Transactions): Record<string, number> {
+  const counts = { transactions: count, ok: 0, failed: 0, unanswered: 0 };
+  for (let t = 0; t < count; t++) {
+    if (outcome[t] === TX_OUTCOME.ok) counts.ok++;
+    else if (outcome[t] === TX_OUTCOME.fail) counts.failed++;
+    else counts.unanswered++;
+  }
+  return counts;
+}
+
+/**
+ * Reads that found what others wrote, or nothing where another transaction writes the key; and writes in place of a version.
+ * What a transaction finds of its own is no observation.
+ */
+function countObservations({ micro, key, keys, version, replaced, list, first, count, outcome }: Transactions): number {
+  const writer = new Int32Array(keys).fill(NO_WRITER);
+  for (let t = 0; t < count; t++) {
+    for (let op = first[t]!; op < first[t + 1]! && outcome[t] !== TX_OUTCOME.fail; op++) {
+      if (micro[op] === MICRO_OP.write && writer[key[op]!] !== t)
+        writer[key[op]!] = writer[key[op]!] === NO_WRITER ? t : MANY_WRITERS;
+    }
+  }
+  const stamp = new Int32Array(keys).fill(-1);
+  const ownWrites = new Int32Array(keys);
+  let observations = 0;
+  for (let t = 0; t < count; t++) {
+    if (outcome[t] !== TX_OUTCOME.ok) continue;
+    for (let op = first[t]!; op < first[t + 1]!; op++) {
+      const k = key[op]!;
+      if (stamp[k] !== t) ownWrites[k] = 0;
+      stamp[k] = t;
+      if (micro[op] === MICRO_OP.write) {
+        ownWrites[k]!++;
+        observations += Number((replaced?.[op] ?? INITIAL_VERSION) >= 0);
+      } else if (version[op] === INITIAL_VERSION) observations += Number(writer[k] !== NO_WRITER && writer[k] !== t);
+      else if (version[op]! >= 0)
+        observations += Number(list === undefined ? ownWrites[k] === 0 : list[op + 1]! - list[op]! > ownWrites[k]!);
+    }
+  }
+  return observations;
+}
+
+const NO_WRITER = -1;
+const MANY_WRITERS = -2;
+
+/** Which levels what was found rules out, and the strongest that still hold. */
+function describeOtherLevels({ anomalies, holds = {} }: IsolationResult, level: IsolationLevel): string[] {
+  if (anomalies.length === 0) return [];
+  const levels = Object.keys(ISOLATION_LEVELS) as IsolationLevel[];
+  const satisfied = levels.filter((other) => holds[other] === true);
+  const violated = levels.filter((other) => holds[other] === false || levelImplies(other, level));
+  const strongest = satisfied.filter((one) => !satisfied.some((other) => other !== one && levelImplies(other, one)));
+  const weakest = violated.filter((one) => !violated.some((other) => other !== one && levelImplies(one, other)));
+  const ruledOut = `what was found rules out ${weakest.join(', ')} and all that is stronger`;
+  return [strongest.length > 0 ? `${ruledOut}; ${strongest.join(', ')} still holds` : ruledOut];
+}

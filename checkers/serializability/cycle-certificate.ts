@@ -1,0 +1,33 @@
+import type { CycleCertificate, CycleEdge } from '../../src/history/certificate.js';
+import type { IsolationLevel } from './levels.js';
+import type { DependencyEdge } from './result.js';
+
+/**
+ * A cycle as a certificate. What forces its edges becomes lemmas.
+ *
+ *     a -ww-> b, as a -wr-> c and c still read what b wrote
+ *     edges: a -ww-> b, because 0; lemmas: 0 is a -wr-> c
+ */
+export function buildCycleCertificate(level: IsolationLevel, cycle: readonly DependencyEdge[]): CycleCertificate {
+  const lemmas = collectLemmas(cycle);
+  const lemmaIndexes = new Map([...lemmas].map((edge, lemmaIndex) => [edge, lemmaIndex]));
+  const flatten = ({ because, ...edge }: DependencyEdge): CycleEdge =>
+    because === undefined ? edge : { ...edge, because: because.map((reason) => lemmaIndexes.get(reason)!) };
+  return { kind: 'cycle', level, edges: cycle.map(flatten), ...(lemmas.length > 0 && { lemmas: lemmas.map(flatten) }) };
+}
+
+/** What forces the edges of a cycle, each once, after all that forces it. Not recursive, for that can go deep. */
+export function collectLemmas(cycle: readonly DependencyEdge[]): DependencyEdge[] {
+  const emitted = new Set<DependencyEdge>();
+  for (const { because = [] } of cycle) {
+    const stack = [...because];
+    for (let lemma = stack.at(-1); lemma !== undefined; lemma = stack.at(-1)) {
+      const pending = emitted.has(lemma) ? [] : (lemma.because ?? []).filter((reason) => !emitted.has(reason));
+      stack.push(...pending);
+      if (pending.length > 0) continue;
+      emitted.add(lemma);
+      stack.pop();
+    }
+  }
+  return [...emitted];
+}

@@ -1,0 +1,209 @@
+import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../../../src/history/transactions/model.js';
+import { extractSubLog } from '../../../../src/history/transactions/sub-log.js';
+import { levelForbids } from '../../anomalies.js';
+import { EDGE_TYPE } from '../../graph/dependency-graph.js';
+import type { IsolationLevel } from '../../levels.js';
+import { MAX_VERIFIABLE_TRANSACTIONS } from '../../pair-certificate.js';
+import {
+  clientOrderMask,
+  createKnownOrderAnalysis,
+  DATA_DEPENDENCIES,
+  dependsOnUnreadOrder,
+  findOrderForLevel,
+  type KnownOrderAnalysis,
+} from '../analysis.js';
+import { findCycleAnomalies } from '../find-cycles.js';
+import { indexListLog } from '../index-lists.js';
+import { indexVersionedLog } from '../index-versioned.js';
+import type { VersionIndex } from '../version-index.js';
+import { enumerateRunOrders, enumerateWriterAssignments } from './enumerate.js';
+import { createGuessHints, MAX_REPEATED_GUESSES } from './guess-hints.js';
+import { guessOrphanWriters, type WriterGuess } from './guess-writers.js';
+import { unorderedRunStarts, withRunOrder } from './order-runs.js';
+import { orderUnreadWrites } from './unread-writes.js';
+
+/** An order that shows that a level holds, and the reading that it is an order of. */
+export interface ResolvedOrder {
+  index: VersionIndex;
+  order: Int32Array;
+  isPoints: boolean;
+}
+
+/**
+ * What a level comes to where the log leaves open who made what, or in which order: an order that shows it, by a guess or
+ * after every way was tried; the transactions that no way has an order for; undefined where nobody knows.
+ *
+ *     who made 2, a or b?     a guess; if no guess has an order, every way; if those are too many,
+ *     few transactions that have none whoever did
+ */
+export function resolveAmbiguity(
+  analysis: KnownOrderAnalysis,
+  level: IsolationLevel,
+): ResolvedOrder | { transactions: number[] } | undefined {
+  const resolved =
+    analysis.index.ambiguity === '' ? tryOrderingUnread(analysis, level) : tryGuessingWriters(analysis, level);
+  return resolved ?? tryAllResolutions(analysis, level) ?? findViolatingSubset(analysis, level);
+}
+
+/** An order that goes by the clock where there is one, for that leaves little open; else one that need not. */
+function tryOrderingUnread(analysis: KnownOrderAnalysis, level: IsolationLevel): ResolvedOrder | undefined {
+  const { index, graph, budget } = analysis;
+  const realTimeMasks = index.transactions.hasRealTime ? [EDGE_TYPE.so | EDGE_TYPE.rt] : [];
+  for (const mask of new Set([...realTimeMasks, clientOrderMask(analysis, level)])) {
+    const order = orderUnreadWrites(graph, DATA_DEPENDENCIES | EDGE_TYPE.sw | mask, index, budget);
+    if (order !== undefined) return { index, order, isPoints: true };
+  }
+  return undefined;
+}
+
+/** How often it is guessed which unanswered writes made what, at most; and so many steps for all guesses, at least four. */
+const MAX_GUESSES = 40;
+const MAX_GUESS_STEPS = 4e7;
+
+/**
+ * An order by a guess of what unanswered transactions did. One that is on a cycle made, of one key, too early a version,
+ * or of another one too late, or had no effect at all: the next guesses try that. Undefined where it comes to nothing,
+ * which proves nothing.
+ */
+function tryGuessingWriters(
+  { index, graph, budget }: KnownOrderAnalysis,
+  level: IsolationLevel,
+): ResolvedOrder | undefined {
+  const { transactions, orphans } = index;
+  const hints = createGuessHints();
+  const rounds = Math.max(
+    4,
+    Math.min(MAX_GUESSES, MAX_GUESS_STEPS / (transactions.micro.length + graph.to.length + 1)),
+  );
+  let last: WriterGuess | undefined;
+  let repeats = 0;
+  for (let round = 0; orphans !== undefined && round < rounds; round++) {
+    const guess = guessOrphanWriters(index, orphans, hints, budget);
+    if (guess === undefined) return undefined;
+    repeats = last !== undefined && isSame(guess, last) ? repeats + 1 : 0;
+    if (repeats === MAX_REPEATED_GUESSES) return undefined;
+    last = guess;
+    const guessed = createKnownOrderAnalysis(
+      inGuessedOrder(indexVersionedLog(transactions, guess.writerByVersion), guess),
+      budget,
+    );
+    if (hasForbiddenAnomaly(guessed.index, level)) return undefined;
+    const answer = findOrderForLevel(guessed, level);
+    if (answer.holds) return { ...answer, index: guessed.index };
+    let hasNewHint = false;
+    for (const { cycle } of findCycleAnomalies(guessed, level, {}, 1000)) {
+      const indeterminateEdges = cycle.filter(({ from }) => transactions.outcome[from] === TX_OUTCOME.info);
+      const edge = indeterminateEdges.sort((a, b) => hints.conflictCount(a.from) - hints.conflictCount(b.from))[0];
+      if (edge === undefined) continue;
+      hasNewHint = true;
+      const keyOf = (operations: readonly number[] | undefined) => transactions.key[operations?.[0] ?? -1];
+      const before = cycle.find(({ to }) => to === edge.from)!;
+      hints.recordConflict(edge.from, keyOf(before.by), keyOf(edge.by), keysWrittenBy(edge.from, transactions));
+    }
+    if (!hasNewHint) return undefined;
+  }
+  return undefined;
+}
+
+function keysWrittenBy(t: number, { first, micro, key }: Transactions): number[] {
+  const keys = new Set<number>();
+  for (let op = first[t]!; op < first[t + 1]!; op++) if (micro[op] === MICRO_OP.write) keys.add(key[op]!);
+  return [...keys];
+}
+
+function isSame(a: WriterGuess, b: WriterGuess): boolean {
+  const areEqual = (analysis: Map<number, number>, other: Map<number, number>) =>
+    analysis.size === other.size && [...analysis].every(([from, to]) => other.get(from) === to);
+  return areEqual(a.writerByVersion, b.writerByVersion) && areEqual(a.numberByWrite, b.numberByWrite);
+}
+
+function inGuessedOrder(index: VersionIndex, { isNumbered, numberByWrite: numbers }: WriterGuess): VersionIndex {
+  const { order, transactions, writer } = index;
+  const starts = unorderedRunStarts(index);
+  const numberAt = (start: number) => {
+    const v = order[start]!;
+    return v < transactions.versions ? Number(transactions.valueName(v)) : (numbers.get(writer[v]!) ?? Infinity);
+  };
+  // Infinity minus itself is no order.
+  const compare = (a: number, b: number) => (numberAt(a) === numberAt(b) ? a - b : numberAt(a) - numberAt(b));
+  if (isNumbered) for (const runs of starts.values()) runs.sort(compare);
+  return withRunOrder(index, starts);
+}
+
+function hasForbiddenAnomaly({ anomalies }: VersionIndex, level: IsolationLevel): boolean {
+  return anomalies.some(({ rule }) => levelForbids(level, rule));
+}
+
+/**
+ * Transactions that have no order even by themselves, where all of them have too many: those on a cycle that snapshot isolation allows
+ * to all but writers of one key.
+ */
+function findViolatingSubset(
+  analysis: KnownOrderAnalysis,
+  level: IsolationLevel,
+): { transactions: number[] } | undefined {
+  if (analysis.index.transactions.model !== 'append') return undefined;
+  const serial = level.replace('snapshot-isolation', 'serializable') as IsolationLevel;
+  for (const { cycle } of findCycleAnomalies(analysis, serial, {})) {
+    const members = cycle.map(({ from }) => from);
+    if (members.length <= MAX_VERIFIABLE_TRANSACTIONS && violateInIsolation(analysis, level, members))
+      return { transactions: members.sort((a, b) => a - b) };
+  }
+  return undefined;
+}
+
+/** Whether some transactions of lists break a level by themselves, whatever the others did. */
+export function violateInIsolation(
+  { index, budget }: KnownOrderAnalysis,
+  level: IsolationLevel,
+  members: readonly number[],
+): boolean {
+  const part = createKnownOrderAnalysis(indexListLog(extractSubLog(index.transactions, members)), budget);
+  if (!findOrderForLevel(part, level).holds) return true;
+  const resolution = tryAllResolutions(part, level);
+  return resolution !== undefined && !('order' in resolution);
+}
+
+/** So many ways are tried, and so many steps at most taken for all of them. */
+const MAX_RESOLUTIONS = 1000;
+const MAX_RESOLUTION_STEPS = 2e7;
+
+function tryAllResolutions(
+  { index, graph, budget }: KnownOrderAnalysis,
+  level: IsolationLevel,
+): ResolvedOrder | { transactions: number[] } | undefined {
+  const { transactions } = index;
+  const limit = Math.min(MAX_RESOLUTIONS, MAX_RESOLUTION_STEPS / (transactions.micro.length + graph.to.length + 1));
+  const involved = new Set<number>();
+  let tried = 0;
+  const assignments = enumerateWriterAssignments(index, limit);
+  if (assignments === undefined) return undefined;
+  for (const assignment of assignments) {
+    const assigned = assignment.size === 0 ? index : indexVersionedLog(transactions, assignment);
+    const partial = tryResolution(assigned);
+    if (partial === undefined) continue;
+    if (assigned.ambiguity === '' && !dependsOnUnreadOrder(partial.analysis, level, partial.answer))
+      return { ...partial.answer, index: assigned };
+    const orders = enumerateRunOrders(unorderedRunStarts(assigned), limit - tried);
+    if (orders === undefined) return undefined;
+    for (const starts of orders) {
+      const ordered = withRunOrder(assigned, starts);
+      const found = tryResolution(ordered);
+      if (found !== undefined) return { ...found.answer, index: ordered };
+    }
+  }
+  return { transactions: [...involved].sort((a, b) => a - b) };
+
+  function tryResolution(candidate: VersionIndex) {
+    tried++;
+    const analysis = createKnownOrderAnalysis(candidate, budget);
+    const direct = candidate.anomalies.filter(({ rule }) => levelForbids(level, rule));
+    for (const { operations } of direct) for (const op of operations) involved.add(candidate.owner[op]!);
+    if (direct.length > 0) return undefined;
+    const answer = findOrderForLevel(analysis, level);
+    if (answer.holds) return { analysis, answer };
+    for (const { cycle } of findCycleAnomalies(analysis, level, {}, 1))
+      for (const { from } of cycle) involved.add(from);
+    return undefined;
+  }
+}

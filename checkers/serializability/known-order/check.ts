@@ -1,0 +1,119 @@
+import type { Transactions } from '../../../src/history/transactions/model.js';
+import { BudgetExhaustedError, type SearchBudget } from '../../core/search-budget.js';
+import { levelForbids } from '../anomalies.js';
+import { type IsolationLevel, levelImplies } from '../levels.js';
+import { checkOtherLevels } from '../other-levels.js';
+import type { IsolationAnomaly, IsolationResult } from '../result.js';
+import { certifyExhausted } from './ambiguity/exhausted-certificate.js';
+import { resolveAmbiguity } from './ambiguity/resolve.js';
+import {
+  createKnownOrderAnalysis,
+  dependsOnUnreadOrder,
+  findOrderForLevel,
+  type KnownOrderAnalysis,
+  type OrderSearchResult,
+} from './analysis.js';
+import { certifyKnownOrderFailure, certifyKnownOrderPass, noCertificate } from './certify.js';
+import { dropNonRepeatableReadCycles, findCycleAnomalies } from './find-cycles.js';
+import { indexListLog } from './index-lists.js';
+import { indexVersionedLog } from './index-versioned.js';
+
+/**
+ * Judges transactions whose versions have a known order (`append`, `versioned`), by the definitions of levels.ts. Linear
+ * in the micro-operations where they are serializable; where they are not, what a weaker level needs beyond that is
+ * looked for in the cycles alone.
+ */
+export function checkKnownOrder(
+  transactions: Transactions,
+  level: IsolationLevel,
+  budget: SearchBudget,
+): IsolationResult {
+  const analysis = createKnownOrderAnalysis(
+    transactions.model === 'append' ? indexListLog(transactions) : indexVersionedLog(transactions),
+    budget,
+  );
+  const counts = countsOf(analysis);
+  const direct = analysis.index.anomalies
+    .filter(({ rule }) => levelForbids(level, rule))
+    .map((a) => renameForLevel(a, level));
+  let anomalies: IsolationAnomaly[] = direct;
+  try {
+    const found = findOrderForLevel(analysis, level);
+    if (!found.holds)
+      anomalies = [
+        ...direct,
+        ...dropNonRepeatableReadCycles(direct, findCycleAnomalies(analysis, level, counts), transactions),
+      ];
+    if (anomalies.length > 0) {
+      const steps = Math.min(analysis.budget.steps, 1e6 + OTHER_LEVEL_STEPS_PER_EDGE * analysis.graph.to.length);
+      const holds = checkOtherLevels(level, transactions, (other) => {
+        return checkOtherLevel({ ...analysis, budget: { ...analysis.budget, steps } }, other);
+      });
+      return { anomalies, certificate: certifyKnownOrderFailure(analysis.index, level, anomalies), counts, holds };
+    }
+    if (found.holds) return confirmPass(analysis, level, found, counts);
+    const why = 'there is no order, but neither was a cycle found';
+    return { anomalies, unknown: { reason: 'budget', why }, certificate: noCertificate(level, why), counts };
+  } catch (error) {
+    if (!(error instanceof BudgetExhaustedError)) throw error;
+    const why = `the budget was used up while ${error.message}`;
+    const certificate =
+      anomalies.length > 0 ? certifyKnownOrderFailure(analysis.index, level, anomalies) : noCertificate(level, why);
+    return { anomalies, unknown: { reason: 'budget', why }, certificate, counts };
+  }
+}
+
+function countsOf({ index, graph }: KnownOrderAnalysis): Record<string, number> {
+  const { transactions, committed } = index;
+  let committedCount = 0;
+  for (const isCommitted of committed) committedCount += isCommitted;
+  return {
+    'took effect': committedCount,
+    keys: transactions.keys,
+    versions: index.order.length,
+    edges: graph.to.length,
+  };
+}
+
+/** A fork in the chain of versions is a lost update; below snapshot isolation, which allows those, it is still no order. */
+function renameForLevel<A extends IsolationAnomaly>(anomaly: A, level: IsolationLevel): A {
+  const isAllowed = anomaly.rule === 'lost-update' && !levelImplies(level, 'snapshot-isolation');
+  return isAllowed ? { ...anomaly, rule: 'incompatible-order' } : anomaly;
+}
+
+function confirmPass(
+  analysis: KnownOrderAnalysis,
+  level: IsolationLevel,
+  found: OrderSearchResult & { holds: true },
+  counts: Record<string, number>,
+): IsolationResult {
+  const { index } = analysis;
+  const isUnambiguous = index.ambiguity === '' && !dependsOnUnreadOrder(analysis, level, found);
+  const resolved = isUnambiguous ? { ...found, index } : resolveAmbiguity(analysis, level);
+  if (resolved !== undefined && 'order' in resolved)
+    return certifyKnownOrderPass(resolved.index, level, resolved, counts);
+  if (resolved !== undefined) {
+    const anomalies: IsolationAnomaly[] = [{ rule: 'no-order', transactions: resolved.transactions }];
+    return { anomalies, certificate: certifyExhausted(analysis, level, resolved.transactions), counts };
+  }
+  const why =
+    index.ambiguity ||
+    'several transactions wrote a key last, nobody read what they wrote, and no order of them was found';
+  return { anomalies: [], unknown: { reason: 'ambiguous', why }, certificate: noCertificate(level, why), counts };
+}
+
+/** What it may cost to say whether a failure leaves one more level, in steps for each edge. */
+const OTHER_LEVEL_STEPS_PER_EDGE = 100;
+
+/** Whether a level holds beside the one that is broken; undefined where that is not told cheaply. */
+function checkOtherLevel(analysis: KnownOrderAnalysis, level: IsolationLevel): boolean | undefined {
+  const { anomalies, ambiguity } = analysis.index;
+  if (anomalies.some(({ rule }) => levelForbids(level, rule))) return false;
+  try {
+    const found = findOrderForLevel(analysis, level);
+    return found.holds && (ambiguity !== '' || dependsOnUnreadOrder(analysis, level, found)) ? undefined : found.holds;
+  } catch (error) {
+    if (error instanceof BudgetExhaustedError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,81 @@
+import type { Transactions } from '../../../src/history/transactions/model.js';
+import { BudgetExhaustedError, createSubBudget, type SearchBudget } from '../../core/search-budget.js';
+import { noCertificate } from '../known-order/certify.js';
+import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, levelImplies } from '../levels.js';
+import { checkOtherLevels } from '../other-levels.js';
+import type { IsolationResult } from '../result.js';
+import { indexReadsFrom, type ReadsFromIndex } from './reads-from.js';
+import { checkStrongLevel } from './strong/check.js';
+import { checkWeakLevel } from './weak/check.js';
+
+/**
+ * Judges registers with unique written values, of which nobody tells in which order a key's versions stand. Linear up to
+ * `causal` but for what AWDIT proves necessary; above it NP-complete: what is forced, then a search within the budget.
+ */
+export function checkUnknownOrder(
+  transactions: Transactions,
+  level: IsolationLevel,
+  budget: SearchBudget,
+): IsolationResult {
+  const index = indexReadsFrom(transactions);
+  const result = checkLevel(index, level, budget);
+  if (result.anomalies.length === 0) return result;
+  const holds = checkOtherLevels(level, transactions, (other) => {
+    // Not only weaker ones: `prefix` counts sessions, which `serializable` by itself does not. Others are as dear as that.
+    if (!levelImplies(level, other) && ISOLATION_LEVELS[other].family !== other) return undefined;
+    const subBudget = createSubBudget(budget, Math.min(OTHER_LEVEL_STEPS, budget.steps));
+    const before = subBudget.steps;
+    const { anomalies, unknown } = checkLevel(index, other, subBudget);
+    budget.steps -= before - Math.max(0, subBudget.steps);
+    return unknown === undefined || anomalies.length > 0 ? anomalies.length === 0 : undefined;
+  });
+  return { ...result, holds };
+}
+
+/** Steps that it may cost to say whether a failure leaves one more level. */
+const OTHER_LEVEL_STEPS = 200_000_000;
+
+function checkLevel(index: ReadsFromIndex, level: IsolationLevel, budget: SearchBudget): IsolationResult {
+  const transactions = index.log;
+  const counts: Record<string, number> = {
+    reads: index.readOp.length,
+    writes: index.writeOp.length,
+    transactions: index.bySession.length,
+  };
+  if (index.duplicateWrite !== undefined) {
+    const [, secondWrite] = index.duplicateWrite;
+    const name = `${transactions.keyName(transactions.key[secondWrite]!)} = ${transactions.valueName(transactions.version[secondWrite]!)}`;
+    const why = `${name} was written twice, and nothing tells which of the writes a read of it found`;
+    return { anomalies: [], unknown: { reason: 'precondition', why }, certificate: noCertificate(level, why), counts };
+  }
+  const { family } = ISOLATION_LEVELS[level];
+  const order = clientOrderOf(level, transactions.enforcesSessionOrder);
+  if (order === 'real-time' && !transactions.hasRealTime) {
+    const why = `the log does not tell when operations began and ended, and ${level} is about that`;
+    return {
+      anomalies: index.directAnomalies,
+      unknown: { reason: 'unsupported', why },
+      certificate: noCertificate(level, why),
+      counts,
+    };
+  }
+  try {
+    switch (family) {
+      case 'read-committed':
+      case 'read-atomic':
+      case 'causal':
+        return checkWeakLevel(index, level, family, order !== 'none', budget, counts);
+      default:
+        return checkStrongLevel(index, level, family, order, budget, counts);
+    }
+  } catch (error) {
+    if (!(error instanceof BudgetExhaustedError)) throw error;
+    const why = `the budget was used up while ${error.message}`;
+    return {
+      anomalies: index.directAnomalies,
+      unknown: { reason: 'budget', why },
+      certificate: noCertificate(level, why),
+      counts,
+    };
+  }
+}

@@ -1,0 +1,50 @@
+import { BudgetExhaustedError, createSubBudget, type SearchBudget } from '../../../core/search-budget.js';
+import type { IsolationAnomaly } from '../../result.js';
+import { indexReadsFrom } from '../reads-from.js';
+import { createOrderingProblem, type OrderingProblem } from './problem.js';
+import { solveOrderingProblem } from './solve.js';
+import { createSubHistory, toOriginalIds } from './sub-history.js';
+
+/** Steps that a look at a part may cost, for each of its transactions. */
+const STEPS_PER_TRANSACTION = 100_000;
+const MAX_WINDOW_SIZE = 20_000;
+
+/**
+ * What is wrong with the transactions that stand near some of a problem, seen by themselves: where a log of a million is wrong in
+ * one place, it is found there, and a proof with few others in it. Nothing found says nothing of the whole.
+ *
+ *     no order was found past transaction 500,000     those from 499,970 to 500,030 by themselves have a cycle
+ */
+export function checkWindow(
+  { index, family, order }: OrderingProblem,
+  centers: readonly number[],
+  radius: number,
+  budget: SearchBudget,
+): IsolationAnomaly[] {
+  const { log, committed } = index;
+  const window = new Set<number>();
+  for (const center of centers) {
+    for (let t = Math.max(0, center - radius); t < Math.min(log.count, center + radius + 1); t++) {
+      if (committed[t] === 1) window.add(t);
+    }
+    if (window.size > MAX_WINDOW_SIZE) break;
+  }
+  const subHistory = createSubHistory(
+    log,
+    [...window].sort((a, b) => a - b),
+  );
+  const steps = Math.min(STEPS_PER_TRANSACTION * window.size, budget.steps);
+  const subBudget = createSubBudget(budget, steps);
+  try {
+    const found = solveOrderingProblem(
+      createOrderingProblem(indexReadsFrom(subHistory.log), family, order, subBudget),
+      subBudget,
+    );
+    return found instanceof Int32Array ? [] : found.map((anomaly) => toOriginalIds(subHistory, anomaly));
+  } catch (error) {
+    if (!(error instanceof BudgetExhaustedError)) throw error;
+    return [];
+  } finally {
+    budget.steps -= steps - Math.max(0, subBudget.steps);
+  }
+}

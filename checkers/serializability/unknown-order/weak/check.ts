@@ -1,0 +1,50 @@
+import type { SearchBudget } from '../../../core/search-budget.js';
+import { classifyCycle } from '../../anomalies.js';
+import type { IsolationLevel } from '../../levels.js';
+import type { IsolationAnomaly, IsolationResult } from '../../result.js';
+import { certifyUnknownOrderFailure } from '../certify.js';
+import { indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
+import { findConstraintCycles } from '../find-cycles.js';
+import type { ReadsFromIndex } from '../reads-from.js';
+import { explainStaleInitialRead, explainWeakCycle, type WeakExplainContext } from './explain.js';
+import { inferWeakConstraints } from './infer-constraints.js';
+
+/** So many cycles are told at most. */
+const MAX_CYCLES = 100;
+
+/** `read-committed`, `read-atomic` and `causal`: whether what is forced has a cycle; if not, every order that it leaves will do. */
+export function checkWeakLevel(
+  index: ReadsFromIndex,
+  level: IsolationLevel,
+  family: 'read-committed' | 'read-atomic' | 'causal',
+  sessionsCount: boolean,
+  budget: SearchBudget,
+  counts: Record<string, number>,
+): IsolationResult {
+  const { graph, staleInitialReads, directAnomalies } = inferWeakConstraints(index, family, sessionsCount, budget);
+  counts.edges = graph.edges;
+  const out = indexOutgoingEdges(graph);
+  const order = sortConstraintGraph(graph, out);
+  const anomalies: IsolationAnomaly[] = [...index.directAnomalies, ...directAnomalies];
+  const context: WeakExplainContext = { graph, out, index, family };
+  for (const { read, writer } of staleInitialReads) {
+    const cycle = explainStaleInitialRead(context, read, writer);
+    anomalies.push({ rule: classifyCycle(cycle, index.log), cycle });
+  }
+  if (order.length < graph.nodes) {
+    for (const edges of findConstraintCycles(
+      { graph, log: index.log, points: 1, isTimed: false },
+      budget,
+      MAX_CYCLES,
+      true,
+    )) {
+      const cycle = explainWeakCycle(context, edges);
+      anomalies.push({ rule: classifyCycle(cycle, index.log), cycle });
+    }
+  }
+  if (anomalies.length > 0)
+    return { anomalies, certificate: certifyUnknownOrderFailure(index, level, anomalies), counts };
+  const commits: number[] = [];
+  for (let i = 0; i < order.length; i++) if (index.committed[order[i]!] === 1) commits.push(order[i]!);
+  return { anomalies, certificate: { kind: 'commit-order', level, transactions: commits }, counts };
+}

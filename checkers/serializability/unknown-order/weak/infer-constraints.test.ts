@@ -1,0 +1,108 @@
+import { parseRegisterLog } from '../../../../test/support/transactions/parse-register-log.js';
+import { randomTransactions } from '../../../../test/support/transactions/random-transactions.js';
+import { createSearchBudget } from '../../../core/search-budget.js';
+import { addConstraint, createConstraintGraph, indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
+import { findNonRepeatableReads } from '../non-repeatable-reads.js';
+import { INITIAL_STATE, indexReadsFrom, type ReadsFromIndex } from '../reads-from.js';
+import { inferCausalByClocks } from './causal-clocks.js';
+import { addReadEdges, addSessionEdges, inferWeakConstraints, type WeakConstraints } from './infer-constraints.js';
+
+/** The axioms as they are written down: every t3, every read of it, every other writer. */
+function satisfiesAxioms(
+  index: ReadsFromIndex,
+  family: 'read-committed' | 'read-atomic' | 'causal',
+  sessions: boolean,
+) {
+  const { log, bySession, readFirst, readOp, readFrom, writeFirst, writeOp } = index;
+  const transactions = [...bySession];
+  const reads = (t: number) => Array.from({ length: readFirst[t + 1]! - readFirst[t]! }, (_, i) => readFirst[t]! + i);
+  const writes = (t: number, key: number) =>
+    [...writeOp.subarray(writeFirst[t]!, writeFirst[t + 1]!)].some((op) => log.key[op] === key);
+  const follows = (a: number, b: number) =>
+    (sessions && log.session[a] === log.session[b] && a < b) || reads(b).some((r) => readFrom[r] === a);
+  const reaches = transactions.map((a) => {
+    const reached = new Set([a]);
+    for (const b of reached) for (const c of transactions) if (follows(b, c)) reached.add(c);
+    return reached;
+  });
+  const graph = createConstraintGraph(log.count);
+  for (const a of transactions) for (const b of transactions) if (follows(a, b)) addConstraint(graph, a, b, 0, 0);
+  for (const t3 of transactions) {
+    for (const r of reads(t3)) {
+      for (const [i, t2] of transactions.entries()) {
+        if (t2 === t3 || t2 === readFrom[r] || !writes(t2, log.key[readOp[r]!]!)) continue;
+        const isVisible =
+          family === 'causal'
+            ? reaches[i]!.has(t3)
+            : family === 'read-atomic'
+              ? follows(t2, t3)
+              : reads(t3).some((earlier) => earlier < r && readFrom[earlier] === t2);
+        if (!isVisible) continue;
+        if (readFrom[r] === INITIAL_STATE) return false;
+        addConstraint(graph, t2, readFrom[r]!, 0, 0);
+      }
+    }
+  }
+  return sortConstraintGraph(graph, indexOutgoingEdges(graph)).length === graph.nodes;
+}
+
+/** `causal` by vector clocks, which is for logs whose reads are of what was replaced long ago. */
+function inferByClocks(index: ReadsFromIndex): WeakConstraints {
+  const constraints: WeakConstraints = {
+    graph: createConstraintGraph(index.log.count),
+    staleInitialReads: [],
+    directAnomalies: [],
+  };
+  addSessionEdges(constraints.graph, index);
+  addReadEdges(constraints.graph, index);
+  const order = sortConstraintGraph(constraints.graph, indexOutgoingEdges(constraints.graph));
+  if (order.length === constraints.graph.nodes) inferCausalByClocks(constraints, index, order, createSearchBudget());
+  return constraints;
+}
+
+test.each([
+  { family: 'read-committed', how: 'as it is judged' },
+  { family: 'read-atomic', how: 'as it is judged' },
+  { family: 'causal', how: 'as it is judged' },
+  { family: 'causal', how: 'by clocks' },
+] as const)('$family, $how: the few edges say what all would', ({ family, how }) => {
+  const outcomes = [0, 0];
+  for (let seed = 0; seed < 120; seed++) {
+    // In some, transactions that write many keys are read by those that read few.
+    const isWide = seed % 2 === 1;
+    const history = randomTransactions(1000 + seed, {
+      model: 'register',
+      transactions: (isWide ? 8 : 20) + (seed % 20),
+      sessions: 1 + (seed % 20),
+      keys: isWide ? 40 : 2 + (seed % 12),
+      operations: isWide ? 40 : 1 + (seed % 4),
+      sessionsCount: true,
+    });
+    const index = indexReadsFrom(history);
+    if (family !== 'read-committed' && findNonRepeatableReads(index).length > 0) continue;
+    const sessions = family === 'causal' || seed % 2 === 0;
+    const { graph, staleInitialReads } =
+      how === 'by clocks' ? inferByClocks(index) : inferWeakConstraints(index, family, sessions, createSearchBudget());
+    const isAcyclic = sortConstraintGraph(graph, indexOutgoingEdges(graph)).length === graph.nodes;
+    const passes = isAcyclic && staleInitialReads.length === 0;
+    expect({ seed, isKept: passes }).toEqual({ seed, isKept: satisfiesAxioms(index, family, sessions) });
+    outcomes[Number(passes)]!++;
+  }
+  expect(Math.min(...outcomes)).toBeGreaterThan(3);
+});
+
+test.each(['read-committed', 'read-atomic'] as const)('%s: who wrote many keys is seen whole, too', (family) => {
+  for (let width = 2; width <= 30; width++) {
+    const writes = Array.from({ length: width }, (_, i) => `w k${i} 1`);
+    for (const last of [1, width - 1]) {
+      const log = parseRegisterLog([`0: ${writes.join('; ')}`, `1: r k0 1; r k${last} -`], {
+        enforcesSessionOrder: true,
+      });
+      const { staleInitialReads } = inferWeakConstraints(indexReadsFrom(log), family, true, createSearchBudget());
+      expect({ width, contradictions: staleInitialReads }).toEqual({
+        width,
+        contradictions: [{ read: width + 1, writer: 0 }],
+      });
+    }
+  }
+});

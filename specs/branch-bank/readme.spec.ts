@@ -1,4 +1,0 @@
-import { branchBank } from '../../src/systems/branch-bank/system.js';
-import { testPage } from '../page-contract.fixture.js';
-
-testPage(branchBank);

@@ -1,4 +1,0 @@
-import { paxosBank } from '../../src/systems/paxos-bank/system.js';
-import { testPage } from '../page-contract.fixture.js';
-
-testPage(paxosBank);

@@ -1,0 +1,48 @@
+import { check, type Log, type Property } from './exports.js';
+import { withTrimmedStack } from './trim-stack.js';
+
+/**
+ * `expect(log).toSatisfy('serializable')`: whether a history has a property, or all that it asks for itself. What cannot be
+ * decided satisfies neither this nor its opposite.
+ */
+export function toSatisfy(
+  this: unknown,
+  received: unknown,
+  property?: Property | ((received: unknown) => unknown),
+): { pass: boolean; message(): string } {
+  const isNot = (this as { isNot?: boolean } | undefined)?.isNot === true;
+  const call = `expect(received)${isNot ? '.not' : ''}.toSatisfy(${formatProperty(property)})`;
+  // Vitest and jest-extended have a matcher of this name, which takes a predicate.
+  if (typeof property === 'function')
+    return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
+  const result = withTrimmedStack(toSatisfy, () => check(received as Log, property));
+  return {
+    pass: result.verdict === 'unknown' ? isNot : result.verdict === 'pass',
+    message: () => `${call}\n\n${result.explain()}`,
+  };
+}
+
+function formatProperty(property: unknown): string {
+  if (property === undefined) return '';
+  if (typeof property === 'function') return 'predicate';
+  const { name } = property as { name?: string };
+  return name ?? JSON.stringify(property);
+}
+
+declare global {
+  namespace jest {
+    interface Matchers<R, T> {
+      /** Whether a history has a property: a checker, an isolation level, or `{checkers, level, model}`. */
+      toSatisfy(property?: Property): R;
+    }
+  }
+}
+
+// The same for `import { expect } from '@jest/globals'`.
+declare module 'expect' {
+  interface Matchers<R extends void | Promise<void>, T> {
+    toSatisfy(property?: Property): R;
+  }
+}
+
+(globalThis as { expect?: { extend?(matchers: object): void } }).expect?.extend?.({ toSatisfy });

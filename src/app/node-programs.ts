@@ -1,0 +1,75 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { findMissingScript, searchPathFolders, whyNotRunnable } from '../hosts/process/executable-check.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { ScenarioError, type ScenarioProblem } from '../scenario/scenario-error.js';
+import { didYouMean } from '../support/did-you-mean.js';
+import { UsageError } from './usage-error.js';
+
+/**
+ * Refuses scenarios whose nodes or clients are programs that cannot be run: not one of them would live, and none is to blame. Throws
+ * UsageError where a flag names the program, and ScenarioError with every place where a scenario does.
+ */
+export function ensureProgramsRunnable(scenarios: readonly Scenario[]): void {
+  const problems = new Map<string, ScenarioProblem>();
+  for (const { file, nodes, client } of scenarios) {
+    const clientProblem = client && findProgramProblem(client.command);
+    if (clientProblem !== undefined) throw programFlagError('client', clientProblem);
+    for (const { run } of nodes) {
+      if (!('command' in run)) continue;
+      const problem = findProgramProblem(run.command);
+      if (problem === undefined) continue;
+      const { message, suggestion } = problem;
+      if (run.where === undefined) throw programFlagError('node', problem);
+      const [line, column] = run.where.split(':').map(Number) as [number, number];
+      const source = readFileSync(file, 'utf8').split(/\r?\n/)[line - 1];
+      const expected = 'a program that can be run here, on PATH or by its path from this folder';
+      problems.set(`${file}:${run.where}`, {
+        file,
+        line,
+        column,
+        message,
+        expected,
+        ...(suggestion !== undefined && { nearest: suggestion }),
+        ...(source !== undefined && { source }),
+      });
+    }
+  }
+  if (problems.size > 0) throw new ScenarioError([...problems.values()]);
+}
+
+interface ProgramProblem {
+  message: string;
+  suggestion: string | undefined;
+}
+
+function programFlagError(flag: 'node' | 'client', { message, suggestion }: ProgramProblem): UsageError {
+  const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
+  return new UsageError(
+    `--${flag}: ${message}.${hint} It takes a program and its arguments, such as "python3 my_${flag}.py".`,
+  );
+}
+
+function findProgramProblem(command: readonly string[]): ProgramProblem | undefined {
+  const program = command[0]!;
+  const why = whyNotRunnable(program);
+  const script = why === undefined ? findMissingScript(command) : undefined;
+  if (script !== undefined) {
+    const suggestion = didYouMean(basename(script), listDirectory(dirname(script)));
+    const message = `"${script}", which ${program} is to read, is not there`;
+    return { message, suggestion: suggestion === undefined ? undefined : join(dirname(script), suggestion) };
+  }
+  if (why === undefined) return undefined;
+  const suggestion = program.includes('/')
+    ? undefined
+    : didYouMean(program, searchPathFolders(process.env).flatMap(listDirectory));
+  return { message: `"${program}" ${why}`, suggestion };
+}
+
+function listDirectory(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
+}

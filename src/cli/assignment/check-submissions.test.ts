@@ -1,0 +1,122 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { runCli } from '../../../test/support/cli/run-cli.js';
+import {
+  CORRECT_OUTPUT,
+  SUBMISSION_INPUT as THIRTY_INPUT,
+  THIRTY_SUBMISSIONS,
+} from '../../../test/support/cli/thirty-submissions.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'submissions-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const write = (name: string, text: string | Buffer) => {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+};
+
+const INPUT = write('input.csv', '1,"(1, 2, 3)",\n');
+const table = (first: string) =>
+  [first, ...Array.from({ length: 8 }, (_, i) => `Node ${i + 2}: ${i < 2 ? '1=7, 2=13' : '(No modified items)'}`)].join(
+    '\n',
+  );
+mkdirSync(join(folder, 'all/berta'), { recursive: true });
+mkdirSync(join(folder, 'all/anna'));
+write('all/anna/printed.txt', table('Node 1: 1=7, 2=13'));
+write('all/berta/printed.txt', table('Node 1: 1=4, 2=16'));
+const UTF16_OUTPUT = write('wide.txt', Buffer.from(`\ufeff${table('Node 1: 1=7, 2=13')}`, 'utf16le'));
+const EMPTY = write('empty.txt', '');
+
+const check = (...args: string[]) => runCli(['check', '--system', 'paxos-bank', '--input', INPUT, ...args]);
+
+test('a line for each, whatever form it has, and the same as a table', async () => {
+  const csv = join(folder, 'new/marks.csv');
+  const { code, out } = await check(join(folder, 'all'), UTF16_OUTPUT, EMPTY, '--csv', csv);
+  expect(code).toBe(1);
+  expect(out.split('\n').map((line) => line.replace(/\s+/g, ' ').slice(0, 38))).toEqual([
+    'anna pass',
+    'berta fail n1 says that 1 holds 4, and',
+    'wide.txt pass',
+    expect.stringMatching(/^empty.txt unreadable /),
+    '',
+    '2 of 4 pass.',
+    '',
+  ]);
+  expect(readFileSync(csv, 'utf8')).toContain('berta,fail,linearizability/no-order,');
+});
+
+test('what is judged in none of them is said once', async () => {
+  const input = write('status.csv', '1,"(1, 2, 3)",\n,PrintStatus(1),\n');
+  const { err } = await runCli(['check', '--system', 'paxos-bank', '--input', input, join(folder, 'all')]);
+  expect(err).toBe('Of all: what PrintStatus should print is not judged, nor whether it is there.\n');
+});
+
+test('an input that cannot be read is nobody else’s fault', async () => {
+  const { code, err } = await runCli(['check', '--system', 'paxos-bank', '--input', EMPTY, UTF16_OUTPUT]);
+  expect([code, err]).toEqual([2, expect.stringContaining('no payment in it')]);
+});
+
+test('thirty submissions in a folder: one command, and the right table', async () => {
+  const [input, all, csv] = [write('thirty.json', THIRTY_INPUT), join(folder, 'thirty'), join(folder, 'thirty.csv')];
+  mkdirSync(all);
+  for (const [name, [file]] of Object.entries(THIRTY_SUBMISSIONS)) writeFileSync(join(all, name), file);
+  const { code, out } = await runCli(['check', '--system', 'branch-bank', '--input', input, all, '--csv', csv]);
+  const rows = out
+    .split('\n')
+    .slice(0, 30)
+    .map((row) => row.split(/ {2,}/));
+  expect(rows.map(([name, verdict]) => [name, verdict])).toEqual(
+    Object.entries(THIRTY_SUBMISSIONS).map(([name, [, verdict]]) => [name, verdict]),
+  );
+  for (const [name, , description = ''] of rows) expect(description).toMatch(THIRTY_SUBMISSIONS[name!]![2]);
+  expect([code, out]).toEqual([1, expect.stringContaining('\n13 of 30 pass.\n')]);
+  expect(readFileSync(csv, 'utf8')).toContain('25-empty.json,unreadable,,the output is empty');
+});
+
+test.each<[string, Record<string, string>, string[]]>([
+  [
+    'parts of one output',
+    { 'customers.json': '[{"id": 1, "recv": []}]', 'more.json': '[{"id": 2, "recv": []}]' },
+    ['x'],
+  ],
+  [
+    'an output among sources and a copy that lies deeper',
+    { 'out.json': CORRECT_OUTPUT, 'main.py': 'print(1)', 'src/a.py': '' },
+    ['x'],
+  ],
+  [
+    'a packed one among outputs',
+    { 'a.json': CORRECT_OUTPUT, 'b.json': CORRECT_OUTPUT, 'c.zip': 'PK\u0003\u0004', 'd.py': '' },
+    ['a.json', 'b.json', 'c.zip'],
+  ],
+  ['two whole outputs', { 'a.json': CORRECT_OUTPUT, 'b.json': CORRECT_OUTPUT }, ['a.json', 'b.json']],
+  [
+    'folders, of which one is empty, and a note',
+    { 'ana/o.json': CORRECT_OUTPUT, 'bo/.keep': '', 'read.txt': 'hi' },
+    ['ana', 'bo'],
+  ],
+])('a folder with %s', async (_, files, names) => {
+  const input = write('thirty.json', THIRTY_INPUT);
+  const directory = join(mkdtempSync(join(folder, 'case-')), 'x');
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), text);
+  }
+  const { out } = await runCli(['check', '--system', 'branch-bank', '--input', input, directory]);
+  expect(
+    out
+      .split('\n\n')[0]!
+      .split('\n')
+      .map((row) => row.split(/ {2,}/)[0]),
+  ).toEqual(names);
+});
+
+test('two whole outputs are no parts of one', async () => {
+  const [input, one, two] = [
+    write('thirty.json', THIRTY_INPUT),
+    write('one.json', CORRECT_OUTPUT),
+    write('two.json', CORRECT_OUTPUT),
+  ];
+  const { code, err } = await runCli(['check', '--system', 'branch-bank', '--input', input, '--output', one, two]);
+  expect([code, err]).toEqual([2, expect.stringContaining('these are two whole outputs')]);
+});

@@ -1,0 +1,145 @@
+import type { CheckSelection } from '../../app/check-selection.js';
+import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { UsageError } from '../../app/usage-error.js';
+import type { History } from '../../history/history.js';
+import { importWarningsOf } from '../../history/import/warnings.js';
+import { toTableRow } from '../../report/ci/tables.js';
+import { escapeTerminal } from '../../report/escape.js';
+import type { Report } from '../../report/report.js';
+import type { CheckOverrides } from '../../run/check-run.js';
+import { AssignmentInputError } from '../../systems/system.js';
+import { type CliConsole, createProgressLine } from '../console.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
+import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';
+import type { RequirementFlags } from '../flags/requirement-flags.js';
+import { createHtmlWriter, type HtmlFlags } from '../output/html-file.js';
+import { type ReportFlags, writeReports } from '../output/report-files.js';
+import { buildUnreadableReport } from '../output/unreadable-report.js';
+import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
+import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
+
+type Options = CheckFlags & AssignmentFlags & ReportFlags & RequirementFlags & HtmlFlags;
+
+/** Whether the files that are named are outputs of many programs for one input. */
+export function areSubmissions(files: readonly string[], { system, input, output }: AssignmentFlags): boolean {
+  return files.length > 0 && system !== undefined && input !== undefined && output === undefined;
+}
+
+/**
+ * Judges each submission by itself, and tells a line of each. One that cannot be read is a line, too; an input that cannot be read
+ * ends it all. Throws InputError or UsageError for that.
+ */
+export function checkSubmissions(
+  paths: readonly string[],
+  selection: CheckSelection & CheckOverrides,
+  options: Options,
+  console: CliConsole,
+): number {
+  const submissions = findSubmissions(paths, createOutputProbe(options));
+  const print = options.json === true ? console.err : console.out;
+  const width = Math.min(40, Math.max(...submissions.map(({ name }) => name.length)));
+  const progress = createProgressLine(console);
+  const reports: Report[] = [];
+  const codes: number[] = [];
+  const warnings: (readonly string[])[] = [];
+  const htmlWriter = createHtmlWriter(options, submissions.length);
+  for (const [i, submission] of submissions.entries()) {
+    progress.show('submissions', `${i + 1} of ${submissions.length}, ${submission.name}`);
+    const { report, history } = checkSubmission(submission, selection, options, console);
+    htmlWriter.add(report, history);
+    if (history !== undefined) warnings.push(importWarningsOf(history));
+    const { name, verdict, sentence, line } = toTableRow(report);
+    const lineSuffix = line === '' ? '' : ` (line ${line})`;
+    progress.clear();
+    print(`${escapeTerminal(`${name.padEnd(width)}  ${verdict.padEnd(10)}  ${sentence}${lineSuffix}`).trimEnd()}\n`);
+    reports.push(report);
+    codes.push(report.broken === undefined ? exitCodeOf(report) : EXIT.notAsExpected);
+  }
+  const passed = reports.filter(({ verdict }) => verdict === 'pass').length;
+  print(`\n${passed} of ${reports.length} pass.\n`);
+  // What one of them alone has left out would drown the table.
+  const common = (warnings[0] ?? []).filter((warning) => warnings.every((others) => others.includes(warning)));
+  for (const warning of common) console.err(escapeTerminal(`Of all: ${warning}.`).concat('\n'));
+  writeReports(reports, options, console);
+  htmlWriter.write();
+  return worstExitCode(codes);
+}
+
+/** An output that cannot be read by itself may be a part of one. */
+function createOutputProbe(options: Options): OutputProbe {
+  const read = (files: readonly string[]): History | undefined => {
+    try {
+      return readAssignmentOutput({ ...options, output: files });
+    } catch (error) {
+      if (isOutputError(error, options)) return undefined;
+      throw error;
+    }
+  };
+  return {
+    isOutput(file) {
+      const history = read([file]);
+      return history !== undefined && hasParsedEvents(history);
+    },
+    areParts: (files) => read(files) !== undefined,
+  };
+}
+
+/** Whether something in it was understood: what the input says goes without a line, and so does what is missing. */
+function hasParsedEvents(history: History): boolean {
+  for (let row = 0; row < history.length; row++) {
+    const { v } = history.kinds[history.kind[row]!]!;
+    if (v === 'relay' || v === 'node' || (v === 'client' && history.body(row).line !== undefined)) return true;
+  }
+  return false;
+}
+
+/** Whether it is the output that cannot be read, and not the input. */
+function isOutputError(error: unknown, { input }: Options): boolean {
+  const isInputErrorInOutput = error instanceof AssignmentInputError && !error.message.startsWith(`${input}:`);
+  return isInputErrorInOutput || (error instanceof UsageError && error.message.startsWith('--output'));
+}
+
+function checkSubmission(
+  { name, files }: Submission,
+  selection: CheckSelection & CheckOverrides,
+  options: Options,
+  console: CliConsole,
+): { report: Report; history?: History } {
+  const submissionFlags = { ...options, output: files };
+  if (files.length === 0) return { report: reportEmptySubmission(name, options, console) };
+  try {
+    const history = readAssignmentOutput(submissionFlags);
+    const checks = runSelectedChecks(history, selection, undefined, startTimeBudget(options));
+    const report = buildHistoryReport(history, files.join(', '), checks, selection, console.program);
+    const { history: _, ...rest } = report;
+    const line = firstViolationLine(history, report);
+    const again = ['check', ...assignmentOutputArgs(submissionFlags)];
+    return {
+      report: { ...rest, scenario: name, file: files[0]!, ...(line !== undefined && { line }), again },
+      history,
+    };
+  } catch (error) {
+    if (!isOutputError(error, options)) throw error;
+    const [, lineNumber, why] = /^[^\n]*?:(\d+): (.*)$/s.exec((error as Error).message) ?? [];
+    const report = buildUnreadableReport(files[0]!, why ?? (error as Error).message, {
+      scenario: name,
+      system: options.system!,
+      ...(lineNumber !== undefined && { line: Number(lineNumber) }),
+      program: console.program,
+      again: ['check', ...assignmentOutputArgs(submissionFlags)],
+    });
+    return { report };
+  }
+}
+
+/** The line of the output that the last event of the first violation stands on. */
+function firstViolationLine(history: ReturnType<typeof readAssignmentOutput>, { checks }: Report): number | undefined {
+  const [first] = checks.flatMap(({ violations }) => violations);
+  const lines = (first?.events ?? []).map((row) => history.body(row).line).filter((line) => typeof line === 'number');
+  return lines.at(-1);
+}
+
+function reportEmptySubmission(name: string, { system, input }: Options, { program }: CliConsole): Report {
+  const again = ['check', '--system', system!, '--input', input!, name];
+  return buildUnreadableReport(name, 'there is no file in it', { system: system!, program, again });
+}

@@ -1,0 +1,129 @@
+import { finalReadsOf } from '../../../checkers/analysis/final-reads.js';
+import type { EventLine } from '../../history/event.js';
+import type { History } from '../../history/history.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { SYSTEMS } from '../../systems/registry.js';
+import type { AssignmentInput, AssignmentOperation, AssignmentPrinter } from '../../systems/system.js';
+
+/** The scenario, as a document, that does what an original input says. Every node has a terminal of its own: client c1 sits at n1. */
+export function assignmentInputToScenario(
+  system: string,
+  input: AssignmentInput,
+  title: string,
+): Record<string, unknown> {
+  return {
+    scenario: title,
+    system,
+    nodes: { count: input.nodes.length },
+    config: input.config,
+    steps: input.commands.flatMap((command): Record<string, unknown>[] => {
+      if ('wait' in command) return [{ wait: `${command.wait / 1e6}ms` }];
+      if ('settle' in command) return [{ until: 'settled' }];
+      if ('fault' in command) return [{ fault: command.fault, as: command.as }];
+      if ('heal' in command) return [{ heal: command.heal }];
+      if ('together' in command) return [{ together: command.together.map((operation) => toStep(input, operation)) }];
+      return 'do' in command ? [toStep(input, command.do)] : [];
+    }),
+  };
+}
+
+function toStep(input: AssignmentInput, operation: AssignmentOperation): Record<string, unknown> {
+  return { client: clientOf(input, operation), at: operation.at, do: { [operation.operation]: operation.arguments } };
+}
+
+/**
+ * What the original would have printed during a run: a fold over its history. `stepRows` are the rows recorded when each
+ * step was over; where the run ended early, so does this.
+ */
+export function* assignmentOutputLines(
+  input: AssignmentInput,
+  printer: AssignmentPrinter,
+  history: History,
+  stepRows: readonly number[],
+) {
+  yield* printer.onStart();
+  const completions = completionsByClient(history);
+  let observed = 0;
+  let step = 0;
+  for (const command of input.commands) {
+    if ('print' in command) {
+      yield* printer.print(command.print, command.node);
+      continue;
+    }
+    const rows = stepRows[step++];
+    if (rows === undefined) return;
+    for (; observed < rows; observed++) printer.onEvent(toEventLine(history, observed), history.time[observed]!);
+    const operations = 'do' in command ? [command.do] : 'together' in command ? command.together : [];
+    for (const operation of operations)
+      yield* formatCompletion(operation, completions.get(clientOf(input, operation))?.shift());
+  }
+
+  function formatCompletion(operation: AssignmentOperation, row: number | undefined): string[] {
+    if (row === undefined) return printer.onReply(operation, { why: 'no answer', isOpen: true });
+    const { k } = history.kinds[history.kind[row]!]!;
+    if (k === 'ok') return printer.onReply(operation, { result: history.body(row) });
+    return printer.onReply(operation, { why: history.why(row) || 'no answer', isOpen: k === 'info' });
+  }
+}
+
+/** What the original would show in the end of a scenario's steps. A workload's ledger would fill the screen. */
+export function finalAssignmentOutput(scenario: Scenario, history: History): string[] {
+  if (scenario.steps === undefined) return [];
+  const printer = SYSTEMS[scenario.system]!.createPrinter?.(scenario.config, history.header.nodes, history.header.host);
+  for (let row = 0; row < history.length; row++) printer?.onEvent(toEventLine(history, row), history.time[row]!);
+  const finalReads = finalReadsOf(history).dumps.filter(({ isComplete: whole }) => whole);
+  return printer?.finalOutput(new Map(finalReads.map(({ node, accounts }) => [node, accounts]))) ?? [];
+}
+
+function clientOf(input: AssignmentInput, { client, at }: AssignmentOperation): string {
+  return client ?? `c${input.nodes.indexOf(at) + 1}`;
+}
+
+/** The rows at which each client's operations ended, in their order. */
+function completionsByClient(history: History): Map<string, number[]> {
+  const completions = new Map<string, number[]>();
+  for (let row = 0; row < history.length; row++) {
+    const { v, k } = history.kinds[history.kind[row]!]!;
+    if (v !== 'client' || k === 'invoke') continue;
+    const { participant } = history.processes[history.process[row]!]!;
+    if (!completions.has(participant)) completions.set(participant, []);
+    completions.get(participant)!.push(row);
+  }
+  return completions;
+}
+
+/** An event as its recorder was given it, as far as prints look at it. */
+function toEventLine(history: History, row: number): EventLine {
+  const { v, k } = history.kinds[history.kind[row]!]!;
+  const process = history.processes[history.process[row]!];
+  const body = history.bodyText(row);
+  const line: EventLine = {
+    v,
+    k,
+    ...(process && { node: process.participant, life: process.life }),
+    ...(body && { body }),
+  };
+  if (v === 'relay' && (k === 'deliver' || k === 'hold' || k === 'drop')) {
+    const sent = history.ref[row]!;
+    const from = history.processes[history.process[sent]!];
+    return from === undefined
+      ? line
+      : {
+          ...line,
+          delivery: history.seq[row]!,
+          from: from.participant,
+          fromLife: from.life,
+          fromSeq: history.seq[sent]!,
+        };
+  }
+  const type = history.types[history.type[row]!];
+  const to = history.participants[history.to[row]!];
+  return {
+    ...line,
+    seq: history.seq[row]!,
+    ...(type !== undefined && { type }),
+    ...(to !== undefined && { to }),
+    ...(history.seen[row]! >= 0 && { seen: history.seen[row]! }),
+    ...(!Number.isNaN(history.clock[row]!) && { clock: history.clock[row]! }),
+  };
+}

@@ -1,0 +1,69 @@
+import { chooseHost } from '../../app/host-choice.js';
+import { ensureProgramsRunnable } from '../../app/node-programs.js';
+import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { escapeTerminal } from '../../report/escape.js';
+import type { Report } from '../../report/report.js';
+import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
+import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { parseScenario } from '../../scenario/parse.js';
+import { SYSTEMS } from '../../systems/registry.js';
+import { type CliConsole, layoutFor } from '../console.js';
+import { parseOverrideFlags, type RunFlags, runAndReport } from '../execution/run-one.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
+import { parseRequirementFlags } from '../flags/requirement-flags.js';
+import { createHtmlWriter } from '../output/html-file.js';
+import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
+import { assignmentInputToScenario, assignmentOutputLines } from './input-scenario.js';
+import { readTextArgument } from './read-text.js';
+
+/** `run --system SYSTEM --input FILE`: stdout is what the original prints, the story of the run goes to stderr. */
+export async function runAssignmentInput(
+  files: readonly string[],
+  options: RunFlags,
+  console: CliConsole,
+): Promise<number> {
+  const { system: name, input: file } = options;
+  if (name === undefined || file === undefined)
+    throw new UsageError('--system and --input go together: run --system mutex-ledger --input transfers.txt');
+  if (files.length > 0) throw new UsageError('--input takes the place of scenarios: give one or the other.');
+  if (options.json === true)
+    throw new UsageError(
+      "--input prints what the original prints on stdout, so it goes without --json; the run's folder has verdict.json.",
+    );
+  if (!Object.hasOwn(SYSTEMS, name)) throw unknownNameError('system', name, Object.keys(SYSTEMS));
+  const system = SYSTEMS[name]!;
+  if (system.readInput === undefined) throw new UsageError(`${name} has no original input format: give it a scenario.`);
+  const override = parseOverrideFlags(options);
+
+  const displayName = file === '-' ? 'standard input' : file;
+  const inputs = system.readInput(readTextArgument('--input', file).text, displayName);
+  const scenarios = inputs.map((input, i) => {
+    const part = inputs.length === 1 ? '' : `, part ${i + 1} of ${inputs.length}`;
+    const document = assignmentInputToScenario(name, input, `${name} from ${displayName}${part}`);
+    return override(parseScenario(JSON.stringify(document), displayName, RECORDED_SCENARIO_CONTEXT));
+  });
+  const hostChoices = scenarios.map((scenario) => chooseHost(scenario, options, console.env));
+  ensureProgramsRunnable(scenarios);
+  ensureReportFilesWritable(options);
+  await parseRequirementFlags(options);
+
+  const source = ['--system', name, '--input', file];
+  const reports: Report[] = [];
+  const codes: number[] = [];
+  const htmlWriter = createHtmlWriter(options, scenarios.length);
+  for (const [i, scenario] of scenarios.entries()) {
+    const { report, result, interrupted } = await runAndReport(scenario, hostChoices[i]!, source, options, console);
+    const printer = system.createPrinter?.(scenario.config, inputs[i]!.nodes, hostChoices[i]!.kind);
+    if (result.log !== undefined && printer !== undefined)
+      for (const line of assignmentOutputLines(inputs[i]!, printer, result.log, result.stepRows))
+        console.out(`${escapeTerminal(line)}\n`);
+    console.err(renderTerminalReport(report, result.log, layoutFor(console, 'err')));
+    reports.push(report);
+    htmlWriter.add(report, result.log);
+    codes.push(interrupted ? EXIT.interrupted : exitCodeOf(report));
+    if (interrupted) break;
+  }
+  writeReports(reports, options, console);
+  htmlWriter.write();
+  return worstExitCode(codes);
+}

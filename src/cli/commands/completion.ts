@@ -1,0 +1,67 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { Argument, type Command, type Option } from 'commander';
+import { OBJECT_MODELS } from '../../../checkers/linearizability/checker.js';
+import { CHECKERS } from '../../../checkers/registry.js';
+import { LEVEL_ALIASES } from '../../../checkers/serializability/levels.js';
+import { LOG_FORMATS } from '../../history/import/formats.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { SYSTEMS } from '../../systems/registry.js';
+import type { AddCommand } from '../command.js';
+import { COMPLETION_SCRIPTS, type CompletionCommand } from '../output/completion-scripts.js';
+
+/** `touchstone completion`: what makes a shell complete the commands, their flags, and the names that those take. */
+export const addCompletionCommand: AddCommand = (program, console, finish) => {
+  program
+    .command('completion')
+    .description('prints what makes your shell complete these commands')
+    .addArgument(new Argument('<shell>', 'which shell').choices(Object.keys(COMPLETION_SCRIPTS)))
+    .addHelpText('after', HELP)
+    .action((shell: keyof typeof COMPLETION_SCRIPTS) => {
+      console.out(COMPLETION_SCRIPTS[shell](program.commands.map(describeCommand)));
+      finish(0);
+    });
+};
+
+const HELP = `
+Examples:
+  eval "$(touchstone completion bash)"                                       # in ~/.bashrc
+  eval "$(touchstone completion zsh)"                                        # in ~/.zshrc, after compinit
+  touchstone completion fish > ~/.config/fish/completions/touchstone.fish
+`;
+
+/** Names that stand for something we know, by how an argument or a flag is called. */
+const KNOWN_VALUES: Readonly<Record<string, () => string[]>> = {
+  system: () => Object.keys(SYSTEMS),
+  checker: () => Object.keys(CHECKERS),
+  level: () => Object.keys(LEVEL_ALIASES),
+  model: () => Object.keys(OBJECT_MODELS),
+  format: () => Object.keys(LOG_FORMATS),
+  scenario: () =>
+    Object.keys(SYSTEMS).flatMap((system) => [
+      system,
+      ...readdirSync(join(PACKAGE_ROOT, 'scenarios', system)).map((file) => `${system}/${file.replace('.yaml', '')}`),
+    ]),
+};
+
+function describeCommand(command: Command): CompletionCommand {
+  return {
+    name: command.name(),
+    description: command.description(),
+    values: command.registeredArguments.flatMap((argument) => [
+      ...(argument.argChoices ?? argument.name().split('|').flatMap(knownValuesFor)),
+    ]),
+    flags: command.options.filter(({ long }) => long !== undefined).map(describeFlag),
+  };
+}
+
+function describeFlag(option: Option): CompletionCommand['flags'][number] {
+  const { long, description, required, argChoices } = option;
+  return required
+    ? { long: long!, description, values: [...(argChoices ?? knownValuesFor(option.name()))] }
+    : { long: long!, description };
+}
+
+function knownValuesFor(name: string): string[] {
+  return Object.hasOwn(KNOWN_VALUES, name) ? KNOWN_VALUES[name]!() : [];
+}

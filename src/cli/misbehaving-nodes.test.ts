@@ -1,0 +1,230 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runCli } from '../../test/support/cli/run-cli.js';
+import type { History } from '../history/history.js';
+import { readHistoryFile } from '../history/io/read.js';
+import { findNatsServer } from '../nats/find-server.js';
+import { guardFolder, removeGuardedFolder } from '../nats/process-groups.js';
+import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
+import { EXIT } from './exit-code.js';
+
+/** Nodes, brokers and runners that misbehave or die: the program ends by itself, names who it was, and leaves nothing behind. */
+
+const MAIN = compiledEntry('src/cli/main.ts');
+const HARNESS = join(PACKAGE_ROOT, 'scenarios/harness');
+const folder = mkdtempSync(join(tmpdir(), 'hostile-'));
+// What looks after this process's groups and folders lives as long as it does, and begins here: it is no trace of a run.
+guardFolder(folder);
+afterAll(() => removeGuardedFolder(folder));
+
+/** What a run leaves, as long as it leaves it. */
+interface RunArtifacts {
+  /** Stands in the environment of every process that comes of this run. */
+  marker: string;
+  temporary: string;
+  runs: string;
+}
+
+interface Run extends RunArtifacts {
+  child: ChildProcess;
+  out: string;
+  /** Its exit code, or the signal that it died of. */
+  ended: Promise<number | string>;
+}
+
+let count = 0;
+
+function newArtifacts(): RunArtifacts {
+  const marker = `hostile-${process.pid}-${++count}`;
+  const temporary = join(folder, `tmp-${count}`);
+  mkdirSync(temporary);
+  return { marker, temporary, runs: join(folder, `runs-${count}`) };
+}
+
+/** The runner as a process of its own, which can die. */
+function startRunner(...args: string[]): Run {
+  const artifacts = newArtifacts();
+  const { TOUCHSTONE_NATS_URL: _url, ...inherited } = process.env;
+  const child = spawn(process.execPath, [MAIN, 'run', ...args, '--out', artifacts.runs], {
+    cwd: PACKAGE_ROOT,
+    env: { ...inherited, TMPDIR: artifacts.temporary, HOSTILE_MARK: artifacts.marker },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const run: Run = { ...artifacts, child, out: '', ended: Promise.resolve(0) };
+  for (const stream of [child.stdout!, child.stderr!]) stream.on('data', (chunk) => (run.out += chunk));
+  run.ended = new Promise((resolve) => child.on('close', (code, signal) => resolve(code ?? signal!)));
+  return run;
+}
+
+/** The runner in this process: its nodes and its broker are processes all the same. */
+async function runInProcess(...args: string[]): Promise<RunArtifacts & { code: number; out: string }> {
+  const artifacts = newArtifacts();
+  const { TMPDIR, HOSTILE_MARK } = process.env;
+  Object.assign(process.env, { TMPDIR: artifacts.temporary, HOSTILE_MARK: artifacts.marker });
+  try {
+    const { code, out, err } = await runCli(['run', ...args, '--out', artifacts.runs]);
+    return { ...artifacts, code, out: out + err };
+  } finally {
+    for (const [name, value] of Object.entries({ TMPDIR, HOSTILE_MARK })) {
+      if (value === undefined) delete process.env[name];
+      else process.env[name] = value;
+    }
+  }
+}
+
+/** Ids and command lines of the processes that come of a run and are alive. */
+function processesOf({ marker }: RunArtifacts): { pid: number; command: string }[] {
+  const listed = spawnSync('ps', ['axeww', '-o', 'pid=,stat=,command='], { encoding: 'utf8', maxBuffer: 2 ** 26 });
+  return listed.stdout.split('\n').flatMap((line) => {
+    const [, pid, stat, command] = /^\s*(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
+    return command?.includes(`HOSTILE_MARK=${marker}`) && !stat!.startsWith('Z') ? [{ pid: Number(pid), command }] : [];
+  });
+}
+
+/** Waits until nothing is left of a run: no process, no temporary file. Never resolves where something stays. */
+async function waitForCleanup(run: RunArtifacts): Promise<void> {
+  while (readdirSync(run.temporary).length > 0 || processesOf(run).length > 0)
+    await new Promise((resolve) => setTimeout(resolve, 20));
+}
+
+function historyPathOf({ runs }: RunArtifacts): string | undefined {
+  const names = existsSync(runs) ? readdirSync(runs) : [];
+  const path = join(runs, names[0] ?? '', 'history.jsonl');
+  return names.length === 1 && existsSync(path) ? path : undefined;
+}
+
+const historyOf = (run: RunArtifacts): History => readHistoryFile(historyPathOf(run)!);
+
+/** Waits until so much of the history is on disk, and gives its path. */
+async function waitForHistory(run: Run, bytes: number): Promise<string> {
+  for (;;) {
+    const path = historyPathOf(run);
+    if (path !== undefined && statSync(path).size >= bytes) return path;
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+}
+
+/** Every scenario of the folder that is about a misdeed: exit code, what is said of whom, and whether broker matters. */
+const EXPECTED_RESULTS: Record<string, [code: number, said: RegExp, where?: 'both']> = {
+  'garbage-bytes': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is no message: not UTF-8\.$/m],
+  'deep-json': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is no message: nested deeper than 64\.$/m],
+  'large-message': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 .*: 2097\d+ bytes; the limit is 1048576\.$/m],
+  'enormous-message': [0, /^FAIL {2}protocol\/misbehaved: n2 announced a payload above the limit/m, 'both'],
+  'forged-subject': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "ts\.\w+\.out\.n3\.1\.n1"\.$/m, 'both'],
+  'forged-envelope': [
+    0,
+    /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type RELEASE, but its src says "n3"\.$/m,
+  ],
+  'endless-flood': [
+    0,
+    /^FAIL {2}protocol\/misbehaved: n2 was cut off: it published over \d+ bytes, when \w+ had/m,
+    'both',
+  ],
+  'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
+  'hostile-words': [0, /^ +n2 sent n1 a message of type \\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
+  'death-inside': [0, /^FAIL {2}protocol\/died: n3 ended by itself: code 3: I die while I have the ledger; /m],
+  'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 ended by itself: SIGKILL\.$/m],
+  'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
+  'much-output': [0, /^PASS {2}1 check passed\.$/m],
+  'never-ready': [4, /^BROKEN {2}n1 did not answer init within 1 s$/m],
+  'exit-at-start': [
+    1,
+    /^FAIL {2}protocol\/died: n2 ended by itself: code 3: I will not\.\nBROKEN {2}n2 exited before/m,
+  ],
+};
+
+test('every scenario of the folder that promises an exit code is tried', () => {
+  const files = readdirSync(HARNESS).filter((file) => file.endsWith('.yaml'));
+  const documented = files.filter((file) => readFileSync(join(HARNESS, file), 'utf8').includes('\n# Exit code'));
+  expect(documented.sort()).toEqual(
+    Object.keys(EXPECTED_RESULTS)
+      .map((name) => `${name}.yaml`)
+      .sort(),
+  );
+});
+
+test.each(Object.entries(EXPECTED_RESULTS))('%s says its exit code', (name, [code]) => {
+  expect(readFileSync(join(HARNESS, `${name}.yaml`), 'utf8')).toMatch(new RegExp(`^# Exit code ${code}\\b`, 'm'));
+});
+
+/** Where a nats-server is named, as .ci/run does, what the broker matters for is tried on that, too. */
+const BROKERS = process.env.NATS_SERVER_BIN === undefined ? ['embedded'] : ['embedded', 'server'];
+
+const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, where]]) => {
+  const brokers = where === 'both' ? BROKERS : ['embedded'];
+  return brokers.map((broker) => ({ name, code, said: pattern, broker }));
+});
+
+// The contract of the brokers insists on a nats-server in CI.
+test.each(cases)('$name on $broker', async ({ name, code, said: pattern, broker }) => {
+  const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker);
+  expect([run.code, run.out]).toEqual([code, expect.stringMatching(pattern)]);
+  expect(run.out).not.toMatch(/[^\P{C}\n]|^\s*::|##\w*\[/mu);
+  await waitForCleanup(run);
+  const history = historyOf(run);
+  expect(history.ending).toBe('sealed');
+  expect(history.length).toBeLessThan(300_000);
+  const output = join(historyPathOf(run)!, '../n2.1.out.log');
+  expect(existsSync(output) ? statSync(output).size : 0).toBeLessThan(2 ** 22 + 100);
+});
+
+test('where no scenario expects it, a node that misbehaves is exit code 1', async () => {
+  const scenario = 'scenarios/mutex-ledger/reference-contention.yaml';
+  const run = startRunner(scenario, '--node', 'node scenarios/harness/nodes/hostile.js garbage');
+  expect(await run.ended).toBe(EXIT.notAsExpected);
+  expect(run.out).toMatch(/protocol\/garbled/);
+  await waitForCleanup(run);
+});
+
+/** A run that would go on for an hour. */
+function startLong(broker: string): Run {
+  const scenario = join(folder, 'long.yaml');
+  writeFileSync(scenario, 'scenario: long\nsystem: mutex-ledger\nworkload: {operations: 10000000}\n');
+  return startRunner(scenario, '--nats', broker);
+}
+
+test.each(BROKERS)(
+  'the runner is killed, on %s: its history is torn and readable, and nothing else stays',
+  async (broker) => {
+    const run = startLong(broker);
+    await waitForHistory(run, 100_000);
+    expect(processesOf(run).filter(({ command }) => command.includes('child.js'))).toHaveLength(3);
+    run.child.kill('SIGKILL');
+    expect(await run.ended).toBe('SIGKILL');
+    await waitForCleanup(run);
+    const history = historyOf(run);
+    expect(history.ending).toBe('torn');
+    expect(history.length).toBeGreaterThan(100);
+  },
+);
+
+test.each(BROKERS)('the runner is interrupted, on %s: its history is sealed', async (broker) => {
+  const run = startLong(broker);
+  await waitForHistory(run, 100_000);
+  run.child.kill('SIGINT');
+  expect([await run.ended, run.out]).toEqual([EXIT.interrupted, expect.stringMatching(/^BROKEN {2}interrupted$/m)]);
+  await waitForCleanup(run);
+  const history = historyOf(run);
+  expect([history.ending, kindsOf(history).includes('run/unsettled')]).toEqual(['sealed', true]);
+});
+
+test('the broker is killed: it is named, and its nodes are not to blame', async () => {
+  if (findNatsServer() === undefined) return;
+  const run = startLong('server');
+  await waitForHistory(run, 100_000);
+  const server = processesOf(run).find(({ command }) => /^\S*nats-server /.test(command))!;
+  process.kill(server.pid, 'SIGKILL');
+  expect([await run.ended, run.out]).toEqual([EXIT.broken, expect.stringMatching(/^BROKEN {2}.*nats/m)]);
+  await waitForCleanup(run);
+  const history = historyOf(run);
+  expect([history.ending, kindsOf(history).includes('run/exit')]).toEqual(['sealed', false]);
+});
+
+function kindsOf(history: History): string[] {
+  return Array.from({ length: history.length }, (_, row) => {
+    const { v, k } = history.kinds[history.kind[row]!]!;
+    return `${v}/${k}`;
+  });
+}

@@ -1,0 +1,43 @@
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Certificate, CertificateFile } from '../../history/certificate.js';
+import type { History } from '../../history/history.js';
+import { digestTransactions } from '../../history/transactions/digest.js';
+import { transactionsOf } from '../../history/transactions/from-history.js';
+import type { CliConsole } from '../console.js';
+import { writeOutputFile } from './output-paths.js';
+
+/** Writes the first certificate among the verdicts as one line of JSON, and says so on stderr. Throws UsageError. */
+export function writeCertificate(
+  file: string,
+  checks: readonly Verdict[],
+  { history, name }: { history: History; name: string },
+  console: CliConsole,
+): void {
+  const check = checks.find(({ certificate }) => certificate !== undefined);
+  if (check === undefined) {
+    console.err('--certificate: no check gave a certificate, so that there is no file.\n');
+    return;
+  }
+  const { checker, options, verdict } = check;
+  const certificate = check.certificate as Certificate;
+  const transactions = transactionsOf(history);
+  const size =
+    'unsupported' in transactions
+      ? { transactions: 0, operations: 0 }
+      : {
+          transactions: transactions.count,
+          operations: transactions.micro.length,
+          digest: digestTransactions(transactions),
+        };
+  const historyInfo = { file: name, events: history.length, ...size };
+  const document: CertificateFile = {
+    touchstone: 'certificate',
+    checker,
+    options,
+    verdict,
+    certificate,
+    history: historyInfo,
+  };
+  writeOutputFile('--certificate', file, `${JSON.stringify(document)}\n`);
+  console.err(`The certificate of ${check.checker} is in ${file}.\n`);
+}

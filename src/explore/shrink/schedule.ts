@@ -1,0 +1,88 @@
+import { ddmin } from '../../support/ddmin.js';
+import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
+import type { CandidateTester } from './candidate-tester.js';
+import { freezeMessageOutcomes, selectNodeFaults } from './freeze.js';
+import { broadenFault } from './simplify.js';
+
+/** So many failing schedules of the same operations are compared, of so many seeds. */
+const MAX_SCHEDULES = 4;
+const MAX_SEEDS = 30;
+/** So few faults need not be said in fewer. */
+const FEW_FAULTS = 2;
+/** So many are a list that nobody reads. */
+const MAX_READABLE_FAULTS = 3;
+/** Each message is held against each fault: what a restless system has sent would take minutes. */
+const MAX_FROZEN_FAULTS = 300;
+
+/**
+ * What the network and the faults did to each message, spelt out. Other seeds may fail for fewer reasons: of some that do,
+ * and of several ways to say each, the smallest is taken.
+ */
+export function freezeSchedule(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+  if (candidate.network.inbox !== '0ms' || isAlreadyExplicit(candidate)) return undefined;
+  let smallest: ShrinkCandidate | undefined;
+  let frozenCount = 0;
+  for (let seed = 0; seed <= MAX_SEEDS && frozenCount < MAX_SCHEDULES; seed++) {
+    const reduced = freezeAndMinimize(seed === 0 ? candidate : { ...candidate, seed }, tester);
+    if (reduced === undefined) continue;
+    frozenCount++;
+    if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
+    if (smallest.faults.length <= Math.max(1, candidate.faults.length)) return smallest;
+  }
+  // A long list of delays explains less than chance does.
+  return smallest === undefined || smallest.faults.length > MAX_READABLE_FAULTS ? undefined : smallest;
+}
+
+/** Whether there is nothing to spell out: links are all alike, and few faults disturb them. */
+function isAlreadyExplicit({ network, faults }: ShrinkCandidate): boolean {
+  const { delay = '0ms', inbox: _inbox, ...rest } = network;
+  return typeof delay === 'string' && Object.keys(rest).length === 0 && faults.length <= FEW_FAULTS;
+}
+
+function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+  const result = tester.fails(candidate);
+  if (result === undefined) return undefined;
+  const order = candidate.network.order === undefined ? {} : { order: candidate.network.order };
+  let smallest: ShrinkCandidate | undefined;
+  for (const baseDelayMs of [0, 1, 5]) {
+    const network = { ...(baseDelayMs > 0 && { delay: `${baseDelayMs}ms` }), inbox: '0ms', ...order };
+    const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(result.log!, baseDelayMs * 1e6)];
+    const frozen = { ...candidate, network, faults };
+    if (faults.length > MAX_FROZEN_FAULTS || !tester.fails(frozen)) continue;
+    const fewer = minimizeFaults(frozen, tester);
+    const reduced = fewer.faults.length > FEW_FAULTS ? mergeFaults(fewer, tester) : fewer;
+    if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
+  }
+  return smallest;
+}
+
+/** Several faults aimed at single messages said as one that strikes a whole link, where that will do. */
+function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+  let best = candidate;
+  for (const fault of candidate.faults) {
+    for (const broader of best.faults.length > 1 && best.faults.includes(fault) ? broadenFault(fault) : []) {
+      const faults = best.faults.map((other) => (other === fault ? broader : other));
+      if (!tester.fails({ ...best, faults })) continue;
+      const fewer = minimizeFaults({ ...best, faults }, tester);
+      if (fewer.faults.length < best.faults.length) best = fewer;
+    }
+  }
+  return best;
+}
+
+/** The faults that the failure needs. */
+export function minimizeFaults(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+  seeds = 0,
+  minChunk = 1,
+): ShrinkCandidate {
+  let best = candidate;
+  const fails = (faults: ScenarioFields[]): boolean => {
+    const found = tester.search({ ...best, faults }, seeds);
+    if (found !== undefined) best = found;
+    return found !== undefined;
+  };
+  ddmin(candidate.faults, fails, minChunk);
+  return best;
+}

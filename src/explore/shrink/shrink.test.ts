@@ -1,0 +1,207 @@
+import { join } from 'node:path';
+import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { checkInSimulation } from '../../run/simulate.js';
+import { withSeed } from '../../scenario/overrides.js';
+import { parseScenario } from '../../scenario/parse.js';
+import type { NodeRun, Scenario } from '../../scenario/scenario.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { hashDeliveryOrder } from '../coverage.js';
+import {
+  candidateToDocument,
+  candidateToScenario,
+  formatScenarioDuration,
+  type ScenarioFields,
+  type ShrinkCandidate,
+} from './candidate.js';
+import { extractOperations, freezeMessageOutcomes, freezeRandomFaults } from './freeze.js';
+import { formatShrunkScenario } from './scenario-file.js';
+import { shrink } from './shrink.js';
+
+const open = (name: string): Scenario => openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`));
+const withMutant = (name: string, mutant: string, seed: number): Scenario => {
+  const scenario = withSeed(open(name), seed);
+  return { ...scenario, nodes: scenario.nodes.map(({ id }) => ({ id, run: { mutant } })) };
+};
+
+/** The run of a scenario as a case whose operations are explicit. */
+function candidateOf(scenario: Scenario): ShrinkCandidate {
+  const source = scenario.source as Record<string, ScenarioFields>;
+  return {
+    seed: scenario.seed,
+    nodes: scenario.nodes,
+    operations: extractOperations(checkInSimulation(scenario).log!),
+    inSequence: false,
+    network: source.network ?? {},
+    faults: (source.faults as unknown as ScenarioFields[]) ?? [],
+    config: source.config ?? {},
+    limits: source.limits ?? {},
+  };
+}
+
+const base = { name: 'frozen', system: 'mutex-ledger' };
+
+describe('freezing', () => {
+  test.each(['reference-contention', 'reference-slow-replies', 'reference-duplicates', 'reference-lost-requests'])(
+    '%s: explicit operations give the very same run',
+    (name) => {
+      const scenario = withSeed(open(name), 5);
+      const { log } = checkInSimulation(scenario);
+      const again = checkInSimulation(candidateToScenario(base, candidateOf(scenario)));
+      expect(Array.from(again.log!.time)).toEqual(Array.from(log!.time));
+      expect(hashDeliveryOrder(again.log!)).toBe(hashDeliveryOrder(log!));
+    },
+  );
+
+  test('one operation alone comes at its time', () => {
+    const operation = { client: 'c1', at: 'n1', operation: 'balance', arguments: {}, after: 5e6 };
+    const { steps } = candidateToDocument(base, {
+      ...candidateOf(open('reference-contention')),
+      operations: [operation],
+    });
+    expect(steps).toEqual([{ wait: '5ms' }, { client: 'c1', at: 'n1', do: 'balance' }]);
+  });
+
+  test.each(['reference-slow-replies', 'reference-duplicates', 'reference-lost-requests'])(
+    '%s: without chance, and with what became of each message spelt out, all goes the same way',
+    (name) => {
+      const scenario = withSeed(open(name), 5);
+      const candidate = candidateOf(scenario);
+      const noLag = { ...candidate, network: { ...candidate.network, inbox: '0ms' } };
+      const { log } = checkInSimulation(candidateToScenario(base, noLag));
+      const faults = freezeMessageOutcomes(log!, 0);
+      const again = checkInSimulation(
+        candidateToScenario(base, { ...noLag, seed: 77, network: { inbox: '0ms' }, faults }),
+      );
+      expect(hashDeliveryOrder(again.log!)).toBe(hashDeliveryOrder(log!));
+      expect(again.log!.kind.filter((kind) => kind === again.log!.kindOf('relay', 'drop'))).toHaveLength(
+        log!.kind.filter((kind) => kind === log!.kindOf('relay', 'drop')).length,
+      );
+    },
+  );
+
+  test('what a partition holds back from a client is spelt out too', () => {
+    const scenario = parseScenario(
+      `scenario: cut off
+system: mutex-ledger
+steps:
+  - {client: c1, at: n1, do: {transfer: {to: n2, amount: 1}}}
+network: {inbox: 0ms}
+faults:
+  - {at: 0ms, for: 40ms, partition: [[c1], [n1]]}
+`,
+      'cut.yaml',
+      SCENARIO_CONTEXT,
+    );
+    const { log } = checkInSimulation(scenario);
+    const faults = freezeMessageOutcomes(log!, 0);
+    expect(faults).toEqual([{ when: { message: 'transfer', from: 'c1', to: 'n1', nth: 1 }, delay: '40ms' }]);
+    const again = checkInSimulation(candidateToScenario(base, { ...candidateOf(scenario), faults }));
+    expect(hashDeliveryOrder(again.log!)).toBe(hashDeliveryOrder(log!));
+  });
+
+  test('faults that were drawn at random are spelt out with their times', () => {
+    const text = `scenario: at random
+system: mutex-ledger
+workload: {clients: 3, operations: 20}
+network: {delay: {exponential: 3ms}}
+faults:
+  - {at: 0ms, random: {every: 20ms, of: {pause: 1, partition: 1}, for: 10ms}}
+`;
+    const { log } = checkInSimulation(parseScenario(text, 'random.yaml', SCENARIO_CONTEXT));
+    const source = [
+      { at: '0ms', random: {} },
+      { at: '5ms', pause: 'n1' },
+    ];
+    const [kept, ...random] = freezeRandomFaults(source, log!);
+    expect(kept).toEqual(source[1]);
+    expect(random.length).toBeGreaterThan(2);
+    expect(random.map(({ at }) => at)).toEqual(random.map((_, i) => `${20 * (i + 1)}ms`));
+    expect(random.every((one) => 'pause' in one || 'partition' in one)).toBe(true);
+    expect(random.slice(0, -1).every((one) => one.for === '10ms')).toBe(true);
+  });
+
+  test('durations', () => {
+    expect([0, 1, 1_500_000, 2e6, 12_345_678_901].map(formatScenarioDuration)).toEqual([
+      '0ms',
+      '0.000001ms',
+      '1.5ms',
+      '2ms',
+      '12345.678901ms',
+    ]);
+  });
+});
+
+describe('shrinking', () => {
+  test.each([
+    ['reference-contention', 'fork-relinked', 'replica-agreement/fork', 2, 1],
+    ['reference-retried-transfer', 'retry-applied-again', 'exactly-once/twice', 1, 1],
+  ])('%s with %s is small afterwards, and still breaks %s', (name, mutant, rule, operations, faults) => {
+    const scenario = firstFailing(name, mutant, rule);
+    const shrunk = shrink(scenario, rule)!;
+    expect(shrunk.operations).toBeLessThanOrEqual(operations + 1);
+    expect(shrunk.faults).toBeLessThanOrEqual(faults);
+    expect(shrunk.originalOperations).toBeGreaterThanOrEqual(40);
+    const text = formatShrunkScenario(shrunk, scenario);
+    const small = parseScenario(text, 'small.yaml', SCENARIO_CONTEXT);
+    expect(small.expect).toEqual({ fail: expect.arrayContaining([rule]) });
+    expect(checkInSimulation(small).asExpected).toBe(true);
+    expect(text.split('\n').length).toBeLessThan(20);
+  });
+
+  test('a run that names what there is not, on purpose', () => {
+    const text = `scenario: mistakes
+system: snapshot-bank
+nodes: {count: 2, run: {mutant: funds-unchecked}}
+config: {initialBalance: 10}
+steps:
+  - {client: c1, at: n1, do: {send: {to: n9, amount: 1}}, expect: fail}
+  - {client: c1, at: n1, do: {send: {to: n2, amount: 11}}}
+`;
+    const scenario = parseScenario(text, 'mistakes.yaml', SCENARIO_CONTEXT);
+    expect(shrink(scenario, 'money-conservation/overdraft')).toMatchObject({
+      originalOperations: 2,
+      operations: 1,
+      faults: 0,
+    });
+  });
+
+  test('twice to the same', () => {
+    const scenario = firstFailing('reference-original-example', 'stale-replies', 'mutual-exclusion/stale-reply');
+    expect(shrink(scenario, 'mutual-exclusion/stale-reply')).toEqual(shrink(scenario, 'mutual-exclusion/stale-reply'));
+  });
+
+  test('a planted bug: to what the reference gets right', () => {
+    const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
+    const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
+    const rule = 'serializability/G-single-realtime';
+    const shrunk = shrink({ ...inherited, nodes: nodesOf({ mutant: 'refused-by-old-balance' }) }, rule)!;
+    const small = parseScenario(formatShrunkScenario(shrunk, inherited), 'small.yaml', SCENARIO_CONTEXT);
+    const nodes = small.nodes.map(({ id }) => ({ id, run: { reference: true as const } }));
+    expect(checkInSimulation(small).asExpected).toBe(true);
+    // With one node and one payment it would seem to break the same rule: nobody leads yet when the run counts as settled.
+    expect(checkInSimulation({ ...small, nodes }).verdict.verdict).toBe('pass');
+  });
+
+  test('a fault that has to outlast the last operation keeps its time', () => {
+    const late = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/mutant-too-late-by-own-clock.yaml'));
+    const shrunk = shrink(late, 'exactly-once/everywhere')!;
+    expect((shrunk.document.steps as ScenarioFields[]).at(-1)).toEqual({ wait: '3000ms' });
+    expect(
+      checkInSimulation(parseScenario(formatShrunkScenario(shrunk, late), 'small.yaml', SCENARIO_CONTEXT)).asExpected,
+    ).toBe(true);
+  });
+
+  test('what does not fail cannot be shrunk', () => {
+    expect(shrink(open('reference-original-example'), 'mutual-exclusion/overlap')).toBeUndefined();
+  });
+});
+
+function firstFailing(name: string, mutant: string, rule: string): Scenario {
+  for (let seed = 1; seed < 100; seed++) {
+    const scenario = withMutant(name, mutant, seed);
+    const { checks } = checkInSimulation(scenario);
+    if (checks.some(({ checker, violations }) => violations.some((one) => `${checker}/${one.rule}` === rule)))
+      return scenario;
+  }
+  throw new Error(`${mutant} does not fail in ${name}`);
+}

@@ -1,0 +1,72 @@
+import { createTokenTable } from '../../transactions/tokens.js';
+import { LogFormatError } from '../log-format-error.js';
+import {
+  createEdnLexer,
+  EDN_FORM,
+  type EdnLexer,
+  lexerText,
+  peekEdn,
+  readEdnScalar,
+  skipColon,
+  skipForm,
+} from './lexer.js';
+
+/** Levels of nesting that are shown. */
+const MAX_DEPTH = 20;
+
+/**
+ * A form of EDN or JSON as JavaScript has it, for people to see: keywords become strings, what has no counterpart its
+ * text. Throws LogProblem.
+ */
+export function ednToJs(text: string, isJson: boolean): unknown {
+  const bytes = Buffer.from(`${text}\0`);
+  return readForm(createEdnLexer(bytes, bytes.length - 1, isJson, createTokenTable()), 0);
+}
+
+/** The same for a map: `{text}` where it is none, or odd somewhere that no reader looks. */
+export function ednMapToObject(text: string, isJson: boolean): Record<string, unknown> {
+  try {
+    const value = ednToJs(text, isJson);
+    if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
+  } catch (error) {
+    if (!(error instanceof LogFormatError)) throw error;
+  }
+  return { text };
+}
+
+function readForm(lexer: EdnLexer, depth: number): unknown {
+  const found = readEdnScalar(lexer);
+  const from = lexer.from;
+  if (found === EDN_FORM.nil) return null;
+  if (found === EDN_FORM.scalar) return convertScalar(lexer, lexerText(lexer, from, lexer.at));
+  if (depth === MAX_DEPTH || (found !== EDN_FORM.list && found !== EDN_FORM.map)) {
+    skipForm(lexer);
+    return lexerText(lexer, from, lexer.at);
+  }
+  lexer.at++;
+  const isList = found === EDN_FORM.list;
+  const list: unknown[] = [];
+  const map: [string, unknown][] = [];
+  for (let c = peekEdn(lexer); c !== 93 && c !== 125 && c !== 41 && c !== 0; c = peekEdn(lexer)) {
+    if (isList) list.push(readForm(lexer, depth + 1));
+    else {
+      const key = readForm(lexer, depth + 1);
+      skipColon(lexer);
+      map.push([typeof key === 'string' ? key : JSON.stringify(key), readForm(lexer, depth + 1)]);
+    }
+  }
+  lexer.at++;
+  return isList ? list : Object.fromEntries(map);
+}
+
+function convertScalar(lexer: EdnLexer, text: string): unknown {
+  if (Number.isInteger(lexer.token)) return lexer.token;
+  if (text === 'true' || text === 'false') return text === 'true';
+  if (text.startsWith(':')) return text.slice(1);
+  if (!text.startsWith('"')) return text;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text.slice(1, -1);
+  }
+}

@@ -1,0 +1,140 @@
+import type { CheckRequest } from '../../header.js';
+import type { History } from '../../history.js';
+import { minimalHeader } from '../../io/hand-written.js';
+import { setTransactions } from '../../transactions/from-history.js';
+import { TX_OUTCOME } from '../../transactions/model.js';
+import { createTokenTable, formatToken, type TokenTable, tokenText } from '../../transactions/tokens.js';
+import {
+  createEdnLexer,
+  EDN_FORM,
+  type EdnLexer,
+  peekEdn,
+  readEdnScalar,
+  skipColon,
+  skipForm,
+  tryLeaveList,
+  unexpectedFormError,
+} from '../edn/lexer.js';
+import { canonicalEdnNumber } from '../edn/numbers.js';
+import { ednMapToObject } from '../edn/to-js.js';
+import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
+import { LogFormatError } from '../log-format-error.js';
+import type { LogSource } from '../source.js';
+import { setImportWarnings } from '../warnings.js';
+import { readClientOperations } from './clients.js';
+import { NO_TOKEN, type OperationMap } from './operation-map.js';
+import type { JepsenBankOptions } from './read.js';
+import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
+
+/**
+ * A log of Jepsen's bank: `:f :transfer :value {:from 0 :to 1 :amount 5}`, and `:f :read` whose `ok` has a map of all
+ * balances, or the list of them. As a history, a read's `ok` is `{do: 'read', balances: {...}}`. Throws LogProblem.
+ */
+export function readJepsenBank(source: LogSource, isJson: boolean, options: JepsenBankOptions): History {
+  const tokens = createTokenTable();
+  const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
+  const skipped: SkippedOperations = new Map();
+  function isIncluded(op: OperationMap): boolean {
+    if (bankOperationOf(tokens, op.f) !== undefined) return true;
+    countSkippedOperation(skipped, op);
+    return false;
+  }
+  const events = readClientOperations(
+    source,
+    isJson,
+    tokens,
+    isIncluded,
+    ({ f, value, openInvoke }, outcome, completion, resultOffset, events) => {
+      if (bankOperationOf(tokens, f) === 'read') {
+        if (outcome !== TX_OUTCOME.ok) return;
+        if (resultOffset < 0)
+          throw new LogFormatError(events.start[completion]!, 'an ok read has no :value', 'expected the balances');
+        lexer.at = resultOffset;
+        validateBalances(lexer);
+      } else if (value < 0 || source.bytes[value] !== 123) {
+        const problem = 'a transfer does not say who pays whom';
+        throw new LogFormatError(events.start[openInvoke]!, problem, 'expected :value {:from 0 :to 1 :amount 5}');
+      } else {
+        lexer.at = value + 1;
+        validateMapEntries(lexer);
+      }
+    },
+  );
+  const checks: CheckRequest[] = [{ name: 'money-conservation', options: {}, named: true }];
+  const spec = {
+    ...minimalHeader().spec,
+    name: 'jepsen bank',
+    observation: 'balance-only' as const,
+    totals: { read: 'read', transfer: 'transfer' },
+  };
+  const config = {
+    ...(options.totalAmount !== undefined && { totalAmount: options.totalAmount }),
+    negativeBalances: options.negativeBalances === true,
+  };
+  const history = assembleImportedHistory(events, {
+    header: { run: source.name, system: 'jepsen', spec, config, checks },
+    bytes: source.bytes,
+    body: (row, text) => bankBody(events, row, ednMapToObject(text, isJson)),
+  });
+  setTransactions(history, {
+    unsupported:
+      'no read of a bank of transfers and balances says which transfers it has seen; without --level its money is judged',
+  });
+  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'read or transfer'));
+  return history;
+}
+
+/** What a bank's operation of this `:f` is. */
+export function bankOperationOf(tokens: TokenTable, f: number): 'read' | 'transfer' | undefined {
+  const name = f === NO_TOKEN ? '' : formatToken(tokens, f).replace(/^:/, '');
+  return name === 'read' || name === 'transfer' ? name : undefined;
+}
+
+/** The rest of a map. */
+function validateMapEntries(lexer: EdnLexer): void {
+  while (peekEdn(lexer) !== 125) {
+    skipForm(lexer);
+    skipColon(lexer);
+    skipForm(lexer);
+  }
+}
+
+/** Balances are whole numbers below 2^53, decimals of nothing behind the point included, or nil. */
+function validateBalances(lexer: EdnLexer): void {
+  const found = readEdnScalar(lexer);
+  lexer.at = lexer.from;
+  if (found !== EDN_FORM.map && found !== EDN_FORM.list) throw unexpectedFormError(lexer, 'a map of balances');
+  lexer.at++;
+  while (found === EDN_FORM.map ? peekEdn(lexer) !== 125 : !tryLeaveList(lexer)) {
+    if (found === EDN_FORM.map) {
+      skipForm(lexer);
+      skipColon(lexer);
+    }
+    const balance = readEdnScalar(lexer);
+    if (balance === EDN_FORM.nil) continue;
+    if (balance === EDN_FORM.scalar && Number.isSafeInteger(parseBalance(tokenText(lexer.tokens, lexer.token))))
+      continue;
+    lexer.at = lexer.from;
+    throw unexpectedFormError(lexer, 'a balance: a whole number below 2^53');
+  }
+}
+
+/** 5 for `5`, and for the decimal `5M`, as databases answer it; else NaN. */
+function parseBalance(text: string): number {
+  return /^-?\d+M?$/.test(text) ? Number(text.replace('M', '')) : Number.NaN;
+}
+
+function bankBody({ kind }: ImportedEvents, row: number, map: Record<string, unknown>): Record<string, unknown> {
+  const { f, value, error } = map;
+  const errorField = error === undefined ? {} : { error };
+  if (f !== 'read') return { do: f, ...(value as object), ...errorField };
+  if (kind[row] !== TX_OUTCOME.ok + 1) return { do: f, ...errorField };
+  const balances = Object.entries(value as object).map(([account, balance]) => [account, balanceOf(balance)]);
+  return { do: f, balances: Object.fromEntries(balances) };
+}
+
+function balanceOf(balance: unknown): unknown {
+  if (typeof balance !== 'string') return balance;
+  const number = canonicalEdnNumber(balance);
+  return number === undefined ? balance : parseBalance(String(number));
+}

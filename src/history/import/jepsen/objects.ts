@@ -1,0 +1,203 @@
+import type { CheckRequest } from '../../header.js';
+import type { History } from '../../history.js';
+import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog, setObjectLog } from '../../object-log.js';
+import { setTransactions } from '../../transactions/from-history.js';
+import { TX_OUTCOME } from '../../transactions/model.js';
+import { createTokenTable, formatToken, type TokenTable, type ValueToken } from '../../transactions/tokens.js';
+import { createEdnLexer, EDN_FORM, type EdnLexer, enterList, readEdnScalar, tryLeaveList } from '../edn/lexer.js';
+import { ednMapToObject } from '../edn/to-js.js';
+import { readEdnValue } from '../edn/values.js';
+import { assembleImportedHistory } from '../imported-events.js';
+import type { LogSource } from '../source.js';
+import { setImportWarnings } from '../warnings.js';
+import { type JepsenClient, readClientOperations } from './clients.js';
+import { NO_TOKEN, type OperationMap } from './operation-map.js';
+import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
+
+/** Workloads that are known and not judged, by an `:f` that only they have. */
+const UNSUPPORTED_WORKLOADS: Record<string, string> = {
+  add: 'a set or a counter',
+  inc: 'a counter',
+  increment: 'a counter',
+  drain: 'a queue that is drained',
+  generate: 'unique ids',
+  send: 'a log of messages',
+  poll: 'a log of messages',
+};
+
+/** The kind of object that an operation of this `:f` belongs to; `read` alone says nothing. */
+export function objectKindOf(tokens: TokenTable, f: ValueToken): ObjectKind | undefined {
+  const name = functionNameOf(tokens, f);
+  if (name === 'read') return undefined;
+  return (Object.keys(OBJECT_KINDS) as ObjectKind[]).find((kind) => Object.hasOwn(OBJECT_KINDS[kind], name));
+}
+
+/** What an operation of this `:f` is of that no checker judges yet. */
+export function unsupportedWorkloadOf(tokens: TokenTable, f: ValueToken): string | undefined {
+  return UNSUPPORTED_WORKLOADS[functionNameOf(tokens, f)];
+}
+
+function functionNameOf(tokens: TokenTable, f: ValueToken): string {
+  return f === NO_TOKEN ? '' : formatToken(tokens, f).replace(/^:/, '');
+}
+
+/** How a log is meant where tools differ. */
+export interface ObjectSemantics {
+  /** A register read as `nil` held nothing, and a `cas` that failed found another value; else neither says anything. */
+  isExact: boolean;
+}
+
+/**
+ * A log of registers, maps of texts, locks or queues: operations such as `:write 5`, `:cas [5 6]`, `:acquire`, `:enqueue 5`, or
+ * `:put` with a `:key`. Values of `jepsen.independent` are pairs of a key and the value. Throws LogProblem.
+ */
+export function readJepsenObjects(
+  source: LogSource,
+  isJson: boolean,
+  kind: ObjectKind,
+  { isExact }: ObjectSemantics,
+): History {
+  const tokens = createTokenTable();
+  const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
+  const skipped: SkippedOperations = new Map();
+  const functions: Record<string, number> = OBJECT_KINDS[kind];
+  /** By the token of `:f`. */
+  const operationByToken = new Map<ValueToken, number | undefined>();
+  const operationOf = (f: ValueToken): number | undefined => {
+    if (!operationByToken.has(f)) operationByToken.set(f, functions[functionNameOf(tokens, f)]);
+    return operationByToken.get(f);
+  };
+  const draft = createObjectDraft(kind, tokens);
+  let hasKeys: boolean | undefined;
+
+  function isIncluded(op: OperationMap): boolean {
+    if (operationOf(op.f) !== undefined) return true;
+    countSkippedOperation(skipped, op);
+    return false;
+  }
+
+  /** The key and the value at a place of the log. */
+  function readArguments(at: number, isCas: boolean): { key: ValueToken; value: ValueToken; newValue: ValueToken } {
+    const empty = { key: Number.NaN, value: Number.NaN, newValue: Number.NaN };
+    if (at < 0) return empty;
+    lexer.at = at;
+    hasKeys ??= kind === 'register' && isKeyedValue(lexer, isCas);
+    if (!hasKeys && !isCas) return { ...empty, value: readEdnValue(lexer, 'a value') };
+    enterList(lexer, hasKeys ? 'a key and a value' : 'the value expected and the one to put in its place');
+    const key = hasKeys ? readEdnValue(lexer, 'a key') : Number.NaN;
+    if (hasKeys && isCas) enterList(lexer, 'the value expected and the one to put in its place');
+    const value = readEdnValue(lexer, 'a value');
+    const newValue = isCas ? readEdnValue(lexer, 'a value') : Number.NaN;
+    return { key, value, newValue };
+  }
+
+  const events = readClientOperations(
+    source,
+    isJson,
+    tokens,
+    isIncluded,
+    (client, outcome, completion, resultOffset) => {
+      const operation = operationOf(client.f)!;
+      const isRead = operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue;
+      // A dequeue of which nobody knows may have taken something; a read changes nothing.
+      if (isRead && outcome !== TX_OUTCOME.ok && !(operation === OBJECT_OP.dequeue && outcome === TX_OUTCOME.info))
+        return;
+      if (outcome === TX_OUTCOME.fail && !(isExact && operation === OBJECT_OP.cas)) return;
+      const { key, value, newValue } = readArguments(isRead ? resultOffset : client.value, operation === OBJECT_OP.cas);
+      // Elsewhere nil says that nobody knows what was found.
+      if (operation === OBJECT_OP.read && Number.isNaN(value) && !isExact) return;
+      const recordedOperation = outcome === TX_OUTCOME.fail ? OBJECT_OP['failed-cas'] : operation;
+      const end = outcome === TX_OUTCOME.info ? -1 : completion;
+      draft.add(Number.isNaN(key) ? keyOf(client) : key, recordedOperation, value, newValue, client.openInvoke, end);
+    },
+  );
+  const checks: CheckRequest[] = [{ name: 'linearizability', options: { model: kind }, named: true }];
+  const history = assembleImportedHistory(events, {
+    header: { run: source.name, system: `jepsen ${kind}`, checks },
+    bytes: source.bytes,
+    body: (_, text) => displayFields(ednMapToObject(text, isJson)),
+  });
+  setTransactions(history, { unsupported: `operations on a ${kind} are no transactions` });
+  setObjectLog(history, draft.done());
+  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, `operation on a ${kind}`));
+  return history;
+}
+
+function keyOf({ key }: JepsenClient): ValueToken {
+  return key === NO_TOKEN ? Number.NaN : key;
+}
+
+/** Whether the value that stands here is a pair with a key: a list where none can be, or two in one where one can. */
+function isKeyedValue(lexer: EdnLexer, isCas: boolean): boolean {
+  const { at } = lexer;
+  try {
+    if (readEdnScalar(lexer) !== EDN_FORM.list) return false;
+    if (!isCas) return true;
+    lexer.at = at;
+    enterList(lexer, 'a list');
+    readEdnValue(lexer, 'a value');
+    return !tryLeaveList(lexer) && readEdnScalar(lexer) === EDN_FORM.list;
+  } finally {
+    lexer.at = at;
+  }
+}
+
+function createObjectDraft(kind: ObjectKind, tokens: TokenTable) {
+  const objects = new Map<ValueToken, number>();
+  let count = 0;
+  let columns = createColumns(1024);
+  return {
+    add(key: ValueToken, operation: number, value: ValueToken, newValue: ValueToken, from: number, to: number): void {
+      let number = objects.get(key);
+      if (number === undefined) objects.set(key, (number = objects.size));
+      if (count === columns.operation.length) columns = createColumns(count * 2, columns);
+      columns.object[count] = number;
+      columns.operation[count] = operation;
+      columns.value[count] = value;
+      columns.newValue[count] = newValue;
+      columns.invoke[count] = from;
+      columns.end[count++] = to;
+    },
+    done: (): ObjectLog => {
+      const { object, operation, value, newValue, invoke, end } = columns;
+      return {
+        kind,
+        count,
+        object: object.subarray(0, count),
+        keys: [...objects.keys()],
+        operation: operation.subarray(0, count),
+        value: value.subarray(0, count),
+        newValue: newValue.subarray(0, count),
+        invoke: invoke.subarray(0, count),
+        end: end.subarray(0, count),
+        tokens,
+      };
+    },
+  };
+}
+
+type Columns = Pick<ObjectLog, 'object' | 'operation' | 'value' | 'newValue' | 'invoke' | 'end'>;
+
+function createColumns(size: number, previous?: Columns): Columns {
+  const columns = {
+    object: new Int32Array(size),
+    operation: new Uint8Array(size),
+    value: new Float64Array(size),
+    newValue: new Float64Array(size),
+    invoke: new Int32Array(size),
+    end: new Int32Array(size),
+  };
+  if (previous !== undefined)
+    for (const name of Object.keys(columns) as (keyof Columns)[]) columns[name].set(previous[name]);
+  return columns;
+}
+
+function displayFields({
+  process: _process,
+  type: _type,
+  index: _index,
+  time: _time,
+  ...rest
+}: Record<string, unknown>) {
+  return rest;
+}

@@ -1,0 +1,193 @@
+import {
+  EDN_FORM,
+  type EdnLexer,
+  endsWord,
+  lexerText,
+  peekEdn,
+  peekKeepingTag,
+  readEdnScalar,
+  skipColon,
+  skipForm,
+  unexpectedFormError,
+} from '../edn/lexer.js';
+import { readEdnValue } from '../edn/values.js';
+import { LogFormatError } from '../log-format-error.js';
+
+/** One operation map of a Jepsen history, as found; reused for every one. */
+export interface OperationMap {
+  /** Its place in the bytes; -1: none was taken yet. */
+  start: number;
+  end: number;
+  /** ROW of `:type`; -1: there is none. */
+  type: number;
+  /** The token of `:f`, NONE where it is absent or nil. */
+  f: number;
+  /** The token of `:process`, NONE where it is absent or nil. */
+  process: number;
+  /** The token of `:key`, NONE where it is absent or nil. */
+  key: number;
+  /** Where `:value` begins; -1: absent or nil. */
+  value: number;
+  /** NaN: absent. */
+  time: number;
+  index: number;
+  /** Whether the operations stand in one list. */
+  isList: boolean;
+}
+
+/** No token: half a number below zero. */
+export const NO_TOKEN = -0.5;
+
+export function createOperationMap(): OperationMap {
+  return {
+    start: -1,
+    end: 0,
+    type: -1,
+    f: NO_TOKEN,
+    process: NO_TOKEN,
+    key: NO_TOKEN,
+    value: -1,
+    time: Number.NaN,
+    index: Number.NaN,
+    isList: false,
+  };
+}
+
+const KEYS = ['type', 'f', 'process', 'value', 'time', 'index', 'key'] as const;
+const TYPES = ['invoke', 'ok', 'fail', 'info'];
+const NAMES: readonly Uint8Array[] = KEYS.map((key) => Buffer.from(key));
+const TYPE_NAMES: readonly Uint8Array[] = TYPES.map((type) => Buffer.from(type));
+
+/** Takes the next operation of whomever; false: there is none. The log is one vector or list, or one map after the other. */
+export function readNextOperation(lexer: EdnLexer, op: OperationMap): boolean {
+  if (op.start < 0) {
+    const c = peekEdn(lexer);
+    op.isList = c === 91 || c === 40;
+    if (op.isList) lexer.at++;
+  }
+  const c = peekEdn(lexer);
+  if (op.isList ? c !== 93 && c !== 41 : c !== 0) {
+    const from = lexer.at;
+    try {
+      readOperation(lexer, op);
+    } catch (error) {
+      throw op.start >= from && isTruncation(error, lexer) ? truncatedOperationError(op) : error;
+    }
+    return true;
+  }
+  if (op.isList) {
+    lexer.at++;
+    if (peekEdn(lexer) !== 0) throw unexpectedFormError(lexer, 'the end of the log, after the list of its operations');
+  }
+  return false;
+}
+
+function isTruncation(error: unknown, lexer: EdnLexer): boolean {
+  return error instanceof LogFormatError && error.at === lexer.end;
+}
+
+function truncatedOperationError({ start }: OperationMap): LogFormatError {
+  const hint = 'it seems to have been cut off; take a whole copy, or take this operation away';
+  return new LogFormatError(start, 'the log ends in the middle of this operation', hint);
+}
+
+/** Takes the map at the cursor. Keys that it does not know are passed over, whatever they hold. */
+function readOperation(lexer: EdnLexer, op: OperationMap): void {
+  if (peekEdn(lexer) !== 123)
+    throw unexpectedFormError(lexer, 'an operation: a map with :process, :type, :f and :value');
+  op.start = lexer.at;
+  op.type = -1;
+  op.f = op.process = op.key = NO_TOKEN;
+  op.value = -1;
+  op.time = op.index = Number.NaN;
+  lexer.at++;
+  let seen = 0;
+  for (let c = peekEdn(lexer); c !== 125; c = peekEdn(lexer)) {
+    const key = c === 58 || c === 34 ? matchKeyword(lexer, NAMES) : -1;
+    if (key < 0) {
+      if (c === 0 || c === 93) throw unexpectedFormError(lexer, 'a key or }');
+      skipForm(lexer);
+    } else if ((seen & (1 << key)) !== 0) {
+      throw new LogFormatError(op.start, `an operation has two :${KEYS[key]}`, 'no map has a key twice');
+    }
+    seen |= key < 0 ? 0 : 1 << key;
+    skipColon(lexer);
+    if (key === 0) readType(lexer, op);
+    else if (key === 3) {
+      peekEdn(lexer);
+      const at = lexer.at;
+      const isNil = readEdnScalar(lexer) === EDN_FORM.nil;
+      lexer.at = at;
+      skipForm(lexer);
+      op.value = isNil ? -1 : at;
+    } else if (key < 0) skipForm(lexer);
+    else readField(lexer, op, key);
+  }
+  lexer.at++;
+  op.end = lexer.at;
+  if (op.end - op.start > MAX_OPERATION_BYTES) {
+    const problem = `an operation has ${op.end - op.start} bytes`;
+    throw new LogFormatError(op.start, problem, `expected at most ${MAX_OPERATION_BYTES}, so that it can be shown`);
+  }
+}
+
+const MAX_OPERATION_BYTES = 2 ** 28;
+
+/** Takes the keyword or string that stands there, if it is one of these, and answers its number; else stays, and -1. */
+export function matchKeyword(lexer: EdnLexer, names: readonly Uint8Array[]): number {
+  const { bytes } = lexer;
+  const opening = peekEdn(lexer);
+  if (opening !== 34 && (opening !== 58 || lexer.isJson)) return -1;
+  // Some converters leave the colon of a keyword in the string that it becomes.
+  const start = lexer.at + (opening === 34 && bytes[lexer.at + 1] === 58 ? 2 : 1);
+  const first = bytes[start];
+  for (let k = 0; k < names.length; k++) {
+    const name = names[k]!;
+    if (name[0] !== first) continue;
+    let p = 1;
+    while (p < name.length && bytes[start + p] === name[p]) p++;
+    if (p < name.length) continue;
+    const next = bytes[start + p]!;
+    if (opening === 34 ? next !== 34 : !endsWord(next)) continue;
+    lexer.at = start + p + (opening === 34 ? 1 : 0);
+    return k;
+  }
+  return -1;
+}
+
+function readType(lexer: EdnLexer, op: OperationMap): void {
+  op.type = matchKeyword(lexer, TYPE_NAMES);
+  if (op.type < 0)
+    throw unexpectedFormError(
+      lexer,
+      `one of ${TYPES.map((type) => (lexer.isJson ? `"${type}"` : `:${type}`)).join(', ')}`,
+    );
+}
+
+function readField(lexer: EdnLexer, op: OperationMap, key: number): void {
+  peekKeepingTag(lexer);
+  const at = lexer.at;
+  const value = readEdnValue(lexer, 'the value of a key');
+  const token = Number.isNaN(value) ? NO_TOKEN : value;
+  if (key === 1) op.f = token;
+  else if (key === 2) op.process = parseDigitString(lexer, at) ?? token;
+  else if (key === 6) op.key = token;
+  else if (Number.isInteger(token)) op[key === 4 ? 'time' : 'index'] = token;
+  else if (token !== NO_TOKEN && key === 5) {
+    // A time that is no number of nanoseconds is only not shown: the order of operations is that of the log.
+    const problem = `:index is ${lexerText(lexer, at, Math.min(lexer.at, at + 30))}`;
+    throw new LogFormatError(at, problem, 'expected a whole number');
+  }
+}
+
+/** The number in a string of digits: some write names of processes so. */
+function parseDigitString({ bytes, at }: EdnLexer, from: number): number | undefined {
+  if (bytes[from] !== 34 || at - from > 17 || at - from < 3) return undefined;
+  let value = 0;
+  for (let p = from + 1; p < at - 1; p++) {
+    const digit = bytes[p]! - 48;
+    if (digit < 0 || digit > 9) return undefined;
+    value = value * 10 + digit;
+  }
+  return value;
+}

@@ -1,0 +1,135 @@
+import type { EventColumns } from './columns.js';
+import type { IncarnationTable } from './incarnations.js';
+
+/**
+ * Which message does a reply answer? The send with the msg_id that it names, from the participant that it goes to, if
+ * the replying life has got it. Most replies answer one of the last deliveries; for the others there is a hash table
+ * of rows, made when first needed, whose keys are read back from the columns.
+ */
+export interface ReplyIndex {
+  /** Rows of delivers; -1: free. */
+  table: Int32Array;
+  count: number;
+  /** Rows below this are in the table. */
+  indexedRows: number;
+  /** By process: the last msgId it sent, to whom (a set of bits), and whether no receiver ever got one twice from it. */
+  readonly lastId: number[];
+  readonly lastTo: number[];
+  readonly hasUniqueIds: boolean[];
+}
+
+export function createReplyIndex(): ReplyIndex {
+  return { table: new Int32Array(1024).fill(-1), count: 0, indexedRows: 0, lastId: [], lastTo: [], hasUniqueIds: [] };
+}
+
+/** How many deliveries to look back before the table is asked. */
+const LOOK_BACK = 16;
+
+/** Notes a send with a msgId: while a life counts its ids upwards, no two of its messages to one receiver share one. */
+export function trackMessageId(index: ReplyIndex, process: number, to: number, msgId: number): void {
+  const { lastId, lastTo, hasUniqueIds } = index;
+  const last = lastId[process];
+  const bit = to < 31 ? 1 << to : 0;
+  if (last === undefined) hasUniqueIds[process] = true;
+  if (last === undefined || msgId > last) {
+    lastId[process] = msgId;
+    lastTo[process] = bit;
+  } else if (msgId < last || bit === 0 || (lastTo[process]! & bit) !== 0) {
+    hasUniqueIds[process] = false;
+  } else lastTo[process]! |= bit;
+}
+
+/**
+ * The row of the send with this msgId from `sender` that `process` has got before `row`, or -1. Of several from one
+ * life the first that came. Lives of one sender may use the same msgId again: where sends of two lives came, nobody
+ * can say which is answered, and it is none.
+ */
+export function findRequest(
+  index: ReplyIndex,
+  row: number,
+  process: number,
+  sender: number,
+  msgId: number,
+  columns: EventColumns,
+  incarnations: IncarnationTable,
+): number {
+  const delivered = incarnations.delivered[process]!;
+  const count = delivered.length;
+  const oldest = Math.max(0, count - LOOK_BACK);
+  let found = false;
+  for (let n = count - 1; n >= oldest && !found; n--) {
+    const send = columns.ref[delivered[n]!]!;
+    const from = columns.process[send]!;
+    found = columns.msgId[send] === msgId && incarnations.participant[from] === sender;
+    if (found && index.hasUniqueIds[from] && incarnations.incarnationCounts[sender] === 1) return send;
+  }
+  if (!found && oldest === 0) return -1;
+  indexDeliveries(index, row, columns, incarnations.participant);
+  return lookUp(index.table, process, sender, msgId, columns, incarnations.participant);
+}
+
+/** Puts the delivers below `end` into the table, as far as their sends have a msgId. */
+function indexDeliveries(index: ReplyIndex, end: number, columns: EventColumns, participant: readonly number[]): void {
+  for (let row = index.indexedRows; row < end; row++) {
+    // Holds and drops refer to sends, too; a deliver is what has a number and no position.
+    const send = columns.ref[row]!;
+    if (send < 0 || columns.seq[row]! < 0 || columns.position[row]! >= 0 || Number.isNaN(columns.msgId[send]!))
+      continue;
+    if (index.count * 2 >= index.table.length) {
+      const old = index.table;
+      index.table = new Int32Array(old.length * 2).fill(-1);
+      for (const entry of old) if (entry >= 0) insert(index.table, entry, columns, participant);
+    }
+    if (insert(index.table, row, columns, participant)) index.count++;
+  }
+  index.indexedRows = end;
+}
+
+function lookUp(
+  table: Int32Array,
+  process: number,
+  sender: number,
+  msgId: number,
+  columns: EventColumns,
+  participant: readonly number[],
+): number {
+  const mask = table.length - 1;
+  let found = -1;
+  for (let slot = slotOf(process, sender, msgId, mask); ; slot = (slot + 1) & mask) {
+    const row = table[slot]!;
+    if (row < 0) return found;
+    const send = columns.ref[row]!;
+    if (columns.process[row] !== process || columns.msgId[send] !== msgId) continue;
+    if (participant[columns.process[send]!] !== sender) continue;
+    if (found >= 0) return -1;
+    found = send;
+  }
+}
+
+/** False when the same life's msgId is there already. */
+function insert(table: Int32Array, row: number, columns: EventColumns, participant: readonly number[]): boolean {
+  const mask = table.length - 1;
+  const send = columns.ref[row]!;
+  const process = columns.process[row]!;
+  const from = columns.process[send]!;
+  const msgId = columns.msgId[send]!;
+  let slot = slotOf(process, participant[from]!, msgId, mask);
+  for (let entry = table[slot]!; entry >= 0; entry = table[slot]!) {
+    const other = columns.ref[entry]!;
+    if (columns.process[entry] === process && columns.process[other] === from && columns.msgId[other] === msgId) {
+      return false;
+    }
+    slot = (slot + 1) & mask;
+  }
+  table[slot] = row;
+  return true;
+}
+
+function slotOf(process: number, sender: number, msgId: number, mask: number): number {
+  const low =
+    msgId >= 0 && msgId < 2 ** 31 ? msgId | 0 : Math.imul(Math.floor(msgId / 2 ** 32), 0x9e3779b1) ^ (msgId | 0);
+  let h = Math.imul(process ^ Math.imul(sender, 0x9e3779b1), 0x85ebca6b) ^ low;
+  h = Math.imul(h ^ (h >>> 15), 0x2c1b3c6d);
+  h = Math.imul(h ^ (h >>> 12), 0x297a2d39);
+  return (h ^ (h >>> 15)) & mask;
+}

@@ -1,0 +1,86 @@
+import { EVENT_KINDS } from '../../event.js';
+import type { Header } from '../../header.js';
+import type { Kind } from '../../history.js';
+import { LineError } from '../errors.js';
+import { HISTORY_LIMITS } from '../limits.js';
+import * as K from '../parser/keys.js';
+import { createNameTable, internName, type NameTable } from '../parser/name-table.js';
+import { createScannedLine, type ScannedLine } from '../parser/scan-line.js';
+import { createTransactionIdTable, type TransactionIdTable } from '../parser/transaction-ids.js';
+import { createEventColumns, type EventColumns, ROWS_PER_CLEAR } from './columns.js';
+import type { EventClass } from './event-class.js';
+import { createIncarnationTable, type IncarnationTable } from './incarnations.js';
+import { createReplyIndex, type ReplyIndex } from './reply-index.js';
+import type { TextStore } from './text-store.js';
+
+/**
+ * A history in the making: what its lines have said so far. A record for functions to work on, no closures: engines
+ * specialize closures to the first reader that runs, and the second one is slow.
+ */
+export interface ColumnBuilder {
+  readonly header: Header;
+  /** Whether the recorder wrote it. Other logs may leave out what can be numbered; what they say is verified, too. */
+  readonly strict: boolean;
+  /** Participants: first the nodes, then the clients, then others. */
+  readonly participants: NameTable;
+  readonly nodeCount: number;
+  readonly declaredCount: number;
+  readonly types: NameTable;
+  readonly sources: NameTable;
+  readonly kindNames: NameTable;
+  readonly transactions: TransactionIdTable;
+  /** Where the scanner puts a line before `addRow` takes it. */
+  readonly line: ScannedLine;
+  readonly kinds: Kind[];
+  /** By vantage and name of a kind: its number. By number: what is done with it. */
+  readonly kindIds: number[];
+  readonly eventClasses: EventClass[];
+  readonly columns: EventColumns;
+  readonly incarnations: IncarnationTable;
+  readonly replyIndex: ReplyIndex;
+  readonly texts: TextStore;
+  count: number;
+}
+
+export const EVENT_SOURCES: readonly string[] = [...Object.keys(EVENT_KINDS), 'node'];
+export const MAX_INT32 = 2 ** 31 - 1;
+
+export function createColumnBuilder(header: Header, texts: TextStore): ColumnBuilder {
+  const participants = createNameTable('participants', HISTORY_LIMITS.participants);
+  for (const name of [...header.nodes, ...header.clients]) internName(participants, name);
+  const types = createNameTable('message types', HISTORY_LIMITS.names);
+  const kindNames = createNameTable('kinds', HISTORY_LIMITS.names);
+  const sources = createNameTable('vantages', 64);
+  for (const v of EVENT_SOURCES) internName(sources, v);
+  const transactions = createTransactionIdTable();
+  const tables = { v: sources, k: kindNames, node: participants, to: participants, type: types, from: participants };
+  return {
+    header,
+    strict: header.sealed,
+    participants,
+    nodeCount: header.nodes.length,
+    declaredCount: participants.list.length,
+    types,
+    sources,
+    kindNames,
+    transactions,
+    line: createScannedLine(tables, transactions),
+    kinds: [],
+    kindIds: [],
+    eventClasses: [],
+    columns: createEventColumns(ROWS_PER_CLEAR),
+    incarnations: createIncarnationTable(participants, header.nodes.length),
+    replyIndex: createReplyIndex(),
+    texts,
+    count: 0,
+  };
+}
+
+/** Whether the line at hand has this key. */
+export function hasEventKey(builder: ColumnBuilder, key: number): boolean {
+  return (builder.line.present & (1 << key)) !== 0;
+}
+
+export function missingKeyError(key: number): LineError {
+  return new LineError(`"${K.EVENT_KEYS[key]}" is missing`, 'every event of this kind has it');
+}

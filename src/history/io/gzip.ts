@@ -1,0 +1,31 @@
+import { constants, gunzipSync } from 'node:zlib';
+import { HistoryError } from './errors.js';
+import { HISTORY_LIMITS } from './limits.js';
+
+export function isGzip(bytes: Uint8Array): boolean {
+  return bytes[0] === 0x1f && bytes[1] === 0x8b;
+}
+
+/** Unpacks gzip; unless it must be whole, as far as it goes: the history is then torn. Throws HistoryError. */
+export function gunzipHistory(bytes: Uint8Array, name: string, mustBeComplete = false): Buffer {
+  const finishFlush = mustBeComplete ? constants.Z_FINISH : constants.Z_SYNC_FLUSH;
+  try {
+    return gunzipSync(bytes, { maxOutputLength: HISTORY_LIMITS.unpackedBytes, finishFlush });
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'Z_BUF_ERROR')
+      throw new HistoryError(name, undefined, 'its gzip data stop short', 'take another copy of the file');
+    if (code === 'ERR_BUFFER_TOO_LARGE') throw gzipTooLargeError(name);
+    throw new HistoryError(name, undefined, `its gzip data are damaged (${message})`, 'take another copy of the file');
+  }
+}
+
+export function gzipTooLargeError(name: string): HistoryError {
+  const hint = 'unpack it with gunzip: plain files have no such limit';
+  return new HistoryError(
+    name,
+    undefined,
+    `it holds more than ${HISTORY_LIMITS.unpackedBytes} bytes when unpacked`,
+    hint,
+  );
+}

@@ -1,0 +1,113 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { decodeText, NotTextError, stripFormatting } from '../../support/plain-text.js';
+import type { History } from '../history.js';
+import { HistoryError } from './errors.js';
+import { gunzipHistory, gzipTooLargeError, isGzip } from './gzip.js';
+import { HISTORY_LIMITS } from './limits.js';
+import { createNormalizer } from './parser/normalize.js';
+import { createHistoryParser } from './parser/parser.js';
+
+/** Bytes read from a file at once. */
+const CHUNK_BYTES = 4 * 2 ** 20;
+const HEAD_BYTES = 2 ** 16;
+
+/**
+ * The history in `bytes`, which must not be changed while the history is in use: bodies stay ranges of them. `name`
+ * stands for the file in messages. Throws HistoryError, and nothing else, on whatever is no whole or torn history.
+ */
+export function parseHistory(bytes: Uint8Array, name: string): History {
+  const plain = normalizeBytes(isGzip(bytes) ? gunzipHistory(bytes, name) : bytes, name);
+  // Scanning needs a newline behind the last line.
+  const terminated = plain[plain.length - 1] === 10 ? plain : Buffer.concat([plain, Buffer.from('\n')]);
+  const buffer = Buffer.from(terminated.buffer, terminated.byteOffset, terminated.length);
+  const parser = createHistoryParser(name, plain.length, buffer);
+  parser.parse(buffer, 0, plain.length, true);
+  return parser.finish();
+}
+
+/** The same bytes, or a copy where an editor has changed them. */
+function normalizeBytes(bytes: Uint8Array, name: string): Uint8Array {
+  if (!isStreamable(bytes)) return reencode(bytes, name);
+  if (bytes[0] !== 0xef && bytes[bytes.indexOf(10) - 1] !== 13) return bytes;
+  const copy = Buffer.from(bytes);
+  return copy.subarray(0, createNormalizer()(copy, 0, copy.length));
+}
+
+/** Whether a file is in UTF-8, and its lines end as they should or as on Windows. */
+function isStreamable(head: Uint8Array): boolean {
+  const start = Buffer.from(head.subarray(0, 100)).toString('latin1');
+  const needsDecoding = /^(\xff\xfe|\xfe\xff|\{\0|\0\{|\s*```)/.test(start);
+  return !needsDecoding && (head.includes(10) || !head.includes(13));
+}
+
+/** What was saved in another form, or copied from a page. What vouches for the lines of a sealed history needs them as they were. */
+function reencode(bytes: Uint8Array, name: string): Uint8Array {
+  try {
+    const text = decodeText(bytes);
+    // The header comes first, and every other line stays on its line.
+    return Buffer.from(text.startsWith('{') ? text : stripFormatting(text).replace(/^(\s*\n)([^\n]*\n)/, '$2$1'));
+  } catch (error) {
+    if (!(error instanceof NotTextError)) throw error;
+    throw new HistoryError(name, error.line, error.problem, error.hint);
+  }
+}
+
+/** The history in a file, plain or gzipped, read piece by piece. Throws HistoryError. */
+export function readHistoryFile(path: string): History {
+  const fd = open(path);
+  try {
+    const size = fstatSync(fd).size;
+    const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
+    readSync(fd, head, 0, head.length, 0);
+    if (isGzip(head) || !isStreamable(head)) return parseHistory(readWholeFile(fd, size, path), path);
+
+    const parser = createHistoryParser(path, size);
+    const normalize = createNormalizer();
+    let buffer = Buffer.allocUnsafe(Math.min(size, CHUNK_BYTES) + 1);
+    let buffered = 0;
+    for (let at = 0; ; ) {
+      const bytesRead = readSync(fd, buffer, buffered, buffer.length - buffered - 1, at);
+      at += bytesRead;
+      buffered = normalize(buffer, buffered, buffered + bytesRead);
+      buffer[buffered] = 10;
+      const used = parser.parse(buffer, 0, buffered, bytesRead === 0);
+      if (bytesRead === 0) return parser.finish();
+      buffer.copyWithin(0, used, buffered);
+      buffered -= used;
+      if (buffered + 1 >= buffer.length) {
+        const larger = Buffer.allocUnsafe(buffer.length * 2);
+        buffer.copy(larger, 0, 0, buffered);
+        buffer = larger;
+      }
+    }
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).syscall === undefined ? error : unreadableFileError(path, error as Error);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function open(path: string): number {
+  try {
+    return openSync(path, 'r');
+  } catch (error) {
+    throw unreadableFileError(path, error as Error);
+  }
+}
+
+function unreadableFileError(path: string, error: Error): HistoryError {
+  const code = (error as NodeJS.ErrnoException).code;
+  const problem = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'this is a folder' : error.message;
+  return new HistoryError(path, undefined, problem, 'name the history.jsonl of a run, or one written by hand');
+}
+
+function readWholeFile(fd: number, size: number, path: string): Buffer {
+  if (size > HISTORY_LIMITS.unpackedBytes) throw gzipTooLargeError(path);
+  const bytes = Buffer.allocUnsafe(size);
+  for (let at = 0; at < size; ) {
+    const bytesRead = readSync(fd, bytes, at, size - at, at);
+    if (bytesRead === 0) return bytes.subarray(0, at);
+    at += bytesRead;
+  }
+  return bytes;
+}

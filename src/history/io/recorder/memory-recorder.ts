@@ -1,0 +1,177 @@
+import type { NewEvent } from '../../event.js';
+import type { Header } from '../../header.js';
+import type { History } from '../../history.js';
+import { lazyJsonFields, lazyJsonText } from '../../json/lazy-json.js';
+import type { Recorder } from '../../recorder.js';
+import { addScannedEvent, finishColumns } from '../builder/add-event.js';
+import { type ColumnBuilder, createColumnBuilder } from '../builder/state.js';
+import type { TextStore } from '../builder/text-store.js';
+import { HistoryError, LineError } from '../errors.js';
+import * as K from '../parser/keys.js';
+import { internName } from '../parser/name-table.js';
+import type { ScannedLine } from '../parser/scan-line.js';
+import { internTransactionId } from '../parser/transaction-ids.js';
+import { IMPOSSIBLE_CLAIM } from './line-writer.js';
+
+/** A recorder that keeps no file: what it was told is there to be read when it is sealed. */
+export interface MemoryRecorder extends Recorder {
+  /** The history, as a reader of its file would find it. Throws HistoryError where it would. */
+  history(): History;
+}
+
+/**
+ * Records straight into the columns of a history: no line is written, and none is read again. The reader's own rules put
+ * every event in its place; a test holds the two ways against each other.
+ */
+export function createMemoryRecorder(header: Header, now: () => number): MemoryRecorder {
+  const builder = createColumnBuilder(header, NULL_TEXT_STORE);
+  const ids = createIdCache(builder);
+  const bodies: (NewEvent['body'] | undefined)[] = [];
+  const reasons = new Map<number, string>();
+  let time = 0;
+  let firstError: HistoryError | undefined;
+
+  const recorder = {
+    // No getter: engines would keep it, and with it the whole run, until they tidy up all their memory.
+    count: 0,
+    record(event: NewEvent) {
+      time = Math.max(time, Math.floor(now()));
+      const row = recorder.count++;
+      bodies.push(event.body);
+      if (event.why !== undefined) reasons.set(row, event.why);
+      if (firstError !== undefined) return row;
+      try {
+        fillLine(builder, ids, row, time, event);
+        addScannedEvent(builder, NO_BYTES);
+      } catch (error) {
+        if (!(error instanceof LineError)) throw error;
+        // A node may be at work, and would be blamed.
+        firstError = new HistoryError(header.run, row + 2, error.problem, error.hint);
+      }
+      return row;
+    },
+    flush() {},
+    seal() {},
+    history() {
+      if (firstError !== undefined) throw firstError;
+      return {
+        ...finishColumns(builder, 'sealed'),
+        ...createBodyAccessors(bodies),
+        why: (row: number) => reasons.get(row) ?? '',
+      };
+    },
+  };
+  return recorder;
+}
+
+type BodyAccessors = Pick<History, 'isParsed' | 'body' | 'bodyText' | 'bodyBytes' | 'bodyStart' | 'bodyLength'>;
+
+function createBodyAccessors(bodies: readonly NewEvent['body'][]): BodyAccessors {
+  const parsed: (Record<string, unknown> | undefined)[] = [];
+  let cachedRow = -1;
+  let bytes: Uint8Array = NO_BYTES;
+
+  function bodyText(row: number): string {
+    const body = bodies[row];
+    if (body === undefined) return '';
+    if (typeof body === 'string') return body;
+    return body instanceof Uint8Array ? Buffer.from(body).toString() : lazyJsonText(body);
+  }
+  function bodyBytes(row: number): Uint8Array {
+    if (row !== cachedRow) bytes = Buffer.from(bodyText(row));
+    cachedRow = row;
+    return bytes;
+  }
+  return {
+    isParsed: true,
+    bodyText,
+    body(row) {
+      const body = bodies[row];
+      if (body === undefined) return {};
+      if (typeof body !== 'string' && !(body instanceof Uint8Array)) return lazyJsonFields(body);
+      parsed[row] ??= JSON.parse(bodyText(row)) as Record<string, unknown>;
+      return parsed[row];
+    },
+    bodyBytes,
+    bodyStart: () => 0,
+    bodyLength: (row) => bodyBytes(row).length,
+  };
+}
+
+const NO_BYTES = new Uint8Array(0);
+
+/** Bodies and reasons stay with the recorder. */
+const NULL_TEXT_STORE: TextStore = {
+  store: () => 0,
+  storeWhy() {},
+  chunk: () => NO_BYTES,
+  text: () => '',
+  why: () => '',
+};
+
+/** The numbers of names and transactions, by their texts. */
+interface IdCache {
+  /** By number of key - FIRST_NAME. */
+  names: readonly Map<string, number>[];
+  transactions: Map<string, number>;
+}
+
+function createIdCache({ line }: ColumnBuilder): IdCache {
+  const byTable = new Map(line.nameTables.map((table) => [table, new Map<string, number>()]));
+  return { names: line.nameTables.map((table) => byTable.get(table)!), transactions: new Map() };
+}
+
+/** Puts an event where a scanner would put its line. */
+function fillLine({ line }: ColumnBuilder, ids: IdCache, row: number, time: number, event: NewEvent): void {
+  line.numbers[K.I] = row;
+  line.numbers[K.T] = time;
+  line.present = (1 << K.I) | (1 << K.T);
+  setName(line, ids, K.V, event.v);
+  setName(line, ids, K.K, event.k);
+  setName(line, ids, K.NODE, event.node);
+  setName(line, ids, K.TO, event.to);
+  setName(line, ids, K.TYPE, event.type);
+  setName(line, ids, K.FROM, event.from);
+  setNumber(line, K.LIFE, event.life);
+  setNumber(line, K.SEQ, event.seq);
+  setNumber(line, K.MSG_ID, event.msgId);
+  setNumber(line, K.IN_REPLY_TO, event.inReplyTo);
+  setNumber(line, K.CLOCK, event.clock);
+  setNumber(line, K.CLAIMED_SEQ, clampOrderClaim(event.claimedSeq));
+  setNumber(line, K.SEEN, clampOrderClaim(event.seen));
+  setNumber(line, K.DELIVERY, event.delivery);
+  setNumber(line, K.FROM_LIFE, event.fromLife);
+  setNumber(line, K.FROM_SEQ, event.fromSeq);
+  setNumber(line, K.OP, event.op);
+  setNumber(line, K.FAULT, event.fault);
+  if (event.tx === undefined) return;
+  line.tx = transactionKey(line, ids, event.tx);
+  line.present |= 1 << K.TX;
+}
+
+/** A claim that is no safe number stays in the body alone. */
+function setNumber(line: ScannedLine, key: number, value: number | undefined): void {
+  if (value === undefined || !Number.isSafeInteger(value)) return;
+  line.numbers[key] = value;
+  line.present |= 1 << key;
+}
+
+function clampOrderClaim(value: number | undefined): number | undefined {
+  if (value === undefined || (Number.isSafeInteger(value) && value >= 0 && value < IMPOSSIBLE_CLAIM)) return value;
+  return IMPOSSIBLE_CLAIM;
+}
+
+function setName(line: ScannedLine, { names }: IdCache, key: number, text: string | undefined): void {
+  if (text === undefined) return;
+  const idsByName = names[key - K.FIRST_NAME_KEY]!;
+  let id = idsByName.get(text);
+  if (id === undefined) idsByName.set(text, (id = internName(line.nameTables[key - K.FIRST_NAME_KEY]!, text)));
+  line.names[key - K.FIRST_NAME_KEY] = id;
+  line.present |= 1 << key;
+}
+
+function transactionKey(line: ScannedLine, { transactions }: IdCache, id: string): number {
+  let key = transactions.get(id);
+  if (key === undefined) transactions.set(id, (key = internTransactionId(line.transactions, id)));
+  return key;
+}

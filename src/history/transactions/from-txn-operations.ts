@@ -1,0 +1,107 @@
+import type { History } from '../history.js';
+import { clientEventCodes, createSessionNumbering, findOpenInvokes, INVOKE_CODE } from './client-events.js';
+import {
+  beginTransaction,
+  createTransactionsDraft,
+  endTransaction,
+  finishTransactionsDraft,
+  type TransactionsDraft,
+} from './draft.js';
+import type { UnsupportedTransactions } from './from-history.js';
+import { readsUnwrittenNumber, treatZerosAsInitial } from './initial-values.js';
+import { createJsonCursor, type JsonCursor } from './json-cursor.js';
+import { addTxnOps, detectTxnModel, enterTxnOps, InvalidTransactionError } from './micro-operations.js';
+import { type Transactions, TX_OUTCOME } from './model.js';
+import { createTokenTable } from './tokens.js';
+
+/** Whether a client ever asks for `txn`. Histories are of one kind: the first few operations tell. */
+export function hasTxnOperations(history: History): boolean {
+  const codes = clientEventCodes(history);
+  const cursor = createJsonCursor(createTokenTable());
+  let seen = 0;
+  for (let row = 0; row < history.length && seen < MAX_INVOKES_INSPECTED; row++) {
+    if (codes[history.kind[row]!] !== INVOKE_CODE) continue;
+    seen++;
+    if (enterBodyOps(history, cursor, row, true)) return true;
+  }
+  return false;
+}
+
+const MAX_INVOKES_INSPECTED = 1000;
+
+/** The operations `txn`; others are passed over. */
+export function extractTxnTransactions(history: History): Transactions | UnsupportedTransactions {
+  const codes = clientEventCodes(history);
+  let currentRow = 0;
+  try {
+    const { model, isCertain } = detectModel(history, codes);
+    const draft = createTransactionsDraft(model);
+    const cursor = createJsonCursor(draft.versions.tokens);
+    const sessionOf = createSessionNumbering(history);
+
+    function add(invoke: number, completion: number, outcome: number): void {
+      currentRow = invoke;
+      if (!enterBodyOps(history, cursor, invoke, true)) return;
+      beginTransaction(draft, sessionOf(history.process[invoke]!), outcome, invoke, completion);
+      const requestOffset = cursor.at;
+      // What failed may have been told versions as well: that it made them nobody else may see.
+      const mayHaveResults = outcome === TX_OUTCOME.ok || (outcome === TX_OUTCOME.fail && draft.model === 'versioned');
+      const hasResults = mayHaveResults && enterBodyOps(history, cursor, completion, false);
+      if (hasResults) currentRow = completion;
+      else {
+        cursor.bytes = history.bodyBytes(invoke);
+        cursor.at = requestOffset;
+      }
+      addTxnOps(draft, cursor, hasResults);
+      endTransaction(draft);
+    }
+
+    for (let row = 0; row < history.length; row++) {
+      const code = codes[history.kind[row]!]!;
+      if (code >= 0 && code !== INVOKE_CODE && history.ref[row]! >= 0) add(history.ref[row]!, row, code);
+    }
+    for (const row of findOpenInvokes(history, codes)) add(row, -1, TX_OUTCOME.info);
+    const duplicateReason = describeDuplicateWrite(draft);
+    if (duplicateReason !== undefined) return { unsupported: duplicateReason };
+    const transactions = finishTransactionsDraft(draft, { hasRealTime: true, enforcesSessionOrder: false });
+    if (isCertain) return transactions;
+    treatZerosAsInitial(transactions, 'everywhere');
+    return readsUnwrittenNumber(transactions) ? { unsupported: NO_ACKNOWLEDGED_WRITE } : transactions;
+  } catch (error) {
+    if (error instanceof InvalidTransactionError) return { unsupported: `${error.message} (event ${currentRow})` };
+    throw error;
+  }
+}
+
+/** Why versions cannot be told apart, or undefined. */
+function describeDuplicateWrite({ duplicate, invoked }: TransactionsDraft): string | undefined {
+  if (duplicate === undefined) return undefined;
+  const { key, value, first, second } = duplicate;
+  const where = `events ${invoked[first]} and ${invoked[second]}`;
+  return `${value} is written to ${key} twice (${where}), so that nobody can say which write a read found`;
+}
+
+const NO_ACKNOWLEDGED_WRITE = 'no write was answered, so that nobody can say whether reads tell values or versions';
+
+/** What kind of history it is; not for sure where no answer to a write, and no list, says so. */
+function detectModel(history: History, codes: Int8Array): { model: Transactions['model']; isCertain: boolean } {
+  const cursor = createJsonCursor(createTokenTable());
+  let requestedModel: Transactions['model'] | undefined;
+  for (let row = 0; row < history.length; row++) {
+    const code = codes[history.kind[row]!]!;
+    if (code !== TX_OUTCOME.ok && (code !== INVOKE_CODE || requestedModel !== undefined)) continue;
+    if (!enterBodyOps(history, cursor, row, code === INVOKE_CODE)) continue;
+    const model = detectTxnModel(cursor);
+    if (code === INVOKE_CODE) requestedModel = model;
+    else if (model !== undefined) return { model, isCertain: true };
+  }
+  return { model: requestedModel ?? 'register', isCertain: requestedModel === 'append' };
+}
+
+/** Puts the cursor into the micro-operations of a row's body, if it has some. */
+function enterBodyOps(history: History, cursor: JsonCursor, row: number, isInvoke: boolean): boolean {
+  if (history.bodyLength(row) === 0) return false;
+  cursor.bytes = history.bodyBytes(row);
+  cursor.at = history.bodyStart(row);
+  return enterTxnOps(cursor, isInvoke);
+}

@@ -1,0 +1,51 @@
+import { createTransactionsBuilder } from './builder.js';
+import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './model.js';
+
+/** What counts of what the members tell. */
+interface ObservationFilter {
+  /** Whether it counts what a micro-operation found or replaced. */
+  keepsResult(operation: number): boolean;
+  /** Of a version that no member wrote: whether somebody unknown did; undefined: it is known who. */
+  hasUnknownWriter(version: number): boolean | undefined;
+}
+
+/**
+ * Some transactions of a log as a log of their own, in which each value is called by the number of its version in the whole,
+ * and nobody tells of what others wrote; whoever is unknown is a transaction by himself. Nor is there what somebody wrote of
+ * which nobody was told the version. An order of the whole, without the others, is one of the part: so a level that the part
+ * breaks is broken by the whole.
+ */
+export function extractSubLog(log: Transactions, members: readonly number[], filter?: ObservationFilter): Transactions {
+  const { first, micro, key, version, replaced, list, lists } = log;
+  const builder = createTransactionsBuilder(log.model, log);
+  const inOrder = [...members].sort((a, b) => a - b);
+  const ownVersions = new Set<number>();
+  for (const t of inOrder)
+    for (let op = first[t]!; op < first[t + 1]!; op++) if (micro[op] === MICRO_OP.write) ownVersions.add(version[op]!);
+  const unknownWriterVersions = new Set<number>();
+  const isKept = (v: number) => {
+    const hasUnknownWriter = ownVersions.has(v) ? false : filter?.hasUnknownWriter(v);
+    if (hasUnknownWriter === true) unknownWriterVersions.add(v);
+    return hasUnknownWriter !== undefined;
+  };
+  const value = (v: number) => (v === INITIAL_VERSION ? null : v >= 0 && isKept(v) ? v : undefined);
+  for (const t of inOrder) {
+    builder.begin(log.session[t]!, log.outcome[t]!, log.invoked[t]!, log.completed[t]!);
+    for (let op = first[t]!; op < first[t + 1]!; op++) {
+      const [k, v] = [key[op]!, version[op]!];
+      const keepsResult = filter?.keepsResult(op) !== false;
+      if (micro[op] === MICRO_OP.write) {
+        if (v >= 0) builder.write(k, v, keepsResult ? value(replaced?.[op] ?? UNKNOWN_VERSION) : undefined);
+      } else if (!keepsResult || v === UNKNOWN_VERSION) builder.read(k, undefined);
+      else if (list === undefined) builder.read(k, value(v));
+      else builder.readList(k, [...lists!.subarray(list[op]!, list[op + 1]!)].filter(isKept));
+    }
+    builder.end();
+  }
+  for (const [i, v] of [...unknownWriterVersions].entries()) {
+    builder.begin(log.sessions + i, TX_OUTCOME.info, -1, -1);
+    builder.write(log.keyOf[v]!, v);
+    builder.end();
+  }
+  return builder.done();
+}

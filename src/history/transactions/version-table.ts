@@ -1,0 +1,191 @@
+import { createTokenTable, formatToken, hashToken, type TokenTable, type ValueToken } from './tokens.js';
+
+/**
+ * The keys of a history and the values that each took, with dense numbers: a version is a (key, value). Open addressing
+ * over typed columns; the tables hold numbers only and are compared through the columns.
+ */
+export interface VersionTable {
+  readonly tokens: TokenTable;
+  keyTable: Int32Array;
+  /** By key: what the log calls it. */
+  keyToken: Float64Array;
+  keys: number;
+  /** Numbers of the keys that are small integers, plus one. */
+  readonly smallKeys: Int32Array;
+  table: Int32Array;
+  /**
+   * By key: its versions by value, plus one, for the values 0 .. rows[key] - 1: `pool[rowAt[key] + value]`. Most logs
+   * count the values of a key from 1, and those need no hashing.
+   */
+  pool: Int32Array;
+  pooled: number;
+  rowAt: Int32Array;
+  rowLength: Int32Array;
+  /** By version. */
+  keyOf: Int32Array;
+  value: Float64Array;
+  count: number;
+  /** How many of them are in the table. */
+  hashed: number;
+}
+
+const SMALL_KEYS = 1 << 16;
+
+export function createVersionTable(): VersionTable {
+  return {
+    tokens: createTokenTable(),
+    keyTable: new Int32Array(64).fill(-1),
+    keyToken: new Float64Array(32),
+    keys: 0,
+    smallKeys: new Int32Array(SMALL_KEYS),
+    table: new Int32Array(1024).fill(-1),
+    pool: new Int32Array(1024),
+    pooled: 0,
+    rowAt: new Int32Array(32),
+    rowLength: new Int32Array(32),
+    keyOf: new Int32Array(512),
+    value: new Float64Array(512),
+    count: 0,
+    hashed: 0,
+  };
+}
+
+/** The number of a key. */
+export function internKey(versions: VersionTable, token: ValueToken): number {
+  if (token >= 0 && token < SMALL_KEYS && token === (token | 0)) {
+    const known = versions.smallKeys[token]!;
+    if (known > 0) return known - 1;
+    versions.smallKeys[token] = versions.keys + 1;
+    return newKey(versions, token);
+  }
+  const { keyTable, keyToken } = versions;
+  const mask = keyTable.length - 1;
+  for (let slot = hashToken(0, token) & mask; ; slot = (slot + 1) & mask) {
+    const key = keyTable[slot]!;
+    if (key < 0) {
+      keyTable[slot] = versions.keys;
+      return newKey(versions, token);
+    }
+    if (keyToken[key] === token) return key;
+  }
+}
+
+/** The number of the version that is this value of the key. */
+export function internVersion(versions: VersionTable, key: number, value: ValueToken): number {
+  const length = versions.rowLength[key]!;
+  if (value >= 0 && value < length * 2 + INITIAL_ROW_LENGTH && value === (value | 0)) {
+    if (value >= length) growRow(versions, key, value);
+    const index = versions.rowAt[key]! + value;
+    const known = versions.pool[index]!;
+    if (known > 0) return known - 1;
+    versions.pool[index] = versions.count + 1;
+    return newVersion(versions, key, value);
+  }
+  return internByHash(versions, key, value);
+}
+
+/** Room of a key's first row. */
+const INITIAL_ROW_LENGTH = 8;
+
+/** Makes a key's row reach a value: it moves to the pool's end, twice as long. */
+function growRow(versions: VersionTable, key: number, value: number): void {
+  const before = versions.rowLength[key]!;
+  const length = Math.max(before * 2, value + 1, INITIAL_ROW_LENGTH);
+  if (versions.pooled + length > versions.pool.length) {
+    versions.pool = growColumn(versions.pool, Math.max(versions.pool.length * 2, versions.pooled + length));
+  }
+  const from = versions.rowAt[key]!;
+  versions.pool.copyWithin(versions.pooled, from, from + before);
+  // What was met beyond the row's end before now belongs into it.
+  if (versions.hashed > 0) {
+    for (let v = before; v < length; v++) versions.pool[versions.pooled + v] = findByHash(versions, key, v) + 1;
+  }
+  versions.rowAt[key] = versions.pooled;
+  versions.rowLength[key] = length;
+  versions.pooled += length;
+}
+
+function findByHash({ table, keyOf: keys, value: values }: VersionTable, key: number, value: ValueToken): number {
+  const mask = table.length - 1;
+  for (let slot = hashToken(key, value) & mask; ; slot = (slot + 1) & mask) {
+    const version = table[slot]!;
+    if (version < 0 || (values[version] === value && keys[version] === key)) return version;
+  }
+}
+
+function internByHash(versions: VersionTable, key: number, value: ValueToken): number {
+  const { table, keyOf: keys, value: values } = versions;
+  const mask = table.length - 1;
+  let slot = hashToken(key, value) & mask;
+  for (; ; slot = (slot + 1) & mask) {
+    const version = table[slot]!;
+    if (version < 0) break;
+    if (values[version] === value && keys[version] === key) return version;
+  }
+  table[slot] = versions.count;
+  const version = newVersion(versions, key, value);
+  if (++versions.hashed * 2 > table.length) rehash(versions);
+  return version;
+}
+
+export function formatKey(versions: VersionTable, key: number): string {
+  return formatToken(versions.tokens, versions.keyToken[key]!);
+}
+
+export function formatVersionValue(versions: VersionTable, version: number): string {
+  return formatToken(versions.tokens, versions.value[version]!);
+}
+
+function newKey(versions: VersionTable, token: ValueToken): number {
+  const key = versions.keys++;
+  if (key === versions.keyToken.length) {
+    const grown = new Float64Array(key * 2);
+    grown.set(versions.keyToken);
+    versions.keyToken = grown;
+    versions.rowAt = growColumn(versions.rowAt, key * 2);
+    versions.rowLength = growColumn(versions.rowLength, key * 2);
+  }
+  versions.keyToken[key] = token;
+  if (versions.keys * 2 > versions.keyTable.length) {
+    versions.keyTable = new Int32Array(versions.keyTable.length * 2).fill(-1);
+    const mask = versions.keyTable.length - 1;
+    for (let k = 0; k < versions.keys; k++) {
+      let slot = hashToken(0, versions.keyToken[k]!) & mask;
+      while (versions.keyTable[slot]! >= 0) slot = (slot + 1) & mask;
+      versions.keyTable[slot] = k;
+    }
+  }
+  return key;
+}
+
+function newVersion(versions: VersionTable, key: number, value: ValueToken): number {
+  const version = versions.count++;
+  if (version === versions.keyOf.length) {
+    versions.keyOf = growColumn(versions.keyOf, version * 2);
+    const values = new Float64Array(version * 2);
+    values.set(versions.value);
+    versions.value = values;
+  }
+  versions.keyOf[version] = key;
+  versions.value[version] = value;
+  return version;
+}
+
+function rehash(versions: VersionTable): void {
+  const { table: before, keyOf: keys, value: values } = versions;
+  const mask = before.length * 2 - 1;
+  const table = new Int32Array(mask + 1).fill(-1);
+  for (const version of before) {
+    if (version < 0) continue;
+    let slot = hashToken(keys[version]!, values[version]!) & mask;
+    while (table[slot]! >= 0) slot = (slot + 1) & mask;
+    table[slot] = version;
+  }
+  versions.table = table;
+}
+
+function growColumn(column: Int32Array, capacity: number): Int32Array {
+  const grown = new Int32Array(capacity);
+  grown.set(column);
+  return grown;
+}

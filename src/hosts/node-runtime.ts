@@ -1,0 +1,125 @@
+import { ERROR_CODES } from '../history/error-codes.js';
+import { HARNESS, NODE_KINDS } from '../history/event.js';
+import { createLazyJson, type LazyJson } from '../history/json/lazy-json.js';
+import type { Disk } from '../node-api/disk.js';
+import type { Body, EventFields, Message } from '../node-api/message.js';
+import type { Handlers, InitFields, NodeContext, NodeProgram, Timer } from '../node-api/program.js';
+import { keyedRandom, randomSequence } from '../node-api/random.js';
+
+/**
+ * What a life needs of its host. `seq` counts messages and events together, from 1; `seen` is undefined in a life that keeps
+ * messages and consumes them out of order.
+ */
+export interface NodeRuntimePorts {
+  publish(to: string, body: LazyJson, seq: number, seen: number | undefined): void;
+  report(event: LazyJson, seq: number, seen: number | undefined): void;
+  setTimer(ms: number, action: () => void): Timer;
+  now(): number;
+  disk: Disk;
+}
+
+export interface NodeRuntime {
+  /** Consumes a delivery, and keeps the message. Deliveries come in order, without gaps. Throws what the program throws. */
+  consume(delivery: number, message: Message): void;
+}
+
+/** One life of one of our own node programs, the same on every host: envelope, numbering, `init`, order evidence. */
+export function createNodeRuntime(id: string, program: NodeProgram<never>, ports: NodeRuntimePorts): NodeRuntime {
+  let seq = 0;
+  let lastDelivery = 0;
+  /** Types of messages that the program keeps; undefined: it consumes everything as it comes. */
+  let deferredTypes: ReadonlySet<string> | undefined;
+  const deliveryNumbers = new WeakMap<Message, number>();
+  let lastMsgId = 0;
+  let timers = 0;
+  let syncs = 0;
+  let handlers: Handlers | undefined;
+
+  function publish(dest: string, body: Body, inReplyTo?: number): number {
+    const msgId = body.msg_id ?? ++lastMsgId;
+    // A spread with something behind it takes engines ten times as long.
+    const fullBody = Object.assign({}, body, inReplyTo === undefined ? {} : { in_reply_to: inReplyTo }, {
+      msg_id: msgId,
+    });
+    ports.publish(dest, createLazyJson(fullBody), ++seq, seen());
+    return msgId;
+  }
+
+  const seen = () => (deferredTypes === undefined ? lastDelivery : undefined);
+  const report = (kind: string, fields?: EventFields) =>
+    ports.report(createLazyJson(Object.assign({}, fields, { kind })), ++seq, seen());
+
+  /** What happens to the program from outside. Where Ts-Seen does not tell, this tells after how many deliveries. */
+  const reportInput = (kind: string, fields: EventFields) =>
+    report(kind, deferredTypes === undefined ? fields : { ...fields, handed: lastDelivery });
+  const reportConsumed = (delivery: number) => reportInput(NODE_KINDS.recv, { delivery });
+
+  function initialize(message: Message): void {
+    const init = message.body as unknown as InitFields & Body;
+    const random = randomSequence(keyedRandom(init.seed, 'node', id));
+    const context: NodeContext = {
+      id,
+      peers: init.node_ids.filter((other) => other !== id),
+      send: publish,
+      reply: (request, body) => void publish(request.src, body, request.body.msg_id),
+      after(ms, action) {
+        const timer = ++timers;
+        return ports.setTimer(ms, () => {
+          reportInput(NODE_KINDS.timer, { timer });
+          action();
+        });
+      },
+      now() {
+        const ns = ports.now();
+        reportInput(NODE_KINDS.now, { ns });
+        return ns;
+      },
+      random,
+      record: report,
+      keep(types) {
+        deferredTypes = new Set(types);
+        reportConsumed(lastDelivery);
+        return (message) => {
+          const delivery = deliveryNumbers.get(message);
+          if (delivery === undefined) throw new Error(`${id} consumes a ${message.body.type} that it does not keep`);
+          deliveryNumbers.delete(message);
+          reportConsumed(delivery);
+        };
+      },
+      disk: {
+        ...ports.disk,
+        sync(done) {
+          const sync = ++syncs;
+          ports.disk.sync((error) => {
+            reportInput(NODE_KINDS.synced, { sync, error });
+            done(error);
+          });
+        },
+      },
+    };
+    handlers = program(context, init.config as never);
+    context.reply(message, { type: 'init_ok' });
+  }
+
+  return {
+    consume(delivery, message) {
+      lastDelivery = delivery;
+      const { type, msg_id: msgId } = message.body;
+      if (deferredTypes?.has(type)) deliveryNumbers.set(message, delivery);
+      else if (deferredTypes !== undefined) reportConsumed(delivery);
+      if (type === 'init' && message.src === HARNESS) {
+        // The harness repeats itself until it is answered; the first one counts, the others are answered again.
+        if (handlers === undefined) initialize(message);
+        else publish(message.src, { type: 'init_ok' }, msgId);
+        return;
+      }
+      if (handlers === undefined) throw new Error(`${id} was handed a ${type} before init`);
+      const handler = Object.hasOwn(handlers, type) ? handlers[type] : undefined;
+      if (handler !== undefined) handler(message);
+      else if (msgId !== undefined && message.body.in_reply_to === undefined) {
+        const text = `${id} has no handler for messages of type ${type}`;
+        publish(message.src, { type: 'error', code: ERROR_CODES.notSupported.code, text }, msgId);
+      }
+    },
+  };
+}

@@ -1,0 +1,128 @@
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type Broker, parseIncarnationUser } from '../../nats/broker.js';
+import { connectNats, type NatsClient, type NatsMessage } from '../../nats/client.js';
+import { type NodeSubject, nodeSubjectPatterns, parseNodeSubject } from '../../nats/subjects.js';
+import { payloadBytes } from '../../node-api/envelope.js';
+import type { Host, HostListener } from '../host.js';
+import { type NodeCommand, nodeCommandLine } from './node-command.js';
+import { launchNode, type NodeConnection } from './node-connection.js';
+import { readOrderHeaders } from './order-headers.js';
+import { createRealTimeScheduler } from './real-time-scheduler.js';
+import { createSubscriberProbe } from './subscriber-probe.js';
+
+export interface NatsHostOptions {
+  /** Stays open when the host is closed. */
+  broker: Broker;
+  /** The run's id, as in the broker's plan. */
+  run: string;
+  system: string;
+  nodes: readonly { id: string; run: NodeCommand }[];
+  /** A folder that exists. Each life's output (`n1.1.out.log`, `n1.1.err.log`) and each node's own folder go there. */
+  out: string;
+}
+
+export interface NatsHost extends Host {
+  /** Kills what lives, waits until it is gone, and leaves the broker. Nothing is reported once it is called. */
+  close(): Promise<void>;
+}
+
+/**
+ * Nodes as processes on NATS. One connection hears everything they publish, and hands it over in the order in which
+ * the broker took it: each publisher's order is kept. Rejects when the broker cannot be reached.
+ */
+export async function createNatsHost(options: NatsHostOptions, listener: HostListener): Promise<NatsHost> {
+  const { broker, run, system } = options;
+  const out = resolve(options.out);
+  const commands = new Map(options.nodes.map((node) => [node.id, nodeCommandLine(node.run, system)]));
+  /** By node, and by the number of its life. */
+  const connections = new Map(options.nodes.map((node) => [node.id, [] as NodeConnection[]]));
+  const scheduler = createRealTimeScheduler();
+  let closing: Promise<void> | undefined;
+  let isBroken = false;
+
+  const client = await connectNats(broker.url, broker.harness, 'touchstone');
+  const probe = createSubscriberProbe(client, run);
+  client.onServerError((error) => reportBroken(`the NATS broker at ${broker.url} refuses the harness: ${error}`));
+  client.onEnd((why) => reportBroken(`the connection to the NATS broker at ${broker.url} ended: ${why}`));
+  broker.onCrash(reportBroken);
+  broker.onClientError(({ user, detail }) => {
+    const owner = parseIncarnationUser(user);
+    if (owner !== undefined && closing === undefined) listener.misbehaved?.(owner.node, owner.life, detail);
+  });
+  subscribeToNodes(client, run, (source, message) => {
+    const connection = connections.get(source.node)?.[source.life];
+    if (connection === undefined || connection.isEnded || closing !== undefined) return;
+    connection.received(message.data.length);
+    const claims = readOrderHeaders(message);
+    if (source.kind === 'out') listener.published(source.node, source.life, source.to, message.data, claims);
+    else listener.reported(source.node, source.life, message.data, claims);
+  });
+  await client.flush();
+
+  function reportBroken(problem: string): void {
+    if (closing === undefined && !isBroken) listener.broken(problem);
+    isBroken = true;
+  }
+
+  async function close(): Promise<void> {
+    scheduler.clear();
+    const all = [...connections.values()].flatMap((incarnations) => Object.values(incarnations));
+    for (const connection of all) connection.end('kill');
+    await Promise.all(all.map((connection) => connection.ended));
+    await client.close();
+  }
+
+  return {
+    kind: 'nats',
+    now: scheduler.now,
+    schedule: scheduler.schedule,
+    start(node, incarnation) {
+      const command = commands.get(node);
+      if (command === undefined) throw new Error(`there is no node "${node}" in this run`);
+      const data = join(out, `${node}.data`);
+      mkdirSync(data, { recursive: true });
+      const plan = { node, incarnation, run, command, folder: out, dataFolder: data };
+      const connection = launchNode(plan, broker, client, probe, {
+        started: () => closing ?? listener.started(node, incarnation),
+        exited: (_, status) => closing ?? listener.exited(node, incarnation, status),
+        broken: reportBroken,
+      });
+      connections.get(node)![incarnation] = connection;
+    },
+    end(node, incarnation, how) {
+      // What runs by itself cannot be struck at a chosen point: every crash comes somewhere about now.
+      connections.get(node)?.[incarnation]?.end(how === 'stop' ? 'stop' : 'kill');
+    },
+    pause(node, incarnation, paused) {
+      connections.get(node)?.[incarnation]?.pause(paused);
+    },
+    deliver(node, incarnation, delivery, payload) {
+      connections.get(node)?.[incarnation]?.deliver(delivery, payloadBytes(payload));
+    },
+    ...(broker.disconnectNodes === undefined ? {} : { disconnectAll: broker.disconnectNodes }),
+    disconnectAll: () => broker.disconnectNodes?.(),
+    close: () => (closing ??= close()),
+  };
+}
+
+/** Hears everything that nodes say. Subjects are few, and are parsed once. */
+function subscribeToNodes(
+  client: NatsClient,
+  run: string,
+  onMessage: (source: NodeSubject, message: NatsMessage) => void,
+): void {
+  const parsed = new Map<string, NodeSubject | undefined>();
+  for (const pattern of nodeSubjectPatterns(run)) {
+    client.subscribe(pattern, (message) => {
+      const { subject } = message;
+      let source = parsed.get(subject);
+      if (source === undefined && !parsed.has(subject)) {
+        source = parseNodeSubject(run, subject);
+        if (parsed.size >= 10_000) parsed.clear();
+        parsed.set(subject, source);
+      }
+      if (source !== undefined) onMessage(source, message);
+    });
+  }
+}

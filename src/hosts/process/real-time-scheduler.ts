@@ -1,0 +1,70 @@
+import type { Timer } from '../../node-api/program.js';
+
+/** Real time as a host keeps it: one clock, and actions in the order of (time, call). */
+export interface RealTimeScheduler {
+  /** Nanoseconds since it was made. */
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+  /** Drops all that is scheduled. */
+  clear(): void;
+}
+
+interface Entry {
+  time: number;
+  action: () => void;
+}
+
+/** Node's timers keep no order among different delays, so that one timer serves a sorted list. */
+export function createRealTimeScheduler(): RealTimeScheduler {
+  const origin = performance.now();
+  /** By time, and among equal times by call; the next one is last. */
+  const entries: Entry[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  let timerAt = Number.POSITIVE_INFINITY;
+
+  const now = () => Math.round((performance.now() - origin) * 1e6);
+
+  function resetTimer(): void {
+    const next = entries.length === 0 ? Number.POSITIVE_INFINITY : entries[entries.length - 1]!.time;
+    if (next === timerAt) return;
+    clearTimeout(timer);
+    timerAt = next;
+    if (next < Number.POSITIVE_INFINITY) timer = setTimeout(runDue, Math.max(0, Math.ceil((next - now()) / 1e6)));
+  }
+
+  function runDue(): void {
+    timerAt = Number.POSITIVE_INFINITY;
+    const due = now();
+    try {
+      while (entries.length > 0 && entries[entries.length - 1]!.time <= due) entries.pop()!.action();
+    } finally {
+      resetTimer();
+    }
+  }
+
+  return {
+    now,
+    schedule(time, action) {
+      const entry = { time, action };
+      let low = 0;
+      let high = entries.length;
+      while (low < high) {
+        const middle = (low + high) >> 1;
+        if (entries[middle]!.time <= time) high = middle;
+        else low = middle + 1;
+      }
+      entries.splice(low, 0, entry);
+      resetTimer();
+      return {
+        cancel() {
+          const index = entries.indexOf(entry);
+          if (index >= 0) entries.splice(index, 1);
+        },
+      };
+    },
+    clear() {
+      entries.length = 0;
+      resetTimer();
+    },
+  };
+}

@@ -1,0 +1,34 @@
+import { randomBytes } from 'node:crypto';
+import { type Broker, type BrokerPlan, incarnationPermissions, incarnationUser } from './broker.js';
+import type { NatsCredentials } from './client.js';
+import { startEmbeddedBroker } from './embedded-broker/start.js';
+
+/** The broker of a run that brings its own: started in a worker thread, each life let in with its own user. */
+export async function openEmbeddedBroker(plan: BrokerPlan): Promise<Broker> {
+  const harness = { user: 'harness', password: randomBytes(16).toString('hex') };
+  const broker = await startEmbeddedBroker({ users: [{ ...harness, backpressure: true }] });
+  const credentialsByUser = new Map<string, Promise<NatsCredentials>>();
+
+  async function addIncarnationUser(node: string, incarnation: number): Promise<NatsCredentials> {
+    const credentials = { user: incarnationUser(node, incarnation), password: randomBytes(16).toString('hex') };
+    const { publish, subscribe } = incarnationPermissions(plan.run, node, incarnation);
+    await broker.addUser({ ...credentials, publish: { allow: publish }, subscribe: { allow: subscribe } });
+    return credentials;
+  }
+
+  return {
+    kind: 'embedded',
+    url: broker.url,
+    identities: 'enforced',
+    harness,
+    credentialsFor(node, incarnation) {
+      const user = incarnationUser(node, incarnation);
+      if (!credentialsByUser.has(user)) credentialsByUser.set(user, addIncarnationUser(node, incarnation));
+      return credentialsByUser.get(user)!;
+    },
+    disconnectNodes: () => void broker.disconnectAllExcept(harness.user),
+    onClientError: broker.onClientError,
+    onCrash: broker.onCrash,
+    stop: broker.stop,
+  };
+}

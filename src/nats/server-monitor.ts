@@ -1,0 +1,79 @@
+import type { BrokerClientError } from './client-error.js';
+import { RUN_ACCOUNT } from './server-config.js';
+
+/** What a nats-server of ours tells about its clients: in its log, and in the events of its system account. */
+
+/** Subjects of the events that tell of new connections and of ended ones. */
+export const CONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.CONNECT`;
+export const DISCONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.DISCONNECT`;
+
+/** Puts together who was refused what: the log gives the number of a connection, and an event says whose it is. */
+export interface PermissionMonitor {
+  /** A line of the log. */
+  onLogLine(line: string): void;
+  /** The payload of an event of a new connection. */
+  onConnectEvent(payload: Uint8Array): void;
+}
+
+export function createPermissionMonitor(report: (clientError: BrokerClientError) => void): PermissionMonitor {
+  const users = new Map<number, string>();
+  /** Refusals of connections whose event has not come yet. */
+  const early = new Map<number, PermissionViolation[]>();
+  return {
+    onLogLine(line) {
+      const violation = parseViolation(line);
+      if (violation === undefined) return;
+      const { connection, clientError } = violation;
+      const user = users.get(connection);
+      if (user !== undefined) report({ ...clientError, user });
+      else early.set(connection, [...(early.get(connection) ?? []), violation]);
+    },
+    onConnectEvent(payload) {
+      const { client } = parseEvent(payload);
+      if (client?.id === undefined) return;
+      const user = client.user ?? '';
+      users.set(client.id, user);
+      for (const { clientError } of early.get(client.id) ?? []) report({ ...clientError, user });
+      early.delete(client.id);
+    },
+  };
+}
+
+interface PermissionViolation {
+  connection: number;
+  clientError: Omit<BrokerClientError, 'user'>;
+}
+
+/**
+ * `[7] 2026/01/31 12:00:00.000000 [ERR] 127.0.0.1:5 - cid:6 - "v1:py:n1" - Publish Violation - User "n1.1", Subject "a"`, and
+ * since 2.12 `... - "v1:py:n1" - "RUN/user:n1.1" - Publish Violation - Subject "a"`. A connection's own name stands in between;
+ * a percent sign in it garbles the words behind it, but not the number before it.
+ */
+function parseViolation(line: string): PermissionViolation | undefined {
+  const match = /^[^"]* - cid:(\d+) - .* - (Publish|Subscription) Violation\b(.*)$/.exec(line);
+  if (match === null) return undefined;
+  const [, connection, operation, rest] = match as unknown as [string, string, string, string];
+  const subject = /\bSubject "([^"]*)"/.exec(rest)?.[1];
+  const target = subject === undefined ? 'where it may not' : `to "${subject}"`;
+  const clientError: PermissionViolation['clientError'] =
+    operation === 'Publish'
+      ? { kind: 'publish-refused', detail: `tried to publish ${target}` }
+      : { kind: 'subscribe-refused', detail: `tried to subscribe ${target}` };
+  return { connection: Number(connection), clientError: { ...clientError, ...(subject !== undefined && { subject }) } };
+}
+
+/** What an event of the system account reveals; undefined when a connection ended in peace. */
+export function parseDisconnectError(payload: Uint8Array): BrokerClientError | undefined {
+  const event = parseEvent(payload);
+  const user = event.client?.user ?? '';
+  const reason = event.reason ?? '';
+  if (/^Slow Consumer/.test(reason)) return { kind: 'slow-consumer', user, detail: 'was cut off as a slow consumer' };
+  if (/Payload/.test(reason)) return { kind: 'oversize', user, detail: 'announced a payload above the limit' };
+  if (/Protocol Violation|Parse|Control Line/.test(reason))
+    return { kind: 'protocol-error', user, detail: `sent bytes that are not the NATS protocol (${reason})` };
+  return undefined;
+}
+
+function parseEvent(payload: Uint8Array): { client?: { id?: number; user?: string }; reason?: string } {
+  return JSON.parse(Buffer.from(payload).toString('utf8'));
+}

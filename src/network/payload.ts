@@ -1,0 +1,222 @@
+import { isUtf8 } from 'node:buffer';
+import {
+  bytesMatchAt,
+  endOfLiteral,
+  endOfNumber,
+  endOfString,
+  MALFORMED,
+  parseSafeInteger,
+  skipWhitespace,
+} from './json-bytes.js';
+
+/** The most a message may weigh, in bytes; the broker lets more through, so that the relay sees and names the sender. */
+export const MAX_PAYLOAD = 1024 * 1024;
+export const MAX_DEPTH = 64;
+
+/** What a payload says of itself, found in one bounded pass. Everything in it is its sender's claim. */
+export interface PayloadInfo {
+  /** Set when the payload is no message or event at all: why. The other fields are then empty. */
+  malformed: string | undefined;
+  /** The object to keep: a message's body, or the whole of an event. Never holds a raw line break. */
+  body: Uint8Array;
+  src: string | undefined;
+  dest: string | undefined;
+  type: string | undefined;
+  kind: string | undefined;
+  tx: string | undefined;
+  msgId: number | undefined;
+  inReplyTo: number | undefined;
+  clock: number | undefined;
+  delivery: number | undefined;
+  /** What is wrong with a payload that can be used all the same. */
+  problem: string | undefined;
+}
+
+/**
+ * Checks that a payload is one JSON object (UTF-8, at most MAX_PAYLOAD bytes and MAX_DEPTH deep) and lifts the claims
+ * out of it. In a `message` they stand in its `body`, in an `event` at the top. Of equal keys the last one counts, as
+ * in JSON.parse.
+ */
+export function scanPayload(payload: Uint8Array, shape: 'message' | 'event'): PayloadInfo {
+  if (payload.length > MAX_PAYLOAD) return malformed(`${payload.length} bytes; the limit is ${MAX_PAYLOAD}`);
+  if (!isUtf8(payload)) return malformed('not UTF-8');
+  const b = Buffer.isBuffer(payload) ? payload : Buffer.from(payload.buffer, payload.byteOffset, payload.length);
+  const info = emptyPayloadInfo();
+  const topKeys = shape === 'message' ? ENVELOPE_KEYS : EVENT_KEYS;
+  const isArray: boolean[] = [];
+  let key = '';
+  let inBody = false;
+  let bodyFrom = -1;
+  // What may come next; END: a comma, or the end of the array or object.
+  const VALUE = 0;
+  const KEY = 1;
+  const END = 2;
+  let expected: 0 | 1 | 2 = VALUE;
+  let p = skipWhitespace(b, 0);
+  if (b[p] !== 0x7b /* { */) return malformed('not a JSON object');
+  const start = p;
+
+  // No recursion, and no closures: this is the hottest place of a run.
+  for (;;) {
+    p = skipWhitespace(b, p);
+    const c = b[p]!;
+    const depth = isArray.length;
+    if (expected === KEY) {
+      if (c !== 0x22 /* " */) return malformed('not JSON');
+      const end = endOfString(b, p);
+      if (end === MALFORMED) return malformed('not JSON');
+      if (depth === 1) key = keyAt(topKeys, b, p, end);
+      else key = depth === 2 && inBody ? keyAt(BODY_KEYS, b, p, end) : '';
+      p = skipWhitespace(b, end);
+      if (b[p++] !== 0x3a /* : */) return malformed('not JSON');
+      expected = VALUE;
+    } else if (expected === VALUE && (c === 0x7b /* { */ || c === 0x5b) /* [ */) {
+      if (depth === MAX_DEPTH) return malformed(`nested deeper than ${MAX_DEPTH}`);
+      if (depth === 1 && key === 'body') {
+        if (bodyFrom >= 0) clearBodyFields(info);
+        inBody = c === 0x7b /* { */;
+        bodyFrom = inBody ? p : -1;
+      } else if (key !== '') extractField(info, key, b, p, p);
+      key = '';
+      isArray.push(c === 0x5b /* [ */);
+      p = skipWhitespace(b, p + 1);
+      if (b[p] === (c === 0x5b /* [ */ ? 0x5d /* ] */ : 0x7d) /* } */) expected = END;
+      else expected = c === 0x5b /* [ */ ? VALUE : KEY;
+    } else if (expected === VALUE) {
+      const isNumber = c === 0x2d /* - */ || (c >= 0x30 && c <= 0x39);
+      const end = c === 0x22 /* " */ ? endOfString(b, p) : isNumber ? endOfNumber(b, p) : endOfLiteral(b, p);
+      if (end === MALFORMED) return malformed('not JSON');
+      if (depth === 1 && key === 'body') bodyFrom = -1;
+      else if (key !== '') extractField(info, key, b, p, end);
+      key = '';
+      if (isNumber && Number.isNaN(parseSafeInteger(b, p, end))) {
+        info.problem ??= `${b.toString('latin1', p, Math.min(end, p + 32))} is no integer below 2^53`;
+      }
+      p = end;
+      expected = END;
+    } else if (c === 0x2c /* , */) {
+      p++;
+      expected = isArray[depth - 1] ? VALUE : KEY;
+    } else if (c === (isArray[depth - 1] ? 0x5d /* ] */ : 0x7d) /* } */) {
+      isArray.pop();
+      p++;
+      if (depth === 2 && inBody) {
+        info.body = b.subarray(bodyFrom, p);
+        inBody = false;
+      }
+      if (depth === 1) break;
+    } else return malformed('not JSON');
+  }
+  if (skipWhitespace(b, p) !== b.length) return malformed('more than one JSON value');
+  if (shape === 'event') {
+    info.body = b.subarray(start, p);
+    if (info.kind === undefined) return malformed('the event has no kind');
+  } else if (bodyFrom < 0) return malformed('the message has no body');
+  else if (info.type === undefined) return malformed('the body has no type');
+  info.body = removeLineBreaks(info.body);
+  return info;
+}
+
+const EMPTY = new Uint8Array(0);
+const MAX_STRING_BYTES = 128;
+
+export const NUMERIC_FIELDS = {
+  msg_id: 'msgId',
+  in_reply_to: 'inReplyTo',
+  clock: 'clock',
+  delivery: 'delivery',
+} as const;
+
+interface Key {
+  name: string;
+  bytes: Uint8Array;
+}
+
+const ENVELOPE_KEYS = keys('body', 'src', 'dest');
+const BODY_KEYS = keys('type', 'msg_id', 'in_reply_to', 'clock', 'tx');
+const EVENT_KEYS = keys('kind', 'clock', 'tx', 'delivery');
+
+function keys(...names: string[]): Key[] {
+  return names.map((name) => ({ name, bytes: Buffer.from(`"${name}"`) }));
+}
+
+export function emptyPayloadInfo(): PayloadInfo {
+  const none = undefined;
+  return {
+    malformed: none,
+    body: EMPTY,
+    src: none,
+    dest: none,
+    type: none,
+    kind: none,
+    tx: none,
+    msgId: none,
+    inReplyTo: none,
+    clock: none,
+    delivery: none,
+    problem: none,
+  };
+}
+
+function malformed(why: string): PayloadInfo {
+  return { ...emptyPayloadInfo(), malformed: why };
+}
+
+/** The name of a key that may matter, '' for all others. */
+function keyAt(candidates: readonly Key[], b: Uint8Array, from: number, to: number): string {
+  for (const key of candidates) if (key.bytes.length === to - from && bytesMatchAt(b, from, key.bytes)) return key.name;
+  if (to - from > MAX_STRING_BYTES || !hasEscape(b, from, to)) return '';
+  const name = JSON.parse(Buffer.from(b.subarray(from, to)).toString()) as string;
+  return candidates.some((key) => key.name === name) ? name : '';
+}
+
+function hasEscape(b: Uint8Array, from: number, to: number): boolean {
+  for (let p = from; p < to; p++) if (b[p] === 0x5c) return true;
+  return false;
+}
+
+/** Lifts one value, where it is of the kind that the field needs; `from === to` stands for an object or array. */
+function extractField(info: PayloadInfo, key: string, b: Buffer, from: number, to: number): void {
+  switch (key) {
+    case 'src':
+    case 'dest':
+    case 'type':
+    case 'kind':
+    case 'tx':
+      info[key] = undefined;
+      if (b[from] !== 0x22 /* " */ || from === to || to - from > MAX_STRING_BYTES)
+        info.problem ??= `${key} is no short text`;
+      else info[key] = decodeString(b, from, to);
+      return;
+  }
+  const field = NUMERIC_FIELDS[key as keyof typeof NUMERIC_FIELDS];
+  const value = from === to ? Number.NaN : parseSafeInteger(b, from, to);
+  info[field] = value >= 0 ? value : undefined;
+  if (info[field] === undefined) info.problem ??= `${key} is no integer from 0 to 2^53`;
+}
+
+/** The text of a JSON string with its quotes. The same few texts come again and again, and are made once. */
+function decodeString(b: Buffer, from: number, to: number): string {
+  const length = to - from;
+  const slot = (length * 37 + b[from + 1]! * 7 + b[from + (length >> 1)]! * 3 + b[to - 2]!) & (CACHE_SIZE - 1);
+  const cached = stringCache[slot];
+  if (cached !== undefined && cached.bytes.length === length && bytesMatchAt(b, from, cached.bytes)) return cached.text;
+  const text = JSON.parse(b.toString('utf8', from, to)) as string;
+  stringCache[slot] = { bytes: Buffer.from(b.subarray(from, to)), text };
+  return text;
+}
+
+const CACHE_SIZE = 256;
+const stringCache: ({ bytes: Uint8Array; text: string } | undefined)[] = new Array(CACHE_SIZE).fill(undefined);
+
+/** A second `body` replaces the first. */
+function clearBodyFields(info: PayloadInfo): void {
+  info.type = info.tx = undefined;
+  info.msgId = info.inReplyTo = info.clock = undefined;
+}
+
+/** White space between tokens may break the line that the recorder writes; in strings it cannot occur raw. */
+function removeLineBreaks(body: Uint8Array): Uint8Array {
+  if (body.indexOf(0x0a) < 0 && body.indexOf(0x0d) < 0) return body;
+  return body.map((c) => (c === 0x0a || c === 0x0d ? 0x20 : c));
+}

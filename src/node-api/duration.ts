@@ -1,0 +1,86 @@
+/** A span of time as a scenario gives it: constant, or drawn for each message. In ns. */
+export type DurationDistribution =
+  | { constant: number }
+  | { uniform: readonly [low: number, high: number] }
+  | { exponential: number };
+
+/** Nanoseconds by unit, as durations are written in a scenario. */
+export const DURATION_UNITS: Readonly<Record<string, number>> = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, m: 60e9 };
+
+/** Nanoseconds of a text such as `5ms` or `1.5s`; undefined when it is no duration in whole nanoseconds. */
+export function parseDuration(text: unknown): number | undefined {
+  if (typeof text !== 'string') return undefined;
+  const match = /^(\d{1,9})(?:\.(\d{1,9}))?(ns|us|ms|s|m)$/.exec(text);
+  if (match === null) return undefined;
+  const [, whole, fraction = '', unit] = match;
+  const scale = DURATION_UNITS[unit!]!;
+  const ns = (Number(whole + fraction) * scale) / Number(`1${'0'.repeat(fraction.length)}`);
+  return Number.isSafeInteger(ns) ? ns : undefined;
+}
+
+/** JSON Schema of a span in a scenario. */
+export const DISTRIBUTION_SCHEMA = {
+  oneOf: [
+    { type: 'string' },
+    {
+      type: 'object',
+      required: ['constant'],
+      additionalProperties: false,
+      properties: { constant: { type: 'string' } },
+    },
+    {
+      type: 'object',
+      required: ['uniform'],
+      additionalProperties: false,
+      properties: { uniform: { type: 'array', items: { type: 'string' }, minItems: 2, maxItems: 2 } },
+    },
+    {
+      type: 'object',
+      required: ['exponential'],
+      additionalProperties: false,
+      properties: { exponential: { type: 'string' } },
+    },
+  ],
+} as const;
+
+/** Reads a span; undefined when a duration in it is none, or when a range is upside down. */
+export function parseDistribution(value: unknown): DurationDistribution | undefined {
+  if (typeof value === 'string') return parseConstant(value);
+  if (typeof value !== 'object' || value === null) return undefined;
+  const fields = value as Record<string, unknown>;
+  if ('constant' in fields) return parseConstant(fields.constant);
+  if ('exponential' in fields) {
+    const mean = parseDuration(fields.exponential);
+    return mean === undefined ? undefined : { exponential: mean };
+  }
+  if (!Array.isArray(fields.uniform) || fields.uniform.length !== 2) return undefined;
+  const [low, high] = fields.uniform.map(parseDuration);
+  return low === undefined || high === undefined || low > high ? undefined : { uniform: [low, high] };
+}
+
+/** Whole nanoseconds of a span, for a draw in [0, 1). */
+export function sampleDuration(distribution: DurationDistribution, random: () => number): number {
+  if ('constant' in distribution) return distribution.constant;
+  if ('uniform' in distribution)
+    return Math.floor(distribution.uniform[0] + random() * (distribution.uniform[1] - distribution.uniform[0]));
+  return Math.floor(-naturalLog(1 - random()) * distribution.exponential);
+}
+
+/** ln(x) for 0 < x <= 1 by exact halvings and the series of atanh: plain arithmetic, the same on every machine. */
+function naturalLog(x: number): number {
+  let halvings = 0;
+  for (; x < 0.5; x *= 2) halvings++;
+  const z = (x - 1) / (x + 1);
+  let sum = 0;
+  let power = z;
+  for (let n = 1; n <= 29; n += 2) {
+    sum += power / n;
+    power *= z * z;
+  }
+  return 2 * sum - halvings * Math.LN2;
+}
+
+function parseConstant(value: unknown): DurationDistribution | undefined {
+  const ns = parseDuration(value);
+  return ns === undefined ? undefined : { constant: ns };
+}

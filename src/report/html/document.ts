@@ -1,0 +1,27 @@
+import { createHash } from 'node:crypto';
+import { escapeXml } from '../escape.js';
+import { REPORT_CSS } from './style.js';
+
+/**
+ * A page around its parts, as one file that opens anywhere. Nothing is loaded, and of what is in it only `script`, our own, is executed,
+ * whatever nodes have said.
+ */
+export function renderHtmlDocument(title: string, parts: readonly string[], script = ''): string {
+  const hash = createHash('sha256').update(script).digest('base64');
+  return [
+    '<!doctype html>',
+    '<html lang="en"><head><meta charset="utf-8">',
+    '<meta name="viewport" content="width=device-width, initial-scale=1">',
+    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'">`,
+    `<title>${escapeXml(title)}</title>`,
+    `<style>${REPORT_CSS}</style></head><body>`,
+    ARROWHEAD,
+    ...parts,
+    `${script === '' ? '' : `<script type="module">${script}</script>`}</body></html>`,
+    '',
+  ].join('\n');
+}
+
+/** The tip that arrows of all diagrams share. */
+const ARROWHEAD =
+  '<svg width="0" height="0" aria-hidden="true"><defs><marker id="tip" viewBox="0 0 8 8" refX="9" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z"/></marker></defs></svg>';

@@ -1,0 +1,115 @@
+import type { History } from '../../history/history.js';
+import { escapeTerminal } from '../escape.js';
+import { formatFields, formatTimestamp, truncateText } from '../format.js';
+import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
+
+/** What the words for an event need of its history. The time line of a page has just that. */
+export interface DescribableHistory
+  extends Pick<History, 'kinds' | 'processes' | 'types' | 'participants' | 'why' | 'body'> {
+  readonly kind: ArrayLike<number>;
+  readonly process: ArrayLike<number>;
+  readonly ref: ArrayLike<number>;
+  readonly seq: ArrayLike<number>;
+  readonly to: ArrayLike<number>;
+  readonly type: ArrayLike<number>;
+}
+
+/** One readable line an event: which, when, who, what, and what caused it. Cut to the page, and safe for a terminal. */
+export function formatEventLine(
+  history: History,
+  row: number,
+  { palette, width }: TextLayout = PLAIN_LAYOUT,
+  mark = ' ',
+): string {
+  const { v, k } = history.kinds[history.kind[row]!]!;
+  const index = `#${row}`.padStart(String(history.length).length + 1);
+  const time = formatTimestamp(history.time[row]!).padStart(13);
+  const actor = padToWidth(eventActor(history, row), actorColumnWidth(history));
+  const cause = history.ref[row]! >= 0 ? `  after #${history.ref[row]}` : '';
+  const line = `${mark}${index} ${time}  ${actor}  `;
+  const availableColumns = Math.max(width - displayWidth(line) - cause.length, MIN_DESCRIPTION_COLUMNS);
+  const text =
+    `${line.slice(1)}${truncateToWidth(describeEventOfKind(history, row, v, k), availableColumns)}`.trimEnd();
+  return `${mark}${v === 'fault' || mark !== ' ' ? palette.bold(text) : text}${cause === '' ? '' : palette.dim(cause)}`;
+}
+
+/** Columns that are left to what happened, however narrow the page is. */
+const MIN_DESCRIPTION_COLUMNS = 20;
+
+/** The participant an event belongs to, with its life from the second on: `n2`, `n2.3`, or `run`. */
+export function eventActor(history: DescribableHistory, row: number): string {
+  const process = history.process[row]!;
+  if (process < 0) return history.kinds[history.kind[row]!]!.v === 'fault' ? 'fault' : 'run';
+  const { participant, life: incarnation } = history.processes[process]!;
+  return escapeTerminal(incarnation > 1 ? `${participant}.${incarnation}` : participant);
+}
+
+/** Room for the longest name; asked for with every line, and known once. */
+const actorColumnWidths = new WeakMap<History, number>();
+
+function actorColumnWidth(history: History): number {
+  const known = actorColumnWidths.get(history);
+  if (known !== undefined) return known;
+  const longest = history.participants.reduce((width, name) => Math.max(width, displayWidth(escapeTerminal(name))), 5);
+  const width = Math.min(longest + (history.processes.some((p) => p.life > 1) ? 2 : 0), 16);
+  actorColumnWidths.set(history, width);
+  return width;
+}
+
+/** What happened, without when and to whom. */
+export function describeEvent(history: DescribableHistory, row: number): string {
+  const { v, k } = history.kinds[history.kind[row]!]!;
+  return describeEventOfKind(history, row, v, k);
+}
+
+function describeEventOfKind(history: DescribableHistory, row: number, v: string, k: string): string {
+  const why = history.why(row) === '' ? '' : `: ${truncateText(escapeTerminal(history.why(row)), MAX_DETAIL_LENGTH)}`;
+  switch (`${v} ${k}`) {
+    case 'relay send':
+      return `→ ${recipient(history, row)}  ${joinWithSpace(typeName(history, row), messageData(history, row))}${why}`;
+    case 'relay deliver':
+      return `← ${sender(history, row)}  ${typeName(history, history.ref[row]!)}`;
+    case 'relay hold':
+    case 'relay drop':
+      return `← ${sender(history, row)}  ${typeName(history, history.ref[row]!)}  ${k === 'hold' ? 'HELD' : 'LOST'}${why}`;
+    case 'relay garbled':
+      return history.to[row]! < 0 ? `reports what is GARBLED${why}` : `→ ${recipient(history, row)}  GARBLED${why}`;
+    case 'fault begin':
+    case 'fault end':
+    case 'fault strike':
+      return `fault ${history.seq[row]} ${{ begin: 'begins', end: 'ends', strike: 'strikes' }[k]}${why}`;
+    case 'fault missed':
+      return `fault ${history.seq[row]} finds nobody to strike${why}`;
+    default:
+      return `${joinWithSpace(escapeTerminal(k), eventData(history, row))}${why}`;
+  }
+}
+
+function joinWithSpace(name: string, data: string): string {
+  return data === '' ? name : `${name} ${data}`;
+}
+
+/** Characters of an event's data that are looked at: more than a line has room for. */
+const MAX_DETAIL_LENGTH = 300;
+
+function recipient(history: DescribableHistory, row: number): string {
+  return escapeTerminal(history.participants[history.to[row]!] ?? '?');
+}
+
+function sender(history: DescribableHistory, row: number): string {
+  return history.ref[row]! >= 0 ? eventActor(history, history.ref[row]!) : '?';
+}
+
+function typeName(history: DescribableHistory, row: number): string {
+  return row < 0 ? '' : truncateText(escapeTerminal(history.types[history.type[row]!] ?? ''), 32);
+}
+
+function eventData(history: DescribableHistory, row: number): string {
+  const { kind: _kind, ...rest } = history.body(row);
+  return formatFields(rest, MAX_DETAIL_LENGTH);
+}
+
+function messageData(history: DescribableHistory, row: number): string {
+  const { type: _type, msg_id: _id, in_reply_to: _reply, ...rest } = history.body(row);
+  return formatFields(rest, MAX_DETAIL_LENGTH);
+}

@@ -1,0 +1,187 @@
+import type { Violation } from '../../../checkers/core/verdict.js';
+import { NODE_KINDS } from '../../history/event.js';
+import type { History } from '../../history/history.js';
+import { escapeTerminal } from '../escape.js';
+import { formatEventLine } from './event-line.js';
+import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
+
+/** Which events a story is about; what is given narrows it down together. */
+export interface EventFilter {
+  /** First and last row, both included. */
+  events?: readonly [first: number, last: number];
+  /** A node or a client: what it did and what reached it. */
+  node?: string;
+  /** A transaction: its operation, its messages, and all that answered them. */
+  txn?: string;
+}
+
+/** The rows of a selection, ascending. */
+export function filterEvents(history: History, { events, node, txn }: EventFilter): number[] {
+  const first = Math.max(events?.[0] ?? 0, 0);
+  const last = Math.min(events?.[1] ?? history.length - 1, history.length - 1);
+  const ofTxn = txn === undefined ? undefined : rowsOfTransaction(history, txn);
+  const rows: number[] = [];
+  for (let row = first; row <= last; row++) {
+    if (node !== undefined && history.processes[history.process[row]!]?.participant !== node) continue;
+    if (ofTxn !== undefined && ofTxn[row] !== 1) continue;
+    rows.push(row);
+  }
+  return rows;
+}
+
+/** The story of some rows, a line each; a gap in it shows as a line of its own. */
+export function* formatEventList(
+  history: History,
+  rows: readonly number[],
+  layout: TextLayout = PLAIN_LAYOUT,
+  marked?: ReadonlySet<number>,
+) {
+  const indented = { ...layout, width: layout.width - 1 };
+  for (let i = 0; i < rows.length; i++) {
+    if (marked !== undefined && i > 0 && rows[i]! > rows[i - 1]! + 1) yield layout.palette.dim('   ...');
+    yield ` ${formatEventLine(history, rows[i]!, indented, marked?.has(rows[i]!) ? '▶' : ' ')}`;
+  }
+}
+
+/** The story of a violation: what is wrong, the argument step by step with its events, and what happened around it. */
+export function* formatViolationDetails(
+  history: History,
+  { checker, violation, number, of }: { checker: string; violation: Violation; number: number; of: number },
+  layout: TextLayout = PLAIN_LAYOUT,
+) {
+  const { palette } = layout;
+  yield palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(`${checker}/${violation.rule}`)}`);
+  yield* wrapText('', 2, violation.summary, layout, 0).map(palette.bad);
+  yield palette.dim(`The proof rests on ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
+  yield '';
+  for (const [index, step] of violation.steps.entries()) {
+    yield* wrapText(`${index + 1}. `, 3, step.why, layout);
+    yield* formatEventList(history, step.events, layout);
+  }
+  const { rows, witness } = violationContext(history, violation);
+  if (rows.length === 0) return;
+  yield '';
+  const participants = participantsOf(history, witness);
+  yield* wrapText(
+    '',
+    2,
+    `Around it${participants.length === 0 ? '' : `, for ${participants.join(', ')}`}:`,
+    layout,
+    0,
+  ).map(palette.bold);
+  yield* formatEventList(history, rows, layout, witness);
+}
+
+/** The events that prove a violation. */
+export function witnessRowsOf({ events, steps }: Violation): Set<number> {
+  return new Set([...events, ...steps.flatMap((step) => step.events)]);
+}
+
+/** The same, and among what others they stand. */
+export function violationContext(
+  history: History,
+  violation: Violation,
+): { rows: number[]; witness: ReadonlySet<number> } {
+  const witness = witnessRowsOf(violation);
+  return { rows: contextRows(history, [...witness]), witness };
+}
+
+export const EVIDENCE_SOURCES: Record<string, string> = {
+  client: 'what clients asked and were answered',
+  relay: 'messages that the harness itself saw',
+  node: "the nodes' own reports",
+  disk: "what the nodes' disks held",
+  fault: 'the faults that were injected',
+  run: 'what the harness itself did',
+};
+
+/** How many events of the participants involved are shown on each side of a witness, and in all. */
+const CONTEXT_EVENTS = 3;
+const MAX_CONTEXT_EVENTS = 40;
+
+/**
+ * The witnesses, what caused them, and what the participants involved, or else all of them, did just before and after; and where clients
+ * are the witnesses, what nodes did for the transaction in question, and who of them fell meanwhile.
+ */
+export function contextRows(history: History, witness: readonly number[], radius = CONTEXT_EVENTS): number[] {
+  const participants = new Set(participantsOf(history, new Set(witness)));
+  const rows = new Set<number>();
+  const isInformative = createInformativeFilter(history);
+  const isRelevant = (row: number): boolean =>
+    isInformative(row) &&
+    (participants.size === 0 || participants.has(history.processes[history.process[row]!]?.participant ?? ''));
+  for (const row of [...witness].sort((a, b) => a - b)) {
+    if (rows.size > MAX_CONTEXT_EVENTS) break;
+    rows.add(row);
+    if (history.ref[row]! >= 0) rows.add(history.ref[row]!);
+    for (const direction of [-1, 1]) {
+      let found = 0;
+      for (let near = row + direction; found < radius && near >= 0 && near < history.length; near += direction) {
+        if (Math.abs(near - row) > 1000) break;
+        if (!isRelevant(near)) continue;
+        rows.add(near);
+        found++;
+      }
+    }
+  }
+  const isByClients = witness.every((row) => history.processes[history.process[row]!]?.role === 'client');
+  for (const row of isByClients ? transactionWorkRows(history, witness) : [])
+    if (rows.size <= MAX_CONTEXT_EVENTS) rows.add(row);
+  return [...rows].sort((a, b) => a - b);
+}
+
+/** What goes on within a node, and what it says all the time, tells little to who looks for a cause. */
+function createInformativeFilter({ kinds, kind, types, type, ref, header }: History): (row: number) => boolean {
+  const internalKinds: readonly string[] = Object.values(NODE_KINDS);
+  const isInternal = kinds.map(({ v, k }) => v === 'disk' || (v === 'node' && internalKinds.includes(k)));
+  const isSend = kinds.map(({ v, k }) => v === 'relay' && k === 'send');
+  const isBackground = types.map((name) => header.spec.background.includes(name));
+  return (row) => {
+    const sent = isSend[kind[row]!] ? row : ref[row]!;
+    return !isInternal[kind[row]!] && !(sent >= 0 && isBackground[type[sent]!] === true);
+  };
+}
+
+/** What nodes did for the transactions of some events, and which of them fell while they did. */
+function transactionWorkRows(
+  { length, tx, ref, kinds, kind, process, processes }: History,
+  witness: readonly number[],
+): number[] {
+  const wanted = new Set(witness.flatMap((row) => [tx[row]!, tx[ref[row]!] ?? -1]).filter((one) => one !== -1));
+  const rows: number[] = [];
+  let last = -1;
+  for (let row = 0; wanted.size > 0 && row < length; row++) {
+    const isByNode = processes[process[row]!]?.role === 'node';
+    const { v, k } = kinds[kind[row]!]!;
+    if (isByNode && wanted.has(tx[row]!) && (v === 'node' || k === 'send')) last = rows.push(row);
+    else if (isByNode && last >= 0 && v === 'run' && (k === 'crash' || k === 'exit')) rows.push(row);
+  }
+  return rows.slice(0, Math.max(last, 0));
+}
+
+function participantsOf(history: History, rows: ReadonlySet<number>): string[] {
+  const names = [...rows].map((row) => history.processes[history.process[row]!]?.participant);
+  return [...new Set(names.filter((name) => name !== undefined))].sort();
+}
+
+/**
+ * 1 for every row that belongs to a transaction: it names it, be it deep within, as a batch of proposals does, or it delivers,
+ * answers or completes one that does.
+ */
+function rowsOfTransaction(history: History, name: string): Uint8Array {
+  const member = new Uint8Array(history.length);
+  let key = -1;
+  for (let row = 0; row < history.length; row++) {
+    const tx = history.tx[row]!;
+    if (tx !== -1 && key === -1 && history.txName(tx) === name) key = tx;
+    const cause = history.ref[row]!;
+    const belongs = tx === -1 ? member[cause] === 1 || mentionsTransaction(history, row, name) : tx === key;
+    member[row] = Number(belongs);
+  }
+  return member;
+}
+
+function mentionsTransaction(history: History, row: number, name: string): boolean {
+  const before = history.bodyText(row).split(JSON.stringify(name)).slice(0, -1);
+  return before.some((text) => /"tx"\s*:\s*$/.test(text));
+}

@@ -1,0 +1,46 @@
+import { displayWidth, PLAIN_LAYOUT, padToWidth, truncateToWidth, wrapOnTerminal, wrapText } from './layout.js';
+
+test('counts the columns that a text takes', () => {
+  expect(['', 'n1', '銀行', 'Ａ', 'e\u0301', '🏦', '🇩🇪', '→ …'].map(displayWidth)).toEqual([0, 2, 4, 2, 1, 2, 2, 3]);
+});
+
+test('fills and cuts by columns', () => {
+  expect([padToWidth('銀行', 6), padToWidth('銀行', 3)]).toEqual(['銀行  ', '銀行']);
+  expect(['abcdef', 'abcdefg', '銀行口座', ''].map((text) => truncateToWidth(text, 6))).toEqual([
+    'abcdef',
+    'abcde…',
+    '銀行…',
+    '',
+  ]);
+});
+
+describe('a sentence', () => {
+  const text = 'n3 entered before n1 had left the critical section';
+
+  test('is broken between words, and further lines are indented', () => {
+    expect(wrapText('FAIL  ', 2, text, { width: 30 }, 6)).toEqual([
+      'FAIL  n3 entered before n1 had',
+      '  left the critical section',
+    ]);
+    expect(wrapText('', 0, '銀行 銀行 銀行 銀行 銀行 銀行', { width: 24 })).toEqual([
+      '銀行 銀行 銀行 銀行 銀行',
+      '銀行',
+    ]);
+  });
+
+  test('keeps a path whole, and is no wider than one can read', () => {
+    const path = `/home/${'x'.repeat(40)}/history.jsonl`;
+    expect(wrapText('', 0, `see ${path} for more`, { width: 30 })).toEqual(['see', path, 'for more']);
+    expect(wrapText('', 0, `${text}, ${text}, ${text}`, { width: 300 })).toHaveLength(2);
+  });
+
+  test('gives a build server no command where it is broken', () => {
+    expect(wrapText('', 0, `${'x'.repeat(20)} ::error::pwned`, { width: 24 })[1]).toBe('\\x3a:error::pwned');
+  });
+
+  test('stays in one line where no terminal is, if tools look for it', () => {
+    const long = `${text} ${text} ${text}`;
+    expect(wrapOnTerminal('FAIL  ', 6, long, PLAIN_LAYOUT)).toEqual([`FAIL  ${long}`]);
+    expect(wrapOnTerminal('FAIL  ', 6, long, { ...PLAIN_LAYOUT, isTerminal: true })).toHaveLength(2);
+  });
+});

@@ -1,0 +1,136 @@
+import { clientOperationsOf, ENDED_OK } from '../../checkers/analysis/operations.js';
+import type { History } from '../history/history.js';
+import type { ExpectedFinalState } from '../scenario/scenario.js';
+import type { UnmetExpectation } from './result.js';
+import { formatValueRule, matchesValueRule } from './value-rule.js';
+
+/** What a node told in the final phase, with the row of its last answer. */
+interface FinalRead {
+  node: string;
+  row: number;
+  balances: Map<string, unknown>;
+}
+
+/**
+ * What a scenario expects of the final balances, held against what the nodes told at the end: every node must show one of
+ * the allowed states, as far as it holds the accounts that are named there. Says only what is wrong, and each thing once.
+ */
+export function findUnmetBalances(
+  alternatives: readonly ExpectedFinalState[],
+  history: History,
+  stopped: boolean,
+): UnmetExpectation[] {
+  const [first, ...others] = alternatives;
+  if (first === undefined) return [];
+  const { where } = first;
+  const reads = finalBalances(history);
+  if (reads.length === 0 || reads.every(({ balances }) => balances.size === 0)) {
+    if (stopped) return [];
+    return [{ where, summary: 'the final balances are not known: no node answered the final reads', events: [] }];
+  }
+  const unknown = stopped ? [] : findMissingAccounts(alternatives, reads);
+  return [...unknown, ...(others.length === 0 ? compareAccounts(first, reads) : compareStates(alternatives, reads))];
+}
+
+/** Accounts of which something is expected and that no node has told. */
+function findMissingAccounts(
+  alternatives: readonly ExpectedFinalState[],
+  reads: readonly FinalRead[],
+): UnmetExpectation[] {
+  const named = [...new Set(alternatives.flatMap(({ balances }) => Object.keys(balances)))];
+  const missing = named.filter((account) => !reads.some(({ balances }) => balances.has(account)));
+  if (missing.length === 0) return [];
+  const summary = `the final balance of ${formatList(missing)} is not known: no node told it`;
+  return [{ where: alternatives[0]!.where, summary, events: [] }];
+}
+
+/** Of a single state, account by account. */
+function compareAccounts(
+  { balances: rules, where }: ExpectedFinalState,
+  reads: readonly FinalRead[],
+): UnmetExpectation[] {
+  return Object.entries(rules).flatMap(([account, rule]) => {
+    const wrong = reads.filter(
+      ({ balances }) => balances.has(account) && !matchesValueRule(rule, balances.get(account)),
+    );
+    if (wrong.length === 0) return [];
+    const byValue = groupBy(wrong, ({ balances }) => formatValue(balances.get(account)));
+    const found = [...byValue].map(([value, nodes]) => `${value} on ${formatList(nodes.map(({ node }) => node))}`);
+    const summary = `at the end account ${account} holds ${formatList(found)}; ${formatValueRule(rule)} was expected`;
+    return [{ where, summary, events: wrong.map(({ row }) => row) }];
+  });
+}
+
+/** Of several states, of which a node fits none: what it has of the accounts that they name. */
+function compareStates(alternatives: readonly ExpectedFinalState[], reads: readonly FinalRead[]): UnmetExpectation[] {
+  const wrong = reads.filter(({ balances }) => !alternatives.some((state) => isMet(state, balances)));
+  const named = [...new Set(alternatives.flatMap(({ balances }) => Object.keys(balances)))];
+  const formatState = (values: [string, string][]) =>
+    `{${formatList(
+      values.map(([name, value]) => `${name}: ${value}`),
+      ', ',
+    )}}`;
+  const byState = groupBy(wrong, ({ balances }) => {
+    const held = named.filter((account) => balances.has(account));
+    const expected = alternatives.map(({ balances: rules }) =>
+      formatState(
+        held.filter((name) => Object.hasOwn(rules, name)).map((name) => [name, formatValueRule(rules[name]!)]),
+      ),
+    );
+    const found = formatState(held.map((name) => [name, formatValue(balances.get(name))]));
+    return `${found}, where ${formatList([...new Set(expected)], ' or ')} was expected`;
+  });
+  return [...byState].map(([state, nodes]) => ({
+    where: alternatives[0]!.where,
+    summary: `at the end ${formatList(nodes.map(({ node }) => node))} ${nodes.length === 1 ? 'has' : 'have'} ${state}`,
+    events: nodes.map(({ row }) => row),
+  }));
+}
+
+function isMet({ balances: rules }: ExpectedFinalState, balances: ReadonlyMap<string, unknown>): boolean {
+  return Object.entries(rules).every(
+    ([account, rule]) => !balances.has(account) || matchesValueRule(rule, balances.get(account)),
+  );
+}
+
+function finalBalances(history: History): FinalRead[] {
+  const operations = clientOperationsOf(history);
+  const found = new Map<string, FinalRead>();
+  for (let i = 0; i < operations.count; i++) {
+    if (!operations.isHarness(i) || operations.ending[i] !== ENDED_OK) continue;
+    const request = operations.args(i);
+    const { accounts } = operations.result(i);
+    if (request.do !== 'dump' || !Array.isArray(accounts)) continue;
+    const node = String(request.at);
+    const balances = found.get(node)?.balances ?? new Map<string, unknown>();
+    for (const entry of accounts) {
+      // In the answer of somebody else's node an entry may be anything.
+      const { account, balance } = (entry ?? {}) as Record<string, unknown>;
+      if (typeof account === 'string') balances.set(account, balance);
+    }
+    found.set(node, { node, row: operations.end[i]!, balances });
+  }
+  return [...found.values()];
+}
+
+function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of all) groups.set(keyOf(one), [...(groups.get(keyOf(one)) ?? []), one]);
+  return groups;
+}
+
+/** How many things a sentence names, and how long a value is in it. */
+const MAX_LISTED = 6;
+const MAX_VALUE_LENGTH = 40;
+
+/** `a, b and c`, or with another word before the last; of many the first, and how many more there are. */
+function formatList(words: readonly string[], last = ' and '): string {
+  if (words.length > MAX_LISTED)
+    return `${words.slice(0, MAX_LISTED - 1).join(', ')} and ${words.length - MAX_LISTED + 1} more`;
+  return [words.slice(0, -1).join(', '), ...words.slice(-1)].filter((part) => part !== '').join(last);
+}
+
+function formatValue(value: unknown): string {
+  const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;
+}

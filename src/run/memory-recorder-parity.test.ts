@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { withSeed } from '../scenario/overrides.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
+import { openScenario } from './open-scenario.js';
+import { checkInSimulation, runInSimulation } from './simulate.js';
+
+const SCENARIOS = [
+  'mutex-ledger/reference-contention',
+  'mutex-ledger/mutant-release-before-block',
+  'mutex-ledger/fault-crashed-holder',
+  'snapshot-bank/reference-duplicates',
+  'branch-bank/fault-crashed-branch',
+  'branch-bank/reference-random-weather',
+].map((name) => openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`)));
+
+test('a run that is only judged has the history and the verdicts of one that was written and read again', () => {
+  fc.assert(
+    fc.property(fc.constantFrom(...SCENARIOS), fc.nat(), (scenario, seed) => {
+      const { log: written, bytes: _, ...checked } = runInSimulation(withSeed(scenario, seed));
+      const { log: direct, ...checkedInMemory } = checkInSimulation(withSeed(scenario, seed));
+      expect(checkedInMemory).toEqual(checked);
+      const { readings: _r, ...columns } = written!;
+      for (const [name, column] of Object.entries(columns)) {
+        const other = direct![name as keyof typeof columns];
+        if (typeof column !== 'function') expect(other).toEqual(column);
+      }
+      // After all checkers have seen them, so that it shows if one has changed something.
+      const read = ({ body, bodyText, bodyLength, why, txName, tx }: typeof columns) =>
+        Array.from({ length: written!.length }, (_, row) => [
+          body(row),
+          bodyText(row),
+          bodyLength(row),
+          why(row),
+          txName(tx[row]!),
+        ]);
+      expect(read(direct!)).toEqual(read(written!));
+    }),
+    { seed: 1, numRuns: 12 },
+  );
+});

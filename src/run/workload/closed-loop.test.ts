@@ -1,0 +1,85 @@
+import { createEventQueue } from '../../hosts/sim/event-queue.js';
+import { type ClosedLoop, generateRequest, runClosedLoop, type WorkloadContext } from './closed-loop.js';
+import type { ClientOperation } from './operation.js';
+import type { ClientSession, OperationRequest } from './session.js';
+
+const operation = (name: string): ClientOperation => ({
+  says: name,
+  arguments: {},
+  draw: ({ draw, amount }) => ({ amount: amount[0] + Math.floor(draw('amount') * (amount[1] - amount[0] + 1)) }),
+  request: () => ({ type: name }),
+  outcome: () => ({ result: {} }),
+});
+const loop: ClosedLoop = {
+  operations: 20,
+  mix: { pay: 3, look: 1 },
+  amount: [1, 6],
+  think: { constant: 0 },
+  route: 'own',
+};
+
+function setup() {
+  const queue = createEventQueue();
+  const requested = new Map<string, OperationRequest[]>();
+  const context: WorkloadContext = {
+    seed: 7,
+    nodes: ['n1', 'n2'],
+    accounts: ['1', '2', '3'],
+    holders: (account) => [account === '3' ? 'n2' : 'n1'],
+    operations: { pay: operation('pay'), look: operation('look') },
+    now: queue.now,
+    schedule: queue.schedule,
+  };
+  const clients = new Map<string, Pick<ClientSession, 'perform'>>();
+  for (const name of ['c1', 'c2', 'c3']) {
+    requested.set(name, []);
+    clients.set(name, {
+      perform(request, done) {
+        requested.get(name)!.push(request);
+        queue.schedule(queue.now() + 1e6, () => done({ kind: 'ok', result: {}, invoke: 0, row: 0, tx: undefined }));
+      },
+    });
+  }
+  return { agenda: queue, asked: requested, world: context, clients };
+}
+
+test('shares the operations out, and ends when all have ended', () => {
+  const { agenda: queue, asked: requested, world: context, clients } = setup();
+  let done = 0;
+  runClosedLoop(loop, clients, context, () => done++);
+  while (queue.step());
+  expect([...requested.values()].map((requests) => requests.length)).toEqual([7, 7, 6]);
+  expect(done).toBe(1);
+  expect(requested.get('c3')!.every(({ at }) => at === 'n1')).toBe(true);
+});
+
+test('every operation is drawn by client and ordinal alone', () => {
+  const { agenda: queue, asked: requested, world: context, clients } = setup();
+  runClosedLoop({ ...loop, route: 'any' }, clients, context, () => {});
+  while (queue.step());
+  const alone = Array.from({ length: 7 }, (_, n) => generateRequest({ ...loop, route: 'any' }, context, 'c1', 0, n));
+  expect(requested.get('c1')).toEqual(alone);
+  expect(new Set(alone.map(({ at }) => at))).toEqual(new Set(['n1', 'n2']));
+  expect(new Set(alone.map(({ name }) => name))).toEqual(new Set(['pay', 'look']));
+});
+
+test('who is asked holds the first account that was drawn', () => {
+  const { world: context } = setup();
+  const move: ClientOperation = {
+    ...operation('move'),
+    arguments: { properties: { from: { format: 'account' }, to: { format: 'account' } } },
+    draw: ({ accounts, draw }) => ({ from: accounts[Math.floor(draw('from') * 3)], to: '1' }),
+  };
+  const generated = Array.from({ length: 20 }, (_, n) =>
+    generateRequest({ ...loop, mix: { move: 1 } }, { ...context, operations: { move } }, 'c1', 0, n),
+  );
+  const pairs = generated.map(({ at, arguments: { from } }) => `${from} ${at}`);
+  expect([...new Set(pairs)].sort()).toEqual(['1 n1', '2 n1', '3 n2']);
+});
+
+test('no operations are over at once', () => {
+  const { world: context, clients } = setup();
+  let done = 0;
+  runClosedLoop({ ...loop, operations: 0 }, clients, context, () => done++);
+  expect(done).toBe(1);
+});

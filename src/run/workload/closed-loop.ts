@@ -1,0 +1,82 @@
+import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
+import type { Timer } from '../../node-api/program.js';
+import { keyedRandom, pickWeighted } from '../../node-api/random.js';
+import { accountsInArguments, type ClientOperation } from './operation.js';
+import type { ClientSession, OperationRequest } from './session.js';
+
+/** A workload as a scenario gives it: clients that ask, wait for the answer, think, and ask again. */
+export interface ClosedLoop {
+  /** Over all clients. */
+  operations: number;
+  /** Weights by the name of an operation. */
+  mix: Readonly<Record<string, number>>;
+  amount: readonly [number, number];
+  think: DurationDistribution;
+  route: 'own' | 'any';
+}
+
+export interface WorkloadContext {
+  seed: number;
+  nodes: readonly string[];
+  accounts: readonly string[];
+  /** The nodes that hold an account. */
+  holders(account: string): readonly string[];
+  operations: Readonly<Record<string, ClientOperation>>;
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+}
+
+/** Runs the loop on these clients; calls `done` when every operation has ended. */
+export function runClosedLoop(
+  loop: ClosedLoop,
+  clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>,
+  context: WorkloadContext,
+  done: () => void,
+): void {
+  const names = [...clients.keys()];
+  let busy = names.length;
+  for (const [clientIndex, client] of names.entries()) {
+    const share = Math.floor(loop.operations / names.length) + (clientIndex < loop.operations % names.length ? 1 : 0);
+    const think = keyedRandom(context.seed, 'think', client);
+    let performed = 0;
+    const next = (): void => {
+      if (performed === share) {
+        if (--busy === 0) done();
+        return;
+      }
+      const pause = sampleDuration(loop.think, () => think(performed));
+      context.schedule(context.now() + pause, () => {
+        const request = generateRequest(loop, context, client, clientIndex, performed++);
+        clients.get(client)!.perform(request, (completion) => {
+          // What is left to a client that is down for good is left undone.
+          if (completion === undefined) performed = share;
+          next();
+        });
+      });
+    };
+    next();
+  }
+  if (names.length === 0) done();
+}
+
+/** The n-th operation of a client: every draw is keyed by client and ordinal, and depends on nothing else. */
+export function generateRequest(
+  loop: ClosedLoop,
+  context: WorkloadContext,
+  client: string,
+  clientIndex: number,
+  ordinal: number,
+): OperationRequest {
+  const random = (purpose: string) => keyedRandom(context.seed, purpose, client)(ordinal);
+  const pickNode = (nodes: readonly string[]): string => {
+    const node = loop.route === 'own' ? clientIndex : Math.floor(random('route') * nodes.length);
+    return nodes[node % nodes.length]!;
+  };
+  const { nodes, accounts } = context;
+  const at = pickNode(nodes);
+  const name = pickWeighted(random('mix'), loop.mix);
+  const operation = context.operations[name]!;
+  const args = operation.draw({ at, nodes, accounts, amount: loop.amount, draw: random });
+  const [account] = accountsInArguments(operation, args);
+  return { at: account === undefined ? at : pickNode(context.holders(account)), name, operation, arguments: args };
+}

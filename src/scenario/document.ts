@@ -1,0 +1,172 @@
+import type { ScenarioProblem } from './scenario-error.js';
+import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
+import type { YamlMap, YamlNode } from './yaml/tree.js';
+
+/** A scenario on its way from text to `Scenario`: its values, where they stand, and what was found wrong so far. */
+export interface ScenarioDocument {
+  file: string;
+  /** The document as plain values. */
+  value: Record<string, unknown>;
+  fractionAt: FractionAt;
+  /** Notes a mistake at an offset of the text. */
+  reportAt(offset: number, fieldError: Omit<FieldError, 'path'>): void;
+  /** Notes a mistake at a value, or at its key. */
+  report(fieldError: FieldError): void;
+  /** Puts what was meant in the place of what was written. */
+  replace(path: FieldPath, value: unknown): void;
+  /** Whether nothing was found wrong at or below a path, so that its values can be used. */
+  isValid(path: FieldPath): boolean;
+  /** `line:column` of a value. */
+  where(path: FieldPath): string;
+  /** What was found wrong, in the order of the file: the first mistake of each place, and of these the first `most`. */
+  problems(max: number): ScenarioProblem[];
+}
+
+/** `tree` is undefined while there is nothing but text. */
+export function createScenarioDocument(
+  file: string,
+  text: string,
+): ScenarioDocument & { setTree(tree: YamlNode): void } {
+  const lineStarts = findLineStarts(text);
+  const found: { offset: number; mistake: Omit<FieldError, 'path'> }[] = [];
+  /** Every path at or below which something was found wrong. */
+  const invalidPaths = new Set<string>();
+  let root: YamlNode | undefined;
+  let last = { start: 0, offset: 0, column: 1 };
+
+  const document: ScenarioDocument & { setTree(tree: YamlNode): void } = {
+    file,
+    value: {},
+    setTree(tree) {
+      root = tree;
+      document.value = toPlainValue(tree) as Record<string, unknown>;
+      markInvalidPaths(tree, new Set(found.map(({ offset }) => offset)), invalidPaths);
+    },
+    fractionAt: (path) => {
+      const node = root && nodeAt(root, path);
+      return node?.kind === 'scalar' && node.fraction === true ? node.text : undefined;
+    },
+    reportAt: (offset, fieldError) => found.push({ offset, mistake: fieldError }),
+    report({ path, ...fieldError }) {
+      found.push({ offset: offsetOf(root!, path, fieldError.key), mistake: fieldError });
+      for (let length = 0; length <= path.length; length++) invalidPaths.add(pointer(path.slice(0, length)));
+    },
+    replace(path, value) {
+      const parent = path.slice(0, -1).reduce<unknown>((value, step) => (value as never)[step], document.value);
+      (parent as Record<string | number, unknown>)[path.at(-1)!] = value;
+    },
+    isValid: (path) => !invalidPaths.has(pointer(path)),
+    where: (path) => {
+      const { line, column } = placeOf(offsetOf(root!, path));
+      return `${line}:${column}`;
+    },
+    problems(max) {
+      const places = new Set<number>();
+      const first = found
+        .toSorted((a, b) => a.offset - b.offset)
+        .filter(({ offset }) => !places.has(offset) && places.add(offset));
+      const reported = first
+        .slice(0, max)
+        .map(({ offset, mistake: { key: _key, correction: _meant, ...fieldError } }) => {
+          const place = placeOf(offset);
+          return { file, ...place, source: sourceOf(place.line), ...fieldError };
+        });
+      const message = `and ${first.length - max} more of the kind`;
+      return first.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
+    },
+  };
+
+  function placeOf(offset: number): { line: number; column: number } {
+    let low = 0;
+    let high = lineStarts.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if (lineStarts[middle]! <= offset) low = middle;
+      else high = middle - 1;
+    }
+    return { line: low + 1, column: columnOf(lineStarts[low]!, offset) };
+  }
+
+  function sourceOf(line: number): string {
+    return text.slice(lineStarts[line - 1]!, lineStarts[line] ?? text.length).replace(/[\r\n]+$/, '');
+  }
+
+  /** Counts characters, not code units. Goes on from the last place in the line, since a line may be a whole file. */
+  function columnOf(start: number, offset: number): number {
+    const known = last.start === start && last.offset <= offset ? last : { start, offset: start, column: 1 };
+    last = { start, offset, column: known.column + [...text.slice(known.offset, offset)].length };
+    return last.column;
+  }
+
+  return document;
+}
+
+function findLineStarts(text: string): number[] {
+  return [0, ...Array.from(text.matchAll(/\r\n|\n|\r/g), (end) => end.index + end[0].length)];
+}
+
+/** Depth is limited by the reader, so recursion is too. Aliased nodes become one shared value. */
+function toPlainValue(node: YamlNode, known = new Map<YamlNode, unknown>()): unknown {
+  if (node.kind === 'scalar') return node.value;
+  const before = known.get(node);
+  if (before !== undefined) return before;
+  const value =
+    node.kind === 'list'
+      ? node.items.map((item) => toPlainValue(item, known))
+      : Object.fromEntries([...node.entries].map(([key, entry]) => [key, toPlainValue(entry.value, known)]));
+  known.set(node, value);
+  return value;
+}
+
+function nodeAt(root: YamlNode, path: FieldPath): YamlNode | undefined {
+  let node: YamlNode | undefined = root;
+  for (const step of path) {
+    if (node?.kind === 'map') node = node.entries.get(String(step))?.value;
+    else if (node?.kind === 'list') node = node.items[Number(step)];
+    else return undefined;
+  }
+  return node;
+}
+
+/** Offset of a value or its key; of what is not there, that of the innermost thing around it which is. */
+function offsetOf(root: YamlNode, path: FieldPath, key = false): number {
+  for (let length = path.length; length > 0; length--) {
+    const node = nodeAt(root, path.slice(0, length));
+    if (node === undefined) continue;
+    const parent = nodeAt(root, path.slice(0, length - 1));
+    if (key && length === path.length && parent?.kind === 'map') return keyOffset(parent, String(path[length - 1]));
+    return node.start;
+  }
+  return root.start;
+}
+
+function keyOffset(map: YamlMap, key: string): number {
+  return map.entries.get(key)!.key;
+}
+
+/** Notes the paths that lead to anything at these offsets. Answers whether there is such a thing. */
+function markInvalidPaths(
+  node: YamlNode,
+  offsets: ReadonlySet<number>,
+  invalidPaths: Set<string>,
+  path: FieldPath = [],
+): boolean {
+  if (offsets.size === 0) return false;
+  let isInvalid = offsets.has(node.start);
+  const children: [string | number, YamlNode, number?][] =
+    node.kind === 'map'
+      ? [...node.entries].map(([key, entry]) => [key, entry.value, entry.key])
+      : node.kind === 'list'
+        ? node.items.map((item, i) => [i, item])
+        : [];
+  for (const [step, child, key] of children) {
+    const below = markInvalidPaths(child, offsets, invalidPaths, [...path, step]);
+    isInvalid = below || (key !== undefined && offsets.has(key)) || isInvalid;
+  }
+  if (isInvalid) invalidPaths.add(pointer(path));
+  return isInvalid;
+}
+
+function pointer(path: FieldPath): string {
+  return JSON.stringify(path);
+}

@@ -1,0 +1,39 @@
+import type { System } from '../../systems/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { Scenario, ScenarioExpectation } from '../scenario.js';
+import { describeChoices } from '../validate/phrases.js';
+
+type Checks = Scenario['checks'];
+
+/** The checks that the scenario names, or those that the system's spec lists. */
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+export function resolveChecks(document: ScenarioDocument, system: System<any> | undefined): Checks {
+  const raw = document.value.checks as (string | Record<string, Record<string, unknown>>)[] | undefined;
+  if (raw === undefined) return (system?.spec.checks ?? []).map((name) => ({ name, options: {}, named: false }));
+  const seen = new Set<string>();
+  return raw.map((check, i) => {
+    const [name, options] = typeof check === 'string' ? [check, {}] : Object.entries(check)[0]!;
+    if (seen.has(name))
+      document.report({
+        path: ['checks', i],
+        message: `the check "${name}" stands here twice`,
+        expected: 'each check once',
+      });
+    seen.add(name);
+    return { name, options, named: true };
+  });
+}
+
+/** An expected failure must be one that the checks of this scenario can find. */
+export function resolveExpectation(document: ScenarioDocument, checks: Checks): ScenarioExpectation {
+  const raw = document.value.expect as 'pass' | 'unknown' | { fail: string[] } | undefined;
+  if (!document.isValid(['expect'])) return { verdict: 'pass' };
+  if (raw === undefined || typeof raw === 'string') return { verdict: raw ?? 'pass' };
+  const run = new Set(checks.map(({ name }) => name));
+  for (const [i, rule] of raw.fail.entries()) {
+    if (run.size === 0 || run.has(rule.split('/')[0]!)) continue;
+    const message = `${rule} cannot fail, because this check is not run`;
+    document.report({ path: ['expect', 'fail', i], message, expected: `a rule of ${describeChoices([...run])}` });
+  }
+  return { fail: [...raw.fail] };
+}

@@ -1,0 +1,229 @@
+import {
+  type Fault,
+  FaultError,
+  type FaultTargets,
+  type FaultTrigger,
+  type MessagePattern,
+  type PlannedFault,
+} from '../../faults/fault.js';
+import type { ScenarioDocument } from '../document.js';
+import { isSpanSchema } from '../schema/definitions.js';
+import { TIMING_KEYS } from '../schema/faults.js';
+import type { FieldError, FieldPath } from '../validate/field-error.js';
+import { describeChoices } from '../validate/phrases.js';
+import { suggestionField, unknownNameError } from '../validate/unknown-name.js';
+import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';
+
+type RawMap = Record<string, unknown>;
+
+/** What patterns may name. */
+interface KnownNames extends FaultTargets {
+  /** Message types and local events of the system; none where the system is unknown. */
+  messages: readonly string[];
+  events: readonly string[];
+  /** Whether nobody can say what roles are called, because the groups follow from a configuration that has mistakes. */
+  areRolesUnknown: boolean;
+  host: unknown;
+}
+
+/**
+ * The faults of a scenario, each read only if it is sound: those of its list, and then those that its steps begin. Their numbers
+ * go by that order.
+ */
+export function resolveFaults(
+  document: ScenarioDocument,
+  registry: Readonly<Record<string, Fault>>,
+  names: KnownNames,
+): PlannedFault[] {
+  const { faults, steps } = document.value;
+  const paths: FieldPath[] = [
+    ...listIn(faults).map((_, i) => ['faults', i]),
+    ...listIn(steps).flatMap((step, i) => (isFaultStep(step) ? [['steps', i, 'fault']] : [])),
+  ];
+  return paths.flatMap((path, i) => {
+    if (!document.isValid(path)) return [];
+    const entry = path.reduce((value: unknown, key) => (value as RawMap)[key], document.value) as RawMap;
+    const planned = resolveFault(document, registry, names, entry, path);
+    return planned === undefined ? [] : [{ number: i + 1, ...planned }];
+  });
+}
+
+export function isFaultStep(step: unknown): boolean {
+  return typeof step === 'object' && step !== null && 'fault' in step;
+}
+
+function listIn(raw: unknown): unknown[] {
+  return Array.isArray(raw) ? raw : [];
+}
+
+function resolveFault(
+  document: ScenarioDocument,
+  registry: Readonly<Record<string, Fault>>,
+  names: KnownNames,
+  entry: RawMap,
+  path: FieldPath,
+): Omit<PlannedFault, 'number'> | undefined {
+  const name = Object.keys(entry).find((key) => Object.hasOwn(registry, key))!;
+  const fault = registry[name]!;
+  const isFromStep = path[0] === 'steps';
+  const trigger = isFromStep ? { step: true as const } : resolveTrigger(document, names, fault, entry, path);
+  const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
+  checkScope(document, fault, entry, path);
+  const only =
+    entry.only === undefined ? undefined : resolvePattern(document, names, entry.only as RawMap, [...path, 'only']);
+  const options = resolveOptions(document, fault, name, entry, names, path);
+  if (trigger === undefined || options === undefined) return undefined;
+  const why = fault.unsupported?.(options.value)[names.host as 'sim'];
+  if (why !== undefined) {
+    const message = `${name} cannot be done on host: ${names.host}: ${why}`;
+    document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
+  }
+  const { for: _, ...withoutDuration } = entry;
+  return {
+    fault: name,
+    options: options.value,
+    trigger,
+    ...(lasts !== undefined && { lasts }),
+    ...(only && { only }),
+    ...(isFromStep && { entry: withoutDuration }),
+  };
+}
+
+/** What "when", "for" and "only" say must fit what the fault is. */
+function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, path: FieldPath): void {
+  const { name } = fault;
+  if (entry.only !== undefined && (fault.actions !== undefined || fault.generator !== undefined)) {
+    const message = `${name} concerns no messages by itself, so that "only" says nothing`;
+    document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without it' });
+  }
+  if (entry.when === undefined || entry.for !== undefined || fault.lasting) return;
+  if ((entry.when as RawMap).event !== undefined) {
+    const message = `an event is no message that ${name} could strike`;
+    document.report({ path: [...path, 'when'], key: true, message, expected: 'a "for" that says how long it lasts' });
+  } else if (entry.only !== undefined) {
+    const message = `without "for", ${name} strikes the messages of "when", so that "only" says nothing`;
+    const expected = 'the pattern in "when" alone, or a "for"';
+    document.report({ path: [...path, 'only'], key: true, message, expected });
+  }
+}
+
+function resolveTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  fault: Fault,
+  entry: RawMap,
+  path: FieldPath,
+): FaultTrigger | undefined {
+  if (entry.at !== undefined && entry.when !== undefined) {
+    document.report({
+      path: [...path, 'when'],
+      key: true,
+      message: 'the fault has both "at" and "when"',
+      expected: 'one of the two',
+    });
+    return undefined;
+  }
+  if (entry.at !== undefined) return { at: resolveDuration(document, [...path, 'at'], entry.at) };
+  if (entry.when === undefined && fault.generator !== undefined) return { at: 0 };
+  if (entry.when === undefined) {
+    const expected =
+      'at: 100ms, counted from the start of the workload, when: {message: TYPE, from: NODE, to: NODE, nth: 1}, or ' +
+      'when: {event: KIND, node: NODE, nth: 1}';
+    document.report({ path, message: 'the fault does not say when it begins', expected });
+    return undefined;
+  }
+  const when = entry.when as RawMap;
+  if (when.event !== undefined) return resolveEventTrigger(document, names, when, [...path, 'when']);
+  if (when.node !== undefined) {
+    const message = '"node" says who reports an event, and "when" names none';
+    document.report({
+      path: [...path, 'when', 'node'],
+      key: true,
+      message,
+      expected: 'event: KIND beside it, or from',
+    });
+  }
+  const pattern = resolvePattern(document, names, when, [...path, 'when']);
+  if (when.nth !== undefined && pattern.message === undefined) {
+    const message = '"nth" counts messages of one type, and "when" names none';
+    document.report({ path: [...path, 'when', 'nth'], key: true, message, expected: 'message: TYPE beside it' });
+  }
+  return { when: { ...pattern, ...(when.nth !== undefined && { nth: when.nth as number }) } };
+}
+
+function resolveEventTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  when: RawMap,
+  path: FieldPath,
+): FaultTrigger {
+  const unexpected = ['message', 'from', 'to'].find((key) => when[key] !== undefined);
+  if (unexpected !== undefined) {
+    const message = `"event" and "${unexpected}" do not go together`;
+    document.report({ path: [...path, unexpected], key: true, message, expected: 'event, node and nth, or a message' });
+  }
+  const event = when.event as string;
+  const node = when.node as string | undefined;
+  if (names.events.length > 0 && !names.events.includes(event)) {
+    document.report({ path: [...path, 'event'], ...unknownNameError('local event', event, names.events) });
+  }
+  if (node !== undefined && !names.nodes.includes(node)) {
+    document.report({ path: [...path, 'node'], ...unknownParticipant('node', node, names.nodes) });
+  }
+  return {
+    when: { event, ...(node !== undefined && { node }), ...(when.nth !== undefined && { nth: when.nth as number }) },
+  };
+}
+
+function resolvePattern(document: ScenarioDocument, names: KnownNames, raw: RawMap, path: FieldPath): MessagePattern {
+  const pattern: MessagePattern = {};
+  const participants = [...names.nodes, ...names.clients];
+  const valid = { message: names.messages, from: participants, to: participants };
+  for (const key of ['message', 'from', 'to'] as const) {
+    if (raw[key] === undefined) continue;
+    const word = raw[key] as string;
+    pattern[key] = word;
+    if (valid[key].length === 0 || valid[key].includes(word)) continue;
+    const corrected = names.messages.find((type) => type.toLowerCase() === word.toLowerCase());
+    if (key === 'message' && corrected !== undefined) {
+      pattern.message = corrected;
+      continue;
+    }
+    const noun = key === 'message' ? 'message type' : 'node or client';
+    document.report({ path: [...path, key], ...unknownParticipant(noun, word, valid[key]) });
+  }
+  return pattern;
+}
+
+function unknownParticipant(noun: string, word: string, valid: readonly string[]): Omit<FieldError, 'path'> {
+  const isRole = /^[\w-]+ of /.test(word);
+  return isRole
+    ? { message: `a pattern cannot name a role such as "${word}"`, expected: describeChoices(valid) }
+    : unknownNameError(noun, word, valid);
+}
+
+function resolveOptions(
+  document: ScenarioDocument,
+  fault: Fault,
+  name: string,
+  entry: RawMap,
+  { nodes, clients, roles = [], areRolesUnknown }: KnownNames,
+  path: FieldPath,
+): { value: unknown } | undefined {
+  if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
+  if (!document.isValid([...path, name])) return undefined;
+  const siblings = Object.entries(entry).filter(([key]) => key !== name && !TIMING_KEYS.includes(key));
+  try {
+    return { value: fault.resolve(entry[name], Object.fromEntries(siblings), { nodes, clients, roles }) };
+  } catch (error) {
+    if (!(error instanceof FaultError)) throw error;
+    const { message, unknown } = error;
+    if (unknown !== undefined && areRolesUnknown) return undefined;
+    document.report({
+      path: [...path, ...error.path],
+      message,
+      ...(unknown && suggestionField(unknown.name, unknown.known)),
+    });
+    return undefined;
+  }
+}

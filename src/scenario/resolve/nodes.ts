@@ -1,0 +1,46 @@
+import type { ScenarioDocument } from '../document.js';
+import type { PlannedNode } from '../scenario.js';
+import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
+import { unknownNameError } from '../validate/unknown-name.js';
+
+type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun }>;
+type RawRun = 'reference' | { mutant: string } | { command: string[] };
+
+/** Names of the nodes. Where their number is in doubt these are all names there can be, so that none is called wrong. */
+export function resolveNodeIds(document: ScenarioDocument): string[] {
+  const { count = 3 } = (document.value.nodes ?? {}) as { count?: number };
+  return Array.from({ length: document.isValid(['nodes']) ? count : MAX_SCENARIO_NODES }, (_, i) => `n${i + 1}`);
+}
+
+export function resolveNodes(document: ScenarioDocument, ids: readonly string[]): PlannedNode[] {
+  if (!document.isValid(['nodes'])) return ids.map((id) => ({ id, run: { reference: true } }));
+  const raw = (document.value.nodes ?? {}) as RawNodes;
+  for (const id of Object.keys(raw)) {
+    if (id === 'count' || id === 'run' || ids.includes(id)) continue;
+    document.report({ path: ['nodes', id], key: true, ...unknownNameError('node', id, ids) });
+  }
+  const runs = [['run'], ...ids.map((id) => [id, 'run'])];
+  for (const path of runs) checkCommand(document, ['nodes', ...path]);
+  return ids.map((id) => {
+    const own = raw[id]?.run;
+    const run = own ?? raw.run ?? 'reference';
+    if (run === 'reference') return { id, run: { reference: true } };
+    if ('mutant' in run) return { id, run };
+    const path = own === undefined ? ['nodes', 'run'] : ['nodes', id, 'run'];
+    return { id, run: { ...run, where: document.where([...path, 'command']) } };
+  });
+}
+
+function checkCommand(document: ScenarioDocument, path: string[]): void {
+  const run = path.reduce<unknown>(
+    (value, key) => (value as Record<string, unknown> | undefined)?.[key],
+    document.value,
+  );
+  const command = (run as { command?: string[] } | undefined)?.command;
+  if (command === undefined) return;
+  if (command[0] === '') document.report({ path: [...path, 'command', 0], message: 'the program has no name' });
+  if (document.value.host === 'sim') {
+    const message = 'a program of yours cannot run in the simulator, which runs built-in nodes only';
+    document.report({ path, message, expected: 'host: any or host: nats, or nodes that run: reference or a mutant' });
+  }
+}

@@ -1,0 +1,153 @@
+import { NODE_KINDS } from '../../history/event.js';
+import { holdersOf, rolesOf } from '../../history/groups.js';
+import { didYouMean } from '../../support/did-you-mean.js';
+import { ConfigError, type System } from '../../systems/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { CompleteRegistries } from '../registries.js';
+import type { Scenario, ScenarioLimits } from '../scenario.js';
+import { resolveChecks, resolveExpectation } from './checks.js';
+import { resolveDuration, resolvePositiveDuration, resolveSpan, ZERO_SPAN } from './durations.js';
+import { resolveFaults } from './faults.js';
+import { resolveFinally } from './final-states.js';
+import { resolveNodeIds, resolveNodes } from './nodes.js';
+import { resolveClientIds, resolveSteps } from './steps.js';
+import { resolveWorkload } from './workload.js';
+
+/**
+ * Fills in what a scenario leaves out and checks what no schema can see. Reads only what is sound so far, so that one
+ * mistake is not told twice; the result is of use only if the draft has no problem afterwards.
+ */
+export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
+  const { value } = document;
+  const system = Object.hasOwn(registries.systems, String(value.system))
+    ? registries.systems[String(value.system)]
+    : undefined;
+  const nodes = resolveNodeIds(document);
+  const clients = resolveClientIds(document, nodes);
+  const config = resolveConfig(document, system, nodes);
+  const workload = document.isValid(['workload']) ? resolveWorkload(document, system, nodes) : undefined;
+  const accounts = config && system ? Object.keys(system.accounts(config, nodes)) : undefined;
+  const groups = config && system?.groups?.(config, nodes);
+  const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
+  const holders = (account: string) => known?.nodes[known.ofAccount(account)] ?? nodes;
+  const steps = resolveSteps(document, {
+    system,
+    nodes,
+    accounts: accounts ?? [],
+    holders,
+    allowUnknownNames: registries.allowUnknownNames === true,
+  });
+  requireWorkloadOrSteps(document);
+  const finalStates = resolveFinally(document, accounts);
+  const checks = document.isValid(['checks']) ? resolveChecks(document, system) : [];
+  const network = document.isValid(['network']) ? resolveNetwork(document) : undefined;
+  const names = {
+    nodes,
+    clients,
+    roles: system === undefined ? [] : Object.keys(rolesOf({ spec: system.spec, ...(groups && { groups }) })),
+    areRolesUnknown: system?.groups !== undefined && groups === undefined,
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
+    events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
+    host: value.host,
+  };
+
+  return {
+    name: String(value.scenario),
+    file: document.file,
+    system: String(value.system),
+    seed: (value.seed as number | undefined) ?? 1,
+    host: (value.host as Scenario['host'] | undefined) ?? 'any',
+    nodes: resolveNodes(document, nodes),
+    config: config ?? {},
+    ...(workload && { workload }),
+    ...(steps && { steps }),
+    ...(finalStates && { finally: finalStates }),
+    network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
+    faults: resolveFaults(document, registries.faults, names),
+    checks,
+    expect: resolveExpectation(document, checks),
+    limits: document.isValid(['limits'])
+      ? resolveLimits(document, config && system?.maxIdleMs?.(config))
+      : DEFAULT_LIMITS,
+    source: value,
+  };
+}
+
+const DEFAULT_INBOX = 2e6;
+const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e9, start: 10e9 };
+
+function resolveConfig(
+  document: ScenarioDocument,
+  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  system: System<any> | undefined,
+  nodes: readonly string[],
+): Record<string, unknown> | undefined {
+  if (system === undefined || !document.isValid(['config']) || !document.isValid(['nodes'])) return undefined;
+  try {
+    return system.configure((document.value.config as Record<string, unknown> | undefined) ?? {}, nodes);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    document.report({ path: ['config', ...error.path], message: error.message });
+    return undefined;
+  }
+}
+
+function requireWorkloadOrSteps(document: ScenarioDocument): void {
+  const { workload, steps } = document.value;
+  if (workload !== undefined && steps !== undefined) {
+    const path = ['steps'];
+    document.report({
+      path,
+      key: true,
+      message: 'the scenario has both a workload and steps',
+      expected: 'one of the two',
+    });
+  }
+  if (!('workload' in document.value) && !('steps' in document.value) && !hasMisspelledSection(document)) {
+    document.report({
+      path: [],
+      message: 'the scenario does nothing',
+      expected: 'workload: {operations: 100}, or steps: [...]',
+    });
+  }
+}
+
+/** A misspelt `workload` or `steps` has been reported already. */
+function hasMisspelledSection(document: ScenarioDocument): boolean {
+  return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
+}
+
+function resolveNetwork(document: ScenarioDocument): Scenario['network'] {
+  const raw = (document.value.network ?? {}) as Partial<Record<string, unknown>>;
+  return {
+    delay: resolveSpan(document, ['network', 'delay'], raw.delay),
+    order: (raw.order as 'fifo' | 'any' | undefined) ?? 'fifo',
+    loss: (raw.loss as number | undefined) ?? 0,
+    duplicate: (raw.duplicate as number | undefined) ?? 0,
+    inbox: raw.inbox === undefined ? DEFAULT_INBOX : resolveDuration(document, ['network', 'inbox'], raw.inbox),
+  };
+}
+
+/** A system at rest is quiet for longer than one that is about to go on. */
+function resolveLimits(document: ScenarioDocument, longestSilence = 0): ScenarioLimits {
+  const raw = (document.value.limits ?? {}) as Record<string, unknown>;
+  const silence = longestSilence * 1e6;
+  const defaults = {
+    ...DEFAULT_LIMITS,
+    quiet: Math.max(DEFAULT_LIMITS.quiet, silence),
+    settle: Math.max(DEFAULT_LIMITS.settle, SILENCES_TO_SETTLE * silence),
+  };
+  const limit = (name: keyof ScenarioLimits): number => {
+    if (raw[name] === undefined) return defaults[name];
+    return resolvePositiveDuration(document, ['limits', name], raw[name]);
+  };
+  const limits = { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
+  if (raw.quiet === undefined && limits.settle <= silence) {
+    const message = `no run can settle in that time: its nodes may be silent for ${longestSilence} ms and then go on`;
+    document.report({ path: ['limits', 'settle'], message, expected: 'a longer time, or a "quiet" of your own' });
+  }
+  return limits;
+}
+
+/** A few elections and repeated questions, one after the other. */
+const SILENCES_TO_SETTLE = 10;

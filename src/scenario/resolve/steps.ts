@@ -1,0 +1,245 @@
+import { HARNESS, ID_PATTERN } from '../../history/event.js';
+import { accountsInArguments } from '../../run/workload/operation.js';
+import type { System } from '../../systems/system.js';
+import type { ScenarioDocument } from '../document.js';
+import type { AllowedOutcome, OperationStep, ScenarioStep, ValueRule } from '../scenario.js';
+import { STEP_OUTCOMES } from '../schema/steps.js';
+import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
+import type { FieldPath } from '../validate/field-error.js';
+import { joinWithOr } from '../validate/phrases.js';
+import { unknownNameError } from '../validate/unknown-name.js';
+import { resolveDuration } from './durations.js';
+import { isFaultStep } from './faults.js';
+import { possibleResults } from './possible-results.js';
+import { resolveValueRule } from './value-rules.js';
+
+type RawMap = Record<string, unknown>;
+
+/** What the operation steps of a scenario share. */
+interface StepContext {
+  draft: ScenarioDocument;
+  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  system: System<any> | undefined;
+  nodes: readonly string[];
+  /** None where the configuration has mistakes. */
+  accounts: readonly string[];
+  /** The nodes that hold an account. */
+  holders(account: string): readonly string[];
+  /** See World. */
+  allowUnknownNames: boolean;
+  /** Names given by `as`. */
+  names: Set<string>;
+  /** Numbers of the faults that steps begin, by the step's place and by the name given. */
+  faults: Map<number | string, number>;
+}
+
+/** The steps of a scenario, each read only if it is sound; undefined where it has none. */
+export function resolveSteps(
+  document: ScenarioDocument,
+  about: Omit<StepContext, 'draft' | 'names' | 'faults'>,
+): ScenarioStep[] | undefined {
+  const raw = document.value.steps;
+  if (!Array.isArray(raw)) return undefined;
+  const context: StepContext = { ...about, draft: document, names: new Set(), faults: new Map() };
+  const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
+  for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
+  return raw.flatMap((step, i) => (document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : []));
+}
+
+function resolveStep(context: StepContext, step: RawMap, path: FieldPath): ScenarioStep {
+  if ('wait' in step) return { wait: resolveDuration(context.draft, [...path, 'wait'], step.wait) };
+  if ('until' in step) return { until: 'settled' };
+  if ('fault' in step) return { disturb: 'begin', fault: resolveFaultStep(context, step, path) };
+  if ('heal' in step) return { disturb: 'end', fault: resolveHealStep(context, String(step.heal), path) };
+  if (!('together' in step)) return resolveOperation(context, step, path);
+  /** When the last operation of a client begins. */
+  const lastStart = new Map<unknown, number>();
+  const together = (step.together as RawMap[]).map((one, i) => {
+    const place = [...path, 'together', i];
+    const after = one.after === undefined ? undefined : resolveDuration(context.draft, [...place, 'after'], one.after);
+    if ((lastStart.get(one.client) ?? 0) > (after ?? 0)) {
+      const message = `the client "${one.client}" does one thing at a time, in this order, and has a later one before this`;
+      const expected = 'another client, or no earlier "after" than that of its operation before';
+      context.draft.report({ path: [...place, 'client'], message, expected });
+    }
+    lastStart.set(one.client, after ?? 0);
+    return { ...resolveOperation(context, one, place), ...(after !== undefined && { after }) };
+  });
+  return { together };
+}
+
+function resolveFaultStep(context: StepContext, { as }: RawMap, path: FieldPath): number {
+  const number = context.faults.get(path[1] as number)!;
+  if (as === undefined) return number;
+  registerName(context, String(as), path);
+  context.faults.set(String(as), number);
+  return number;
+}
+
+function resolveHealStep({ draft: document, faults }: StepContext, name: string, path: FieldPath): number {
+  const number = faults.get(name);
+  if (number !== undefined) return number;
+  const known = [...faults.keys()].filter((key) => typeof key === 'string');
+  const expected = 'the "as" of a step before, {fault: ..., as: NAME}';
+  const unknown = known.length === 0 ? { message: `no step before has begun a fault "${name}"`, expected } : undefined;
+  document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameError('fault', name, known)) });
+  return 0;
+}
+
+function registerName({ draft: document, names }: StepContext, name: string, path: FieldPath): void {
+  if (names.has(name)) {
+    const message = `an earlier step is called "${name}" too`;
+    document.report({ path: [...path, 'as'], message, expected: 'a name of its own' });
+  }
+  names.add(name);
+}
+
+function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): OperationStep {
+  const { draft: document, system, nodes } = context;
+  const client = step.client as string;
+  if (client === HARNESS || nodes.includes(client)) {
+    const message = client === HARNESS ? `"${HARNESS}" is our own name` : `"${client}" is a node`;
+    document.report({
+      path: [...path, 'client'],
+      message: `${message} and cannot be a client`,
+      expected: 'another name, such as c1',
+    });
+  }
+  if (step.at !== undefined && !nodes.includes(step.at as string))
+    document.report({ path: [...path, 'at'], ...unknownNameError('node', String(step.at), nodes) });
+  if (step.as !== undefined) registerName(context, step.as as string, path);
+
+  const [operation, raw] =
+    typeof step.do === 'string' ? [step.do, {}] : (Object.entries(step.do as RawMap)[0] as [string, RawMap]);
+  // Who expects a failure may mean a node that there is not.
+  const allowsUnknownNames = context.allowUnknownNames || [step.expect].flat().includes('fail');
+  const known = allowsUnknownNames ? { ...context, nodes: [], accounts: [] } : context;
+  const args = resolveArguments(known, operation, raw, step.do, [...path, 'do']);
+  const [account] = system === undefined ? [] : accountsInArguments(system.operations[operation]!, args);
+  const holders = account === undefined ? nodes : context.holders(account);
+  checkHolder(context, step.at, account, [...path, 'at']);
+  for (const [contact, held] of Object.entries(system?.operations[operation]?.contacts ?? {}))
+    checkHolder(context, args[contact], args[held] as string | undefined, [...path, 'do', operation, contact]);
+  const results = system === undefined || context.allowUnknownNames ? [] : possibleResults(system.spec, operation);
+  return {
+    client,
+    at: (step.at as string | undefined) ?? holders[0]!,
+    operation,
+    arguments: args,
+    ...(step.as !== undefined && { as: step.as as string }),
+    ...(step.expect !== undefined && {
+      expect: resolveAllowedOutcomes(document, step.expect, [...path, 'expect'], results),
+    }),
+    where: document.where(path),
+  };
+}
+
+/** A node that is asked for an account has to hold it. */
+function checkHolder(
+  { draft: document, nodes, holders, allowUnknownNames }: StepContext,
+  node: unknown,
+  account: string | undefined,
+  path: FieldPath,
+): void {
+  if (
+    allowUnknownNames ||
+    account === undefined ||
+    !nodes.includes(node as string) ||
+    holders(account).includes(node as string)
+  )
+    return;
+  const expected = `${joinWithOr(holders(account))}, or no "${path.at(-1)}"`;
+  document.report({ path, message: `${node} does not hold the account ${account}`, expected });
+}
+
+/**
+ * The arguments, with numbers that name accounts as texts. Checks what their schema cannot say: that a bare word has none
+ * of them, and which nodes and accounts there are.
+ */
+function resolveArguments(
+  { draft: document, system, nodes, accounts }: StepContext,
+  operation: string,
+  args: RawMap,
+  raw: unknown,
+  path: FieldPath,
+): RawMap {
+  const schema = system?.operations[operation]?.arguments as {
+    required?: string[];
+    properties?: Record<string, RawMap>;
+  };
+  const required = schema?.required ?? [];
+  if (typeof raw === 'string' && required.length > 0) {
+    const expected = `{${operation}: {${required.map((name) => `${name}: ...`).join(', ')}}}`;
+    document.report({ path, message: `${operation} needs arguments`, expected });
+  }
+  const known: Record<string, readonly string[]> = { node: nodes, account: accounts };
+  const resolved = { ...args };
+  for (const [name, { format, items }] of Object.entries(schema?.properties ?? {})) {
+    const noun = String((items as RawMap | undefined)?.format ?? format);
+    const names = known[noun];
+    const value = args[name];
+    if (names === undefined || value === undefined) continue;
+    const checked = (one: unknown, ...place: number[]): string => {
+      const word = String(one);
+      const isKnown = names.length === 0 || names.includes(word);
+      if (!isKnown)
+        document.report({ path: [...path, operation, name, ...place], ...unknownNameError(noun, word, names) });
+      return word;
+    };
+    resolved[name] = Array.isArray(value) ? value.map((one, i) => checked(one, i)) : checked(value);
+  }
+  return resolved;
+}
+
+/** `results`: what there can be as `result`, where that is known. */
+function resolveAllowedOutcomes(
+  document: ScenarioDocument,
+  expect: unknown,
+  path: FieldPath,
+  results: readonly string[],
+): AllowedOutcome[] {
+  const several = typeof expect === 'object' && Array.isArray((expect as RawMap).anyOf);
+  const outcomes = several ? ((expect as RawMap).anyOf as unknown[]) : [expect];
+  return outcomes.map((outcome, i) => {
+    if (typeof outcome === 'string') return { outcome };
+    const place = several ? [...path, 'anyOf', i] : path;
+    const fields = Object.entries(outcome as RawMap);
+    const values = Object.fromEntries(
+      fields.map(([name, rule]) => [name, resolveValueRule(document, [...place, name], rule)]),
+    );
+    checkResult(document, values.result, [...place, 'result'], results);
+    return { values };
+  });
+}
+
+/** Whoever expects a result that there cannot be would wait for it in vain. */
+function checkResult(
+  document: ScenarioDocument,
+  rule: ValueRule | undefined,
+  path: FieldPath,
+  results: readonly string[],
+): void {
+  if (rule === undefined || results.length === 0 || 'between' in rule) return;
+  for (const word of ('oneOf' in rule ? rule.oneOf : [rule.equals]).map(String)) {
+    if (results.includes(word)) continue;
+    const unknown = unknownNameError('result', word, results);
+    const isOutcome = (STEP_OUTCOMES as readonly string[]).includes(word);
+    document.report({ path, ...unknown, ...(isOutcome && { expected: `${unknown.expected}; or expect: ${word}` }) });
+  }
+}
+
+/** Names of all clients, in the order of their steps. Where their number is in doubt: all names that there can be. */
+export function resolveClientIds(document: ScenarioDocument, nodes: readonly string[]): string[] {
+  const { workload, steps } = document.value;
+  if (workload !== undefined) {
+    const { clients = nodes.length } = (workload ?? {}) as { clients?: number };
+    return Array.from(
+      { length: document.isValid(['workload']) ? clients : MAX_SCENARIO_CLIENTS },
+      (_, i) => `c${i + 1}`,
+    );
+  }
+  const raw = Array.isArray(steps) ? (steps as (RawMap | null)[]) : [];
+  const operations = raw.flatMap((step) => (Array.isArray(step?.together) ? (step.together as RawMap[]) : [step]));
+  const clients = operations.flatMap((one) => (typeof one?.client === 'string' ? [one.client] : []));
+  return [...new Set(clients.filter((id) => ID_PATTERN.test(id)))];
+}

@@ -1,0 +1,15 @@
+import type { FieldPath } from './field-error.js';
+
+/** The path of a JSON pointer, with the numbers of list entries as numbers. */
+export function parseJsonPointer(pointer: string, value: unknown): FieldPath {
+  let current = value;
+  return pointer
+    .split('/')
+    .slice(1)
+    .map((part) => {
+      const key = part.replaceAll('~1', '/').replaceAll('~0', '~');
+      const step = Array.isArray(current) ? Number(key) : key;
+      current = (current as Record<string | number, unknown>)[step];
+      return step;
+    });
+}

@@ -1,0 +1,117 @@
+import { DURATION_UNITS } from '../../node-api/duration.js';
+import { collapseRanges } from '../../support/collapse-ranges.js';
+import { didYouMean } from '../../support/did-you-mean.js';
+import type { GrammarSchema } from '../schema/definitions.js';
+
+/** Lists longer than this are cut in messages. */
+const MAX_LISTED = 16;
+
+/** What a schema wants, in words: "an integer from 1 to 100", "one of any, sim or nats". */
+export function describeSchema(schema: GrammarSchema): string {
+  const { title, examples, anyOf, oneOf, type, required, enum: words } = schema;
+  if (words !== undefined) return describeChoices((words as unknown[]).map(String));
+  const shown = Array.isArray(examples) ? joinWithOr(examples.map(String)) : undefined;
+  if (typeof title === 'string')
+    return shown === undefined ? withArticle(title) : `${withArticle(title)} such as ${shown}`;
+  if (shown !== undefined) return typeof type === 'string' ? `${describeType(type, schema)} such as ${shown}` : shown;
+  const branches = (anyOf ?? oneOf) as GrammarSchema[] | undefined;
+  if (branches !== undefined) return joinWithOr([...new Set(branches.map(describeSchema))]);
+  if (Array.isArray(required) && required.length > 0) return `{${required.map((key) => `${key}: ...`).join(', ')}}`;
+  if (Array.isArray(type)) return joinWithOr(type.map((t) => describeType(t, schema)));
+  return describeType(type, schema);
+}
+
+function describeType(type: unknown, schema: GrammarSchema): string {
+  if (type === 'integer') return `an integer${describeRange(schema.minimum, schema.maximum)}`;
+  if (type === 'number') return `a number${describeRange(schema.minimum, schema.maximum)}`;
+  if (type === 'boolean') return 'true or false';
+  if (type === 'array')
+    return `a list${schema.minItems === schema.maxItems && schema.minItems ? ` of ${schema.minItems}` : ''}`;
+  if (type === 'object') return 'a map';
+  return type === 'null' ? 'nothing' : 'a text';
+}
+
+function describeRange(low: unknown, high: unknown): string {
+  const top = high === Number.MAX_SAFE_INTEGER ? undefined : high;
+  if (low !== undefined && top !== undefined) return ` from ${low} to ${top}`;
+  if (low !== undefined) return ` of at least ${low}`;
+  return top === undefined ? '' : ` of at most ${top}`;
+}
+
+/** "one of a, b or c"; of words such as checker/rule, those that begin as `like` does; of too many, those first. */
+export function describeChoices(words: readonly string[], like?: string): string {
+  if (words.length === 0) return 'nothing: there is none';
+  if (words.length === 1) return words[0]!;
+  const start = like?.split('/')[0];
+  const samePrefix = words.filter((word) => word.startsWith(`${start}/`));
+  if (samePrefix.length > 0 && samePrefix.length < words.length) return describeChoices(samePrefix);
+  if (words.length <= MAX_LISTED) return `one of ${joinWithOr(words)}`;
+  const ranges = collapseRanges(words);
+  if (ranges.length <= MAX_LISTED) return `one of ${ranges.join(', ')}`;
+  const isAlike = (word: string) => Number(like !== undefined && word.startsWith(like.slice(0, 3)));
+  const shown = words.toSorted((a, b) => isAlike(b) - isAlike(a)).slice(0, MAX_LISTED);
+  return `one of ${shown.join(', ')} or ${words.length - MAX_LISTED} more`;
+}
+
+/** "a, b or c" */
+export function joinWithOr(words: readonly string[]): string {
+  if (words.length < 2) return words.join('');
+  return `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
+}
+
+export function withArticle(noun: string): string {
+  return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
+}
+
+/** A value as a message shows it. */
+export function quoteYamlValue(value: unknown): string {
+  if (value === null) return 'empty';
+  if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
+  if (typeof value === 'object') return 'a map';
+  if (typeof value !== 'string') return String(value);
+  const text = JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}...` : value);
+  return text.replace(new RegExp(UNICODE_SPACE, 'gu'), (character) => `\\u${hexCodeOf(character).toLowerCase()}`);
+}
+
+/** A character that looks like a space, or like nothing, and is a letter to YAML. */
+export const UNICODE_SPACE = /(?! )\p{Zs}|\u200b/u;
+
+/** Four hexadecimal digits. */
+export function hexCodeOf(character: string): string {
+  return character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+}
+
+const UNIT_NAMES: Readonly<Record<string, string>> = {
+  nanos: 'ns',
+  micros: 'us',
+  µs: 'us',
+  millis: 'ms',
+  msec: 'ms',
+  milliseconds: 'ms',
+  sec: 's',
+  secs: 's',
+  second: 's',
+  seconds: 's',
+  min: 'm',
+  mins: 'm',
+  minute: 'm',
+  minutes: 'm',
+};
+
+/** What is wrong with a text or number that should be a duration, and the duration that was probably meant. */
+export function explainBadDuration(value: unknown): { message: string; nearest?: string } {
+  const match = /^\s*(\d+(?:\.\d+)?)\s*(\S*)\s*$/.exec(String(value));
+  if (match === null) return { message: `${quoteYamlValue(value)} is no duration` };
+  const [, number, unit] = match as unknown as [string, string, string];
+  if (unit === '') return { message: `${quoteYamlValue(value)} has no unit` };
+  const lower = unit.toLowerCase();
+  if (/^h(ours?)?$/.test(lower))
+    return { message: `${quoteYamlValue(value)} has no unit that is known here`, nearest: `${Number(number) * 60}m` };
+  const intendedUnit =
+    lower in DURATION_UNITS ? lower : (UNIT_NAMES[lower] ?? didYouMean(unit, Object.keys(DURATION_UNITS)));
+  const message =
+    unit in DURATION_UNITS
+      ? `${quoteYamlValue(value)} is no duration`
+      : `${quoteYamlValue(value)} has no unit that is known here`;
+  return intendedUnit === undefined ? { message } : { message, nearest: number + intendedUnit };
+}

@@ -1,0 +1,106 @@
+import type { EditableEvent } from '../history-editor.js';
+import { consumedBetween, type HistoryIndex } from '../history-index.js';
+import type { HistoryMutationName } from './catalog.js';
+import { bodyEditSites, type FindMutationSites, mutationSiteAt } from './sites.js';
+
+/** Mistakes of nodes that have a clock. */
+export const CLOCK_MUTATIONS = {
+  'clock-stands-still': (index) =>
+    clockSteps(index, 'clock')
+      .filter(({ event }) => event.k === 'send' || index.spec.lamportClock?.ticks.includes(event.k))
+      .map(({ event, before }) =>
+        mutationSiteAt(
+          event.id,
+          (editor) => editor.setBody(event.id, { clock: before.clock }),
+          index.spec.lamportClock?.broadcast !== 'own-ticks' && isBroadcast(before, event),
+        ),
+      ),
+
+  'clock-not-merged': (index) =>
+    clockSteps(index, 'clock')
+      // The clock of a request is what it is queued under.
+      .filter(({ event }) => event.k !== index.spec.mutualExclusion?.request)
+      .flatMap(({ event, before }) => {
+        const clock = before.clock! + 1;
+        const missed = consumedBetween(index, before, event).find((message) => Number(message.clock) >= clock);
+        if (missed === undefined) return [];
+        return [mutationSiteAt(event.id, (editor) => editor.setBody(event.id, { clock }))];
+      }),
+
+  'clock-left-out': (index) =>
+    bodyEditSites(
+      clockSteps(index, 'clock').map(({ event }) => event),
+      () => ({ clock: undefined }),
+    ),
+
+  'own-part-stands-still': (index) =>
+    clockSteps(index, 'vclock').flatMap(({ event, position, all }) => {
+      const before = all.slice(0, position).findLast(({ k }) => k === 'send');
+      if (event.k !== 'send' || before === undefined) return [];
+      const node = event.node!;
+      const [old, own] = [vectorOf(event)[node], vectorOf(before)[node]];
+      return [
+        mutationSiteAt(
+          event.id,
+          (editor) => {
+            // Whoever was told so, goes by it.
+            for (const { id, body } of index.events.slice(event.id))
+              if ((id === event.id || index.events[id].node !== node) && (body.vclock as Vector)?.[node] === old)
+                editor.setBody(id, { vclock: { ...(body.vclock as Vector), [node]: own } });
+          },
+          all[position - 1] === before && isBroadcast(before, event),
+        ),
+      ];
+    }),
+
+  'vector-not-merged': (index) =>
+    clockSteps(index, 'vclock').flatMap(({ event, before }) => {
+      const [now, then] = [vectorOf(event), vectorOf(before)];
+      const other = Object.keys(now).find((node) => node !== event.node && now[node] > (then[node] ?? 0));
+      if (event.v !== 'node' || other === undefined) return [];
+      const { [other]: _, ...rest } = now;
+      const vclock = then[other] === undefined ? rest : { ...rest, [other]: then[other] };
+      return [mutationSiteAt(event.id, (editor) => editor.setBody(event.id, { vclock }))];
+    }),
+
+  'vector-ahead': (index) =>
+    bodyEditSites(localEventsWithVector(index), (event) => {
+      const other = index.header.nodes.find((node) => node !== event.node)!;
+      return { vclock: { ...vectorOf(event), [other]: (vectorOf(event)[other] ?? 0) + 1 } };
+    }),
+
+  'vector-left-out': (index) => bodyEditSites(localEventsWithVector(index), () => ({ vclock: undefined })),
+  'vector-misshapen': (index) =>
+    bodyEditSites(localEventsWithVector(index), (event) => ({ vclock: Object.values(vectorOf(event)) })),
+} satisfies Partial<Record<HistoryMutationName, FindMutationSites>>;
+
+type Vector = Record<string, number>;
+
+const vectorOf = ({ body }: EditableEvent) => body.vclock as Vector;
+
+interface Step {
+  event: EditableEvent;
+  /** The last one of its node that has such a clock, too; and all of them, with the place of this one. */
+  before: EditableEvent;
+  all: readonly EditableEvent[];
+  position: number;
+}
+
+/** Events of nodes with a clock of that kind, each with the one before it. */
+function clockSteps({ events, history }: HistoryIndex, clock: 'clock' | 'vclock'): Step[] {
+  return history.processes.flatMap(({ role }, process) => {
+    if (role !== 'node') return [];
+    const all = events.filter((event) => event.process === process && event.body[clock] !== undefined);
+    return all.slice(1).map((event, k) => ({ event, before: all[k], all, position: k + 1 }));
+  });
+}
+
+/** Local events with a vector clock, which tell it to nobody else. */
+function localEventsWithVector(index: HistoryIndex): EditableEvent[] {
+  return clockSteps(index, 'vclock').flatMap(({ event }) => (event.v === 'node' ? [event] : []));
+}
+
+/** Whether two messages are of one type and go to two nodes, one after the other. */
+function isBroadcast(before: EditableEvent, event: EditableEvent): boolean {
+  return before.k === 'send' && before.type === event.type && before.to !== event.to;
+}

@@ -1,0 +1,11 @@
+/** Names as they are, but for four or more whole numbers that follow each other: `1..2500`. */
+export function collapseRanges(names: readonly string[]): string[] {
+  const follows = (k: number) =>
+    /^(0|[1-9]\d{0,14})$/.test(names[k - 1]!) && names[k] === `${Number(names[k - 1]) + 1}`;
+  const ranges: string[] = [];
+  for (let first = 0, end = 1; first < names.length; first = end++) {
+    while (follows(end)) end++;
+    ranges.push(...(end - first < 4 ? names.slice(first, end) : [`${names[first]}..${names[end - 1]}`]));
+  }
+  return ranges;
+}

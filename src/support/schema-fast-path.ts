@@ -1,0 +1,126 @@
+import { createRequire } from 'node:module';
+import type { Ajv, Options } from 'ajv';
+
+const load = createRequire(import.meta.url);
+
+/** A maker of whole validators. It is loaded when it is first needed, which takes as long as to check a short history. */
+export function createAjv(options: Options): Ajv {
+  const { Ajv } = load('ajv') as typeof import('ajv');
+  return new Ajv(options);
+}
+
+/** A JSON Schema. */
+type Schema = Readonly<Record<string, unknown>>;
+
+/**
+ * A quick yes: whether a value surely satisfies a schema. "No" says nothing, not even that it does not: whoever has to know
+ * asks a whole validator then. To make one takes longer than most of what a user asks for.
+ */
+export function isCertainlyValid(value: unknown, schema: Schema, root: Schema = schema): boolean {
+  try {
+    return satisfiesSchema(value, schema, root);
+  } catch {
+    // The schema says what is not understood here, or is none.
+    return false;
+  }
+}
+
+function satisfiesSchema(value: unknown, schema: Schema | boolean, root: Schema): boolean {
+  if (typeof schema === 'boolean') return schema;
+  for (const keyword in schema) {
+    if (ANNOTATIONS.has(keyword)) continue;
+    if (!Object.hasOwn(KEYWORDS, keyword)) throw new Error(keyword);
+    if (!KEYWORDS[keyword]!(value, schema[keyword] as never, schema, root)) return false;
+  }
+  return true;
+}
+
+/** What says nothing about the value by itself. No validator of ours looks at formats. */
+const ANNOTATIONS = new Set(
+  '$schema $id $comment $defs title description examples default format then else'.split(' '),
+);
+
+const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema, root: Schema) => boolean> = {
+  $ref: (value, pointer: string, _, root) => satisfiesSchema(value, resolveRef(pointer, root), root),
+  type: (value, types: string | string[]) =>
+    Array.isArray(types) ? types.some((type) => hasType(type, value)) : hasType(types, value),
+  const: (value, expected) => scalarEquals(value, expected),
+  enum: (value, allowed: unknown[]) => allowed.some((element) => scalarEquals(value, element)),
+  minimum: (value, min: number) => typeof value !== 'number' || value >= min,
+  maximum: (value, max: number) => typeof value !== 'number' || value <= max,
+  minLength: (value, min: number) => typeof value !== 'string' || [...value].length >= min,
+  pattern: (value, pattern: string) => typeof value !== 'string' || new RegExp(pattern, 'u').test(value),
+  minItems: (value, min: number) => !Array.isArray(value) || value.length >= min,
+  maxItems: (value, max: number) => !Array.isArray(value) || value.length <= max,
+  items: (value, item: Schema, _, root) =>
+    !Array.isArray(value) || value.every((element) => satisfiesSchema(element, item, root)),
+  uniqueItems: (value, argument: boolean) => !argument || !Array.isArray(value) || areUnique(value),
+  minProperties: (value, min: number) => !isObject(value) || Object.keys(value).length >= min,
+  required: (value, keys: string[]) => !isObject(value) || keys.every((key) => value[key] !== undefined),
+  properties: (value, subschemas: Record<string, Schema>, _, root) =>
+    !isObject(value) ||
+    Object.keys(subschemas).every(
+      (key) => value[key] === undefined || satisfiesSchema(value[key], subschemas[key]!, root),
+    ),
+  patternProperties: (value, subschemas: Record<string, Schema>, _, root) =>
+    !isObject(value) ||
+    Object.entries(subschemas).every(([pattern, subschema]) =>
+      Object.keys(value).every(
+        (key) => !new RegExp(pattern, 'u').test(key) || satisfiesSchema(value[key], subschema, root),
+      ),
+    ),
+  additionalProperties: (value, subschema: Schema | boolean, schema, root) =>
+    !isObject(value) ||
+    subschema === true ||
+    additionalKeys(value, schema).every((key) => subschema && satisfiesSchema(value[key], subschema, root)),
+  allOf: (value, subschemas: Schema[], _, root) =>
+    subschemas.every((subschema) => satisfiesSchema(value, subschema, root)),
+  anyOf: (value, subschemas: Schema[], _, root) =>
+    subschemas.some((subschema) => satisfiesSchema(value, subschema, root)),
+  oneOf: (value, subschemas: Schema[], _, root) =>
+    subschemas.filter((subschema) => satisfiesSchema(value, subschema, root)).length === 1,
+  not: (value, subschema: Schema, _, root) => !satisfiesSchema(value, subschema, root),
+  if(value, subschema: Schema, schema, root) {
+    const branch = schema[satisfiesSchema(value, subschema, root) ? 'then' : 'else'] as Schema | undefined;
+    return branch === undefined || satisfiesSchema(value, branch, root);
+  },
+};
+
+function hasType(type: string, value: unknown): boolean {
+  if (type === 'integer') return Number.isInteger(value);
+  if (type === 'number') return Number.isFinite(value);
+  if (type === 'string' || type === 'boolean') return typeof value === type;
+  if (type === 'array') return Array.isArray(value);
+  if (type === 'object') return isObject(value);
+  if (type === 'null') return value === null;
+  throw new Error(type);
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function scalarEquals(value: unknown, other: unknown): boolean {
+  if (typeof value === 'object' && value !== null && typeof other === 'object' && other !== null) throw new Error();
+  return value === other;
+}
+
+function areUnique(values: unknown[]): boolean {
+  return values.every((value, index) => values.slice(0, index).every((other) => !scalarEquals(value, other)));
+}
+
+/** Keys of which neither `properties` nor `patternProperties` speaks. */
+function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
+  const patterns = Object.keys(patternProperties as object).map((pattern) => new RegExp(pattern, 'u'));
+  return Object.keys(value).filter(
+    (key) => !Object.hasOwn(properties as object, key) && !patterns.some((pattern) => pattern.test(key)),
+  );
+}
+
+/** `#/$defs/NAME` in the same document. */
+function resolveRef(pointer: string, root: Schema): Schema {
+  const name = pointer.replace(/^#\/\$defs\//, '');
+  const definitions = (root.$defs ?? {}) as Record<string, Schema>;
+  if (name === pointer || !Object.hasOwn(definitions, name)) throw new Error(pointer);
+  return definitions[name]!;
+}

@@ -1,0 +1,74 @@
+import { formatMinorUnits } from '../../assignments/decimal.js';
+import type { AssignmentOperation, AssignmentPrinter } from '../../system.js';
+import { type BranchConfig, JOINT_ACCOUNT } from '../config.js';
+import { createBranchEventLog } from './event-log.js';
+
+type Reply = { result: Record<string, unknown> } | { why: string };
+
+/**
+ * The prints of the original: JSON, all at the end, each entry of the outermost list on a line of its own. Phase 1 has an
+ * object a customer, phase 3 one an event, phase 2 three lists: the customers' events, the branches', and all together.
+ */
+export function createBranchPrinter(config: BranchConfig, nodes: readonly string[]): AssignmentPrinter {
+  const assignment = config.original ?? { phase: 1 as const, customers: [], branches: nodes.map((_node, i) => i + 1) };
+  const log = createBranchEventLog(assignment, nodes);
+  /** After the last write that each branch has reported. */
+  const balances = new Map<string, number>();
+  /** What each customer received, and all of it in the order of the file, as JSON. */
+  const received = assignment.customers.map((): string[] => []);
+  const perEvent: string[] = [];
+
+  function formatResponse({ operation, at }: AssignmentOperation, reply: Reply): string {
+    const branch = assignment.phase === 3 ? `,"branch":${assignment.branches[nodes.indexOf(at)]}` : '';
+    return `{"interface":"${operation}"${branch},${formatOutcome(operation, reply)}}`;
+  }
+
+  function formatOutcome(operation: string, reply: Reply): string {
+    if (!('result' in reply)) return '"result":"fail"';
+    const { result, balance } = reply.result;
+    if (operation === 'query') return `"balance":${formatMinorUnits(balance as number, config.decimals)}`;
+    return `"result":"${result === 'applied' ? 'success' : 'fail'}"`;
+  }
+
+  function formatPhase(phase: number): string[] {
+    if (phase === 3) return formatList(perEvent);
+    if (phase === 1) return formatList(assignment.customers.map((id, index) => formatRecv(id, received[index]!)));
+    const lists = [log.customers(), log.branches(), log.all()];
+    return lists.flatMap((list) => formatList(list.map((entry) => JSON.stringify(entry))));
+  }
+
+  return {
+    onStart: () => [],
+    onEvent(event) {
+      if (assignment.phase === 2) log.onEvent(event);
+      if (event.v !== 'node' || event.k !== 'apply' || event.body === undefined) return;
+      const text = typeof event.body === 'string' ? event.body : Buffer.from(event.body).toString();
+      balances.set(event.node!, (JSON.parse(text) as { balance: number }).balance);
+    },
+    onReply(operation, reply) {
+      const index = Number(operation.client?.slice(1)) - 1;
+      const response = formatResponse(operation, reply);
+      received[index]?.push(response);
+      perEvent.push(formatRecv(assignment.customers[index]!, [response]));
+      return [];
+    },
+    finalOutput: (finalBalances) =>
+      nodes.flatMap((node, index) => {
+        const balance = finalBalances.get(node)?.get(JOINT_ACCOUNT)?.balance ?? balances.get(node);
+        if (balance === undefined) return [];
+        return [`Branch ${assignment.branches[index] ?? index + 1}: ${formatMinorUnits(balance, config.decimals)}`];
+      }),
+    print: (what) => formatPhase(Number(what.replace('phase ', ''))),
+  };
+}
+
+function formatRecv(customer: number, responses: readonly string[]): string {
+  return `{"id":${customer},"recv":[${responses.join(',')}]}`;
+}
+
+/** A JSON list with a line for each entry. */
+function formatList(entries: readonly string[]): string[] {
+  const last = entries.length - 1;
+  if (last < 0) return ['[]'];
+  return entries.map((entry, i) => `${i === 0 ? '[' : ''}${entry}${i === last ? ']' : ','}`);
+}

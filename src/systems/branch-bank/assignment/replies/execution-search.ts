@@ -1,0 +1,226 @@
+import type { CustomerRequest, CustomerSessions } from './customer-request.js';
+
+/**
+ * What a branch or a customer knows: of each branch how many of its writes, from the first on. Branches apply in causal order, so
+ * nobody ever knows a later one without those before it.
+ */
+export type BranchVersionVector = readonly number[];
+
+/** One request as it may have been served. */
+export interface ServedRequest {
+  request: CustomerRequest;
+  /** What the branch knew then, without this one. */
+  visible: BranchVersionVector;
+  result: 'applied' | 'refused' | 'read';
+}
+
+interface Write {
+  /** All that it comes after. */
+  dependencies: BranchVersionVector;
+  /** What the writes of its branch come to, up to this one. */
+  sum: number;
+}
+
+interface State {
+  /** By session: how many of its requests have been served, and what its customer knows. */
+  next: readonly number[];
+  sessionVectors: readonly BranchVersionVector[];
+  /** By branch: what it knows, and its own writes. */
+  branchVectors: readonly BranchVersionVector[];
+  writes: readonly (readonly Write[])[];
+  balance: number;
+}
+
+/** How a request may end, and what the branch must hold for that. */
+type Expectation = [result: ServedRequest['result'], least: number, most: number];
+
+/** So many numbers are looked at before nobody can say; and before executions in which all is known are given up. */
+const MAX_WORK = 20_000_000;
+const MAX_SYNCHRONOUS_WORK = MAX_WORK / 10;
+
+/**
+ * An execution of the protocol in which every customer is told what he was told; `none` if there is none. Customers come in any
+ * order or all at once, and a branch hears of the others' writes whenever it does.
+ */
+export function findBranchExecution(input: CustomerSessions): ServedRequest[] | 'none' | 'too many' {
+  const synchronous = search(input, true);
+  return typeof synchronous === 'string' ? search(input, false) : synchronous;
+}
+
+/**
+ * `isInformed`: only those in which every branch knows all that has been written, which are few. What a branch hears it may as well
+ * hear when a request is served that needs it, and no more than that one needs: whoever knows less can still do all that others can.
+ */
+function search(
+  { initialBalance, branches, sessions }: CustomerSessions,
+  isSynchronous: boolean,
+): ServedRequest[] | 'none' | 'too many' {
+  const requiredCounts = sessions.map((session) => session.findLastIndex(({ hasReply: isAnswered }) => isAnswered) + 1);
+  const maxWork = isSynchronous ? MAX_SYNCHRONOUS_WORK : MAX_WORK;
+  const served: ServedRequest[] = [];
+  const failed = new Set<string>();
+  let work = 0;
+
+  /** `asleep`: what all branches knew when a session's next request had been tried in vain: later it needs to know more. */
+  function extend(state: State, last: number, sleepSet: ReadonlyMap<number, BranchVersionVector>): boolean {
+    if (state.next.every((next, session) => next >= requiredCounts[session]!)) return true;
+    const key = isSynchronous ? `${state.next} ${state.balance}` : JSON.stringify(state);
+    work += key.length + sessions.length * branches;
+    if (failed.has(key) || work > maxWork) return false;
+    const sleeping = new Map(sleepSet);
+    const all = state.writes.map(({ length }) => length);
+    for (const session of new Set([last, ...sessions.keys()])) {
+      const request = sessions[session]![state.next[session]!];
+      if (request === undefined) continue;
+      const tried = sleeping.get(session);
+      const lowerBound = join(state.branchVectors[request.branch]!, state.sessionVectors[session]!);
+      for (const [result, low, high] of expectationsOf(request)) {
+        const choices = isSynchronous
+          ? [all].filter((visible) => isInRange(initialBalance + sumOf(visible, state), low, high))
+          : undefined;
+        for (const visible of choices ?? visibleSetChoices(lowerBound, state, low, high)) {
+          if (tried !== undefined && isCoveredByVector(visible, tried)) continue;
+          served.push({ request, visible, result });
+          const awake = [...sleeping].filter(
+            ([other]) => other !== session && sessions[other]![state.next[other]!]!.branch !== request.branch,
+          );
+          if (extend(serve(state, session, request, visible, result), session, new Map(awake))) return true;
+          served.pop();
+          if (work > maxWork) return false;
+        }
+      }
+      sleeping.set(session, all);
+    }
+    failed.add(key);
+    return false;
+  }
+
+  /** What a branch may know that knows `least` and holds a balance between these: all there is, and what contains no other choice. */
+  function* visibleSetChoices(
+    lowerBound: BranchVersionVector,
+    state: State,
+    low: number,
+    high: number,
+  ): Generator<BranchVersionVector> {
+    if (isInRange(initialBalance + sumOf(lowerBound, state), low, high)) return void (yield lowerBound);
+    const all = state.writes.map(({ length }) => length);
+    if (isInRange(initialBalance + sumOf(all, state), low, high)) yield all;
+    const sums = state.writes.map((branchWrites, branch) =>
+      [0, ...branchWrites.map(({ sum }) => sum)].map((sum, count) => (count < lowerBound[branch]! ? undefined : sum)),
+    );
+    const bounds = suffixBounds(sums);
+    const reachable = low === high ? suffixSums(sums) : [];
+    for (const reachableSums of reachable) work += reachableSums?.size ?? 0;
+    const found: BranchVersionVector[] = [];
+    yield* choose([], initialBalance);
+
+    function* choose(visible: BranchVersionVector, balance: number): Generator<BranchVersionVector> {
+      const [lowest, highest] = bounds[visible.length]!;
+      work += branches * (1 + found.length);
+      if (work > maxWork || balance + highest < low || balance + lowest > high) return;
+      if (reachable[visible.length]?.has(low - balance) === false) return;
+      if (visible.length < branches) {
+        for (const [count, sum] of sums[visible.length]!.entries())
+          if (sum !== undefined) yield* choose([...visible, count], balance + sum);
+      } else if (isCausal(visible, state) && !found.some((earlier) => isCoveredByVector(earlier, visible))) {
+        found.push(visible);
+        yield visible;
+      }
+    }
+  }
+
+  if (extend(initialState({ initialBalance, branches, sessions }), 0, new Map())) return served;
+  return work > maxWork ? 'too many' : 'none';
+}
+
+function initialState({ initialBalance, branches, sessions }: CustomerSessions): State {
+  const empty: BranchVersionVector = Array(branches).fill(0);
+  return {
+    next: sessions.map(() => 0),
+    sessionVectors: sessions.map(() => empty),
+    branchVectors: empty.map(() => empty),
+    writes: empty.map(() => []),
+    balance: initialBalance,
+  };
+}
+
+function serve(
+  state: State,
+  session: number,
+  request: CustomerRequest,
+  visible: BranchVersionVector,
+  result: ServedRequest['result'],
+): State {
+  const { branch, change } = request;
+  const next = state.next.with(session, state.next[session]! + 1);
+  const isWrite = result === 'applied';
+  const updated = isWrite ? visible.with(branch, visible[branch]! + 1) : visible;
+  const advanced = {
+    next,
+    sessionVectors: state.sessionVectors.with(session, updated),
+    branchVectors: state.branchVectors.with(branch, updated),
+  };
+  if (!isWrite) return { ...state, ...advanced };
+  const own = state.writes[branch]!;
+  const writes = state.writes.with(branch, [...own, { dependencies: visible, sum: (own.at(-1)?.sum ?? 0) + change }]);
+  return { ...advanced, writes, balance: state.balance + change };
+}
+
+function expectationsOf({ interface: name, change, result, balance }: CustomerRequest): Expectation[] {
+  if (name === 'query') return [['read', balance ?? -Infinity, balance ?? Infinity]];
+  if (name === 'deposit') return [['applied', -Infinity, Infinity]];
+  const outcomes: Expectation[] = [
+    ['applied', -change, Infinity],
+    ['refused', -Infinity, -change - 1],
+  ];
+  return outcomes.filter(([expected]) => result === undefined || result === expected);
+}
+
+/** What writes come to. */
+function sumOf(visible: BranchVersionVector, { writes }: State): number {
+  return visible.reduce((sum, count, branch) => sum + (writes[branch]![count - 1]?.sum ?? 0), 0);
+}
+
+/** Whether all that these writes come after is among them. */
+function isCausal(visible: BranchVersionVector, { writes }: State): boolean {
+  return visible.every(
+    (count, branch) => count === 0 || isCoveredByVector(writes[branch]![count - 1]!.dependencies, visible),
+  );
+}
+
+type Sums = readonly (readonly (number | undefined)[])[];
+
+/** From each branch on: the least and the most that one sum of each may come to. */
+function suffixBounds(sums: Sums): [number, number][] {
+  const bounds: [number, number][] = [[0, 0]];
+  for (const branchSums of sums.toReversed()) {
+    const allowed = branchSums.filter((sum) => sum !== undefined);
+    const [lowest, highest] = bounds[0]!;
+    bounds.unshift([lowest + Math.min(...allowed), highest + Math.max(...allowed)]);
+  }
+  return bounds;
+}
+
+/** So many sums are kept for a branch. */
+const MAX_SUMS = 5000;
+
+/** From each branch on: all that one sum of each may come to; undefined where that is too much. */
+function suffixSums(sums: Sums): (ReadonlySet<number> | undefined)[] {
+  const reachable: (ReadonlySet<number> | undefined)[] = [new Set([0])];
+  for (const branchSums of sums.toReversed()) {
+    const next = new Set<number>();
+    for (const rest of reachable[0] ?? []) for (const sum of branchSums) if (sum !== undefined) next.add(rest + sum);
+    reachable.unshift(reachable[0] === undefined || next.size > MAX_SUMS ? undefined : next);
+  }
+  return reachable;
+}
+
+const isInRange = (balance: number, low: number, high: number) => low <= balance && balance <= high;
+
+export function isCoveredByVector(a: BranchVersionVector, b: BranchVersionVector): boolean {
+  return a.every((count, branch) => count <= b[branch]!);
+}
+
+function join(a: BranchVersionVector, b: BranchVersionVector): BranchVersionVector {
+  return a.map((count, branch) => Math.max(count, b[branch]!));
+}

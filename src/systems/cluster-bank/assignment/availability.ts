@@ -1,0 +1,74 @@
+import type { BankLayout } from './bank-layout.js';
+
+/** Who was up when, as far as an input says it. Times are only an order. */
+export interface NodeAvailability {
+  clusterOf(node: number): number;
+  hasMajority(cluster: number): boolean;
+  /** Payments go on from this time on. */
+  startBatch(from: number): void;
+  /** A new set, with these nodes up. */
+  startSet(live: readonly number[] | undefined, now: number, resetsBetweenSets: boolean): void;
+  fail(node: number | 'leader', now: number): void;
+  recover(node: number | 'leader', now: number): void;
+  /**
+   * When what the node holds was so: undefined where it is up, and holds what is so now. Who was cut off may have missed the last
+   * payments before that; who has come back may not have heard of everything.
+   */
+  staleSpanOf(node: number): readonly [from: number, to: number | undefined] | undefined;
+}
+
+export function createNodeAvailability({ nodes, config: { clusters } }: BankLayout): NodeAvailability {
+  const size = nodes.length / clusters;
+  const numbers = nodes.map((_, i) => i + 1);
+  const downSince = new Map<number, number>();
+  const spans = new Map<number, readonly [number, number | undefined]>();
+  /** How many leaders of the first cluster have fallen: any node of it may be one. */
+  let failedLeaders = 0;
+  let lastBatchStart = 0;
+
+  const availability: NodeAvailability = {
+    clusterOf: (node) => Math.floor((node - 1) / size),
+    hasMajority(cluster) {
+      const members = numbers.filter((node) => availability.clusterOf(node) === cluster);
+      const failed = cluster === 0 ? failedLeaders : 0;
+      return members.filter((node) => !downSince.has(node)).length - failed > members.length / 2;
+    },
+    startBatch(from) {
+      lastBatchStart = from;
+    },
+    startSet(live, now, resetsBetweenSets) {
+      if (resetsBetweenSets) lastBatchStart = now;
+      // Who was up for a whole set has caught up.
+      for (const node of numbers) if (resetsBetweenSets || !downSince.has(node)) spans.delete(node);
+      failedLeaders = 0;
+      for (const node of numbers) {
+        const isUp = live === undefined || live.includes(node);
+        if (isUp && downSince.has(node)) availability.recover(node, now);
+        else if (!isUp) {
+          if (resetsBetweenSets) downSince.delete(node);
+          availability.fail(node, now);
+        }
+      }
+    },
+    fail(node, now) {
+      if (node === 'leader') {
+        failedLeaders++;
+        for (const member of numbers)
+          if (availability.clusterOf(member) === 0 && !spans.has(member))
+            spans.set(member, [lastBatchStart, undefined]);
+      } else if (!downSince.has(node)) {
+        downSince.set(node, now);
+        spans.set(node, [spans.get(node)?.[0] ?? lastBatchStart, now]);
+      }
+    },
+    recover(node) {
+      if (node === 'leader' || !downSince.has(node)) failedLeaders = Math.max(0, failedLeaders - 1);
+      else {
+        downSince.delete(node);
+        spans.set(node, [spans.get(node)?.[0] ?? lastBatchStart, undefined]);
+      }
+    },
+    staleSpanOf: (node) => spans.get(node),
+  };
+  return availability;
+}

@@ -1,0 +1,123 @@
+import { AssignmentInputError } from '../../system.js';
+import { parseTransferSets } from './input-parser.js';
+
+const CLEAN = `Set Number,Transactions,Live Nodes
+1,"(101, 102, 4)","[n1, n2, n3]"
+,(101),
+,F(n2),
+2,"(1, 3001, 5)","[n1, n3]"
+`;
+
+const EXPECTED = [
+  {
+    name: '1',
+    line: 2,
+    live: [1, 2, 3],
+    commands: [
+      { does: 'pay', from: '101', to: '102', amount: 4, line: 2 },
+      { does: 'read', item: '101', mode: 'leader', line: 3 },
+      { does: 'fail', node: 2, line: 4 },
+    ],
+  },
+  { name: '2', line: 5, live: [1, 3], commands: [{ does: 'pay', from: '1', to: '3001', amount: 5, line: 5 }] },
+];
+
+test.each<[string, (clean: string) => string]>([
+  ['as the task has it', (clean) => clean],
+  ['with other line ends', (clean) => clean.replaceAll('\n', '\r\n')],
+  ['with tabs', (clean) => clean.replace(/,(?=["([FSTL])|^,/gm, '\t')],
+  ['with semicolons', (clean) => clean.replace(/,(?=["([FTL])|^,/gm, ';')],
+  ['without quotes', (clean) => clean.replaceAll('"', '')],
+  ['without spaces', (clean) => clean.replaceAll(', ', ',')],
+  ['with the set number on every row', (clean) => clean.replace(/^,/gm, '1,')],
+  ['with the lists on every row', (clean) => clean.replace(/^,(.*),$/gm, '1,$1,"[n1, n2, n3]"')],
+  ['as pandas writes it', (clean) => clean.replace(/^(\d),/gm, '$1.0,').replace('4)', '4.0)')],
+  [
+    'as a German spreadsheet saves it',
+    (clean) =>
+      clean
+        .replace(/,(?=["([FTL])|^,/gm, ';')
+        .replace(/^(\d);/gm, '$1,0;')
+        .replace('(101, 102, 4)', '(101; 102; 4,0)'),
+  ],
+  ['with empty cells by name', (clean) => clean.replace(/^,/gm, 'nan,').replace(/,$/gm, ',None')],
+  ['without the letter of nodes', (clean) => clean.replace(/\[.*?\]/g, (list) => list.replaceAll('n', ''))],
+])('an input %s', (_, change) => expect(parseTransferSets(change(CLEAN), 'input.csv')).toEqual(EXPECTED));
+
+test.each([
+  ['a title', 'Tests of week 3,,\n,,\n'],
+  ['two headings', 'Set,Transactions,Nodes\n'],
+  ['what tells Excel its separator', 'sep=,\n'],
+])('above the heading stands %s', (_, top) => {
+  const commands = parseTransferSets(top + CLEAN, 'input.csv').flatMap((set) => set.commands);
+  expect(commands.map(({ line }) => line - top.split('\n').length + 1)).toEqual([2, 3, 4, 5]);
+});
+
+test('a cell of two lines', () => {
+  expect(parseTransferSets('1,"(1, 2,\n3)","[n1,\n n2]"\n,(4)', 'input.csv')).toMatchObject([
+    {
+      live: [1, 2],
+      commands: [
+        { amount: 3, line: 1 },
+        { item: '4', line: 4 },
+      ],
+    },
+  ]);
+});
+
+test('without a heading, with contact servers', () => {
+  const [set] = parseTransferSets('1,"(1, 2, 3)","[S1, S2, S4, S5, S7]","[S2, S5, S7]"\n', 'input.csv');
+  expect(set).toMatchObject({ live: [1, 2, 4, 5, 7], contacts: [2, 5, 7] });
+});
+
+test('what users of the original type at its prompt', () => {
+  const [set] = parseTransferSets(
+    'send 1 2 3\nbalance 1\nprintbalance 1\nPrintStatus(4)\nprintdb\nquit\nsend 3 4 5\n',
+    'typed',
+  );
+  expect(set!.commands.map(({ line: _, ...command }) => command)).toEqual([
+    { does: 'pay', from: '1', to: '2', amount: 3 },
+    { does: 'read', item: '1', mode: 'leader' },
+    { does: 'print', what: 'PrintBalance(1)' },
+    { does: 'print', what: 'PrintStatus(4)' },
+    { does: 'print', what: 'PrintDB' },
+  ]);
+});
+
+test('ways to read, and letters', () => {
+  const [set] = parseTransferSets('1,"(A, J, 3, linearizable)",[]\n,"(B, eventual)"\n,"(C, ryw)"\n,LF\n', 'input.csv');
+  expect(set!.live).toBeUndefined();
+  expect(set!.commands).toMatchObject([
+    { from: '1', to: '10', amount: 3 },
+    { item: '2', mode: 'eventual' },
+    { item: '3', mode: 'own-writes' },
+    { does: 'fail', node: 'leader' },
+  ]);
+});
+
+test.each<[string, string]>([
+  ['1,"(1, 2)",', 'input.csv:1: (1, 2): it names no amount'],
+  ['1,"(1, 2, x)",', 'input.csv:1: "x" is no amount: expected a whole number'],
+  ['1,"(1, 2, 3)",\n,"(1, 2, 3, 4, 5)",', 'input.csv:2: (1, 2, 3, 4, 5) is a payment to two receivers at once'],
+  ['1,"(1, 2, 3)",\n,"(1, 2, 3"', 'input.csv:2: "(1, 2, 3"" cannot be read'],
+  ['1,"(1, 2, 3)",\n,printbalence 3,', 'did you mean printbalance?'],
+  ['1,"(1, 2, 3,5)",', 'input.csv:1: (1, 2, 3, 5) has four numbers: amounts are whole ones'],
+  ['1,(1),\n#REF!,"(1, 2, 3)",', 'input.csv:2: #REF! stands here: a spreadsheet could not work out this cell'],
+  ['1,F(x),', '"x" is no node: expected n1, n2 and so on'],
+  ['1,"(1, 2, 3)",[n1],\n,"(1, 2, 3)",[n2]', 'input.csv:2: the live nodes change in the midst of set 1'],
+  ['1,"(1, 2, 3)",[S1],[S1],[S2]', 'the third list names Byzantine servers'],
+  ['', 'no payment in it'],
+])('%j is refused', (text, why) => {
+  const read = () => parseTransferSets(text, 'input.csv');
+  expect(read).toThrow(AssignmentInputError);
+  expect(read).toThrow(why);
+});
+
+test.each([
+  ['Satz;Transaktionen;Aktive Knoten\n1;(1, 2, 3);[n1, n2, n3]', 1],
+  ['id\ttransactions\tlive\n1\t(1, 2, 3)\t[n1, n2, n3]', 1],
+  ['1,"(1, 2, 3)",[n1]\n,PrintDB,PrintView', 3],
+  ['PrintDB,PrintView\n1,"(1, 2, 3)"', 3],
+])('a heading in any language is none of the commands: %s', (text, commands) => {
+  expect(parseTransferSets(text, 'input.csv').flatMap((set) => set.commands)).toHaveLength(commands);
+});

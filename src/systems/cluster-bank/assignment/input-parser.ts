@@ -1,0 +1,205 @@
+import { didYouMean } from '../../../support/did-you-mean.js';
+import { AssignmentInputError } from '../../system.js';
+import { type InputCell, type InputRow, parseInputRows } from './input-rows.js';
+
+/** One set of an original input: payments that may go on at the same time, and who is up while they do. */
+export interface TransferSet {
+  name: string;
+  line: number;
+  /** The numbers of the nodes that are up; undefined: all. */
+  live?: readonly number[];
+  /** The node that each cluster is asked by. */
+  contacts?: readonly number[];
+  commands: InputCommand[];
+}
+
+export type InputCommand = { line: number } & (
+  | { does: 'pay'; from: string; to: string; amount: number }
+  | { does: 'read'; item: string; mode: InputReadMode }
+  /** 'leader': whoever leads. */
+  | { does: 'fail' | 'recover'; node: number | 'leader' }
+  | { does: 'print'; what: string }
+);
+
+const READ_MODES = {
+  leader: 'leader',
+  linearizable: 'linearizable',
+  lin: 'linearizable',
+  eventual: 'eventual',
+  ryw: 'own-writes',
+  'read-your-writes': 'own-writes',
+} as const;
+export type InputReadMode = (typeof READ_MODES)[keyof typeof READ_MODES];
+
+/** What can be printed, with how many values it takes. */
+const PRINT_ARITY = {
+  PrintBalance: 1,
+  PrintDB: 0,
+  PrintDatastore: 0,
+  PrintView: 0,
+  PrintLog: 0,
+  PrintStatus: 1,
+  Performance: 0,
+} as const;
+export type PrintCommandName = keyof typeof PRINT_ARITY;
+
+/** What people call them besides. */
+const PRINT_ALIASES: Record<string, PrintCommandName> = { printlogs: 'PrintLog', printperformance: 'Performance' };
+
+const EXPECTED_COMMANDS =
+  '(FROM, TO, AMOUNT), (ITEM), F(NODE), R(NODE), ' +
+  Object.entries(PRINT_ARITY)
+    .map(([name, count]) => (count === 0 ? name : `${name}(...)`))
+    .join(', ');
+
+/** Reads an original input. Throws InputError at the first row that cannot be read: who skips one has lost a payment. */
+export function parseTransferSets(text: string, file: string): TransferSet[] {
+  const sets: TransferSet[] = [];
+  for (const row of parseInputRows(text, file)) {
+    const position = { file, line: row.line };
+    const [first] = row.cells;
+    const name = first?.is === 'set' ? first.name : undefined;
+    if (sets.length === 0 || (name !== undefined && name !== sets.at(-1)!.name))
+      sets.push({ name: name ?? '1', line: row.line, commands: [] });
+    const set = sets.at(-1)!;
+    applyNodeLists(set, row, position);
+    for (const cell of row.cells) {
+      const command = parseCommand(cell, position);
+      if (command === 'end') return requireCommands(sets, file);
+      if (command !== undefined) set.commands.push(command);
+    }
+  }
+  return requireCommands(sets, file);
+}
+
+interface InputPosition {
+  file: string;
+  line: number;
+}
+
+function requireCommands(sets: TransferSet[], file: string): TransferSet[] {
+  if (sets.some(({ commands }) => commands.length > 0)) return sets;
+  throw new AssignmentInputError(file, 1, 'no payment in it: expected rows such as 1,"(101, 102, 4)","[n1, n2, n3]"');
+}
+
+/** The lists of a row: who is up, who is asked, and who lies. */
+function applyNodeLists(set: TransferSet, { cells }: InputRow, position: InputPosition): void {
+  const lists = cells.filter((cell) => cell.is === 'list');
+  const [live, contacts, byzantine, ...more] = lists.map(({ parts }) =>
+    parts.map((part) => parseNodeNumber(part, position)),
+  );
+  if (byzantine !== undefined && byzantine.length > 0)
+    throw inputError(
+      position,
+      'the third list names Byzantine servers, which lie as they please: Paxos cannot bear that, and no bank here does',
+    );
+  if (more.length > 0) throw inputError(position, 'there are more lists than live nodes and contact servers');
+  // An empty list says nothing.
+  if (live !== undefined && live.length > 0) set.live = requireUnchanged(set.live, live, 'live nodes', set, position);
+  if (contacts !== undefined) set.contacts = requireUnchanged(set.contacts, contacts, 'contact servers', set, position);
+}
+
+/** Some repeat the lists on every row of a set. */
+function requireUnchanged(
+  before: readonly number[] | undefined,
+  given: readonly number[],
+  what: string,
+  { name, commands }: TransferSet,
+  position: InputPosition,
+): readonly number[] {
+  if (commands.length === 0 || String(before) === String(given)) return given;
+  throw inputError(position, `the ${what} change in the midst of set ${name}: use F(NODE) and R(NODE), or another set`);
+}
+
+function parseCommand(cell: InputCell, position: InputPosition): InputCommand | 'end' | undefined {
+  if (cell.is === 'entry') return parseTuple(cell.parts, position);
+  if (cell.is !== 'command') return undefined;
+  const { line } = position;
+  const { name, parts } = cell;
+  switch (name) {
+    case 'f':
+    case 'fail':
+    case 'r':
+    case 'recover':
+      if (parts.length !== 1) throw inputError(position, `expected one node, such as ${name.toUpperCase()}(n2)`);
+      return { does: name.startsWith('f') ? 'fail' : 'recover', node: parseNodeNumber(parts[0]!, position), line };
+    case 'lf':
+      return { does: 'fail', node: 'leader', line };
+    case 'send':
+    case 'balance':
+      return parseTuple(parts, position);
+    case 'next':
+      return undefined;
+    case 'quit':
+    case 'exit':
+      return 'end';
+    default:
+      return { does: 'print', what: parsePrint(name, parts, position), line };
+  }
+}
+
+function parsePrint(name: string, parts: readonly string[], position: InputPosition): string {
+  const print =
+    PRINT_ALIASES[name] ??
+    (Object.keys(PRINT_ARITY) as PrintCommandName[]).find((candidate) => candidate.toLowerCase() === name);
+  if (print === undefined) {
+    const suggestion = didYouMean(name, [
+      'send',
+      'balance',
+      ...Object.keys(PRINT_ARITY).map((candidate) => candidate.toLowerCase()),
+    ]);
+    const hint = suggestion === undefined ? '' : `; did you mean ${suggestion}?`;
+    throw inputError(position, `"${name}" is no command: expected ${EXPECTED_COMMANDS}${hint}`);
+  }
+  if (PRINT_ARITY[print] === 0) return print;
+  if (parts.length !== 1 || !/^\d+$/.test(parts[0]!))
+    throw inputError(position, `${print} takes one number, such as ${print}(${print === 'PrintStatus' ? 1 : 101})`);
+  return `${print}(${Number(parts[0])})`;
+}
+
+function parseTuple(parts: readonly string[], position: InputPosition): InputCommand {
+  const { line } = position;
+  const [first, second, third, fourth] = parts;
+  if (first === undefined || parts.length > 4) {
+    const why = parts.length === 5 ? 'a payment to two receivers at once' : 'no payment and no read';
+    throw inputError(position, `(${parts.join(', ')}) is ${why}: expected (FROM, TO, AMOUNT) or (ITEM)`);
+  }
+  if (/^\d/.test(fourth ?? ''))
+    throw inputError(position, `(${parts.join(', ')}) has four numbers: amounts are whole ones`);
+  const mode = parts.length === 4 ? fourth! : parts.length === 2 ? second! : 'leader';
+  const readMode = READ_MODES[mode.toLowerCase() as keyof typeof READ_MODES];
+  if (readMode === undefined) {
+    const why = parts.length === 2 && /^\d/.test(mode) ? 'it names no amount' : `"${mode}" is no way to read`;
+    throw inputError(
+      position,
+      `(${parts.join(', ')}): ${why}; expected (FROM, TO, AMOUNT), (ITEM) or (ITEM, eventual)`,
+    );
+  }
+  if (parts.length < 3) return { does: 'read', item: parseAccount(first, position), mode: readMode, line };
+  const [, amount] = /^(-?\d{1,15})(?:[.,]0+)?$/.exec(third!) ?? [];
+  if (amount === undefined) throw inputError(position, `"${third}" is no amount: expected a whole number`);
+  return {
+    does: 'pay',
+    from: parseAccount(first, position),
+    to: parseAccount(second!, position),
+    amount: Number(amount),
+    line,
+  };
+}
+
+/** Items are numbers, or letters from A on. */
+function parseAccount(text: string, position: InputPosition): string {
+  if (/^\d{1,9}$/.test(text)) return String(Number(text));
+  if (/^[a-z]$/i.test(text)) return String(text.toLowerCase().charCodeAt(0) - 96);
+  throw inputError(position, `"${text}" is no item: expected a number, or a letter`);
+}
+
+function parseNodeNumber(text: string, position: InputPosition): number {
+  const match = /^[a-z]*(\d{1,3})$/i.exec(text);
+  if (match !== null && Number(match[1]) > 0) return Number(match[1]);
+  throw inputError(position, `"${text}" is no node: expected n1, n2 and so on`);
+}
+
+function inputError({ file, line }: InputPosition, reason: string): AssignmentInputError {
+  return new AssignmentInputError(file, line, reason);
+}

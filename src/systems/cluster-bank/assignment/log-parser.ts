@@ -1,0 +1,65 @@
+import { isSameTransferTuple, type TransferTuple } from './transfer-tuple.js';
+
+/** A payment in the log of a node. */
+interface PrintedLogEntry extends TransferTuple {
+  /** Its place in the log; what a node has carried out is told without one. */
+  number?: number;
+  /** Whether it is told as committed or executed: then no other payment can ever stand in its place. */
+  isChosen: boolean;
+}
+
+/** What one node tells of its log (`PrintLog`), or of what it has carried out (`PrintDatastore`). */
+export interface PrintedLog {
+  node: number;
+  entries: PrintedLogEntry[];
+}
+
+const NODE_LINE = /^\W*(?:n|s|node|server)?\s*#?(\d+)\s*[:=|-]+\s*(\S.*)$/iu;
+const TRANSFER = /(?<!ballot\W*)\(\s*["']?(\w+)["']?\s*(?:,|→|-+>|=>)\s*["']?(\w+)["']?\s*[:,]\s*\$?(-?\d+)\s*\)/iu;
+const SLOT = /^seq\w*\W*(\d+)/i;
+const CHOSEN = /(?:^|\W)(?:[ce]|committed|executed)\W*$/i;
+
+/** `n1: Seq=1 Txn=(1->10:3) E, Seq=2 ...`, `S1: [<1,S1>, (100, 501, 8)] -> ...`, `n1: (empty)`. */
+export function parsePrintedLog(text: string, normalizeAccount: (written: string) => string): PrintedLog | undefined {
+  const [, node, rest = ''] = NODE_LINE.exec(text) ?? [];
+  if (node === undefined) return undefined;
+  if (/^\W*empty\W*$/i.test(rest)) return { node: Number(node), entries: [] };
+  const format = [/\bseq\w*\W*\d/i, /^\[\s*</].findIndex((pattern) => pattern.test(rest));
+  if (format < 0) return undefined;
+  const parts = rest.split(format === 0 ? /(?=\bseq)/i : /(?=\[\s*<)/);
+  const entries = parts.flatMap((part): PrintedLogEntry[] => {
+    const [matched, from, to, amount] = TRANSFER.exec(part) ?? [];
+    if (matched === undefined) return [];
+    const [, number] = SLOT.exec(part) ?? [];
+    return [
+      {
+        from: normalizeAccount(from!),
+        to: normalizeAccount(to!),
+        amount: Number(amount),
+        ...(number !== undefined && { number: Number(number) }),
+        isChosen: CHOSEN.test(part.replace(matched, '')),
+      },
+    ];
+  });
+  // Without any payment it is a log only where nothing has been put in the places.
+  return entries.length > 0 || /no-?op/i.test(rest) ? { node: Number(node), entries } : undefined;
+}
+
+/** Two payments that nodes of one cluster have told as chosen for the same place. */
+export function findLogConflict<Log extends PrintedLog>(logs: readonly Log[], clusterOf: (node: number) => number) {
+  let chosen = new Map<string, { node: number; entry: PrintedLogEntry }>();
+  let nodes = new Set<number>();
+  for (const log of logs) {
+    // Who tells its log again may do so after another set.
+    if (nodes.has(log.node)) [chosen, nodes] = [new Map(), new Set()];
+    nodes.add(log.node);
+    for (const entry of log.entries) {
+      if (entry.number === undefined || !entry.isChosen) continue;
+      const slot = `${clusterOf(log.node)} ${entry.number}`;
+      const other = chosen.get(slot);
+      if (other === undefined) chosen.set(slot, { node: log.node, entry });
+      else if (!isSameTransferTuple(other.entry, entry)) return { log, entry, other };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,150 @@
+import type { EventLine } from '../../../history/event.js';
+import { type ClusterBankConfig, createClusterLookup } from '../config.js';
+
+type Ballot = readonly [number, string];
+
+interface Entry {
+  number: number;
+  phase?: string;
+  tx?: string;
+  value?: { tx?: string } | null;
+}
+
+/** One place of a node's log: accepted, known to be committed, executed. */
+interface Slot {
+  tx: string | undefined;
+  status: 'A' | 'C' | 'E';
+}
+
+/** What one node has told of its log. */
+interface NodeLog {
+  slots: Map<number, Slot>;
+  /** Transactions that it has carried out, or prepared, in its order: `tx`, `tx P`, `tx C`, `tx A`. */
+  datastore: string[];
+}
+
+/** What the originals show of the replicated logs: datastores, entries with their status, and new views. */
+export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S') {
+  const clusterOf = createClusterLookup(config);
+  const clusters = Object.values(config.groups);
+  const nodes = clusters.flatMap((group) => group.nodes);
+  const logs = new Map<string, NodeLog>(nodes.map((node) => [node, { slots: new Map(), datastore: [] }]));
+  const transfers = new Map<string, { from: string; to: string; amount: number }>();
+  /** The last ballot in which somebody accepted a transaction, by its leader's cluster. */
+  const ballots = new Map<string, Ballot>();
+  /** Commits on their way, by the coordinates of the message. */
+  const commits = new Map<string, number[]>();
+  const newViews = new Map<string, string>();
+  const displayName = (node: string) => nodePrefix + node.slice(1);
+
+  function observe(event: EventLine): void {
+    if (event.v === 'node') observeLocalEvent(event);
+    else if (event.v === 'relay') observeMessage(event);
+    else if (event.v === 'client' && event.k === 'invoke') {
+      const { tx, from, to, amount } = bodyOf(event) as { tx?: string; from: string; to: string; amount: number };
+      if (tx !== undefined) transfers.set(tx, { from, to, amount });
+    } else if (event.k === 'start') logs.set(event.node!, { slots: new Map(), datastore: [] });
+  }
+
+  function observeLocalEvent(event: EventLine): void {
+    const { slots, datastore } = logs.get(event.node!)!;
+    const { tx, number, phase, ballot, accepted } = bodyOf(event) as Entry & Record<string, unknown>;
+    if (event.k === 'accepted')
+      for (const entry of parseEntries(accepted)) {
+        if (entry.tx !== undefined) ballots.set(`${clusterIndexOfNode(event.node!)} ${entry.tx}`, parseBallot(ballot));
+        // Until something is chosen, a later ballot may put something else there.
+        if (entry.phase === 'entry' && (slots.get(entry.number)?.status ?? 'A') === 'A')
+          slots.set(entry.number, { tx: entry.tx, status: 'A' });
+      }
+    if (event.k === 'execute' && phase === 'entry') slots.set(number, { tx, status: 'E' });
+    const mark = { hold: 'P', release: 'A', post: isCrossCluster(tx) ? 'C' : '' }[event.k];
+    if (tx === undefined || mark === undefined) return;
+    const line = mark === '' ? tx : `${tx} ${mark}`;
+    // A payment within a cluster changes two of its items.
+    if (datastore.at(-1) !== line) datastore.push(line);
+  }
+
+  function observeMessage(event: EventLine): void {
+    if (event.k === 'send' && event.type === 'COMMIT') {
+      const numbers = parseEntries(bodyOf(event).committed)
+        .filter(({ phase }) => phase === 'entry')
+        .map(({ number }) => number);
+      commits.set(`${event.node} ${event.life} ${event.seq}`, numbers);
+      markCommitted(event.node!, numbers);
+    } else if (event.k === 'deliver') {
+      const numbers = commits.get(`${event.from} ${event.fromLife} ${event.fromSeq}`);
+      if (numbers !== undefined) markCommitted(event.node!, numbers);
+    } else if (event.k === 'send' && event.type === 'NEW-VIEW') {
+      const { ballot, entries } = bodyOf(event);
+      const [round, leader] = parseBallot(ballot);
+      const formatted = parseEntries(entries).map(({ number, value }) => `Seq=${number} ${formatEntry(value?.tx)}`);
+      const view = `  ballot=(${round}, ${displayName(leader)}) leader=${displayName(leader)}: ${formatted.join(', ') || 'no entries'}`;
+      newViews.set(String(ballot), view);
+    }
+  }
+
+  function markCommitted(node: string, numbers: readonly number[]): void {
+    for (const number of numbers) {
+      const slot = logs.get(node)?.slots.get(number);
+      if (slot?.status === 'A') slot.status = 'C';
+    }
+  }
+
+  /** The cluster of a node, by its place. */
+  const clusterIndexOfNode = (node: string) => clusters.findIndex((group) => group.nodes.includes(node));
+
+  function isCrossCluster(tx: string | undefined): boolean {
+    const transfer = transfers.get(tx ?? '');
+    return transfer !== undefined && clusterOf(transfer.from) !== clusterOf(transfer.to);
+  }
+
+  function formatEntry(tx: string | undefined): string {
+    const transfer = transfers.get(tx ?? '');
+    if (transfer === undefined) return tx === undefined ? 'NO-OP' : `Txn=${tx}`;
+    return `Txn=(${transfer.from}->${transfer.to}:${transfer.amount})`;
+  }
+
+  function formatDatastoreEntry(node: string, line: string): string {
+    const [tx = '', mark] = line.split(' ');
+    const { from, to, amount } = transfers.get(tx) ?? { from: '?', to: '?', amount: '?' };
+    const [round, leader] = ballots.get(`${clusterIndexOfNode(node)} ${tx}`) ?? ['?', '?'];
+    const phase = mark === undefined ? '' : `${mark}, `;
+    return `[<${round},${displayName(leader)}>, ${phase}(${from}, ${to}, ${amount})]`;
+  }
+
+  return {
+    observe,
+    datastore: () =>
+      nodes.map((node) => {
+        const entries = logs.get(node)!.datastore.map((line) => formatDatastoreEntry(node, line));
+        return `${displayName(node)}: ${entries.join(' -> ') || '(empty)'}`;
+      }),
+    entries: () =>
+      nodes.map((node) => {
+        const slots = [...logs.get(node)!.slots].sort(([a], [b]) => a - b);
+        const entries = slots.map(([number, { tx, status }]) => `Seq=${number} ${formatEntry(tx)} ${status}`);
+        return `${displayName(node)}: ${entries.join(', ') || '(empty)'}`;
+      }),
+    views: () => (newViews.size === 0 ? ['  (no new view)'] : [...newViews.values()]),
+    /** X: the node knows nothing of it. */
+    status: (number: number) =>
+      clusters.map((group) =>
+        group.nodes
+          .map((node) => `${displayName(node)} : ${logs.get(node)!.slots.get(number)?.status ?? 'X'}`)
+          .join(', '),
+      ),
+  };
+}
+
+function bodyOf({ body }: EventLine): Record<string, unknown> {
+  return body === undefined ? {} : (JSON.parse(String(body)) as Record<string, unknown>);
+}
+
+/** What somebody else's node says may have any shape. */
+function parseEntries(value: unknown): Entry[] {
+  return Array.isArray(value) ? value.filter((entry) => typeof entry === 'object' && entry !== null) : [];
+}
+
+function parseBallot(value: unknown): Ballot {
+  return Array.isArray(value) && value.length === 2 ? [Number(value[0]), String(value[1])] : [0, '?'];
+}

@@ -1,0 +1,30 @@
+import type { Handlers, NodeContext } from '../../node-api/program.js';
+import type { TransactionOutcome } from '../paxos/participant.js';
+import type { ClusterAccounts } from './accounts.js';
+
+/** Accounts on one page of a `dump`. */
+const PAGE_SIZE = 500;
+
+/** What the harness asks at the end: all accounts, page by page, and what became of a payment. */
+export function createFinalReadHandlers(
+  node: NodeContext,
+  accounts: ClusterAccounts,
+  outcome: (tx: string) => TransactionOutcome<unknown> | undefined,
+): Pick<Handlers, 'dump' | 'outcome'> {
+  return {
+    dump(message) {
+      const start = accounts.names.indexOf(String(message.body.after)) + 1;
+      const page = accounts.names
+        .slice(start, start + PAGE_SIZE)
+        .map((account) => ({ account, ...accounts.read(account) }));
+      const more = start + PAGE_SIZE < accounts.names.length;
+      node.reply(message, { type: 'dump_ok', accounts: page, more, ...(start === 0 && { held: accounts.held() }) });
+    },
+    outcome(message) {
+      const tx = message.body.tx as string;
+      const state = outcome(tx)?.state;
+      const status = state === 'commit' ? 'applied' : state === 'abort' ? 'never' : 'unknown';
+      node.reply(message, { type: 'outcome_ok', tx, outcome: status });
+    },
+  };
+}

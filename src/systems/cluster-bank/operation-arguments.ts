@@ -1,0 +1,41 @@
+import type { Body } from '../../node-api/message.js';
+import { integerIn } from '../../node-api/random.js';
+import type { ClientProgram } from '../../run/workload/operation.js';
+
+/** What a client asks of a bank of clusters, however it goes about it: its arguments, and how a workload draws them. */
+type OperationArguments = Pick<ClientProgram, 'arguments' | 'draw'>;
+
+const account = { type: ['string', 'integer'], format: 'account' };
+
+/** To pay from one item to another. `more`: further arguments, which no workload draws. */
+export function clusterTransferArguments(extraProperties: object = {}): OperationArguments {
+  return {
+    arguments: {
+      type: 'object',
+      additionalProperties: false,
+      required: ['from', 'to', 'amount'],
+      properties: { from: account, to: account, amount: { type: 'integer' }, ...extraProperties },
+    },
+    draw({ accounts, amount: [low, high], draw }) {
+      const from = integerIn(draw('from'), 0, accounts.length - 1);
+      const to = (from + integerIn(draw('to'), 1, accounts.length - 1)) % accounts.length;
+      return { from: accounts[from], to: accounts[to], amount: integerIn(draw('amount'), low, high) };
+    },
+  };
+}
+
+/** To read one item. */
+export const CLUSTER_READ_ARGUMENTS: OperationArguments = {
+  arguments: { type: 'object', additionalProperties: false, required: ['account'], properties: { account } },
+  draw: ({ accounts, draw }) => ({ account: accounts[integerIn(draw('account'), 0, accounts.length - 1)] }),
+};
+
+/** What an answer tells, without what makes it one. */
+export function withoutEnvelope({
+  type: _type,
+  msg_id: _msgId,
+  in_reply_to: _inReplyTo,
+  ...result
+}: Body): Record<string, unknown> {
+  return result;
+}

@@ -1,0 +1,165 @@
+import { parseMinorUnits } from '../../assignments/decimal.js';
+import { type AssignmentCommand, type AssignmentInput, AssignmentInputError } from '../../system.js';
+import { parseDollars } from './dollars.js';
+import { LEDGER_PRINT_TARGETS } from './printer.js';
+
+/** Amounts in scripts are decimals: the minor unit is a cent. */
+const DECIMALS = 2;
+const MAX_CLIENTS = 100;
+
+const GRAMMAR = [
+  'transfer FROM TO AMOUNT',
+  'balance CLIENT',
+  ...LEDGER_PRINT_TARGETS.map((what) => `print ${what} [CLIENT]`),
+  'wait SECONDS',
+  'clients COUNT',
+  'initial balance AMOUNT',
+  'exit',
+];
+
+/** Short commands of the original's interactive menu. */
+const ABBREVIATIONS: Record<string, string> = {
+  t: 'transfer',
+  b: 'balance',
+  bl: 'print blockchain',
+  bt: 'print balance table',
+};
+
+interface Line {
+  file: string;
+  number: number;
+  words: string[];
+}
+
+/**
+ * Reads a batch script: one command a line, `#` or `//` opens a comment, case and spacing are free. A line may open with
+ * the client whose terminal it is for: `1: transfer 2 4` is `transfer 1 2 4`. Client 1 is node n1. There are three
+ * clients with $10 each unless `clients` and `initial balance` say otherwise, before the first command. `exit` ends it.
+ */
+export function readLedgerInput(text: string, file: string): AssignmentInput {
+  let count = 3;
+  let initial = 1000;
+  const commands: AssignmentCommand[] = [];
+  for (const line of splitLines(text, file)) {
+    const [command, ...rest] = line.words;
+    if (command === 'exit' || command === 'quit') {
+      // Each client has a terminal of its own: the others go on.
+      if (rest.length > 0) continue;
+      break;
+    }
+    if (command === 'clients' || command === 'initial') {
+      if (commands.length > 0) throw inputError(line, `"${command}" must stand before the first command`);
+      if (command === 'clients') count = parseClientCount(line, rest);
+      else initial = parseInitialBalance(line, rest);
+    } else commands.push(parseCommand(line, count));
+  }
+  if (commands.length === 0)
+    throw new AssignmentInputError(file, 1, `no command in it: expected lines such as "transfer 1 2 4"`);
+  const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`);
+  return { nodes, config: { initialBalance: initial, decimals: DECIMALS }, commands };
+}
+
+function splitLines(text: string, file: string): Line[] {
+  return text
+    .split(/\r?\n/)
+    .map((raw, index) => ({ file, number: index + 1, words: splitWords(raw) }))
+    .filter((line) => line.words.length > 0);
+}
+
+/** The words of a line, with the short commands spelt out and a leading client moved to where it belongs. */
+function splitWords(raw: string): string[] {
+  const bare = raw
+    .replace(/(#|\/\/).*$/, '')
+    .trim()
+    .toLowerCase();
+  if (bare === '') return [];
+  const prefix = /^(?:client\s*)?(\d+)\s*:\s*(.*)$/.exec(bare);
+  const words = (prefix?.[2] ?? bare).split(/[\s,]+/).filter((word) => word !== '');
+  const [first = '', ...rest] = words;
+  const expanded = [...(ABBREVIATIONS[first] ?? first).split(' '), ...rest];
+  if (prefix === null) return expanded;
+  const [command = '', ...others] = expanded;
+  return command === 'print' ? [...expanded, prefix[1]!] : [command, prefix[1]!, ...others];
+}
+
+function parseCommand(line: Line, count: number): AssignmentCommand {
+  const [command, ...args] = line.words;
+  const lineNumber = line.number;
+  switch (command) {
+    case 'transfer': {
+      const [from, to, amount] = requireArgs(line, args, 3, 'transfer FROM TO AMOUNT');
+      const operation = { to: parseReceiver(line, to!), amount: parseAmount(line, amount!) };
+      return {
+        do: { at: parseClient(line, from!, count), operation: 'transfer', arguments: operation },
+        line: lineNumber,
+      };
+    }
+    case 'balance': {
+      const [who] = requireArgs(line, args, 1, 'balance CLIENT');
+      return { do: { at: parseClient(line, who!, count), operation: 'balance', arguments: {} }, line: lineNumber };
+    }
+    case 'print': {
+      const last = args.at(-1) ?? '';
+      const node = /^\d+$/.test(last) ? parseClient(line, last, count) : undefined;
+      const what = (node === undefined ? args : args.slice(0, -1)).join(' ');
+      if (!(LEDGER_PRINT_TARGETS as readonly string[]).includes(what)) {
+        throw inputError(line, `nothing to print is called "${what}": expected ${LEDGER_PRINT_TARGETS.join(', ')}`);
+      }
+      return { print: what, ...(node === undefined ? {} : { node }), line: lineNumber };
+    }
+    case 'wait': {
+      const [seconds] = requireArgs(line, args, 1, 'wait SECONDS');
+      const ms = parseMinorUnits(seconds!.replace(/s$/, ''), 3);
+      if (ms === undefined || ms < 0) throw inputError(line, `"${seconds}" is no number of seconds`);
+      return { wait: ms * 1_000_000, line: lineNumber };
+    }
+    default:
+      throw inputError(line, `"${command}" is no command: expected ${GRAMMAR.map((form) => `"${form}"`).join(', ')}`);
+  }
+}
+
+/** At the only terminal that there is nobody says who he is. */
+function requireArgs(line: Line, args: string[], count: number, form: string): string[] {
+  if (args.length === count) return args;
+  if (args.length === count - 1 && /^(transfer|balance) /.test(form)) return ['1', ...args];
+  throw inputError(
+    line,
+    `expected "${form}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the word`,
+  );
+}
+
+function parseClient(line: Line, text: string, count: number): string {
+  const number = Number(text);
+  if (/^\d+$/.test(text) && number >= 1 && number <= count) return `n${number}`;
+  throw inputError(line, `there is no client ${text}: expected a number from 1 to ${count}`);
+}
+
+/** Whom to pay may be nobody: that is for the node to refuse. */
+function parseReceiver(line: Line, text: string): string {
+  if (/^\d+$/.test(text)) return `n${Number(text)}`;
+  throw inputError(line, `"${text}" is no client: expected a number`);
+}
+
+function parseAmount(line: Line, text: string): number {
+  const amount = parseDollars(text, DECIMALS);
+  if (amount !== undefined) return amount;
+  throw inputError(line, `"${text}" is no amount: expected dollars, with at most two digits behind the point`);
+}
+
+function parseClientCount(line: Line, args: string[]): number {
+  const count = Number(requireArgs(line, args, 1, 'clients COUNT')[0]);
+  if (Number.isInteger(count) && count >= 1 && count <= MAX_CLIENTS) return count;
+  throw inputError(line, `"${args[0]}" is no number of clients: expected 1 to ${MAX_CLIENTS}`);
+}
+
+function parseInitialBalance(line: Line, args: string[]): number {
+  const [word, amount] = requireArgs(line, args, 2, 'initial balance AMOUNT');
+  if (word !== 'balance') throw inputError(line, `expected "initial balance AMOUNT", found "initial ${word}"`);
+  const units = parseAmount(line, amount!);
+  if (units >= 0) return units;
+  throw inputError(line, 'the initial balance cannot be negative');
+}
+
+function inputError(line: Line, reason: string): AssignmentInputError {
+  return new AssignmentInputError(line.file, line.number, reason);
+}

@@ -1,0 +1,59 @@
+import { normalizeAmount, parseMinorUnits } from '../../assignments/decimal.js';
+
+/** One transfer, by the numbers of its clients. */
+export interface PrintedTransfer {
+  from: number;
+  to: number;
+  amount: number;
+}
+
+/** What a line of somebody's output says. Menus, questions and the log of messages say nothing of money. */
+export type LedgerOutputEntry = { line: number } & (
+  | { kind: 'balance'; when: 'now' | 'before' | 'after'; amount: number }
+  | { kind: 'result'; succeeded: boolean }
+  | { kind: 'chain'; transfers: PrintedTransfer[] }
+  | { kind: 'table'; balances: Map<number, number> }
+);
+
+const AMOUNT = String.raw`(-?\s?[$€£]?-?\d[\d.,]*)`;
+const TRANSFER = new RegExp(String.raw`\bclient\W*(\d+)\W+(?:pays|paid|to)?\W*client\W*(\d+)\W+?${AMOUNT}`, 'gi');
+const TABLE_ENTRY = new RegExp(String.raw`\bclient\W*(\d+)\W*[:=]\s*${AMOUNT}`, 'gi');
+const BALANCE = new RegExp(String.raw`\bbalance\b(?:\s+(before|after)\b)?[^\d$€£]*?${AMOUNT}\s*$`, 'i');
+const SUCCEEDED = /\bsucce(?:ss|eded|ssful(?:ly)?)\b/i;
+const FAILED = /\b(?:fail(?:ed|ure)?|reject(?:ed)?|denied|insufficient|unsuccessful)\b/i;
+
+/** What an output says, in its order. Amounts are in minor units. */
+export function parseLedgerOutput(text: string, decimals: number): LedgerOutputEntry[] {
+  const entries: LedgerOutputEntry[] = [];
+  const toMinorUnits = (amountText: string) =>
+    parseMinorUnits(normalizeAmount(amountText.replace(/[\s$€£]/g, '').replace(/[.,]$/, '')), decimals);
+  for (const [index, raw] of text.split('\n').entries()) {
+    const line = index + 1;
+    const last = entries.at(-1);
+    const transfers = [...raw.matchAll(TRANSFER)].map(([, from, to, amount]) => ({
+      from: Number(from),
+      to: Number(to),
+      amount: toMinorUnits(amount!) ?? Number.NaN,
+    }));
+    const tableEntries = transfers.length > 0 ? [] : [...raw.matchAll(TABLE_ENTRY)];
+    const [, when, amount] = BALANCE.exec(raw) ?? [];
+    const balance = amount === undefined ? undefined : toMinorUnits(amount);
+    if (transfers.length > 0) entries.push({ kind: 'chain', transfers, line });
+    else if (tableEntries.length > 0) {
+      const balances = new Map(
+        tableEntries.map(([, client, clientBalance]) => [Number(client), toMinorUnits(clientBalance!) ?? Number.NaN]),
+      );
+      const continuesTable = last?.kind === 'table' && last.line + last.balances.size === line && balances.size === 1;
+      if (continuesTable) for (const [client, clientBalance] of balances) last.balances.set(client, clientBalance);
+      else entries.push({ kind: 'table', balances, line });
+    } else if (balance !== undefined)
+      entries.push({ kind: 'balance', when: (when?.toLowerCase() as 'before') ?? 'now', amount: balance, line });
+    else if (SUCCEEDED.test(raw) !== FAILED.test(raw)) {
+      const succeeded = SUCCEEDED.test(raw);
+      // Some say why, and then that it failed.
+      const repeatsFailure = last?.kind === 'result' && !last.succeeded && !succeeded && last.line === line - 1;
+      if (!repeatsFailure) entries.push({ kind: 'result', succeeded, line });
+    }
+  }
+  return entries;
+}

@@ -1,0 +1,108 @@
+import type { LedgerBlock } from '../../../history/block-hash.js';
+import type { AssignmentOperation, AssignmentPrinter, FinalBalancesByNode, ReportedAccounts } from '../../system.js';
+import type { LedgerConfig } from '../config.js';
+import type { LedgerLeg } from '../ledger.js';
+import { formatDollars, formatShortDollars } from './dollars.js';
+import { createMessageLog } from './message-log.js';
+
+/** What a script may print, and what it is called there. */
+export const LEDGER_PRINT_TARGETS = ['blockchain', 'balance table', 'message log'] as const;
+
+/**
+ * The prints of the original, one line a string. Each client had a terminal of its own; here they come one after the
+ * other. Without a client, the chain and the table are those of the longest copy that any node has reported. Nodes need not
+ * report their blocks: then a table made of them would show the money where it was at first.
+ */
+export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string[]): AssignmentPrinter {
+  const chains = new Map<string, LedgerBlock[]>(nodes.map((node) => [node, []]));
+  const log = createMessageLog(nodes);
+  /** Whether a transfer has been carried out. */
+  let hasChanged = false;
+  const money = (minor: number) => formatDollars(minor, config.decimals);
+  const clientNumber = (node: string) => nodes.indexOf(node) + 1;
+
+  function chainOf(node: string | undefined): LedgerBlock[] {
+    if (node !== undefined) return chains.get(node)!;
+    return [...chains.values()].reduce((longest, chain) => (chain.length > longest.length ? chain : longest));
+  }
+
+  function formatChain(chain: readonly LedgerBlock[]): string {
+    const formatBlock = ({ from, to, amount }: LedgerBlock) =>
+      `|Client<${clientNumber(from)}> pays Client<${clientNumber(to)}> ${money(amount)}|`;
+    return chain.map(formatBlock).join(' -> ');
+  }
+
+  function formatChainBalances(chain: readonly LedgerBlock[]): string {
+    const table = { ...config.balances };
+    for (const { from, to, amount } of chain) {
+      table[from]! -= amount;
+      table[to]! += amount;
+    }
+    return formatTable((node) => table[node]!);
+  }
+
+  function formatTable(balance: (node: string) => number): string {
+    return nodes.map((node) => ` Client ${clientNumber(node)}: ${money(balance(node))}`).join(',');
+  }
+
+  /** The table of the node that knows of the most changes; of what was reported where none tells its balances. */
+  function finalTable(finalBalances: FinalBalancesByNode): string[] {
+    const changes = (accounts: ReportedAccounts) => nodes.reduce((sum, node) => sum + accounts.get(node)!.version, 0);
+    const complete = [...finalBalances.values()].filter((accounts) => nodes.every((node) => accounts.has(node)));
+    const [latest] = complete.sort((a, b) => changes(b) - changes(a));
+    if (latest !== undefined) return ['Balance Table', formatTable((node) => latest.get(node)!.balance)];
+    const chain = chainOf(undefined);
+    return chain.length === 0 ? [] : ['Balance Table', formatChainBalances(chain)];
+  }
+
+  function formatTransferReply(result: Record<string, unknown>, amount: number): string[] {
+    if (result.result === 'refused') {
+      const balance = money(result.balance as number);
+      return [
+        `Balance before: ${balance}`,
+        'Cannot perform transaction: Transaction amount is higher than the balance!',
+        'Transaction FAILED!',
+        `Balance after: ${balance}`,
+      ];
+    }
+    const legs = (result.legs ?? []) as (LedgerLeg | null)[];
+    const own = legs.find((leg) => leg?.account === result.account);
+    if (own == null) return ['Transaction SUCCESS!'];
+    return [
+      `Balance before: ${money(own.balance + amount)}`,
+      'Transaction SUCCESS!',
+      `Balance after: ${money(own.balance)}`,
+    ];
+  }
+
+  function formatReply({ operation, arguments: args }: AssignmentOperation, result: Record<string, unknown>): string[] {
+    if (operation === 'balance') return [`Balance: ${money(result.balance as number)}`];
+    return formatTransferReply(result, args.amount as number);
+  }
+
+  return {
+    onStart: () => nodes.map((node) => `Balance: ${formatShortDollars(config.balances[node]!, config.decimals)}`),
+    onEvent(event) {
+      log.onEvent(event);
+      if (event.v !== 'node' || event.k !== 'block' || event.body === undefined) return;
+      const text = typeof event.body === 'string' ? event.body : Buffer.from(event.body).toString();
+      chains.get(event.node!)?.push(JSON.parse(text) as LedgerBlock);
+    },
+    onReply(operation, reply) {
+      if (!('result' in reply)) return [`Cannot perform transaction: ${reply.why}!`, 'Transaction FAILED!'];
+      hasChanged ||= reply.result.result === 'applied';
+      return formatReply(operation, reply.result);
+    },
+    finalOutput: (finalBalances) => [formatChain(chainOf(undefined)), ...finalTable(finalBalances)],
+    print(what, node) {
+      if (what !== 'message log' && hasChanged && chainOf(undefined).length === 0)
+        return [`The ${what} is not known: no node has reported a block.`];
+      if (what === 'blockchain') return [formatChain(chainOf(node))];
+      if (what === 'balance table') return ['Balance Table', formatChainBalances(chainOf(node))];
+      return (node === undefined ? nodes : [node]).flatMap((each) => [
+        `Client ${clientNumber(each)}`,
+        ...log.lines(each),
+      ]);
+    },
+  };
+}

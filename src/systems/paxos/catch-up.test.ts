@@ -1,0 +1,79 @@
+import type { Body } from '../../node-api/message.js';
+import { createAcceptLog } from './accept-log.js';
+import { type CheckpointPart, createCatchUp } from './catch-up.js';
+import { createLogExecutor, type LogCheckpoint } from './executor.js';
+import type { PaxosIo } from './io.js';
+import { createLockTable } from './locks.js';
+
+/** A node that has carried out so many numbers, with what it sends and the timers it sets. */
+function createNodeAt(executed: number, state = '', ...open: number[]) {
+  const sent: Body[] = [];
+  const timers: (() => void)[] = [];
+  const io = {
+    send: (_to: string, body: Body) => void sent.push(body),
+    after: (_ms: number, action: () => void) => ({ cancel() {}, at: timers.push(action) }),
+  } as unknown as PaxosIo;
+  const log = createAcceptLog();
+  const executor = createLogExecutor(io, log, createLockTable(), {
+    execute: () => undefined,
+    decide: () => undefined,
+    save: () => state,
+    load() {},
+  });
+  executor.load({
+    executed,
+    open: open.map((number) => [number, { tx: `t${number}` }]),
+    results: [],
+    changedBy: [],
+    state,
+  });
+  log.trim(executed);
+  return { sent, timers, catchUp: createCatchUp(io, log, executor, 100) };
+}
+
+test('a checkpoint that is too long for a message comes in parts, in any order and more than once', () => {
+  const state = '"'.repeat(500_000);
+  const { sent, catchUp } = createNodeAt(90, state);
+  catchUp.sendMissing('n2', { executed: 3, open: [] });
+  expect(sent.length).toBeGreaterThan(1);
+  expect(sent.filter((body) => JSON.stringify(body).length > 2 ** 20)).toEqual([]);
+  const parts = sent as (Body & CheckpointPart)[];
+  const behind = createNodeAt(3).catchUp;
+  const received = [...parts.slice(1).reverse(), parts[1]!, parts[0]!].map((part) => behind.receivePart('n1', part));
+  expect(received.slice(0, -1).every((checkpoint) => checkpoint === undefined)).toBe(true);
+  expect(received.at(-1)).toMatchObject({ executed: 90, state } satisfies Partial<LogCheckpoint>);
+  expect(
+    parts
+      .map((part) => createNodeAt(90).catchUp.receivePart('n1', part))
+      .every((checkpoint) => checkpoint === undefined),
+  ).toBe(true);
+});
+
+test('a node that was sent a checkpoint is given time to take it in', () => {
+  const { sent, timers, catchUp } = createNodeAt(90);
+  const sendMissing = () => catchUp.sendMissing('n2', { executed: 3, open: [] });
+  sendMissing();
+  sendMissing();
+  expect(sent).toHaveLength(1);
+  timers.shift()!();
+  sendMissing();
+  expect(sent).toHaveLength(2);
+});
+
+test('who is ahead is sent nothing, and who waits for a decision that is not kept any more is sent what came of it', () => {
+  const { sent, catchUp } = createNodeAt(90);
+  catchUp.sendMissing('n2', { executed: 95, open: [93] });
+  expect(sent).toEqual([]);
+  catchUp.sendMissing('n2', { executed: 90, open: [88] });
+  expect(sent).toMatchObject([{ type: 'CHECKPOINT', executed: 90 }]);
+  const waiting = createNodeAt(90, '', 88);
+  expect(waiting.catchUp.receivePart('n1', sent[0] as Body & CheckpointPart)).toMatchObject({ executed: 90, open: [] });
+});
+
+test('a checkpoint does not take back a decision that was carried out', () => {
+  const { sent, catchUp } = createNodeAt(90, '', 88);
+  catchUp.sendMissing('n2', { executed: 3, open: [] });
+  const [part] = sent as (Body & CheckpointPart)[];
+  expect(createNodeAt(89).catchUp.receivePart('n1', part!)).toBeUndefined();
+  expect(createNodeAt(89, '', 88).catchUp.receivePart('n1', part!)).toMatchObject({ executed: 90 });
+});

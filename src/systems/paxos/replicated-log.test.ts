@@ -1,0 +1,56 @@
+import { createTrialClients, type TrialClients } from '../../../test/support/paxos/clients.js';
+import { SINGLE_CLUSTER_BUGS } from '../../../test/support/paxos/planted-bugs.js';
+import { createTrialNetwork } from '../../../test/support/paxos/simulated-network.js';
+import { contactServerNode, singleClusterNode } from '../../../test/support/paxos/single-cluster-node.js';
+import { runPaxosTrial } from '../../../test/support/paxos/trial.js';
+
+const seeds = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
+
+test('a cluster survives everything, and keeps what it has answered for', () => {
+  const trials = [
+    ...seeds(1, 16).map((seed) => ({ seed, size: 3 })),
+    ...seeds(1, 4).map((seed) => ({ seed, size: 5 })),
+  ];
+  const outcomes = trials.map((trial) => ({ ...trial, ...runPaxosTrial({ ...trial, program: singleClusterNode }) }));
+  expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);
+  const seen = new Set(outcomes.flatMap(({ counts }) => Object.keys(counts)));
+  expect([...seen]).toEqual(expect.arrayContaining(['NEW-VIEW', 'NACK', 'CATCH-UP', 'CHECKPOINT', 'killed at ACCEPT']));
+});
+
+test('where whoever is asked comes to lead, all is well, too', () => {
+  const outcomes = seeds(1, 8).map((seed) => ({ seed, ...runPaxosTrial({ seed, program: contactServerNode }) }));
+  expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);
+});
+
+test('a leader that hears nobody makes way, though everybody hears it', () => {
+  const members = ['n1', 'n2', 'n3'];
+  let leader = '';
+  const network = createTrialNetwork(1, { g1: members }, singleClusterNode, {
+    onSend() {},
+    onClientMessage: (message) => clients?.receive(message),
+    onLocalEvent(node, _incarnation, { kind }) {
+      if (kind === 'lead') leader = node;
+    },
+  });
+  let clients: TrialClients | undefined;
+  network.simulator.run(() => leader !== '');
+  network.cutLinks = new Set(members.map((other) => `${other}>${leader}`));
+  clients = createTrialClients(network, { g1: members }, () => {});
+  network.simulator.run(() => clients!.areDone || network.simulator.now() > 10e9);
+  expect(clients.areDone).toBe(true);
+});
+
+/** Each planted bug is found on one of these. The campaign `consensus` looks for them from any seed on. */
+const SEEDS = seeds(1, 20);
+
+/** It shows only where three leaders meet in one number: the campaign finds it, and new-view.test.ts holds the rule. */
+const RARE_BUG = 'prefers what was accepted first';
+
+test.each(Object.keys(SINGLE_CLUSTER_BUGS).filter((name) => name !== RARE_BUG))(
+  'the judge finds a cluster that %s',
+  (name) => {
+    const program = SINGLE_CLUSTER_BUGS[name]!;
+    const found = SEEDS.some((seed) => runPaxosTrial({ seed, program }).problems.length > 0);
+    expect(found).toBe(true);
+  },
+);

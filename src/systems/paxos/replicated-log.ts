@@ -1,0 +1,250 @@
+import type { Body, Message } from '../../node-api/message.js';
+import type { Handlers, NodeContext } from '../../node-api/program.js';
+import {
+  type AcceptedProposal,
+  createAcceptLog,
+  type LogCommand,
+  type LogProgress,
+  type PaxosInstance,
+  type PaxosProposal,
+} from './accept-log.js';
+import { createAcceptor } from './acceptor.js';
+import { maxBallot, NO_BALLOT, type PaxosBallot } from './ballot.js';
+import { type CheckpointPart, createCatchUp } from './catch-up.js';
+import { createLeaderElection, type ElectionCandidate, type PromiseMessage } from './election.js';
+import { createLogExecutor, type ReplicatedStateMachine } from './executor.js';
+import { createLeaderHeartbeat, type LeaderHeartbeat } from './heartbeat.js';
+import { createPaxosIo } from './io.js';
+import { createPaxosLeader, type PaxosLeader } from './leader.js';
+import { createLockTable } from './locks.js';
+import { computeNewView } from './new-view.js';
+import { createWriteAheadLog, type WalRecord } from './write-ahead-log.js';
+
+/** One node's part in a log that the nodes of a cluster agree on by Multi-Paxos. */
+export interface ReplicatedLog {
+  /** Who leads, as far as this node knows. */
+  readonly leader: string | undefined;
+  /** Whether this node leads, and has carried out all that leaders before it may have agreed on. */
+  readonly isServing: boolean;
+  /** Asks to lead, so that it may serve before long. Nobody else is asked to make way but where `yields` says so. */
+  campaign(): void;
+  /** Does something once it is certain that this node has led until now; never if it has not. */
+  confirmLeadership(action: () => void): void;
+  /** Does something when what this node has carried out is safe: it will not know less in its next life. */
+  whenDurable(action: () => void): void;
+  /** Whether a transaction is proposed and not carried out yet, or open. */
+  isInProgress(tx: string): boolean;
+  /** Whether no transaction holds one of these items. */
+  areUnlocked(keys: readonly string[]): boolean;
+  /**
+   * Proposes a transaction that changes these items, where this node serves, unless it is on its way. False: another one
+   * holds an item. Whether it is ever carried out the state machine hears.
+   */
+  propose(command: LogCommand, keys: readonly string[]): boolean;
+  /** Proposes the decision on an open transaction. */
+  decide(number: number, decision: LogCommand): void;
+  /** Prepared transactions that await their decision here, by number. */
+  readonly open: ReadonlyMap<number, LogCommand>;
+  /** What came of a transaction here; undefined: nothing so far. */
+  result(tx: string): unknown;
+  /** For messages between the nodes of the cluster. */
+  handlers: Handlers;
+}
+
+export interface ReplicatedLogOptions {
+  /** The nodes of the cluster, this one included. */
+  members: readonly string[];
+  /** Time between two signs of life of a leader, in ms. */
+  heartbeatMs: number;
+  /** How long the others wait for one at least, in ms. */
+  patienceMs: number;
+  /** Entries from one checkpoint to the next, at least. */
+  checkpointEvery: number;
+  /** Whoever asks to lead may, though somebody else leads: each node comes to lead for what it is asked itself. */
+  preemptive?: true;
+}
+
+/** What else a node may want to hear besides what it is to carry out. */
+export interface ReplicatedLogListener {
+  /** It begins to serve: what is open is its to bring to an end. */
+  onServing(): void;
+}
+
+export function createReplicatedLog(
+  node: NodeContext,
+  options: ReplicatedLogOptions,
+  machine: ReplicatedStateMachine,
+  listener: ReplicatedLogListener,
+): ReplicatedLog {
+  const { members, heartbeatMs, patienceMs } = options;
+  const wal = createWriteAheadLog(node.disk, compactedRecords);
+  const io = createPaxosIo(node, members, wal, (src, body) => handlers[body.type]!({ src, dest: node.id, body }));
+  const log = createAcceptLog();
+  const locks = createLockTable();
+  const executor = createLogExecutor(io, log, locks, machine);
+  const acceptor = createAcceptor(io, log, recover(wal.recovered));
+  const catchUp = createCatchUp(io, log, executor, patienceMs);
+  let lastCheckpoint = executor.progress().executed;
+  let leadership: { leader: PaxosLeader; heartbeat: LeaderHeartbeat; viewEnd: number; isServing: boolean } | undefined;
+  const election = createLeaderElection({
+    io,
+    acceptor,
+    timeoutMs: patienceMs,
+    preemptive: options.preemptive === true,
+    progress: executor.progress,
+    admitCandidate(src, progress) {
+      if (catchUp.canCatchUpFromLog(progress)) return true;
+      catchUp.sendMissing(src, progress);
+      return false;
+    },
+    onElected,
+    onStepDown() {
+      leadership?.heartbeat.stop();
+      leadership = undefined;
+      executor.resetLocks();
+      node.record('resign');
+    },
+  });
+
+  /** Does again what the write-ahead log tells, and answers what was promised. */
+  function recover(records: readonly WalRecord[]): PaxosBallot {
+    let promised = NO_BALLOT;
+    for (const record of records) {
+      if ('promised' in record) promised = maxBallot(promised, record.promised);
+      else if ('accepted' in record) for (const entry of record.accepted) log.put(entry);
+      else if ('chosen' in record) for (const entry of record.chosen) log.markChosen(entry, record.ballot);
+      else {
+        executor.load(record.checkpoint);
+        log.trim(record.checkpoint.executed);
+      }
+    }
+    executor.advance();
+    return promised;
+  }
+
+  function compactedRecords(): WalRecord[] {
+    const { accepted, chosen } = log.all();
+    return [
+      { checkpoint: executor.checkpoint() },
+      { promised: acceptor.promised },
+      { accepted },
+      { chosen, ballot: NO_BALLOT },
+    ];
+  }
+
+  function onElected(ballot: PaxosBallot, acceptLogs: (readonly AcceptedProposal[])[]): void {
+    const { executed } = executor.progress();
+    const view = computeNewView(executed, acceptLogs);
+    const viewEnd = view.reduce((last, { number }) => Math.max(last, number), executed);
+    const leader = createPaxosLeader({ io, ballot, view, nextSlot: viewEnd + 1 });
+    const heartbeat = createLeaderHeartbeat({
+      io,
+      ballot,
+      intervalMs: heartbeatMs,
+      maxMissedRounds: Math.ceil(patienceMs / heartbeatMs),
+      progress: executor.progress,
+      onTick: leader.resend,
+      onFollowerLag: catchUp.sendMissing,
+      onQuorumLost: election.resign,
+    });
+    leadership = { leader, heartbeat, viewEnd, isServing: false };
+    node.record('lead', { ballot });
+    leader.start();
+    advance();
+  }
+
+  function advance(): void {
+    executor.advance();
+    const { executed } = executor.progress();
+    // A checkpoint holds all that ever came of the log: it grows, and the longer it is the rarer it is written.
+    if (executed >= lastCheckpoint + Math.max(options.checkpointEvery, lastCheckpoint / 4)) {
+      // What came since the last checkpoint is kept, for nodes that are only a little behind.
+      log.trim(lastCheckpoint);
+      lastCheckpoint = executed;
+      wal.replace(compactedRecords());
+    }
+    if (leadership === undefined || leadership.isServing || executed < leadership.viewEnd) return;
+    leadership.isServing = true;
+    listener.onServing();
+  }
+
+  /** Whoever leads proposes: NEW-VIEW begins with what may have been chosen before. */
+  function onProposals({ src, body }: Message): void {
+    const { ballot, entries } = body as Body & { ballot: PaxosBallot; entries: PaxosProposal[] };
+    if (election.onLeaderMessage(src, ballot)) acceptor.accept(src, ballot, entries);
+  }
+
+  const handlers: Handlers = {
+    PREPARE({ src, body }) {
+      const { ballot, progress } = body as Body & ElectionCandidate;
+      election.onPrepare({ src, ballot, progress });
+    },
+    ACK: ({ src, body }) => election.onAck(src, body as Body & PromiseMessage),
+    NACK: ({ body }) => election.onNack((body as Body & { ballot: PaxosBallot }).ballot),
+    'NEW-VIEW': onProposals,
+    ACCEPT: onProposals,
+    ACCEPTED({ src, body }) {
+      const { ballot, accepted } = body as Body & { ballot: PaxosBallot; accepted: PaxosInstance[] };
+      leadership?.leader.onAccepted(src, ballot, accepted);
+    },
+    COMMIT({ body }) {
+      const { ballot, committed } = body as Body & { ballot: PaxosBallot; committed: PaxosInstance[] };
+      const chosen = committed.filter((instance) => log.markChosen(instance, ballot));
+      if (chosen.length > 0) io.write({ chosen, ballot });
+      advance();
+    },
+    HEARTBEAT({ src, body }) {
+      const { ballot, round } = body as Body & { ballot: PaxosBallot; round: number };
+      if (!election.onLeaderMessage(src, ballot)) return;
+      io.send(src, { type: 'HEARTBEAT_OK', ballot, round, progress: executor.progress() });
+    },
+    HEARTBEAT_OK({ src, body }) {
+      leadership?.heartbeat.onReply(src, body as Body & { ballot: PaxosBallot; round: number; progress: LogProgress });
+    },
+    'CATCH-UP'({ body }) {
+      const { chosen } = body as Body & { chosen: AcceptedProposal[] };
+      for (const entry of chosen) log.learn(entry);
+      io.write({ accepted: chosen });
+      io.write({ chosen: chosen.map(({ number, phase }) => ({ number, phase })), ballot: NO_BALLOT });
+      advance();
+    },
+    CHECKPOINT({ src, body }) {
+      const checkpoint = catchUp.receivePart(src, body as Body & CheckpointPart);
+      if (checkpoint === undefined) return;
+      executor.load(checkpoint);
+      log.trim(checkpoint.executed);
+      lastCheckpoint = checkpoint.executed;
+      wal.replace(compactedRecords());
+      advance();
+    },
+  };
+
+  election.start(wal.recovered.length === 0 && members[0] === node.id);
+  return {
+    handlers,
+    get leader() {
+      return election.leader;
+    },
+    get isServing() {
+      return leadership?.isServing ?? false;
+    },
+    campaign() {
+      if (leadership === undefined) election.campaign();
+    },
+    confirmLeadership: (action) => leadership?.heartbeat.confirmLeadership(action),
+    whenDurable: wal.whenDurable,
+    isInProgress: locks.holds,
+    areUnlocked: (keys) => keys.every((key) => locks.owner(key) === undefined),
+    propose(command, keys) {
+      if (locks.holds(command.tx)) return true;
+      if (!locks.acquire(command.tx, keys)) return false;
+      leadership!.leader.propose({ ...command, on: executor.lastChanges(keys) });
+      return true;
+    },
+    decide: (number, decision) => leadership?.leader.decide(number, decision),
+    get open() {
+      return executor.open;
+    },
+    result: executor.result,
+  };
+}

@@ -1,0 +1,70 @@
+import type { Disk } from '../../node-api/disk.js';
+import { createMemoryDisk } from '../../node-api/memory-disk.js';
+import { createWriteAheadLog, type WalRecord } from './write-ahead-log.js';
+
+const promised = (number: number): WalRecord => ({ promised: [number, 'n1'] });
+
+/** A disk whose syncs end when the test says so. */
+function createManualDisk() {
+  const syncs: ((error?: string) => void)[] = [];
+  return { disk: createMemoryDisk((done) => void syncs.push(done)), syncs };
+}
+
+const recover = (disk: Disk) => createWriteAheadLog(disk, () => []).recovered;
+
+test('a torn end is cut off, and what is written after it is found', () => {
+  const { disk } = createManualDisk();
+  const first = createWriteAheadLog(disk, () => []);
+  for (const number of [1, 2, 3]) first.append(promised(number));
+  disk.truncate(disk.contents().length - 1);
+  const second = createWriteAheadLog(disk, () => []);
+  expect(second.recovered).toEqual([promised(1), promised(2)]);
+  second.append(promised(4));
+  expect(recover(disk)).toEqual([promised(1), promised(2), promised(4)]);
+});
+
+test('a log ends where a bit has turned over, and where nothing but zeros was written', () => {
+  const { disk } = createManualDisk();
+  const log = createWriteAheadLog(disk, () => []);
+  log.append(promised(1));
+  const { length } = disk.contents();
+  log.append(promised(2));
+  const bytes = disk.contents();
+  bytes[length + 12]! ^= 1;
+  disk.replace(bytes);
+  expect(recover(disk)).toEqual([promised(1)]);
+  disk.append(new Uint8Array(20));
+  expect(recover(disk)).toEqual([promised(1)]);
+  expect(disk.contents()).toHaveLength(length);
+});
+
+test('what waits for the disk is done once everything before it is safe, and those who wait share a sync', () => {
+  const { disk, syncs } = createManualDisk();
+  const log = createWriteAheadLog(disk, () => []);
+  const done: string[] = [];
+  log.append(promised(1));
+  log.whenDurable(() => done.push('first'));
+  log.append(promised(2));
+  log.whenDurable(() => done.push('second'));
+  log.whenDurable(() => done.push('third'));
+  expect({ done: [...done], syncs: syncs.length }).toEqual({ done: [], syncs: 1 });
+  syncs.shift()!();
+  expect({ done: [...done], syncs: syncs.length }).toEqual({ done: ['first'], syncs: 1 });
+  syncs.shift()!();
+  log.whenDurable(() => done.push('at once'));
+  expect({ done, syncs: syncs.length }).toEqual({ done: ['first', 'second', 'third', 'at once'], syncs: 0 });
+});
+
+test('after a sync that has failed the log is written anew, and nobody is told before that is safe', () => {
+  const { disk, syncs } = createManualDisk();
+  const log = createWriteAheadLog(disk, () => [promised(7)]);
+  let isCalled = false;
+  log.append(promised(1));
+  log.whenDurable(() => {
+    isCalled = true;
+  });
+  syncs.shift()!('the disk reports an error');
+  expect({ isTold: isCalled, recovered: recover(disk) }).toEqual({ isTold: false, recovered: [promised(7)] });
+  syncs.shift()!();
+  expect(isCalled).toBe(true);
+});

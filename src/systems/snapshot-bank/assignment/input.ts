@@ -1,0 +1,76 @@
+import type { AssignmentCommand, AssignmentInput } from '../../system.js';
+import { parseSnapshotScript, type SnapshotCommand } from './script.js';
+
+/**
+ * Reads an original script. Its nodes become n1, n2, ... in the order of their numbers; all of them run from the start, and
+ * take part when they are created. Snapshots are called s1, s2, ...
+ */
+export function readSnapshotInput(text: string, file: string): AssignmentInput {
+  const commands = parseSnapshotScript(text, file);
+  const created = commands.flatMap((step) => (step.command === 'CreateNode' ? [step] : []));
+  created.sort((a, b) => a.node - b.node);
+  const ids = new Map(created.map(({ node }, index) => [node, `n${index + 1}`]));
+  const nodes = [...ids.values()];
+  return {
+    nodes,
+    config: {
+      manual: true,
+      late: nodes,
+      initialBalance: Object.fromEntries(created.map(({ node, balance }) => [ids.get(node)!, balance])),
+      labels: Object.fromEntries(created.map(({ node }) => [ids.get(node)!, node])),
+    },
+    commands: translate(commands, ids),
+  };
+}
+
+function translate(commands: readonly SnapshotCommand[], ids: ReadonlyMap<number, string>): AssignmentCommand[] {
+  const members = new Set<string>();
+  let snapshots = 0;
+
+  function request(client: string, at: number, operation: string, args: Record<string, unknown> = {}) {
+    return { client, at: ids.get(at)!, operation, arguments: args };
+  }
+
+  /** Everybody at once, each by the client that sits at it. */
+  function onAllNodes(operation: string, line: number): AssignmentCommand[] {
+    const together = [...members].map((at) => ({ at, operation, arguments: {} }));
+    return together.length === 0 ? [] : [{ together, line }];
+  }
+
+  function translateCommand(step: SnapshotCommand): AssignmentCommand[] {
+    const { line } = step;
+    switch (step.command) {
+      case 'CreateNode':
+        members.add(ids.get(step.node)!);
+        return [{ do: request('master', step.node, 'create'), line }];
+      case 'Send': {
+        const { from, to, amount } = step;
+        return [{ do: request('master', from, 'send', { to: ids.get(to)!, amount }), line }];
+      }
+      case 'Receive': {
+        const args = step.from === undefined ? {} : { from: ids.get(step.from)! };
+        return [{ do: request('master', step.at, 'receive', args), line }];
+      }
+      case 'ReceiveAll':
+        // What one takes in may be answered with tokens to another: nobody stops before all are done.
+        return [...onAllNodes('receiveAll', line), { settle: true, line }, ...onAllNodes('keep', line)];
+      case 'BeginSnapshot':
+        return [{ do: request('observer', step.at, 'snapshot', { snapshot: `s${++snapshots}` }), line }];
+      case 'CollectState': {
+        const collect = (at: string) => ({
+          client: 'observer',
+          at,
+          operation: 'collect',
+          arguments: { snapshot: `s${snapshots}` },
+        });
+        return [{ together: [...members].map(collect), line }];
+      }
+      case 'PrintSnapshot':
+        return [{ print: 'snapshot', line }];
+      default:
+        return [];
+    }
+  }
+
+  return commands.flatMap(translateCommand);
+}

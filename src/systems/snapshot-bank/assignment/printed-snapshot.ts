@@ -1,0 +1,117 @@
+import { isSendErrorLine, parseInitiatorLine, parseReceiptLine, type SnapshotOutputLine } from './output-lines.js';
+
+/** A snapshot as it was printed, by the original's numbers of nodes. */
+export interface PrintedSnapshot {
+  states: Map<number, number>;
+  /** By source and destination, `1 2`. */
+  channels: Map<string, number>;
+}
+
+export type ReportSnapshotFormatError = (why: string, line?: number) => void;
+
+const STATES_HEADING = /^-+\s*node states$/i;
+const CHANNELS_HEADING = /^-+\s*channel states$/i;
+const STATE = /^node\s+(\d+)\s*=\s*(-?\d+)(?:\.0+)?$/i;
+const CHANNEL = /^channel\s*\(\s*(\d+)\s*(?:->|→)\s*(\d+)\s*\)\s*=\s*(-?\d+)(?:\.0+)?$/i;
+
+export function isSnapshotHeading({ text }: SnapshotOutputLine): boolean {
+  return STATES_HEADING.test(text);
+}
+
+/** Missing entries that are named one by one. */
+const MAX_MISSING_REPORTED = 3;
+
+/**
+ * Reads the lines of one printed snapshot from the front of `lines`, which opens with its first heading. The form is
+ * fixed: nodes by ascending number, then every ordered pair of nodes by source and destination, each once.
+ */
+export function parsePrintedSnapshot(
+  lines: SnapshotOutputLine[],
+  nodes: readonly number[],
+  reportError: ReportSnapshotFormatError,
+): PrintedSnapshot {
+  const states = new Map<number, number>();
+  const channels = new Map<string, number>();
+  let unreadable = 0;
+  lines.shift();
+
+  let last = Number.NEGATIVE_INFINITY;
+  parseBlock(
+    STATE,
+    'node N = AMOUNT',
+    (line) => CHANNELS_HEADING.test(line.text) || CHANNEL.test(line.text),
+    (match, line) => {
+      const node = Number(match[1]);
+      if (!nodes.includes(node)) reportError(`node ${node} is listed, and there is no such node`, line);
+      else if (states.has(node)) reportError(`node ${node} is listed twice`, line);
+      else if (node < last)
+        reportError(`node ${last} is listed before node ${node}: nodes go by ascending number`, line);
+      last = Math.max(last, node);
+      states.set(node, Number(match[2]));
+    },
+  );
+  if (CHANNELS_HEADING.test(lines[0]?.text ?? '')) lines.shift();
+  else reportError('the heading "---Channel states" is missing after the node states', lines[0]?.line);
+
+  let before: [number, number] = [-1, -1];
+  parseBlock(
+    CHANNEL,
+    'channel (N -> N) = AMOUNT',
+    () => false,
+    (match, line) => {
+      const [from, to] = [Number(match[1]), Number(match[2])];
+      const name = `channel (${from} -> ${to})`;
+      if (from === to || !nodes.includes(from) || !nodes.includes(to)) {
+        reportError(`${name} is listed, and there is no such channel`, line);
+      } else if (channels.has(`${from} ${to}`)) reportError(`${name} is listed twice`, line);
+      else if (from < before[0] || (from === before[0] && to < before[1])) {
+        reportError(
+          `channel (${before.join(' -> ')}) is listed before ${name}: channels go by source, then destination`,
+          line,
+        );
+      } else before = [from, to];
+      channels.set(`${from} ${to}`, Number(match[3]));
+    },
+  );
+
+  const missing = [
+    ...nodes.filter((node) => !states.has(node)).map((node) => `node ${node}`),
+    ...nodes.flatMap((from) =>
+      nodes.filter((to) => to !== from && !channels.has(`${from} ${to}`)).map((to) => `channel (${from} -> ${to})`),
+    ),
+  ];
+  // What could not be read has been complained of.
+  if (missing.length <= unreadable) return { states, channels };
+  for (const entry of missing.slice(0, MAX_MISSING_REPORTED))
+    reportError(`${entry} is missing from the printed snapshot`, lines[0]?.line);
+  const more = missing.length - MAX_MISSING_REPORTED;
+  if (more > 0) reportError(`${more} more entries are missing from the printed snapshot`, lines[0]?.line);
+  return { states, channels };
+
+  /** The lines of a block, up to whatever another command prints. */
+  function parseBlock(
+    pattern: RegExp,
+    expectedFormat: string,
+    ends: (line: SnapshotOutputLine) => boolean,
+    onMatch: (match: RegExpExecArray, line: number) => void,
+  ): void {
+    for (let next = lines[0]; next !== undefined && !ends(next) && !belongsToOtherCommand(next); next = lines[0]) {
+      lines.shift();
+      const match = pattern.exec(next.text);
+      if (match !== null) onMatch(match, next.line);
+      else {
+        unreadable++;
+        reportError(`"${next.text}" is no "${expectedFormat}"`, next.line);
+      }
+    }
+  }
+}
+
+function belongsToOtherCommand(line: SnapshotOutputLine): boolean {
+  return (
+    STATES_HEADING.test(line.text) ||
+    isSendErrorLine(line) ||
+    parseReceiptLine(line) !== undefined ||
+    parseInitiatorLine(line) !== undefined
+  );
+}

@@ -1,0 +1,166 @@
+import { AssignmentInputError } from '../../system.js';
+
+/** One command of an original script. Nodes are called by the numbers that the script gives them. */
+export type SnapshotCommand = { line: number } & (
+  | { command: 'StartMaster' | 'ReceiveAll' | 'CollectState' | 'PrintSnapshot' | 'KillAll' }
+  | { command: 'CreateNode'; node: number; balance: number }
+  | { command: 'Send'; from: number; to: number; amount: number }
+  /** Without `from`: from a random one of those from whom something has come. */
+  | { command: 'Receive'; at: number; from?: number }
+  | { command: 'BeginSnapshot'; at: number }
+);
+
+const USAGE: Record<SnapshotCommand['command'], string> = {
+  StartMaster: 'StartMaster',
+  CreateNode: 'CreateNode NODE BALANCE',
+  Send: 'Send SENDER RECEIVER AMOUNT',
+  Receive: 'Receive RECEIVER [SENDER]',
+  ReceiveAll: 'ReceiveAll',
+  BeginSnapshot: 'BeginSnapshot NODE',
+  CollectState: 'CollectState',
+  PrintSnapshot: 'PrintSnapshot',
+  KillAll: 'KillAll',
+};
+
+const MAX_NODES = 100;
+
+/**
+ * Reads an original script: one command a line, `#` or `//` opens a comment. `KillAll` ends it. Throws InputError where a
+ * line is no command, or makes no sense where it stands.
+ */
+export function parseSnapshotScript(text: string, file: string): SnapshotCommand[] {
+  const commands: SnapshotCommand[] = [];
+  const state: ScriptState = { isStarted: false, nodes: new Set(), total: 0, snapshot: 'none' };
+  for (const [index, raw] of text.split(/\r?\n/).entries()) {
+    const words = raw
+      .replace(/(#|\/\/).*$/, '')
+      .split(/\s+/)
+      .filter((word) => word !== '');
+    if (words.length === 0) continue;
+    const line = index + 1;
+    const fail: Fail = (reason) => {
+      throw new AssignmentInputError(file, line, reason);
+    };
+    const command = { ...parseCommand(words, fail), line };
+    validateAndApply(command, state, fail);
+    commands.push(command);
+    if (command.command === 'KillAll') break;
+  }
+  if (state.nodes.size === 0)
+    throw new AssignmentInputError(file, 1, 'no node is created in it: expected "StartMaster", "CreateNode 1 1000"');
+  return commands;
+}
+
+type Fail = (reason: string) => never;
+
+function parseCommand([word, ...args]: string[], fail: Fail): WithoutLine {
+  if (!Object.hasOwn(USAGE, word!)) {
+    return fail(`"${word}" is no command: expected ${Object.keys(USAGE).join(', ')}`);
+  }
+  const command = word as SnapshotCommand['command'];
+  const usage = USAGE[command];
+  const maxArgs = usage.split(' ').length - 1;
+  const minArgs = usage.includes('[') ? maxArgs - 1 : maxArgs;
+  if (args.length < minArgs || args.length > maxArgs) {
+    return fail(`expected "${usage}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the word`);
+  }
+  const [a, b, c] = args.map((text) => parseInteger(text, fail)) as [number, number, number];
+  for (const id of command === 'CreateNode' ? [a] : command === 'Send' ? [a, b] : [a, b].slice(0, args.length)) {
+    if (id < 0) fail(`${id} is no node: nodes have numbers from 0 on`);
+  }
+  switch (command) {
+    case 'CreateNode':
+      return { command, node: a, balance: requireAtLeast(0, 'a balance', b, fail) };
+    case 'Send':
+      return { command, from: a, to: b, amount: requireAtLeast(1, 'an amount', c, fail) };
+    case 'Receive':
+      return { command, at: a, ...(args.length > 1 && { from: b }) };
+    case 'BeginSnapshot':
+      return { command, at: a };
+    default:
+      return { command };
+  }
+}
+
+// Omit does not go into the members of a union by itself.
+type WithoutLine = SnapshotCommand extends infer One
+  ? One extends SnapshotCommand
+    ? Omit<One, 'line'>
+    : never
+  : never;
+
+/** What the lines before have done. */
+interface ScriptState {
+  isStarted: boolean;
+  nodes: Set<number>;
+  /** All money. */
+  total: number;
+  snapshot: 'none' | 'begun' | 'collected';
+}
+
+/** Whether a command makes sense after those before it; takes it in. */
+function validateAndApply(command: WithoutLine, state: ScriptState, fail: Fail): void {
+  const isSnapshotRunning = state.snapshot === 'begun';
+  if (command.command === 'StartMaster') {
+    if (state.isStarted) fail('the master has been started already');
+    state.isStarted = true;
+    return;
+  }
+  // Some leave the master to be started by whoever reads the script.
+  state.isStarted = true;
+  switch (command.command) {
+    case 'CreateNode': {
+      const { node, balance } = command;
+      if (state.nodes.has(node)) fail(`node ${node} has been created already`);
+      if (isSnapshotRunning)
+        fail('CreateNode during a snapshot: a node may come only before BeginSnapshot or after CollectState');
+      if (state.nodes.size === MAX_NODES) fail(`there are ${MAX_NODES} nodes already, which is the most`);
+      state.total += balance;
+      if (!Number.isSafeInteger(state.total))
+        fail('all money together is too much to be counted exactly: keep it below 2^53');
+      state.nodes.add(node);
+      return;
+    }
+    case 'Send':
+      requireNode(command.from, state, fail);
+      requireNode(command.to, state, fail);
+      if (command.from === command.to) fail('a node has no channel to itself');
+      return;
+    case 'Receive':
+      requireNode(command.at, state, fail);
+      if (command.from !== undefined) requireNode(command.from, state, fail);
+      if (command.from === command.at) fail('a node has no channel to itself');
+      return;
+    case 'BeginSnapshot':
+      requireNode(command.at, state, fail);
+      if (isSnapshotRunning) fail('BeginSnapshot during a snapshot: the one before has not been collected');
+      state.snapshot = 'begun';
+      return;
+    case 'CollectState':
+      if (!isSnapshotRunning) fail('CollectState without a snapshot: expected BeginSnapshot before it');
+      state.snapshot = 'collected';
+      return;
+    case 'PrintSnapshot':
+      if (state.snapshot !== 'collected')
+        fail('PrintSnapshot without a collected snapshot: expected CollectState before it');
+      return;
+    default:
+  }
+}
+
+function requireNode(node: number, { nodes }: ScriptState, fail: Fail): void {
+  if (nodes.has(node)) return;
+  fail(
+    `there is no node ${node}: ${nodes.size === 0 ? 'none has been created' : `created are ${[...nodes].join(', ')}`}`,
+  );
+}
+
+function parseInteger(text: string, fail: Fail): number {
+  const value = Number(text);
+  if (/^-?\d+$/.test(text) && Number.isSafeInteger(value)) return value;
+  return fail(`"${text}" is no whole number`);
+}
+
+function requireAtLeast(min: number, what: string, value: number, fail: Fail): number {
+  return value < min ? fail(`${what} must be at least ${min}, and not ${value}`) : value;
+}

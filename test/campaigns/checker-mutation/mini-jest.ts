@@ -1,0 +1,71 @@
+import { format } from 'node:util';
+import { expect } from 'expect';
+
+/**
+ * As much of Jest as the checkers' tests use, for running them many times over: Jest itself takes longer to load them than
+ * they take.
+ */
+interface Test {
+  name: string;
+  run: () => unknown;
+}
+
+type Body = (...row: never[]) => unknown;
+
+const tests: Test[] = [];
+let path = '';
+
+function test(name: string, run: Body): void {
+  tests.push({ name: path + name, run: run as () => unknown });
+}
+
+function describe(name: string, body: Body): void {
+  const outer = path;
+  path += `${name} > `;
+  (body as () => unknown)();
+  path = outer;
+}
+
+/** What `.each` makes of `test` and `describe`. */
+function each(declare: (name: string, body: Body) => void) {
+  return (table: readonly unknown[]) => (name: string, body: Body) => {
+    for (const row of table) {
+      const values = Array.isArray(row) ? row : [row];
+      declare(titleOf(name, row, values), () => body(...(values as never[])));
+    }
+  };
+}
+
+function titleOf(name: string, row: unknown, values: readonly unknown[]): string {
+  if (!/\$\w/.test(name)) return format(name, ...values.slice(0, name.split('%').length - 1));
+  return name.replace(/\$(\w+)/g, (_, key: string) => String((row as Record<string, unknown>)[key]));
+}
+
+Object.assign(test, { each: each(test) });
+Object.assign(describe, { each: each(describe) });
+Object.assign(globalThis, { test, describe, expect });
+
+/**
+ * Runs the tests that were declared until one fails: first those that name `subject`, last those in `slow`. Each is reported
+ * as a line of JSON.
+ */
+export async function runDeclaredTests(
+  subject: string,
+  slow: readonly string[],
+  only: string | undefined,
+): Promise<void> {
+  const rank = ({ name }: Test): number => (slow.includes(name) ? 2 : name.includes(subject) ? 0 : 1);
+  tests.sort((a, b) => rank(a) - rank(b));
+  for (const { name, run } of tests) {
+    if (only !== undefined && name !== only) continue;
+    const startedAt = performance.now();
+    let outcome = 'passed';
+    try {
+      await run();
+    } catch {
+      outcome = 'failed';
+    }
+    process.stdout.write(`${JSON.stringify({ name, outcome, ms: Math.round(performance.now() - startedAt) })}\n`);
+    if (outcome === 'failed') return;
+  }
+}

@@ -1,0 +1,149 @@
+import { isReproducible, writeShrunkScenario } from '../../src/explore/shrink/scenario-file.js';
+import { type ShrunkScenario, shrink } from '../../src/explore/shrink/shrink.js';
+import type { SeedTally } from '../../src/explore/tally.js';
+import { violatedRules } from '../../src/run/check-run.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { countPlannedOperations } from '../../src/run/runner/progress.js';
+import { checkInSimulation } from '../../src/run/simulate.js';
+import { withSeed } from '../../src/scenario/overrides.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
+import type { Campaign, CampaignAnalysis } from './campaign.js';
+import { expectedRulesOf, referenceScenariosFor, withMutantNodes, withReferenceNodes } from './mutant-catalog.js';
+import { mutantSearchCampaign } from './mutant-search.js';
+import { inTempDir } from './temp-dir.js';
+
+const MAX_OPERATIONS = 10;
+const MAX_FAULTS = 3;
+
+/**
+ * Each mutant is found in the reference's own scenarios, as in the hunt, and a run that finds it is shrunk to a
+ * scenario that fails for the same rule when it is run by itself, twice, in processes of its own, and not for the reference.
+ */
+export const exploreCampaign: Campaign = {
+  ...mutantSearchCampaign,
+  description: `every mutant is found within 1,000 seeds and shrunk to at most ${MAX_OPERATIONS} operations and ${MAX_FAULTS} faults or delays`,
+  scenario(name) {
+    const all = referenceScenariosFor(name).map((scenario) => withMutantNodes(scenario, name));
+    const small = all.filter(isSmall);
+    const large = all.filter((scenario) => !isSmall(scenario));
+    return (seed) => {
+      if (small.length === 0 || large.length === 0) return withSeed(all[seed % all.length]!, seed);
+      const round = Math.floor(seed / LARGE_EVERY);
+      if (seed % LARGE_EVERY === 0) return withSeed(large[round % large.length]!, seed);
+      return withSeed(small[(seed - round) % small.length]!, seed);
+    };
+  },
+  analyze: shrinkFailures,
+};
+
+/** One seed of so many goes to a large scenario: they take most of the time, and what fails in a small one is small already. */
+const LARGE_EVERY = 5;
+
+interface Failure {
+  rule: string;
+  scenario: Scenario;
+}
+
+async function shrinkFailures(name: string, tally: SeedTally): Promise<CampaignAnalysis> {
+  const startedAt = performance.now();
+  let best: (Failure & { shrunk: ShrunkScenario }) | undefined;
+  const tried: string[] = [];
+  for (const failure of failures(name, tally)) {
+    const { rule, scenario } = failure;
+    tried.push(`seed ${scenario.seed} of "${scenario.name}" for ${rule}`);
+    const shrunk = shrink(scenario, rule);
+    if (shrunk !== undefined && (best === undefined || excessOf(shrunk) < excessOf(best.shrunk)))
+      best = { ...failure, shrunk };
+    if ((best !== undefined && excessOf(best.shrunk) === 0) || tried.length === MAX_SHRINK_ATTEMPTS) break;
+  }
+  if (tried.length === 0) return { problems: [], figures: {} };
+  if (best === undefined) return { problems: [`${name}: could not be shrunk: ${tried.join(', ')}`], figures: {} };
+  const { rule, scenario, shrunk } = best;
+  const seconds = (performance.now() - startedAt) / 1000;
+  return inTempDir(async (folder) => {
+    const file = writeShrunkScenario(shrunk, scenario, folder);
+    const confirmed = await isReproducible(file);
+    const { operations, faults, originalOperations: from, runs, summary } = shrunk;
+    const referenceAlsoFails = violatedRules(checkInSimulation(withReferenceNodes(openScenario(file))).checks).includes(
+      rule,
+    );
+    return {
+      problems: [
+        ...(operations > MAX_OPERATIONS ? [`${name}: shrunk to ${operations} operations only`] : []),
+        ...(faults > MAX_FAULTS ? [`${name}: shrunk to ${faults} faults and delays only`] : []),
+        ...(confirmed ? [] : [`${name}: the shrunk scenario does not fail for ${rule} when it is run by itself`]),
+        ...(referenceAlsoFails ? [`${name}: the reference violates ${rule} in the shrunk scenario, too`] : []),
+      ],
+      figures: {
+        scenario: scenario.name,
+        seed: scenario.seed,
+        rule,
+        from,
+        operations,
+        faults,
+        runs,
+        seconds,
+        confirmed,
+        summary,
+      },
+    };
+  });
+}
+
+/** By how much a shrunk scenario is too large. */
+function excessOf({ operations, faults }: ShrunkScenario): number {
+  return Math.max(0, operations - MAX_OPERATIONS) + Math.max(0, faults - MAX_FAULTS);
+}
+
+/**
+ * Runs that violate a rule of the mutant: those that the hunt remembers, and before the large ones among them whatever more
+ * seeds of the small scenarios find.
+ */
+function* failures(name: string, { rules }: SeedTally): Generator<Failure> {
+  const recorded = rulesOf(name)
+    .flatMap((rule) =>
+      (rules[rule]?.seeds ?? []).map((seed) => ({ rule, scenario: exploreCampaign.scenario!(name)(seed) })),
+    )
+    .sort((a, b) => sizeOf(a.scenario) - sizeOf(b.scenario));
+  const small = referenceScenariosFor(name).filter(isSmall);
+  if (recorded.length === 0) return;
+  yield* recorded.filter(({ scenario }) => isSmall(scenario)).slice(0, MAX_FAILURES_PER_SCENARIO);
+  for (const scenario of small.sort((a, b) => sizeOf(a) - sizeOf(b)))
+    yield* failuresIn(scenario, name, recorded[0]!.scenario.seed + 1);
+  yield* recorded.filter(({ scenario }) => !isSmall(scenario));
+}
+
+/** The rules that the mutant breaks. That something never comes to an end says least of why, and goes last. */
+function rulesOf(name: string): string[] {
+  const isLiveness = (rule: string): number => Number(rule.startsWith('progress/'));
+  return [...expectedRulesOf(name)].sort((a, b) => isLiveness(a) - isLiveness(b));
+}
+
+function* failuresIn(scenario: Scenario, name: string, first: number): Generator<Failure> {
+  // Where operations and faults are drawn, each seed is another story.
+  const seeds = scenario.workload === undefined ? SEEDS_FOR_STEPS : SEEDS_FOR_WORKLOAD;
+  let found = 0;
+  for (let seed = first; seed < first + seeds && found < MAX_FAILURES_PER_SCENARIO; seed++) {
+    const run = withSeed(withMutantNodes(scenario, name), seed);
+    const violated = violatedRules(checkInSimulation(run).checks);
+    const rule = rulesOf(name).find((one) => violated.includes(one));
+    if (rule === undefined) continue;
+    found++;
+    yield { rule, scenario: run };
+  }
+}
+
+function isSmall(scenario: Scenario): boolean {
+  return countPlannedOperations(scenario) <= MAX_OPERATIONS;
+}
+
+function sizeOf(scenario: Scenario): number {
+  return countPlannedOperations(scenario) * scenario.nodes.length;
+}
+
+const SEEDS_FOR_STEPS = 4;
+const SEEDS_FOR_WORKLOAD = 100;
+/** Runs that are tried before a mutant counts as one that cannot be shrunk to little. */
+const MAX_SHRINK_ATTEMPTS = 8;
+/** Of one small scenario, so many. */
+const MAX_FAILURES_PER_SCENARIO = 5;

@@ -1,0 +1,43 @@
+import { integerIn, keyedRandom } from '../../../src/node-api/random.js';
+
+/**
+ * The text with money moved from one number of the printed snapshot to another, so that the total stays right: where it
+ * can, all that a channel holds goes to its receiver's state, as if it had been received before the cut.
+ */
+export function withMoneyMoved(text: string, seed: number): string {
+  const random = keyedRandom(seed, 'move', 'outputs');
+  const oneOf = <T>(list: readonly T[], nth: number) => list[integerIn(random(nth), 0, list.length - 1)]!;
+  const numbers = [...text.matchAll(/(?:node (?<node>\d+)|channel \(\d+ -> (?<to>\d+)\)) = (?<amount>\d+)/g)];
+  const nonZero = numbers.filter(({ groups }) => Number(groups!.amount) > 0);
+  const channels = nonZero.filter(({ groups }) => groups!.to !== undefined);
+  const isReceipt = channels.length > 0 && random(0) < 0.8;
+  const from = oneOf(isReceipt ? channels : nonZero, 1);
+  const to = isReceipt
+    ? numbers.find(({ groups }) => groups!.node === from.groups!.to)!
+    : oneOf(
+        numbers.filter((one) => one !== from),
+        2,
+      );
+  const available = Number(from.groups!.amount);
+  const moved = isReceipt ? available : integerIn(random(3), 1, available);
+  const changed = [
+    { of: from, by: -moved },
+    { of: to, by: moved },
+  ].sort((a, b) => b.of.index - a.of.index);
+  return changed.reduce((result, { of: { index, groups, 0: whole }, by }) => {
+    const number = groups!.amount!;
+    const end = index + whole.length;
+    return `${result.slice(0, end - number.length)}${Number(number) + by}${result.slice(end)}`;
+  }, text);
+}
+
+/** The text with one of its numbers changed by a little; ids of nodes stay as they are. `numbers` finds those that may be. */
+export function withOneNumberChanged(text: string, seed: number, numbers = /(?<=Transfer |= )\d+/g): string {
+  const amounts = [...text.matchAll(numbers)];
+  const random = keyedRandom(seed, 'change', 'outputs');
+  const chosen = amounts[integerIn(random(0), 0, amounts.length - 1)]!;
+  const by = integerIn(random(1), 1, 3) * (random(2) < 0.5 ? -1 : 1);
+  const changed = Math.max(0, Number(chosen[0]) + by);
+  const other = changed === Number(chosen[0]) ? changed + 1 : changed;
+  return `${text.slice(0, chosen.index)}${other}${text.slice(chosen.index + chosen[0].length)}`;
+}

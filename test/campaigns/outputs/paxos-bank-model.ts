@@ -1,0 +1,86 @@
+/** Whether some order of the payments prints this table for this input: slow and obvious, and for our own form of prints alone. */
+export function isPossiblePaxosOutput(input: string, output: string): boolean {
+  const printed = output.split(/^Set \d+\n/m).slice(1);
+  const sets = input
+    .trim()
+    .split(/\n(?=\d)/)
+    .map((set) => [...set.matchAll(/\((\d+)(?:, (\d+), (\d+)|, eventual)?\)/g)].map(commandOf));
+  return sets.every((commands, i) => isPossible(commands, printed[i]!));
+}
+
+type Balances = Readonly<Record<string, number>>;
+/** From, to and amount; or an item alone, and whether any balance that it had will do. */
+type Command = { numbers: readonly number[]; isEventual: boolean };
+
+function commandOf([text, ...numbers]: RegExpExecArray): Command {
+  return { numbers: numbers.map(Number), isEventual: text.includes('eventual') };
+}
+
+function isPossible(commands: readonly Command[], printed: string): boolean {
+  const results = [...printed.matchAll(/^(✓|✗) (\d+)→(\d+): (\d+)|^Balance\((\d+)\) = (\d+)/gm)];
+  const counts = /^(\d+) done, (\d+) failed$/m.exec(printed)!.slice(1).map(Number);
+  const done = results.filter(([, mark]) => mark === '✓').length;
+  const failed = results.filter(([, mark]) => mark === '✗').length;
+  if (counts[0] !== done || counts[1] !== failed) return false;
+
+  /** Goes through the prints in their order; payments up to the next read may have come in any. `past`: what was held before. */
+  function search(past: readonly Balances[], balances: Balances, at: number, waiting: readonly number[]): boolean {
+    if (waiting.length > 0)
+      return waiting.some((position) => {
+        const after = applyTransfer(balances, results[position]!);
+        return (
+          after !== undefined &&
+          search(
+            [...past, balances],
+            after,
+            at,
+            waiting.filter((other) => other !== position),
+          )
+        );
+      });
+    if (at === commands.length) return matchesFinalTable(balances, printed);
+    const {
+      numbers: [account, to],
+      isEventual,
+    } = commands[at]!;
+    if (to === undefined || Number.isNaN(to)) {
+      const [, , , , , printedAccount, balance] = results[at]!;
+      const times = isEventual ? [...past, balances] : [balances];
+      const isRight = times.some((snapshot) => balanceOf(snapshot, String(account)) === Number(balance));
+      return Number(printedAccount) === account && isRight && search(past, balances, at + 1, []);
+    }
+    const end = commands.findIndex((one, i) => i > at && Number.isNaN(one.numbers[1]));
+    const group = Array.from({ length: (end < 0 ? commands.length : end) - at }, (_, i) => at + i);
+    const matchesInput = group.every(
+      (position) => String(results[position]?.slice(2, 5).map(Number)) === String(commands[position]!.numbers),
+    );
+    return matchesInput && search(past, balances, at + group.length, group);
+  }
+
+  return results.length === commands.length && search([], {}, 0, []);
+}
+
+function balanceOf(balances: Balances, account: string): number {
+  return balances[account] ?? 10;
+}
+
+function applyTransfer(
+  balances: Balances,
+  [, mark, from = '', to = '', amount]: RegExpExecArray,
+): Balances | undefined {
+  const isCovered = balanceOf(balances, from) >= Number(amount);
+  if (isCovered !== (mark === '✓')) return undefined;
+  if (!isCovered) return balances;
+  const without = { ...balances, [from]: balanceOf(balances, from) - Number(amount) };
+  return { ...without, [to]: balanceOf(without, to) + Number(amount) };
+}
+
+/** Whether every node has its cluster's balances. */
+function matchesFinalTable(balances: Balances, printed: string): boolean {
+  return [...printed.matchAll(/^ {2}Node (\d+): (.*)$/gm)].every(([, node, line], i) => {
+    const own = Object.entries(balances)
+      .filter(([account, balance]) => balance !== 10 && Math.ceil(Number(account) / 3000) === Math.ceil((i + 1) / 3))
+      .map(([account, balance]) => `${account}=${balance}`);
+    return Number(node) === i + 1 && line === (own.join(', ') || '(No modified items)');
+  });
+}

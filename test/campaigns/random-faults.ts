@@ -1,0 +1,98 @@
+import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
+import { parseScenario } from '../../src/scenario/parse.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
+import { SYSTEMS } from '../../src/systems/registry.js';
+import type { Campaign } from './campaign.js';
+import { createScenarioRandom, faultableMessageTypes, type ScenarioRandom } from './random-scenarios.js';
+
+/** Clients that give up so soon have many programs at work at once. That answers come too late for them is no mistake. */
+const IMPATIENT = ' with impatient clients';
+/** Where faults let no payment through, a run shows nothing; that has to be rare. */
+const MAX_UNKNOWN_RATE = 0.05;
+const MIN_RUNS = 200;
+
+/** Shipped scenarios vary their seeds, and keep their settings. Here those are drawn, too: sizes, timers, and what goes wrong. */
+export const randomFaultsCampaign: Campaign = {
+  description: 'both banks of clusters break no rule, whatever their sizes, timers and faults',
+  seeds: 2500,
+  cases: () => ['paxos-bank', 'shard-bank'].flatMap((system) => [system, system + IMPATIENT]),
+  scenario: (name) => (seed) => scenarioOf(name, seed),
+  findProblems(name, { rules, broken, unknown, runs }) {
+    const failures = Object.entries({ ...rules, ...broken }).filter(
+      ([rule]) => !(name.endsWith(IMPATIENT) && rule === 'progress/unanswered'),
+    );
+    return [
+      ...failures.map(([rule, { seeds, summary }]) => `${name}: seed ${seeds[0]}: ${rule}: ${summary}`),
+      ...(runs >= MIN_RUNS && unknown > runs * MAX_UNKNOWN_RATE
+        ? [`${name}: ${unknown} of ${runs} runs are undecided`]
+        : []),
+    ];
+  },
+};
+
+function scenarioOf(name: string, seed: number): Scenario {
+  const system = name.replace(IMPATIENT, '');
+  const random = createScenarioRandom('weather', name, seed);
+  const { between, pick } = random;
+  const [size, clusters, clients] = [pick(1, 2, 3, 3, 3, 3, 5), pick(2, 2, 2, 3), between(2, 4)];
+  // Above a client's own patience, a leader that was replaced is still asked.
+  const patienceMs = pick(100, 250, 600, 1200);
+  const reads = Object.keys(SYSTEMS[system]!.operations).map((operation) => [operation, 1]);
+  const scenario = {
+    scenario: name,
+    system,
+    seed,
+    nodes: { count: size * clusters },
+    config: {
+      clusters,
+      items: clusters * pick(2, 4, 8),
+      heartbeatMs: patienceMs / pick(2, 5),
+      patienceMs,
+      checkpointEvery: pick(2, 100),
+    },
+    workload: {
+      clients,
+      operations: between(8, 24),
+      mix: { ...Object.fromEntries(reads), transfer: 6 },
+      amount: [1, 8],
+      route: 'any',
+      think: { uniform: ['0ms', '200ms'] },
+    },
+    network: { delay: { exponential: pick('1ms', '10ms') }, order: pick('fifo', 'any') },
+    faults: Array.from({ length: between(1, 5) }, () => ({
+      at: `${between(0, 1200)}ms`,
+      for: `${between(5, pick(100, 1500, 3000))}ms`,
+      ...randomFault(random, { system, size, clusters, clients }),
+    })),
+    limits: { timeout: name === system ? '30s' : '300ms', settle: '120s' },
+  };
+  return parseScenario(JSON.stringify(scenario), name, SCENARIO_CONTEXT);
+}
+
+interface Topology {
+  system: string;
+  /** Nodes in a cluster. */
+  size: number;
+  clusters: number;
+  clients: number;
+}
+
+function randomFault({ between, pick }: ScenarioRandom, { system, size, clusters, clients }: Topology): object {
+  const nodes = Array.from({ length: size * clusters }, (_, i) => `n${i + 1}`);
+  // Mostly those who lead at the start; the first and the last node keep both sides from being empty.
+  const side = nodes.slice(0, -1).filter((_, i) => i === 0 || between(1, 12) <= (i % size === 0 ? 8 : 1));
+  const sides = [side, nodes.filter((node) => !side.includes(node))];
+  const only = { message: pick(...faultableMessageTypes(system)) };
+  return pick<object>(
+    { partition: sides },
+    { partition: sides, drop: true },
+    { partition: { oneWay: sides }, drop: true },
+    { crash: [...new Set([pick(...nodes), pick(...nodes)])] },
+    { crash: `c${between(1, clients)}` },
+    { pause: `leader of g${between(1, clusters)}` },
+    { loss: pick(0.1, 0.4) },
+    { duplicate: 0.5 },
+    { loss: 0.7, only },
+    { delay: { uniform: ['0ms', '900ms'] }, only },
+  );
+}

@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { replayRecordedRun as replayHistory } from '../../src/explore/replay/replay.js';
+import type { SeedTally } from '../../src/explore/tally.js';
+import { parseHistory } from '../../src/history/io/read.js';
+import { violatedRules } from '../../src/run/check-run.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { runScenario } from '../../src/run/run.js';
+import { withSeed } from '../../src/scenario/overrides.js';
+import type { Scenario } from '../../src/scenario/scenario.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import type { Campaign, CampaignAnalysis } from './campaign.js';
+import { withMutantNodes } from './mutant-catalog.js';
+import { inTempDir } from './temp-dir.js';
+
+const SCENARIO = 'mutex-ledger/reference-slow-replies.yaml';
+/** Bugs that show under random delay, each tried with other seeds. */
+const MUTANTS = ['own-clock-queued', 'stale-replies', 'tie-by-arrival', 'queue-ignored', 'early-block-fatal'];
+const HISTORIES = 20;
+/** Runs on a broker until one fails. */
+const MAX_ATTEMPTS = 8;
+
+/**
+ * Failing runs are recorded on the embedded broker under random delay, and replayed by enforcing what each node was
+ * given: every message and event must come out again, and so the same violations.
+ */
+export const replayCampaign: Campaign = {
+  description: `${HISTORIES} failing histories, recorded on the embedded broker, replay to the same violations`,
+  isLive: true,
+  seeds: 1,
+  isSampled: true,
+  cases: () => Array.from({ length: HISTORIES }, (_, n) => `${MUTANTS[n % MUTANTS.length]} ${n + 1}`),
+  scenario: (name) => (seed) => scenarioOf(name, seed),
+  findProblems: () => [],
+  analyze: recordAndReplay,
+};
+
+function scenarioOf(name: string, seed: number): Scenario {
+  const [mutant, number] = name.split(' ') as [string, string];
+  const scenario = withMutantNodes(openScenario(join(PACKAGE_ROOT, 'scenarios', SCENARIO)), `mutex-ledger/${mutant}`);
+  const limits = { ...scenario.limits, timeout: 1e9, settle: 3e9 };
+  return withSeed({ ...scenario, limits }, seed * 1000 + Number(number) * 10);
+}
+
+/** The simulated run of the case only says which seeds to begin with. */
+async function recordAndReplay(name: string, tally: SeedTally): Promise<CampaignAnalysis> {
+  const first = tally.firstNonPass?.seed ?? scenarioOf(name, 0).seed;
+  return inTempDir(async (out) => {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const scenario = withSeed(scenarioOf(name, 0), first + attempt);
+      const { checks, history: file } = await runScenario(scenario, {
+        host: { kind: 'nats', broker: 'embedded' },
+        out,
+      });
+      const rules = violatedRules(checks);
+      if (rules.length === 0 || file === undefined) continue;
+      const bytes = readFileSync(file);
+      const { compared, difference } = replayHistory(parseHistory(bytes, file), bytes, file);
+      const problems =
+        difference === undefined ? [] : [`${name}, seed ${scenario.seed}: diverged at event ${difference.row}`];
+      return {
+        problems,
+        figures: { seed: scenario.seed, rules: rules.join(' '), compared, exact: difference === undefined },
+      };
+    }
+    return { problems: [`${name}: no run of ${MAX_ATTEMPTS} failed`], figures: {} };
+  });
+}

@@ -1,0 +1,62 @@
+import { createSeedTally, mergeTally, type SeedTally } from '../../src/explore/tally.js';
+import { runWorkerPool } from '../../src/explore/worker-pool.js';
+import type { FinishedCase } from './analysis-worker.js';
+import type { CampaignAnalysis } from './campaign.js';
+import { CAMPAIGNS } from './registry.js';
+import type { SeedBatch } from './seed-worker.js';
+
+const SEEDS_PER_BATCH = 10;
+
+/** Spreads the seeds of all cases over the cores. `tell` hears how many runs are over. */
+export async function runCampaignSeeds(
+  campaign: string,
+  cases: readonly string[],
+  first: number,
+  seeds: number,
+  onProgress: (runs: number) => void,
+): Promise<Map<string, SeedTally>> {
+  const tallies = new Map(cases.map((name) => [name, createSeedTally()]));
+  const batches = cases.flatMap((name) => batchesOf(campaign, name, first, seeds));
+  let runs = 0;
+  const isDone = (name: string) => CAMPAIGNS[campaign]!.isDone?.(name, tallies.get(name)!) ?? false;
+  await runWorkerPool<SeedBatch, { name: string; tally: SeedTally }>({
+    entry: 'test/campaigns/seed-worker.ts',
+    next() {
+      let batch = batches.shift();
+      while (batch !== undefined && isDone(batch.name)) batch = batches.shift();
+      return batch;
+    },
+    onResult({ name, tally }) {
+      mergeTally(tallies.get(name)!, tally);
+      runs += tally.runs;
+      onProgress(runs);
+    },
+  });
+  return tallies;
+}
+
+/** Looks closer at every case, over the cores. */
+export async function analyzeCampaignCases(
+  campaign: string,
+  tallies: ReadonlyMap<string, SeedTally>,
+): Promise<Map<string, CampaignAnalysis>> {
+  const cases = [...tallies];
+  const analyses = new Map<string, CampaignAnalysis>();
+  await runWorkerPool<FinishedCase, { name: string; study: CampaignAnalysis }>({
+    entry: 'test/campaigns/analysis-worker.ts',
+    next() {
+      const [name, tally] = cases.shift() ?? [];
+      return name === undefined ? undefined : { campaign, name, tally: tally! };
+    },
+    onResult: ({ name, study }) => void analyses.set(name, study),
+  });
+  return analyses;
+}
+
+function batchesOf(campaign: string, name: string, first: number, seeds: number): SeedBatch[] {
+  const batches: SeedBatch[] = [];
+  for (let done = 0; done < seeds; done += SEEDS_PER_BATCH) {
+    batches.push({ campaign, name, first: first + done, count: Math.min(SEEDS_PER_BATCH, seeds - done) });
+  }
+  return batches;
+}

@@ -1,0 +1,36 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { runTwice } from '../../src/explore/determinism.js';
+import { tallyRun } from '../../src/explore/tally.js';
+import { openScenario } from '../../src/run/open-scenario.js';
+import { withSeed } from '../../src/scenario/overrides.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { SYSTEMS } from '../../src/systems/registry.js';
+import type { Campaign } from './campaign.js';
+import { requireAllPass } from './require-all-pass.js';
+
+const FOLDER = join(PACKAGE_ROOT, 'scenarios');
+
+/** What the tests ask of each scenario of the references with its own seed holds with any. */
+export const scenariosCampaign: Campaign = {
+  description: 'every scenario of the references passes whatever the seed, and twice to the same bytes',
+  seeds: 100,
+  minSeeds: 2,
+  cases: () =>
+    Object.keys(SYSTEMS).flatMap((system) =>
+      readdirSync(join(FOLDER, system))
+        .filter((file) => file.startsWith('reference-'))
+        .map((file) => `${system}/${file}`),
+    ),
+  runSeed(name) {
+    const scenario = openScenario(join(FOLDER, name));
+    return (seed) => {
+      const { result, divergence } = runTwice(withSeed(scenario, seed));
+      const tally = tallyRun(result);
+      if (divergence === undefined) return tally;
+      const because = `two runs differ at event ${divergence.row} of ${divergence.node}`;
+      return { ...tally, pass: 0, firstNonPass: { seed, because } };
+    };
+  },
+  findProblems: requireAllPass,
+};

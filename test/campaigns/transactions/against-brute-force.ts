@@ -1,0 +1,69 @@
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
+import type { SeedTally } from '../../../src/explore/tally.js';
+import type { Transactions } from '../../../src/history/transactions/model.js';
+import { generateTransactions } from '../../generators/transactions/columns.js';
+import { DATABASE_PROFILES, type DatabaseProfileName } from '../../generators/transactions/databases/profiles.js';
+import { DEFAULT_GENERATOR_PLAN, type GeneratorPlan } from '../../generators/transactions/generate.js';
+import type { DataModel } from '../../generators/transactions/log.js';
+import { isAllowedByBruteForce } from '../../support/transactions/brute-force.js';
+import { type RandomLogShape, randomTransactions } from '../../support/transactions/random-transactions.js';
+import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './check-and-verify.js';
+import { tallySeedChecks } from './tally.js';
+
+const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
+/** Tiny histories a seed and model: over a thousand seeds 102,000 for each level. */
+export const TINY_HISTORIES_PER_SEED = 34;
+
+/** Judges tiny histories at every level, which the slow twin judges too. */
+export function compareWithBruteForce(seed: number, model: DataModel): SeedTally {
+  const outcomes: VerifiedCheck[] = [];
+  const problems: CampaignProblem[] = [];
+  const observed = new Set<string>();
+  const undecided = new Set<string>();
+  for (let n = 0; n < TINY_HISTORIES_PER_SEED; n++) {
+    const log = generateTinyLog(seed * TINY_HISTORIES_PER_SEED + n, model);
+    for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[]) {
+      const outcome = checkAndVerify(log, level, seed * TINY_HISTORIES_PER_SEED + n);
+      const { verdict, problems: levelProblems } = outcome;
+      outcomes.push({ ...outcome, problems: levelProblems.map((problem) => inHistory(n, problem)) });
+      const expected = isAllowedByBruteForce(log, level) ? 'pass' : 'fail';
+      if (verdict === 'unknown') undecided.add(level);
+      else if (verdict !== expected) {
+        const summary = `${level}: the checker says ${verdict}, the twin ${expected}`;
+        problems.push(inHistory(n, { category: 'not as the twin', summary }));
+      }
+      if (verdict === 'fail') observed.add(`fails ${level}`);
+    }
+  }
+  return tallySeedChecks(seed, { outcomes, problems, observed, undecided });
+}
+
+function inHistory(n: number, { category, summary }: CampaignProblem): CampaignProblem {
+  return { category, summary: `history ${n}: ${summary}` };
+}
+
+/** Every other one by luck, every other one of a database. At most 7 transactions. */
+export function generateTinyLog(seed: number, model: DataModel): Transactions {
+  // Seeds may have more than 32 bits.
+  const digit = (divisor: number, base: number) => Math.floor(seed / divisor) % base;
+  const profile = PROFILE_NAMES[digit(2, PROFILE_NAMES.length)]!;
+  const shape: RandomLogShape = {
+    model,
+    transactions: 1 + digit(2, 6),
+    sessions: 1 + digit(8, 4),
+    keys: 1 + digit(4, 3),
+    operations: 1 + digit(16, 4),
+    sessionsCount: seed % 5 === 0,
+  };
+  const plan: GeneratorPlan = {
+    ...DEFAULT_GENERATOR_PLAN,
+    ...TINY_PLAN,
+    profile,
+    model,
+    seed,
+    transactions: 2 + digit(2, 4),
+  };
+  return seed % 2 === 0 ? randomTransactions(seed, shape) : generateTransactions(plan);
+}
+
+const TINY_PLAN = { clients: 3, keys: 2, operations: 3, infos: 0.06, fails: 0.05 };

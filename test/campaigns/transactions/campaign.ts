@@ -1,0 +1,70 @@
+import type { SeedTally } from '../../../src/explore/tally.js';
+import {
+  DATABASE_PROFILES,
+  type DatabaseProfile,
+  type DatabaseProfileName,
+  levelViolatedBy,
+} from '../../generators/transactions/databases/profiles.js';
+import { DEFAULT_GENERATOR_PLAN } from '../../generators/transactions/generate.js';
+import type { DataModel } from '../../generators/transactions/log.js';
+import type { Campaign } from '../campaign.js';
+import { compareWithBruteForce, TINY_HISTORIES_PER_SEED } from './against-brute-force.js';
+import { compareDataModels, compareWithHiddenVersions } from './compare-models.js';
+import { summarizeTransactionCoverage } from './coverage.js';
+import { checkFormatRoundTrip } from './formats.js';
+import { checkSearchPuzzles } from './search-puzzles.js';
+import { checkSimulatedDatabase } from './simulated-databases.js';
+
+const MODELS: readonly DataModel[] = ['append', 'register', 'versioned'];
+const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
+/** From so many seeds on, a database must have shown what it does not keep. */
+const MIN_SEEDS_FOR_COVERAGE = 200;
+
+const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
+  ...Object.fromEntries(MODELS.map((model) => [`twin ${model}`, (seed: number) => compareWithBruteForce(seed, model)])),
+  ...Object.fromEntries(
+    PROFILE_NAMES.flatMap((name) =>
+      ((DATABASE_PROFILES[name] as DatabaseProfile).models ?? MODELS).map((model) => [
+        `${name} ${model}`,
+        (seed: number) => checkSimulatedDatabase(seed, name, model),
+      ]),
+    ),
+  ),
+  'fast and general': compareDataModels,
+  'versions hidden': compareWithHiddenVersions,
+  'knots append': (seed) => checkSearchPuzzles(seed, 'append'),
+  'knots register': (seed) => checkSearchPuzzles(seed, 'register'),
+  formats: (seed) =>
+    checkFormatRoundTrip({
+      ...DEFAULT_GENERATOR_PLAN,
+      profile: PROFILE_NAMES[seed % PROFILE_NAMES.length]!,
+      model: MODELS[seed % MODELS.length]!,
+      seed,
+    }),
+};
+
+/**
+ * The serializability family: against the slow twin, on databases of known strength, and between the algorithms; every
+ * certificate goes to the verifier, which must accept it and reject it altered.
+ */
+export const transactionsCampaign: Campaign = {
+  description: `every level agrees with its twin on ${TINY_HISTORIES_PER_SEED * MODELS.length} tiny histories a seed, keeps what databases keep, and proves it`,
+  seeds: 1000,
+  cases: () => Object.keys(CASES),
+  runSeed: (name) => CASES[name]!,
+  findProblems(name, { runs, rules, broken: problems, undecided }) {
+    const [profile, model] = name.split(' ') as [DatabaseProfileName, DataModel];
+    const failures = Object.entries(problems).map(
+      ([category, { runs, seeds, summary }]) => `${name}: ${category} in ${runs} seeds, first ${seeds[0]}: ${summary}`,
+    );
+    const mustViolate = Object.hasOwn(DATABASE_PROFILES, profile) && levelViolatedBy(profile, model) !== null;
+    if (mustViolate && runs >= MIN_SEEDS_FOR_COVERAGE && Object.keys(rules).length === 0)
+      failures.push(`${name}: ${runs} seeds, and none shows it`);
+    const undecidedRuns = Object.values(undecided).reduce((sum, { runs }) => sum + runs, 0);
+    // A seed of tiny histories has many of them, of which one may be undecided.
+    if (undecidedRuns > runs / (profile.startsWith('twin') ? 1 : 4))
+      failures.push(`${name}: undecided in ${undecidedRuns} of ${runs} seeds`);
+    return failures;
+  },
+  summarize: (tallies) => summarizeTransactionCoverage(tallies, MIN_SEEDS_FOR_COVERAGE),
+};

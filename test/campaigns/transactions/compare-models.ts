@@ -1,0 +1,76 @@
+import { ISOLATION_LEVELS, type IsolationLevel } from '../../../checkers/serializability/levels.js';
+import type { SeedTally } from '../../../src/explore/tally.js';
+import type { Transactions } from '../../../src/history/transactions/model.js';
+import { generateTransactions } from '../../generators/transactions/columns.js';
+import {
+  DATABASE_PROFILES,
+  type DatabaseProfile,
+  type DatabaseProfileName,
+} from '../../generators/transactions/databases/profiles.js';
+import { DEFAULT_GENERATOR_PLAN } from '../../generators/transactions/generate.js';
+import { randomTransactions } from '../../support/transactions/random-transactions.js';
+import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './check-and-verify.js';
+import { tallySeedChecks } from './tally.js';
+
+const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
+
+/**
+ * The same run of a database told in three ways, of which each tells more: what can be explained with more told can be
+ * explained with less. And where every write is of a key just read, the three tell the same above `causal`: so the linear
+ * algorithms for versions that are known and the general one for versions that are not must agree.
+ */
+export function compareDataModels(seed: number): SeedTally {
+  const profile = PROFILE_NAMES[seed % PROFILE_NAMES.length]!;
+  const { guarantees: guaranteed }: DatabaseProfile = DATABASE_PROFILES[profile];
+  const readsFirst = seed % 2 === 0;
+  const size = { transactions: 60 + (seed % 200), infos: 0 };
+  // Below snapshot isolation a database of lists does other things than one of values.
+  const listsBehaveAlike = guaranteed === null || /snapshot-isolation|serializable/.test(guaranteed);
+  const models = listsBehaveAlike
+    ? (['versioned', 'append', 'register'] as const)
+    : (['versioned', 'register'] as const);
+  const logs = models.map((model) =>
+    generateTransactions({ ...DEFAULT_GENERATOR_PLAN, ...size, profile, model, seed, readBeforeWrite: readsFirst }),
+  );
+  const mustAgree = (level: IsolationLevel) =>
+    readsFirst && guaranteed !== null && /snapshot-isolation|serializable/.test(level);
+  return compare(seed, profile, logs, mustAgree);
+}
+
+/** Random logs, the same with the order of versions hidden: what can be explained knowing it can be without. */
+export function compareWithHiddenVersions(seed: number): SeedTally {
+  const model = seed % 2 === 0 ? 'append' : 'versioned';
+  const shape = { model, transactions: 8 + (seed % 25), sessions: 4, keys: 2 + (seed % 4), operations: 3 } as const;
+  const log = randomTransactions(seed, { ...shape, allCommit: true });
+  const hidden: Transactions = { ...log, model: 'register', replaced: undefined, lists: undefined, list: undefined };
+  return compare(seed, model, [log, hidden], () => false);
+}
+
+/** Judges logs of which each tells less than the one before. */
+function compare(
+  seed: number,
+  subject: string,
+  logs: readonly Transactions[],
+  mustAgree: (level: IsolationLevel) => boolean,
+): SeedTally {
+  const outcomes: VerifiedCheck[] = [];
+  const problems: CampaignProblem[] = [];
+  const undecided: string[] = [];
+  const observed: string[] = [];
+  for (const [i, level] of (Object.keys(ISOLATION_LEVELS) as IsolationLevel[]).entries()) {
+    const levelOutcomes = logs.map((log) => checkAndVerify(log, level, seed, i === seed % 10));
+    outcomes.push(...levelOutcomes);
+    const verdicts = levelOutcomes.map(({ verdict }) => verdict);
+    const summary = `${subject}, ${level}: ${logs.map(({ model }, at) => `${model} ${verdicts[at]}`).join(', ')}`;
+    const decided = verdicts.filter((verdict) => verdict !== 'unknown');
+    if (decided.length < verdicts.length) undecided.push(level);
+    const failsWithLessInformation = decided.some(
+      (verdict, at) => verdict === 'fail' && at > 0 && decided[at - 1] === 'pass',
+    );
+    if (failsWithLessInformation) problems.push({ category: 'fails with less told', summary: summary });
+    if (mustAgree(level) && new Set(decided).size > 1) problems.push({ category: 'not alike', summary: summary });
+    if (decided.includes('fail')) observed.push(`fails ${level}`);
+    if (decided.includes('pass') && decided.includes('fail')) observed.push(`needs the order of versions: ${level}`);
+  }
+  return tallySeedChecks(seed, { outcomes, problems, observed, undecided });
+}

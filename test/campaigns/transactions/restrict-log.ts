@@ -1,0 +1,138 @@
+import type { CycleEdge } from '../../../src/history/certificate.js';
+import { createTransactionsBuilder } from '../../../src/history/transactions/builder.js';
+import {
+  INITIAL_VERSION,
+  MICRO_OP,
+  type Transactions,
+  TX_OUTCOME,
+  UNKNOWN_VERSION,
+} from '../../../src/history/transactions/model.js';
+
+/** So many transactions the slow twin can judge. */
+export const BRUTE_FORCE_MAX_TRANSACTIONS = 7;
+
+/** A part of a log, and which transaction of the whole each of its own is. */
+export interface RestrictedLog {
+  log: Transactions;
+  originalIds: number[];
+}
+
+/**
+ * A log in which nothing was told but by these micro-operations: their transactions with all their writes, those who
+ * made what they tell of, and no other read. Unless `keepsTime`, it knows neither sessions nor time. Undefined: it is too
+ * large for the twin.
+ */
+export function restrictLog(
+  whole: Transactions,
+  named: ReadonlySet<number>,
+  keepsTime = false,
+): RestrictedLog | undefined {
+  const { first, micro, key, version, replaced, lists, list, outcome } = whole;
+  const members = new Set([...named].map((op) => transactionOfOp(op, whole)));
+  for (const v of new Set([...named].flatMap((op) => versionsObservedBy(op, whole)))) {
+    const writes = [...version.keys()].filter((op) => micro[op] === MICRO_OP.write && version[op] === v);
+    const owners = writes.map((op) => transactionOfOp(op, whole)).sort((a, b) => outcome[a]! - outcome[b]!);
+    if (owners.length > 0 && !owners.some((t) => members.has(t))) members.add(owners[0]!);
+  }
+  for (const op of findIndeterminateWrites(whole))
+    if ([...named].some((other) => key[other] === key[op])) members.add(transactionOfOp(op, whole));
+  const originalIds = [...members];
+  if (originalIds.length > BRUTE_FORCE_MAX_TRANSACTIONS) return undefined;
+  const committed = findCommitted(whole);
+  const neverEnds = (t: number) => outcome[t] === TX_OUTCOME.info;
+  originalIds.sort((a, b) => Number(neverEnds(a)) - Number(neverEnds(b)) || a - b);
+  const builder = createTransactionsBuilder(whole.model, {
+    ...whole,
+    enforcesSessionOrder: keepsTime && whole.enforcesSessionOrder,
+  });
+  const value = (v: number) => (v === UNKNOWN_VERSION ? undefined : v === INITIAL_VERSION ? null : v);
+  for (const [i, t] of originalIds.entries()) {
+    const status = neverEnds(t) && committed[t] ? TX_OUTCOME.ok : outcome[t]!;
+    const completed = neverEnds(t) ? -1 : keepsTime ? whole.completed[t]! : 1;
+    builder.begin(keepsTime ? whole.session[t]! : i, status, keepsTime ? whole.invoked[t]! : 0, completed);
+    for (const op of integerRange(first[t]!, first[t + 1]!)) {
+      const [k, v] = [key[op]!, value(version[op]!)];
+      const before = named.has(op) ? value(replaced?.[op] ?? UNKNOWN_VERSION) : undefined;
+      if (micro[op] === MICRO_OP.write) builder.write(k, v ?? undefined, before);
+      else if (!named.has(op)) continue;
+      else if (list === undefined || v === undefined) builder.read(k, v);
+      else builder.readList(k, [...lists!.subarray(list[op]!, list[op + 1]!)]);
+    }
+    builder.end();
+  }
+  return { log: builder.done(), originalIds };
+}
+
+/** By transaction, whether it took effect: it is ok, or somebody who took effect saw what it wrote. */
+export function findCommitted(log: Transactions): boolean[] {
+  const committed = Array.from(log.outcome, (status) => status === TX_OUTCOME.ok);
+  for (let changed = true; changed; ) {
+    changed = false;
+    const observed = new Set(committed.flatMap((isCommitted, t) => (isCommitted ? versionsObservedIn(t, log) : [])));
+    for (const [t, status] of log.outcome.entries()) {
+      if (
+        committed[t] ||
+        status !== TX_OUTCOME.info ||
+        !writeOpsOf(t, log).some((op) => observed.has(log.version[op]!))
+      )
+        continue;
+      changed = committed[t] = true;
+    }
+  }
+  return committed;
+}
+
+/** The writes that may have made a version of which nobody was told: any that was seen and that nobody else made. */
+export function findIndeterminateWrites(log: Transactions): number[] {
+  const isIndeterminate = (op: number) => log.micro[op] === MICRO_OP.write && log.version[op] === UNKNOWN_VERSION;
+  return [...log.micro.keys()].filter(
+    (op) => isIndeterminate(op) && log.outcome[transactionOfOp(op, log)] === TX_OUTCOME.info,
+  );
+}
+
+/** The versions of which a micro-operation tells that they were there: read, or replaced. */
+function versionsObservedBy(op: number, { micro, version, replaced, lists, list }: Transactions): number[] {
+  const all =
+    micro[op] === MICRO_OP.write
+      ? [replaced?.[op] ?? UNKNOWN_VERSION]
+      : (lists?.slice(list![op], list![op + 1]) ?? [version[op]!]);
+  return [...all].filter((v) => v >= 0);
+}
+
+function versionsObservedIn(t: number, log: Transactions): number[] {
+  return integerRange(log.first[t]!, log.first[t + 1]!).flatMap((op) => versionsObservedBy(op, log));
+}
+
+/** The version of others that a read found: in a list the last element that is not its transaction's own. */
+export function externalVersionOf(op: number, log: Transactions): number {
+  if (log.list === undefined) return log.version[op]!;
+  const own = new Set(writeOpsOf(transactionOfOp(op, log), log).map((write) => log.version[write]!));
+  const elements = Array.from(log.lists!.subarray(log.list[op], log.list[op + 1]));
+  return elements.findLast((element) => !own.has(element)) ?? INITIAL_VERSION;
+}
+
+/** The writes of a transaction. */
+export function writeOpsOf(t: number, { first, micro }: Transactions): number[] {
+  return integerRange(first[t]!, first[t + 1]!).filter((op) => micro[op] === MICRO_OP.write);
+}
+
+/** The micro-operations that edges name, and the lemmas that they rest on. */
+export function operationsCitedBy(edges: readonly CycleEdge[], lemmas: readonly CycleEdge[] = []): number[] {
+  return edges.flatMap(({ by = [], shownBy, because = [] }) => [
+    ...by,
+    ...(shownBy === undefined ? [] : [shownBy]),
+    ...operationsCitedBy(
+      because.map((lemma) => lemmas[lemma]!),
+      lemmas,
+    ),
+  ]);
+}
+
+/** The transaction of a micro-operation; -1: there is none. */
+export function transactionOfOp(op: number, { first, micro }: Transactions): number {
+  return op < 0 || op >= micro.length ? -1 : first.findIndex((from) => from > op) - 1;
+}
+
+export function integerRange(from: number, to: number): number[] {
+  return Array.from({ length: to - from }, (_, i) => from + i);
+}

@@ -1,0 +1,80 @@
+import fc from 'fast-check';
+import { createCheckerRequest, runCheckers } from '../../../checkers/core/run-checkers.js';
+import {
+  RESHARDING_ACCOUNTS,
+  type ReshardingAction,
+  type ReshardingBug,
+  type ReshardingOptions,
+  reshardingHistory,
+} from '../../support/checkers/resharding-bank.js';
+
+const CHECKS = ['money-conservation', 'exactly-once', 'replica-agreement'].map((name) => createCheckerRequest(name));
+
+function checkActions(actions: readonly ReshardingAction[], options: ReshardingOptions) {
+  const verdicts = runCheckers(reshardingHistory(actions, options), CHECKS);
+  const summaries = verdicts.flatMap(({ violations }) => violations.map(({ rule, summary }) => `${rule}: ${summary}`));
+  return { summaries, verdicts: verdicts.map(({ verdict }) => verdict) };
+}
+
+const [account, group] = [fc.constantFrom(...RESHARDING_ACCOUNTS), fc.nat(2)];
+const transfer = (getsReply: fc.Arbitrary<boolean>, maxAmount: number) =>
+  fc
+    .record({
+      does: fc.constant('pay' as const),
+      from: account,
+      to: account,
+      amount: fc.integer({ min: 1, max: maxAmount }),
+      getsReply,
+    })
+    .filter(({ from, to }) => from !== to);
+const others: fc.Arbitrary<ReshardingAction>[] = [
+  fc.record({ does: fc.constant('read' as const), account }),
+  fc.record({ does: fc.constant('move' as const), account, group }),
+  fc.record({ does: fc.constant('catch up' as const), group }),
+];
+const actionsOf = (transfers: fc.Arbitrary<ReshardingAction>, maxLength: number) =>
+  fc.array(fc.oneof(transfers, transfers, ...others), { maxLength, size: 'max' });
+
+const VARIANTS: [string, ReshardingOptions][] = [
+  ['with local events', { posts: true, replaysPosts: false, versions: true }],
+  ['with local events that tell an account anew where it arrives', { posts: true, replaysPosts: true, versions: true }],
+  ['with no events but moves', { posts: false, replaysPosts: false, versions: true }],
+  ['with balances alone', { posts: false, replaysPosts: false, versions: false }],
+];
+
+const FIRST: ReshardingAction = { does: 'pay', from: 'd', to: 'a', amount: 2, getsReply: true };
+
+describe.each(VARIANTS)('a bank of groups whose accounts move, %s', (_, options) => {
+  test('is accused of nothing if it is right, and passes if all is answered', () => {
+    const forAllRuns = (getsReply: fc.Arbitrary<boolean>, check: (found: ReturnType<typeof checkActions>) => void) =>
+      fc.assert(
+        fc.property(actionsOf(transfer(getsReply, 15), 16), (actions) =>
+          check(checkActions([FIRST, ...actions], options)),
+        ),
+        { seed: 1, numRuns: 150 },
+      );
+    forAllRuns(fc.boolean(), ({ summaries }) => expect(summaries).toEqual([]));
+    forAllRuns(fc.constant(true), ({ verdicts }) =>
+      expect(verdicts.slice(0, 2)).toEqual(['pass', options.posts ? 'pass' : 'unknown']),
+    );
+  });
+
+  test.each<[ReshardingBug, RegExp]>([
+    ['lost', /transfer last \(a pays b 1\) (was debited at n\d and never credited in g\d|had never been credited)/],
+    ['doubled', /transfer last (was|\(a pays b 1\) had been) credited twice/],
+    [
+      'misrouted',
+      /transfer last \(a pays b 1\) (was credited to c|had never been credited; account c holds 1 too much)/,
+    ],
+    ['kept', /at the end n\d still tells of account a, which g\d holds/],
+  ])('fails, and says so, where something is %s', (bug, pattern) => {
+    // No other payment has the amount of the last, or empties an account.
+    const two = transfer(fc.constant(true), 1).map((action) => ({ ...action, amount: 2 }));
+    fc.assert(
+      fc.property(actionsOf(two, 9), (actions) => {
+        expect(checkActions([FIRST, ...actions], { ...options, bug }).summaries.join('\n')).toMatch(pattern);
+      }),
+      { seed: 1, numRuns: 50 },
+    );
+  });
+});

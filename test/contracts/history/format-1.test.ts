@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import type { History } from '../../../src/history/history.js';
+import { parseCertificate } from '../../../src/history/io/certificate-file.js';
+import { readHistoryFile } from '../../../src/history/io/read.js';
+import { transactionsOf } from '../../../src/history/transactions/from-history.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { findCertificateFlaw } from '../../../src/verify/verify.js';
+
+/**
+ * What users stored opens, and comes to what it came to. `stored/` holds histories and a certificate that version 0.1.0
+ * wrote before there were groups, with the verdicts that it gave: `verdicts.json` has, by check, one word or the rules
+ * that were violated. None of it is to be made anew.
+ */
+const FOLDER = join(PACKAGE_ROOT, 'src/history/testdata/format-1');
+
+interface StoredResult {
+  events: number;
+  ending: History['ending'];
+  verdicts: Record<string, string | string[]>;
+}
+
+const stored: Record<string, StoredResult> = JSON.parse(readFileSync(join(FOLDER, 'verdicts.json'), 'utf8'));
+
+test.each(Object.entries(stored))('%s', (name, expected) => {
+  const history = readHistoryFile(join(FOLDER, `${name}.jsonl.gz`));
+  const verdicts = runCheckers(history, history.header.checks).map(({ checker, verdict, violations }) => {
+    const rules = new Set(violations.map(({ rule }) => `${checker}/${rule}`));
+    return [checker, verdict === 'fail' ? [...rules].sort() : verdict];
+  });
+  const { length: events, ending } = history;
+  expect({ events, ending, verdicts: Object.fromEntries(verdicts) }).toEqual(expected);
+});
+
+test('a certificate holds', () => {
+  const transactions = transactionsOf(readHistoryFile(join(FOLDER, 'contention.jsonl.gz')));
+  const { certificate, verdict } = parseCertificate(readFileSync(join(FOLDER, 'contention.certificate.json'), 'utf8'));
+  if ('unsupported' in transactions) throw new Error(transactions.unsupported);
+  expect([verdict, findCertificateFlaw(certificate, transactions)]).toEqual(['pass', undefined]);
+});

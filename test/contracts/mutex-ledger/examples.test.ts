@@ -1,0 +1,81 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { violatedRules } from '../../../src/run/check-run.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import { runScenario } from '../../../src/run/run.js';
+import { withNodeCommand } from '../../../src/scenario/overrides.js';
+import type { Scenario } from '../../../src/scenario/scenario.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { buildGoNode, PYTHON, testWithLanguages } from '../../support/examples/languages.js';
+
+/** Nodes in other languages, written from these specs and nothing else. They are processes, so this takes a few seconds. */
+
+let out: string;
+beforeAll(() => {
+  out = mkdtempSync(join(tmpdir(), 'touchstone-examples-'));
+});
+afterAll(() => rmSync(out, { recursive: true }));
+
+const open = (file: string) => openScenario(join(PACKAGE_ROOT, 'scenarios', file));
+const contention = () => open('mutex-ledger/reference-contention.yaml');
+
+describe('in Python', () => {
+  testWithLanguages('python')('three of them keep the ledger', async () => {
+    const nodes = withNodeCommand(contention(), [PYTHON, 'examples/mutex-ledger/python/node.py']);
+    expect(await runAndSummarize(nodes)).toEqual(CLEAN_RUN);
+  });
+
+  testWithLanguages('python')('one gets on with reference nodes', async () => {
+    expect(await runAndSummarize(open('harness/example-python-node.yaml'))).toEqual(CLEAN_RUN);
+  });
+
+  testWithLanguages('python')('one that gives no evidence is accused of nothing, and judged by the rest', async () => {
+    expect(await runAndSummarize(open('harness/example-without-evidence.yaml'))).toEqual({
+      ...CLEAN_RUN,
+      undecided: ['mutual-exclusion', 'lamport-clock'],
+    });
+  });
+
+  testWithLanguages('python')('one with a bug is found out, for what it did', async () => {
+    expect(await runAndSummarize(open('harness/example-planted-bug.yaml'))).toEqual({
+      ...CLEAN_RUN,
+      rules: ['exactly-once/everywhere', 'mutual-exclusion/physical-overlap', 'replica-agreement/fork'],
+    });
+  });
+});
+
+describe('in Go', () => {
+  testWithLanguages('go')('three of them keep the ledger', async () => {
+    buildGoNode();
+    const nodes = withNodeCommand(contention(), ['examples/mutex-ledger/go/mutex-ledger']);
+    expect(await runAndSummarize(nodes)).toEqual(CLEAN_RUN);
+  });
+
+  testWithLanguages('python', 'go')('one gets on with one in Python and a reference node', async () => {
+    buildGoNode();
+    expect(await runAndSummarize(open('harness/example-three-languages.yaml'))).toEqual(CLEAN_RUN);
+  });
+});
+
+const CLEAN_RUN = { broken: undefined, rules: [], undecided: [], unmet: [], asExpected: true };
+
+async function runAndSummarize(scenario: Scenario) {
+  const result = await runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out });
+  const { broken, checks, unmet, asExpected } = result;
+  const undecided = checks.filter(({ verdict }) => verdict === 'unknown').map(({ checker }) => checker);
+  return { broken, rules: violatedRules(checks), undecided, unmet, asExpected };
+}
+
+test('the node that the page about nodes begins has what link.py calls, and calls what it has', () => {
+  const read = (path: string) => readFileSync(join(PACKAGE_ROOT, path), 'utf8');
+  const namesIn = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name]) => name!);
+  const [snippet, ...others] = parseCodeBlocks(read('docs/nodes.md')).filter(({ info }) => info === 'python');
+  expect(others).toEqual([]);
+  const [link, node] = [read('examples/link.py'), snippet!.text];
+  const defined = [...namesIn(link, /def (\w+)\(self/g), ...namesIn(node, /def (\w+)\(self/g)];
+  const called = [...namesIn(link, /self\.(\w+)\(/g), ...namesIn(node, /self\.(\w+)\(/g)];
+  expect(called).toEqual(expect.arrayContaining(['hear', 'reply']));
+  expect(called.filter((name) => !defined.includes(name))).toEqual([]);
+});

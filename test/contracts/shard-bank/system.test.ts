@@ -1,0 +1,71 @@
+import { explainUnknown } from '../../../src/report/terminal/check-table.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import { shardBank } from '../../../src/systems/shard-bank/system.js';
+import { testSystem } from '../../support/systems/system-contract.js';
+
+testSystem(shardBank, {
+  'one-node': ['window-never-moves'],
+  'two-nodes': ['credited-when-asked', 'exact-balance-refused', 'aborted-lock-kept', 'vote-before-agreed'],
+  'back-from-absence': ['copy-told-as-latest'],
+  'replaced-contacts': ['commit-unknown-to-old-leader'],
+  'half-way': ['held-item-read'],
+  'same-item': ['held-by-two', 'abort-on-leader-only'],
+  'in-doubt': [
+    'elected-by-half',
+    'chosen-by-half',
+    'commit-on-leader-only',
+    'twice-on-backups',
+    'acknowledged-before-agreed',
+    'release-of-nothing',
+    'written-over',
+    'vote-before-sync',
+    'given-up-in-doubt',
+  ],
+  'large-clusters': ['majority-of-three', 'last-record-dropped', 'never-caught-up'],
+  'few-payments-in-one-cluster': [
+    'new-view-of-no-ops',
+    'acceptances-concealed',
+    'promise-forgotten',
+    'reads-wait-for-a-payment',
+    'freed-twice-fatal',
+    'sync-asked-again',
+    'checkpoint-on-top',
+    'checkpoint-without-balances',
+  ],
+  'few-payments-between-clusters': ['old-leader-obeyed', 'prepared-as-plain', 'doubt-taken-for-abort'],
+  'leaders-fall': ['gaps-passed-over'],
+  'all-that-it-has': ['decision-under-a-new-number'],
+  'clients-fall': ['held-by-client'],
+});
+
+/** c1 pays from the first cluster to the second, twice, after somebody has paid within the first. */
+function crossClusterScenario(extraArguments: object, faults: object[] = []) {
+  const crossClusterStep = { client: 'c1', do: { transfer: { from: 1, to: 11, amount: 4, ...extraArguments } } };
+  const steps = [{ client: 'c2', do: { transfer: { from: 2, to: 3, amount: 1 } } }, crossClusterStep, crossClusterStep];
+  const scenario = { scenario: 'x', system: 'shard-bank', nodes: { count: 6 }, config: { items: 20 }, steps, faults };
+  return parseScenario(JSON.stringify(scenario), 'x.yaml', SCENARIO_CONTEXT);
+}
+
+test("the receiver's contact server is of the receiver's cluster", () => {
+  expect(() => crossClusterScenario({ via: 'n2' })).toThrow(
+    /n2 does not hold the account 11.*expected n4, n5 or n6, or no "via"/s,
+  );
+  expect(checkInSimulation(crossClusterScenario({ via: 'n5' })).verdict.verdict).toBe('pass');
+});
+
+test('a client that falls when it has asked one cluster of two has not been told that all is done', () => {
+  const { verdict } = checkInSimulation(
+    crossClusterScenario({}, [{ when: { message: '2PC-PREPARE', nth: 1 }, for: '2ms', crash: 'c1' }]),
+  );
+  expect(verdict).toMatchObject({ verdict: 'pass' });
+});
+
+test('what a client that stays down leaves in doubt, and what it leaves undone, is told', () => {
+  const { verdict, checks } = checkInSimulation(
+    crossClusterScenario({}, [{ when: { message: '2PC-PREPARED', nth: 2 }, crash: 'c1' }]),
+  );
+  expect(verdict.remarks).toContain('1 of 3 operations never began, as their clients were down');
+  expect(explainUnknown(checks.find(({ checker }) => checker === 'atomic-commit')!)).toContain('c1-1 is in doubt');
+});

@@ -1,0 +1,80 @@
+import { join } from 'node:path';
+import { replayNodes } from '../../../src/explore/replay/replay-nodes.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import { builtInProgram, checkInSimulation, runInSimulation } from '../../../src/run/simulate.js';
+import { withSeed } from '../../../src/scenario/overrides.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { SYSTEMS } from '../../../src/systems/registry.js';
+import { snapshotBank } from '../../../src/systems/snapshot-bank/system.js';
+import { testSystem } from '../../support/systems/system-contract.js';
+
+testSystem(snapshotBank, {
+  'no-income': [
+    'last-snapshot-kept',
+    'channels-summed',
+    'recorded-after-next-message',
+    'recording-stopped-early',
+    'first-snapshot-for-ever',
+    'old-snapshot-told',
+    'never-ready-to-tell',
+    'merge-overwrites',
+    'only-sender-merged',
+  ],
+  'mistaken-sends': [
+    'recorded-late',
+    'first-channel-never-closed',
+    'early-money-counted',
+    'snapshot-unasked',
+    'constant-state',
+    'last-node-forgotten',
+    'own-token-records-again',
+    'every-token-records-again',
+    'merge-omitted',
+    'own-component-stays',
+    'clock-left-out',
+    'clock-as-list',
+    'wrong-component',
+    'credited-twice',
+    'debit-without-send',
+    'fee-kept-back',
+    'refusal-takes',
+    'exact-balance-refused',
+    'funds-unchecked',
+    'negative-accepted',
+  ],
+  duplicates: [
+    'token-late',
+    'recording-not-stopped',
+    'first-channel-left-open',
+    'snapshots-mixed',
+    'repetition-credited',
+  ],
+  'original-example': [
+    'channels-not-recorded',
+    'empty-channels-omitted',
+    'live-state-told',
+    'master-among-senders',
+    'token-jumps-queue',
+    'latest-first',
+  ],
+  'late-nodes': ['late-nodes-forgotten', 'drained-once', 'node-zero-unknown'],
+  'retried-sends': ['retry-sent-again'],
+});
+
+test('a run of nodes that consume out of order replays word for word', () => {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-random-receives.yaml'));
+  const { log } = runInSimulation(scenario);
+  const program = builtInProgram(SYSTEMS['snapshot-bank']!, 'n1', { reference: true });
+  const programs = Object.fromEntries(scenario.nodes.map(({ id }) => [id, program]));
+  const { outputs, difference } = replayNodes(log!, programs);
+  expect(difference).toBeUndefined();
+  expect(outputs).toBeGreaterThan(500);
+});
+
+test('clients that ask too early for every snapshot leave a run green', () => {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-snapshots.yaml'));
+  expect(checkInSimulation(withSeed(scenario, 785216233)).verdict).toMatchObject({
+    verdict: 'pass',
+    remarks: ['"collect" was asked for 10 times, and never succeeded'],
+  });
+});

@@ -1,0 +1,143 @@
+import { followsOwnWrite, type SimulatedTransaction } from '../transaction.js';
+import type { DatabaseConfig, DatabaseFactory, SimulatedDatabase } from './database.js';
+import { createStrictSerializableDatabase } from './serializable.js';
+
+/** How often the fault strikes, where it can. */
+const BUG_PROBABILITY = 0.2;
+
+/** What a transaction wrote stays, though it fails. */
+export const createAbortedReadDatabase: DatabaseFactory = (config) =>
+  withBuggyCommit(config, (tx, commit) => {
+    const isAborted = config.random() < BUG_PROBABILITY && !tx.isReadOnly;
+    return commit() && !isAborted;
+  });
+
+/** Of two writes of a key in one transaction somebody finds the first. */
+export const createIntermediateReadDatabase: DatabaseFactory = (config) =>
+  withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    for (const [at, step] of tx.steps.entries()) {
+      const { commits } = step.chain;
+      if (step.isWrite || followsOwnWrite(tx.steps, at) || config.random() > BUG_PROBABILITY * 2) continue;
+      const position = step.position - 1;
+      if (position >= 0 && commits[position] === commits[position + 1]) redirectRead(tx, at, position, config);
+    }
+    return committed;
+  });
+
+/** A read finds what another transaction is about to commit, which reads from this one. */
+export const createCircularReadDatabase: DatabaseFactory = (config) => {
+  let previous: SimulatedTransaction | undefined;
+  return withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    if (previous !== undefined && !previous.isCompleted && config.random() < BUG_PROBABILITY * 2) {
+      const { steps } = previous;
+      const writtenByPrevious = new Set(steps.flatMap(({ isWrite, chain }) => (isWrite ? [chain] : [])));
+      for (const [at, { isWrite, chain }] of steps.entries()) {
+        const isJustWritten = tx.steps.some((step) => step.isWrite && step.chain === chain);
+        if (!isWrite && isJustWritten && !writtenByPrevious.has(chain))
+          redirectRead(previous, at, chain.values.length - 1, config);
+      }
+    }
+    previous = tx;
+    return committed;
+  });
+};
+
+/** Of two transactions that write two keys one comes first at the one key, the other at the other. */
+export const createDirtyWriteDatabase: DatabaseFactory = (config) => {
+  let previous: SimulatedTransaction | undefined;
+  return withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    if (previous !== undefined && !previous.isCompleted) swapWrites(previous, tx, config);
+    previous = tx;
+    return committed;
+  });
+};
+
+/** A read does not find what its own transaction wrote. */
+export const createInternalAnomalyDatabase: DatabaseFactory = (config) =>
+  withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    for (const [at, step] of tx.steps.entries()) {
+      if (step.isWrite || !followsOwnWrite(tx.steps, at) || config.random() > BUG_PROBABILITY * 2) continue;
+      redirectRead(tx, at, step.position, config);
+    }
+    return committed;
+  });
+
+/** A commit is done once more, as if a request had been repeated. */
+export const createAppliedTwiceDatabase: DatabaseFactory = (config) =>
+  withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    if (tx.isReadOnly || config.random() > BUG_PROBABILITY) return committed;
+    const step = tx.steps.find(({ isWrite }) => isWrite)!;
+    const { values, commits } = step.chain;
+    values.push(config.model === 'versioned' ? values.length + 1 : values.at(-1)!);
+    commits.push(tx.commit);
+    return committed;
+  });
+
+/** What was committed is gone. */
+export const createLostWriteDatabase: DatabaseFactory = (config) =>
+  withBuggyCommit(config, (tx, commit) => {
+    const committed = commit();
+    if (tx.isReadOnly || config.random() > BUG_PROBABILITY) return committed;
+    for (const { isWrite, chain } of tx.steps) {
+      if (!isWrite) continue;
+      chain.values.pop();
+      chain.commits.pop();
+    }
+    return committed;
+  });
+
+/** A strict database whose commits are meddled with. */
+function withBuggyCommit(
+  config: DatabaseConfig,
+  commit: (tx: SimulatedTransaction, commit: () => boolean) => boolean,
+): SimulatedDatabase {
+  const correct = createStrictSerializableDatabase(config);
+  return { ...correct, commit: (tx) => commit(tx, () => correct.commit(tx)) };
+}
+
+/** Lets a read find another place of its key. */
+function redirectRead(tx: SimulatedTransaction, at: number, position: number, { model }: DatabaseConfig): void {
+  const { chain } = tx.steps[at]!;
+  const value = position < 0 ? null : chain.values[position]!;
+  const list = model === 'append' ? { list: chain.values.slice(0, position + 1) } : {};
+  tx.results[at] = { isWrite: false, key: chain.key, value, ...list };
+}
+
+/** Lets the last commit's write of one key come before that of the commit before it. */
+function swapWrites(
+  first: SimulatedTransaction,
+  second: SimulatedTransaction,
+  { model, random }: DatabaseConfig,
+): void {
+  for (const { chain } of second.steps) {
+    const { commits, values } = chain;
+    const stepsOnKey = (tx: SimulatedTransaction) => tx.steps.filter((step) => step.chain === chain);
+    const isSingleBlindWrite = [first, second].every((tx) => stepsOnKey(tx).length === 1 && stepsOnKey(tx)[0]!.isWrite);
+    const end = commits.length - 1;
+    if (
+      !isSingleBlindWrite ||
+      random() > BUG_PROBABILITY * 2 ||
+      commits[end - 1] !== first.commit ||
+      commits[end] !== second.commit
+    )
+      continue;
+    [commits[end - 1], commits[end]] = [second.commit, first.commit];
+    if (model !== 'versioned') [values[end - 1], values[end]] = [values[end]!, values[end - 1]!];
+    const [a, b] = [first, second].map((tx) => tx.steps.findIndex((step) => step.chain === chain));
+    [first.results[a!], second.results[b!]] = swapResults(first.results[a!]!, second.results[b!]!, model);
+    return;
+  }
+}
+
+function swapResults<Result extends SimulatedTransaction['results'][number]>(
+  a: Result,
+  b: Result,
+  model: DatabaseConfig['model'],
+) {
+  return model === 'versioned' ? [b, a] : [a, b];
+}

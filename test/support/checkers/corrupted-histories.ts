@@ -1,0 +1,56 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runChecker } from '../../../checkers/core/run-checker.js';
+import { CHECKERS } from '../../../checkers/registry.js';
+import { parseHistory } from '../../../src/history/io/read.js';
+import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+
+/** What a body may hold where something else was expected; undefined: the field is gone. */
+const JUNK = [undefined, null, 0, -1, 1.5, 1e300, 2 ** 53 - 1, 'x', '', '__proto__', [], {}, true, [[[]]]];
+
+let histories: string[][] | undefined;
+
+/** The histories of all checkers, as lines. */
+function readTestHistories(): string[][] {
+  return Object.keys(CHECKERS).flatMap((checker) => {
+    const folder = join(PACKAGE_ROOT, 'checkers', checker, 'testdata');
+    return readdirSync(folder)
+      .sort()
+      .map((file) => readFileSync(join(folder, file), 'utf8').trim().split('\n'));
+  });
+}
+
+/**
+ * Has every checker judge one of these histories in which one field of one body, drawn by the seed, holds something else.
+ * Answers how many violations were found, and those whose evidence does not stand in the history.
+ */
+export function checkCorruptedHistory(seed: number): { violations: number; invalidWitnesses: string[] } {
+  histories ??= readTestHistories();
+  const random = randomSequence(keyedRandom(seed, 'damage', 'log'));
+  const oneOf = <Item>(items: readonly Item[]): Item => items[integerIn(random(), 0, items.length - 1)]!;
+  const lines = [...oneOf(histories)];
+  const bodies = [...lines.keys()].filter((i) => i > 0 && /"body":\{"/.test(lines[i]!));
+  if (bodies.length === 0) return { violations: 0, invalidWitnesses: [] };
+  const at = oneOf(bodies);
+  const event = JSON.parse(lines[at]!);
+  const { parent, key } = oneOf(fieldsIn(event.body));
+  // What is undefined is left out of the line.
+  parent[key] = oneOf(JUNK);
+  lines[at] = JSON.stringify(event);
+  const history = parseHistory(Buffer.from(lines.join('\n')), 'damaged');
+  const found = Object.values(CHECKERS).flatMap((checker) =>
+    runChecker(checker, history).violations.map(({ rule, events }) => ({ rule: `${checker.name}/${rule}`, events })),
+  );
+  const exists = (row: number): boolean => row >= 0 && row < history.length;
+  const invalidWitnesses = found.filter(({ events }) => events.length === 0 || !events.every(exists));
+  return { violations: found.length, invalidWitnesses: invalidWitnesses.map(({ rule }) => rule) };
+}
+
+/** Every field of a body, at any depth. */
+function fieldsIn(body: Record<string, unknown>): { parent: Record<string, unknown>; key: string }[] {
+  return Object.entries(body).flatMap(([key, value]) => [
+    { parent: body, key },
+    ...(typeof value === 'object' && value !== null ? fieldsIn(value as Record<string, unknown>) : []),
+  ]);
+}

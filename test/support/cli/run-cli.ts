@@ -1,0 +1,22 @@
+import type { CliConsole } from '../../../src/cli/console.js';
+import { runCommandLine } from '../../../src/cli/program.js';
+
+/** Fixture: runs a command line in this process and returns all that a user would see of it. */
+export async function runCli(
+  args: readonly string[],
+  overrides: Partial<CliConsole> = {},
+): Promise<{ code: number; out: string; err: string }> {
+  let out = '';
+  let err = '';
+  const console: CliConsole = {
+    out: (text) => void (out += text),
+    err: (text) => void (err += text),
+    columns: () => undefined,
+    env: {},
+    interruptible: (work) => work(new AbortController().signal),
+    program: ['npx', 'touchstone'],
+    ...overrides,
+  };
+  const code = await runCommandLine(args, console);
+  return { code, out, err };
+}

@@ -1,0 +1,317 @@
+import type { Group, SystemSpec } from '../../../src/history/header.js';
+import type { History } from '../../../src/history/history.js';
+import { parseHistory } from '../../../src/history/io/read.js';
+import { memorySink } from '../../../src/history/io/recorder/sinks.js';
+import { createSimulator } from '../../../src/hosts/sim/simulator.js';
+import { errorBody } from '../../../src/node-api/errors.js';
+import type { Body, EventFields, Message } from '../../../src/node-api/message.js';
+import type { NodeProgram } from '../../../src/node-api/program.js';
+import { integerIn } from '../../../src/node-api/random.js';
+import { createRunHeader } from '../../../src/run/header.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { sinkRecorderFactory } from '../../../src/run/recording.js';
+import { createRunner } from '../../../src/run/runner/runner.js';
+import { builtInProgram } from '../../../src/run/simulate.js';
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/run/workload/operation.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import type { System } from '../../../src/systems/system.js';
+
+/**
+ * A bank for tests, of two groups of nodes that hold ten accounts each. A client pays by itself: it takes the money at the
+ * one group and brings it to the other. There is no two-phase commit: who dies in between takes the money along.
+ */
+export type TwoClusterBug = 'lost' | 'twice' | 'elsewhere';
+
+/** What a scenario may say besides, as it would say it. */
+export type ScenarioOverrides = Readonly<Record<string, unknown>>;
+
+/**
+ * The history of a run in which n4, which leads the second group, makes a mistake with the third payment that it is
+ * brought, and answers as if it had made none. Without `events` the nodes report nothing.
+ */
+export function twoClusterHistory(
+  plantedBug: TwoClusterBug | undefined,
+  events: boolean,
+  seed: number,
+  overrides: ScenarioOverrides = {},
+): History {
+  const context = events ? WITH_EVENTS : WITHOUT_EVENTS;
+  const bank = context.systems['two-groups'];
+  const scenario = parseScenario(
+    JSON.stringify({
+      scenario: 'two groups hold the accounts',
+      system: 'two-groups',
+      seed,
+      nodes: { count: 6, ...(plantedBug && { n4: { run: { mutant: plantedBug } } }) },
+      ...(!('steps' in overrides) && {
+        workload: { clients: 3, operations: 60, mix: { pay: 3, balance: 1 }, route: 'any' },
+      }),
+      ...overrides,
+    }),
+    'two-groups.yaml',
+    context,
+  );
+  const sink = memorySink();
+  const header = createRunHeader(scenario, bank, { run: `sim-${seed}`, host: 'sim', identities: 'enforced' });
+  const runner = createRunner({ scenario, system: bank, header, recorder: sinkRecorderFactory(sink, header) });
+  const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(bank, id, run)]));
+  const simulator = createSimulator({ seed, programs, inbox: scenario.network.inbox }, runner.listener);
+  runner.start(simulator);
+  simulator.run(runner.finished);
+  return parseHistory(sink.bytes(), 'two-groups');
+}
+
+interface Config {
+  balance: number;
+  groups: Record<string, Group>;
+}
+
+function twoClusterSystem(events: boolean): System {
+  const mutant = (plantedBug: TwoClusterBug, bug: string) => ({
+    program: bankNode(events, plantedBug),
+    bug,
+    kills: [],
+  });
+  return {
+    name: 'two-groups',
+    says: 'a client takes money at one group of nodes and brings it to another',
+    spec: SPEC,
+    configSchema: {
+      type: 'object',
+      additionalProperties: false,
+      properties: { balance: { type: 'integer', minimum: 0 } },
+    },
+    configure({ balance = 100 }, nodes) {
+      const half = Math.ceil(nodes.length / 2);
+      const groups = {
+        g1: { nodes: nodes.slice(0, half), accounts: ['1..10'] },
+        g2: { nodes: nodes.slice(half), accounts: ['11..20'] },
+      };
+      return { balance: balance as number, groups };
+    },
+    accounts: ({ balance }) =>
+      Object.fromEntries(Array.from({ length: 20 }, (_, i) => [String(i + 1), Number(balance)])),
+    groups: (config) => (config as unknown as Config).groups,
+    program: bankNode(events),
+    mutants: {
+      lost: mutant('lost', 'it answers, and forgets to book'),
+      twice: mutant('twice', 'it books a payment twice'),
+      elsewhere: mutant('elsewhere', 'it books a payment on the account after the one that was named'),
+    },
+    operations: { pay, balance },
+  };
+}
+
+const integer = { type: 'integer' };
+const string = { type: 'string' };
+/** A number is a name, too. */
+const account = { type: ['string', 'integer'], format: 'account' };
+const record = (properties: Record<string, object>, required = Object.keys(properties)) => ({
+  type: 'object',
+  required,
+  properties,
+});
+
+const pay: ClientProgram = {
+  says: 'pay from an account to any other',
+  arguments: { ...record({ from: account, to: account, amount: integer }), additionalProperties: false },
+  draw({ accounts, amount: [low, high], draw }) {
+    const from = accounts[integerIn(draw('from'), 0, accounts.length - 1)]!;
+    const others = accounts.filter((name) => name !== from);
+    const to = others[integerIn(draw('to'), 0, others.length - 1)];
+    return { from, to, amount: integerIn(draw('amount'), low, high) };
+  },
+  *program({ from, to, amount }, client) {
+    const { tx } = client;
+    const taken = yield* callCluster(client, { type: 'take', tx, account: from, amount });
+    if (taken?.result !== 'applied') return taken && { result: taken };
+    const credits = yield* callCluster(client, { type: 'bring', tx, account: to, amount });
+    return credits && { result: { result: 'applied', tx, legs: [legOf(taken), legOf(credits)] } };
+  },
+};
+
+const balance: ClientProgram = {
+  says: 'read the balance of an account',
+  arguments: { ...record({ account }), additionalProperties: false },
+  draw: ({ accounts, draw }) => ({ account: accounts[integerIn(draw('account'), 0, accounts.length - 1)] }),
+  *program({ account }, client) {
+    const read = yield* callCluster(client, { type: 'balance', account });
+    return read && { result: read };
+  },
+};
+
+/** How long a client waits for an answer before it asks again, in ns, and how often it asks. */
+const RETRY_INTERVAL = 50e6;
+const ATTEMPTS = 20;
+
+/** Asks the nodes that hold the account: each until it answers, and the next one if it refuses. Undefined: in vain. */
+function* callCluster({ at, holders }: ClientContext, body: Body): OperationCoroutine<EventFields | undefined> {
+  const nodes = holders(String(body.account));
+  let index = Math.max(0, nodes.indexOf(at));
+  let refusals = 0;
+  for (let attempt = 0; attempt < ATTEMPTS && refusals < nodes.length; attempt++) {
+    let reply = yield { ask: [{ to: nodes[index]!, body }], wait: RETRY_INTERVAL };
+    // What was asked for before may be answered a second time.
+    while (reply !== undefined && reply.request.body !== body) reply = yield { wait: RETRY_INTERVAL };
+    if (reply === undefined) continue;
+    const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...fields } = reply.body;
+    if (type === `${body.type}_ok`) return fields;
+    refusals++;
+    index = (index + 1) % nodes.length;
+  }
+  return undefined;
+}
+
+const legOf = ({ account, previous, version, balance }: EventFields) => ({ account, previous, version, balance });
+
+/** Accounts that a node tells at once. */
+const PAGE_SIZE = 4;
+
+/** The first node of a group leads: it alone answers clients, and tells the others what it has booked. */
+function bankNode(events: boolean, plantedBug?: TwoClusterBug): NodeProgram<Record<string, unknown>> {
+  return (node, config) => {
+    const { balance, groups } = config as unknown as Config;
+    const { nodes, accounts } = Object.values(groups).find((group) => group.nodes.includes(node.id))!;
+    const [first, last] = accounts[0]!.split('..').map(Number) as [number, number];
+    const names = Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
+    const ledger = new Map(names.map((name) => [name, { version: 0, balance }]));
+    const applied = new Set<string>();
+    /** By transaction and type: what is asked for again is answered again. */
+    const replies = new Map<string, Body>();
+    let credits = 0;
+    if (events && nodes[0] === node.id) node.record('leads');
+
+    function apply(posting: Posting): void {
+      ledger.set(posting.account, { version: posting.version, balance: posting.balance });
+      applied.add(posting.tx);
+      if (events) node.record('post', { ...posting });
+    }
+
+    function post(posting: Posting): void {
+      apply(posting);
+      for (const other of nodes) if (other !== node.id) node.send(other, { type: 'BOOKED', ...posting });
+    }
+
+    function next(tx: string, account: string, change: number): Posting {
+      const { version, balance } = ledger.get(account)!;
+      return { tx, account, change, version: version + 1, balance: balance + change };
+    }
+
+    function take({ tx, account, amount }: LegRequest): Body {
+      const posting = next(tx, account, -amount);
+      if (posting.balance < 0) return { type: 'take_ok', result: 'refused', tx, account, ...ledger.get(account)! };
+      post(posting);
+      return replyOf('take_ok', posting);
+    }
+
+    function bring({ tx, account, amount }: LegRequest): Body {
+      const posting = next(tx, account, amount);
+      const isWrong = plantedBug !== undefined && ++credits === 3;
+      if (!isWrong) post(posting);
+      else if (plantedBug === 'elsewhere') post(next(tx, names[(names.indexOf(account) + 1) % names.length]!, amount));
+      else if (plantedBug === 'twice') for (let n = 0; n < 2; n++) post(next(tx, account, amount));
+      return replyOf('bring_ok', posting);
+    }
+
+    /** Answers a client, if this node leads. */
+    function serve(message: Message, work: (request: LegRequest) => Body): void {
+      const request = message.body as unknown as LegRequest;
+      const key = `${message.body.type} ${request.tx}`;
+      if (nodes[0] !== node.id) return node.reply(message, errorBody('temporarilyUnavailable', `${nodes[0]} leads`));
+      const known = request.tx === undefined ? undefined : replies.get(key);
+      const reply = known ?? work(request);
+      replies.set(key, reply);
+      node.reply(message, reply);
+    }
+
+    return {
+      take: (message) => serve(message, take),
+      bring: (message) => serve(message, bring),
+      balance: (message) =>
+        serve(message, ({ account }) => ({ type: 'balance_ok', result: 'read', account, ...ledger.get(account)! })),
+      BOOKED({ body }) {
+        const { type: _type, msg_id: _msgId, ...posting } = body;
+        const { account, version } = posting as unknown as Posting;
+        // It may come twice.
+        if (version > ledger.get(account)!.version) apply(posting as unknown as Posting);
+      },
+      dump(message) {
+        const from = names.indexOf(String(message.body.after)) + 1;
+        const page = names.slice(from, from + PAGE_SIZE).map((account) => ({ account, ...ledger.get(account)! }));
+        node.reply(message, { type: 'dump_ok', accounts: page, more: from + PAGE_SIZE < names.length });
+      },
+      outcome(message) {
+        const tx = String(message.body.tx);
+        node.reply(message, { type: 'outcome_ok', tx, outcome: applied.has(tx) ? 'applied' : 'unknown' });
+      },
+    };
+  };
+}
+
+interface Posting {
+  tx: string;
+  account: string;
+  change: number;
+  version: number;
+  balance: number;
+}
+
+interface LegRequest {
+  tx: string;
+  account: string;
+  amount: number;
+}
+
+function replyOf(type: string, { tx, account, version, balance }: Posting): Body {
+  return { type, result: 'applied', tx, account, previous: version - 1, version, balance };
+}
+
+const posting = record({ tx: string, account: string, change: integer, version: integer, balance: integer });
+const legReply = record({ result: string, tx: string, account: string, version: integer, balance: integer });
+const legRequest = record({ tx: string, account: string, amount: integer });
+const entry = record({ account: string, version: integer, balance: integer });
+
+const SPEC: SystemSpec = {
+  name: 'two-groups',
+  observation: 'chain',
+  messages: {
+    take: { says: 'takes money from an account', from: 'client', to: 'node', body: legRequest },
+    take_ok: { says: 'it is taken, or refused', from: 'node', to: 'client', answers: 'take', body: legReply },
+    bring: { says: 'brings money to an account', from: 'client', to: 'node', body: legRequest },
+    bring_ok: { says: 'it is booked', from: 'node', to: 'client', answers: 'bring', body: legReply },
+    balance: { says: 'asks for a balance', from: 'client', to: 'node', body: record({ account: string }) },
+    balance_ok: { says: 'the balance', from: 'node', to: 'client', answers: 'balance', body: entry },
+    BOOKED: { says: 'what the leader has booked', from: 'node', to: 'node', body: posting },
+    dump: { says: 'asks for all accounts', from: 'any', to: 'node', body: record({ after: string }, []) },
+    dump_ok: {
+      says: 'accounts in the order of their numbers',
+      from: 'node',
+      to: 'any',
+      answers: 'dump',
+      body: record({ accounts: { type: 'array', items: entry }, more: { type: 'boolean' } }),
+    },
+    outcome: { says: 'asks for a transaction', from: 'any', to: 'node', body: record({ tx: string }) },
+    outcome_ok: {
+      says: 'what the node knows of it',
+      from: 'node',
+      to: 'any',
+      answers: 'outcome',
+      body: record({ tx: string, outcome: { enum: ['applied', 'never', 'unknown'] } }),
+    },
+  },
+  events: {
+    post: { says: 'an account has changed', fields: posting },
+    leads: { says: 'the node answers clients', fields: { type: 'object' } },
+    resigns: { says: 'it does so no more', fields: { type: 'object' } },
+  },
+  background: [],
+  tolerates: { loss: false, duplication: true, reordering: false, crashes: false },
+  checks: ['money-conservation', 'exactly-once', 'replica-agreement', 'progress', 'protocol'],
+  postings: { post: 'post' },
+  roles: { leader: { gained: 'leads', lost: 'resigns' } },
+};
+
+/** Reading a scenario takes long where its world is new. */
+const contextOf = (events: boolean) => ({ ...SCENARIO_CONTEXT, systems: { 'two-groups': twoClusterSystem(events) } });
+const WITH_EVENTS = contextOf(true);
+const WITHOUT_EVENTS = contextOf(false);

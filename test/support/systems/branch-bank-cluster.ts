@@ -1,0 +1,70 @@
+import type { Body, Message } from '../../../src/node-api/message.js';
+import type { NodeProgram } from '../../../src/node-api/program.js';
+import { type BranchConfig, resolveBranchConfig } from '../../../src/systems/branch-bank/config.js';
+import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
+
+/** A few branches in one test. Nothing moves by itself: the test delivers message by message. */
+export interface BranchTestCluster {
+  /** Hands a customer's request to a branch at once. */
+  request(node: string, body: Body): void;
+  /** Delivers the oldest message of one link; `keep` leaves it there to come again. */
+  deliver(from: string, to: string, keep?: 'keep'): void;
+  /** Delivers everything until nothing is left. Timers stay. */
+  run(): void;
+  /** Lets every timer fire that is set now. */
+  fireTimers(): void;
+  /** What is on a link, oldest first. */
+  link(from: string, to: string): readonly Body[];
+  readonly replies: Body[];
+  readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];
+}
+
+export function createBranchCluster(program: NodeProgram<BranchConfig>, nodes = ['n1', 'n2', 'n3']): BranchTestCluster {
+  const links = new Map<string, Message[]>();
+  const replies: Body[] = [];
+  const events: BranchTestCluster['events'] = [];
+  const harness: TestNetwork = {
+    nodes,
+    sends(src, dest, body, msg_id) {
+      if (dest === 'c1') replies.push(body);
+      else queueOf(src, dest).push({ src, dest, body: { ...body, msg_id } });
+    },
+    records: (node, kind, fields) => void events.push({ node, kind, fields }),
+    timers: [],
+  };
+  const config = resolveBranchConfig({ initialBalance: 100 });
+  const handlers = new Map(nodes.map((id) => [id, program(createTestContext(id, harness), config)]));
+  let requestCount = 0;
+
+  function queueOf(from: string, to: string): Message[] {
+    const link = `${from}>${to}`;
+    if (!links.has(link)) links.set(link, []);
+    return links.get(link)!;
+  }
+
+  function deliver(from: string, to: string, keep?: 'keep'): void {
+    const queue = queueOf(from, to);
+    const message = keep === 'keep' ? queue[0]! : queue.shift()!;
+    handlers.get(to)![message.body.type]!(message);
+  }
+
+  return {
+    replies,
+    events,
+    deliver,
+    request: (node, body) =>
+      handlers.get(node)![body.type]!({ src: 'c1', dest: node, body: { ...body, msg_id: ++requestCount } }),
+    run() {
+      for (;;) {
+        const [link] = [...links].find(([, queue]) => queue.length > 0) ?? [];
+        if (link === undefined) return;
+        const [from, to] = link.split('>');
+        deliver(from!, to!);
+      }
+    },
+    fireTimers() {
+      for (const action of harness.timers.splice(0)) action();
+    },
+    link: (from, to) => queueOf(from, to).map(({ body }) => body),
+  };
+}

@@ -1,0 +1,103 @@
+import type { Body, Message } from '../../../src/node-api/message.js';
+import type { NodeContext } from '../../../src/node-api/program.js';
+import { keyedRandom, randomSequence } from '../../../src/node-api/random.js';
+import { resolveSnapshotConfig } from '../../../src/systems/snapshot-bank/config.js';
+import { program } from '../../../src/systems/snapshot-bank/node.js';
+import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
+
+/** A few nodes in one test, whose messages wait on their links until the test lets them arrive. */
+export interface SnapshotTestCluster {
+  /** Hands a client's request to a node, and gives what it answers at once. */
+  request(node: string, body: Body): Record<string, unknown> | undefined;
+  /** Lets the oldest message of a link arrive. */
+  deliver(from: string, to: string): void;
+  /** Puts a message on its link once more. */
+  duplicate(message: Message): void;
+  /** Lets everything arrive, and every timer fire, until nothing is left. */
+  settle(): void;
+  /** What was sent between nodes and reported, in order, without clocks: `n1>n2 Transfer` or `n1 debit`. */
+  readonly trace: string[];
+  readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];
+  readonly sent: Message[];
+  /** Answers to clients that did not come at once. */
+  readonly deferredReplies: Body[];
+}
+
+export function createSnapshotCluster(
+  config: Record<string, unknown> = {},
+  nodes = ['n1', 'n2', 'n3'],
+  seed = 1,
+): SnapshotTestCluster {
+  const links = new Map<string, Message[]>();
+  const trace: string[] = [];
+  const events: SnapshotTestCluster['events'] = [];
+  const sent: Message[] = [];
+  const deferredReplies: Body[] = [];
+  let requestCount = 0;
+  let isInRequest = false;
+  let immediateReply: Body | undefined;
+  const harness: TestNetwork = {
+    nodes,
+    sends(src, dest, body, msg_id) {
+      const message = { src, dest, body: structuredClone({ ...body, msg_id }) };
+      trace.push(`${src}>${dest} ${body.type}`);
+      sent.push(message);
+      enqueue(message);
+    },
+    records(node, kind, fields) {
+      trace.push(`${node} ${kind}`);
+      events.push({ node, kind, fields: structuredClone(fields) });
+    },
+    timers: [],
+  };
+  const configured = resolveSnapshotConfig(config, nodes);
+  const handlers = new Map(nodes.map((id) => [id, program(contextOf(id), configured)]));
+
+  function contextOf(id: string): NodeContext {
+    const context = createTestContext(id, harness);
+    return {
+      ...context,
+      reply(request, body) {
+        if (nodes.includes(request.src)) context.reply(request, body);
+        else if (isInRequest) immediateReply = body;
+        else deferredReplies.push(body);
+      },
+      random: randomSequence(keyedRandom(seed, 'node', id)),
+      keep: () => (message) => void trace.push(`${id} takes ${message.body.type} of ${message.src}`),
+    };
+  }
+
+  function enqueue(message: Message): void {
+    const link = `${message.src}>${message.dest}`;
+    links.set(link, [...(links.get(link) ?? []), message]);
+  }
+
+  function deliver(from: string, to: string): void {
+    const message = links.get(`${from}>${to}`)!.shift()!;
+    handlers.get(to)![message.body.type]!(message);
+  }
+
+  return {
+    trace,
+    events,
+    sent,
+    deferredReplies,
+    deliver,
+    duplicate: enqueue,
+    request(node, body) {
+      immediateReply = undefined;
+      isInRequest = true;
+      handlers.get(node)![body.type]!({ src: 'c1', dest: node, body: { ...body, msg_id: ++requestCount } });
+      isInRequest = false;
+      return immediateReply;
+    },
+    settle() {
+      for (;;) {
+        const link = [...links.keys()].find((each) => links.get(each)!.length > 0);
+        if (link !== undefined) deliver(...(link.split('>') as [string, string]));
+        else if (harness.timers.length > 0) harness.timers.shift()!();
+        else return;
+      }
+    },
+  };
+}

@@ -1,0 +1,42 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
+import { SYSTEMS } from '../../src/systems/registry.js';
+
+const DIFFS = Object.entries(SYSTEMS).flatMap(([system, { mutants }]) =>
+  Object.entries(mutants).flatMap(([name, { diff }]) => (diff === undefined ? [] : [{ system, name, diff }])),
+);
+
+const changed = ({ diff }: { diff: string }) =>
+  applyMutantDiff(diff, (file) => readFileSync(join(PACKAGE_ROOT, file), 'utf8'));
+
+test.each(DIFFS)('the lines that $name changes are in the reference of $system', (mutant) => {
+  expect(changed(mutant).size).toBeGreaterThan(0);
+});
+
+/** Changed files lie here as if in a tree of their own; what they import comes from the real one. */
+const trees = join(PACKAGE_ROOT, 'dist', 'mutant-types');
+afterAll(() => rmSync(trees, { recursive: true, force: true }));
+
+test('a compiler accepts every mutant: its bug is none of types', () => {
+  const roots = [PACKAGE_ROOT];
+  for (const mutant of DIFFS) {
+    const root = join(trees, mutant.system, mutant.name);
+    roots.push(root);
+    for (const [file, text] of changed(mutant)) {
+      const path = join(root, file);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text);
+    }
+  }
+  // A bug may well leave something without a use.
+  const unused = { noUnusedLocals: false, noUnusedParameters: false };
+  const compilerOptions = { noEmit: true, rootDir: PACKAGE_ROOT, rootDirs: roots, ...unused };
+  const config = { extends: join(PACKAGE_ROOT, 'tsconfig.json'), compilerOptions, include: ['**/*.ts'], exclude: [] };
+  writeFileSync(join(trees, 'tsconfig.json'), JSON.stringify(config));
+  const compiler = join(PACKAGE_ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+  const { status, stdout } = spawnSync(process.execPath, [compiler, '-p', trees], { encoding: 'utf8' });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
+}, 60_000);

@@ -1,0 +1,17 @@
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+
+/** The script of report pages, as one text that every page carries. */
+await build({
+  absWorkingDir: PACKAGE_ROOT,
+  entryPoints: ['src/report/html/timeline/main.ts'],
+  outfile: join('dist', 'timeline.js'),
+  bundle: true,
+  minify: true,
+  platform: 'browser',
+  format: 'esm',
+  target: ['chrome123', 'firefox120', 'safari17.5'],
+  charset: 'ascii',
+  logLevel: 'warning',
+});

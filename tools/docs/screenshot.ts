@@ -1,0 +1,24 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { chromium } from 'playwright-core';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+
+/** Takes the picture of a report page's time line that the README shows. CHROMIUM: the browser's program. */
+const folder = mkdtempSync(join(tmpdir(), 'touchstone-picture-'));
+const page = join(folder, 'report.html');
+const scenario = 'scenarios/mutex-ledger/mutant-queue-ignored.yaml';
+const words = ['dist/src/cli/main.js', 'run', scenario, '--sim', '--out', join(folder, 'runs'), '--html', page];
+spawnSync(process.execPath, words, { cwd: PACKAGE_ROOT, stdio: 'ignore' });
+
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+const view = await browser.newPage({ viewport: { width: 1100, height: 900 }, colorScheme: 'light' });
+await view.goto(`file://${page}`);
+await view.waitForSelector('body[data-ready]');
+mkdirSync(join(PACKAGE_ROOT, 'docs'), { recursive: true });
+const line = (await view.locator('#timeline').boundingBox())!;
+const clip = { x: 0, y: line.y, width: 1100, height: 540 };
+await view.screenshot({ path: join(PACKAGE_ROOT, 'docs', 'report.png'), clip, fullPage: true });
+await browser.close();
+rmSync(folder, { recursive: true });

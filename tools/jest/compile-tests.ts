@@ -1,0 +1,38 @@
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildSync } from 'esbuild';
+
+const SOURCE_FOLDERS = ['src', 'checkers', 'bench', 'test', 'tools'];
+const TESTS = join('dist', 'tests');
+
+/**
+ * Compiles the sources as they are now, each by itself, into dist/tests, where Jest finds the tests. Node runs them there as it
+ * runs the product; in the sandbox that Jest has otherwise, they took nearly twice as long.
+ */
+export function compileTests(root: string): void {
+  const compiled = (file: string) => join(root, TESTS, file.replace(/\.ts$/, '.js'));
+  const timeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const sources = SOURCE_FOLDERS.flatMap((folder) => filesIn(root, folder)).filter((file) => file.endsWith('.ts'));
+  const entryPoints = sources.filter((file) => timeOf(compiled(file)) <= timeOf(join(root, file)));
+  buildSync({
+    absWorkingDir: root,
+    entryPoints,
+    outdir: TESTS,
+    outbase: '.',
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    sourcemap: 'inline',
+    sourcesContent: false,
+  });
+  const kept = new Set(sources.map(compiled));
+  for (const file of filesIn(root, TESTS).map((file) => join(root, file))) if (!kept.has(file)) rmSync(file);
+}
+
+/** Paths from the root. */
+function filesIn(root: string, folder: string): string[] {
+  if (!existsSync(join(root, folder))) return [];
+  return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name).slice(root.length + 1));
+}
