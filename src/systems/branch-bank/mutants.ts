@@ -3,7 +3,7 @@ import type { MutantDefinition } from '../mutant.js';
 /** Bugs to plant, most of them seen in real implementations of this protocol. */
 export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
   'clock-without-max': {
-    bug: 'on receipt the clock moves by one and does not catch up with the message',
+    bug: "on receipt the branch increments its clock but ignores the message's clock",
     diff: `
       src/systems/branch-bank/node.ts
       - clock = Math.max(clock, messageClock) + 1;
@@ -11,7 +11,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['lamport-clock/receive'],
   },
   'clock-without-step': {
-    bug: 'on receipt the clock catches up with the message, but the receipt itself does not count',
+    bug: 'on receipt the branch takes the maximum of the two clocks but does not add one',
     diff: `
       src/systems/branch-bank/node.ts
       - clock = Math.max(clock, messageClock) + 1;
@@ -19,7 +19,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['lamport-clock/program-order', 'lamport-clock/receive'],
   },
   'sends-not-counted': {
-    bug: 'passing a write on does not move the clock: all copies carry that of the request',
+    bug: "propagating a write does not increment the clock, so every copy carries the clock of the request's receipt",
     diff: `
       src/systems/branch-bank/node.ts
       - clock += 1;
@@ -27,7 +27,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['lamport-clock/program-order'],
   },
   'stamped-before-tick': {
-    bug: 'a message is stamped first and the clock moved then: it carries the clock of the event before',
+    bug: 'a message is stamped before the clock is incremented, so it carries the clock of the previous event',
     diff: `
       src/systems/branch-bank/node.ts
       - clock += 1;
@@ -36,7 +36,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['lamport-clock/program-order'],
   },
   'clock-left-out': {
-    bug: 'a withdrawal is passed on without the clock',
+    bug: 'withdrawals are propagated without a clock',
     diff: `
       src/systems/branch-bank/node.ts
       - node.send(dest, { ...body, clock });
@@ -44,7 +44,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['lamport-clock/missing-clock'],
   },
   'balance-passed-on': {
-    bug: 'branches pass on their new balance instead of the change: of two writes at once one is lost',
+    bug: 'branches propagate their new balance instead of the amount, so one of two concurrent writes is lost',
     diff: `
       src/systems/branch-bank/node.ts
       - apply(write, replica.balance + signedAmountOf(write));
@@ -52,7 +52,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance', 'replica-agreement/final-balances'],
   },
   'withdrawal-credited': {
-    bug: 'a withdrawal of another branch is handled by the code for deposits, and paid in',
+    bug: 'a withdrawal from another branch is handled by the deposit code and added to the balance',
     diff: `
       src/systems/branch-bank/node.ts
       - apply(write, replica.balance + signedAmountOf(write));
@@ -60,7 +60,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance', 'replica-agreement/final-balances'],
   },
   'sender-mislabelled': {
-    bug: "a branch books another's write under its own number: a variable of the wrong name",
+    bug: "a branch records another branch's write under its own ID, because it uses the wrong variable",
     diff: `
       src/systems/branch-bank/node.ts
       - apply(write, replica.balance + signedAmountOf(write));
@@ -68,7 +68,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/identity', 'replica-agreement/missing-writes'],
   },
   'funds-unchecked': {
-    bug: 'the balance is not checked at all',
+    bug: 'the balance is not checked',
     diff: `
       src/systems/branch-bank/node.ts
       - if (change === 'withdraw' && amount > replica.balance) {
@@ -76,7 +76,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/overdraft'],
   },
   'funds-checked-early': {
-    bug: 'the balance is checked when the customer asks, not when the withdrawal is done after it was held',
+    bug: 'the balance is checked when a withdrawal arrives, not when it is applied after being held',
     diff: `
       src/systems/branch-bank/node.ts
         requests: Message[];
@@ -90,7 +90,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/overdraft'],
   },
   'exact-balance-refused': {
-    bug: 'a withdrawal of all that there is is refused',
+    bug: 'a withdrawal of exactly the whole balance is refused',
     diff: `
       src/systems/branch-bank/node.ts
       - if (change === 'withdraw' && amount > replica.balance) {
@@ -98,14 +98,14 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/refusal'],
   },
   'negative-accepted': {
-    bug: 'a negative amount passes: a deposit of -5 takes 5',
+    bug: 'negative amounts are accepted, so a deposit of -5 takes 5 out',
     diff: `
       src/systems/branch-bank/node.ts
       - if (!Number.isSafeInteger(amount) || (amount as number) <= 0) return 'the amount must be a positive integer';`,
     kills: ['money-conservation/impossible-transfer', 'protocol/malformed'],
   },
   'refused-passed-on': {
-    bug: 'a withdrawal that was refused is passed on all the same, and the other branches take the money',
+    bug: 'a refused withdrawal is still propagated, and the other branches apply it',
     diff: `
       src/systems/branch-bank/node.ts
         if (change === 'withdraw' && amount > replica.balance) {
@@ -114,7 +114,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/ghost', 'replica-agreement/missing-writes'],
   },
   'refused-counted': {
-    bug: 'a withdrawal that was refused gets a number and goes into the write set: other branches wait for it for ever',
+    bug: 'a refused withdrawal gets a sequence number and enters the write set, so other branches wait for it forever',
     diff: `
       src/systems/branch-bank/node.ts
         if (change === 'withdraw' && amount > replica.balance) {
@@ -124,14 +124,14 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['progress/unanswered', 'replica-agreement/missing-writes'],
   },
   'passed-on-to-nobody': {
-    bug: 'writes are not passed on at all',
+    bug: 'writes are never propagated',
     diff: `
       src/systems/branch-bank/node.ts
       - for (const peer of node.peers) outbox.send(peer, { by, seq }, body);`,
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'passed-on-to-one': {
-    bug: 'all connections lead to the same branch: one address was used for all',
+    bug: 'writes are propagated to only one branch, because all connections use the same address',
     diff: `
       src/systems/branch-bank/node.ts
       - for (const peer of node.peers) outbox.send(peer, { by, seq }, body);
@@ -139,7 +139,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'sent-once': {
-    bug: 'a write is passed on once, and nobody asks whether it has come',
+    bug: 'a write is propagated once and never retransmitted',
     diff: `
       src/systems/branch-bank/outbox.ts
         unacknowledged.get(peer)!.set(String(branchWriteId(write)), { body, isDue: false });
@@ -147,7 +147,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'early-forgotten': {
-    bug: 'a write that comes before one it depends on is acknowledged and not kept',
+    bug: 'a write that arrives before one of its dependencies is acknowledged and discarded',
     diff: `
       src/systems/branch-bank/node.ts
       - } else buffered.push({ write, needs, message });
@@ -155,7 +155,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'replica-agreement/missing-writes'],
   },
   'duplicates-applied': {
-    bug: 'a write that the network repeats is applied again',
+    bug: 'a write that the network duplicates is applied twice',
     diff: `
       src/systems/branch-bank/node.ts
       - if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);`,
@@ -167,7 +167,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     ],
   },
   'numbers-without-branch': {
-    bug: 'write ids are a number alone: those of two branches collide, and the second counts as known',
+    bug: 'a write ID is only a sequence number, so IDs from different branches collide and the second write is ignored as a duplicate',
     diff: `
       src/systems/branch-bank/node.ts
       - if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);
@@ -175,7 +175,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['progress/unsettled'],
   },
   'retry-applied-again': {
-    bug: 'a request that reaches the branch twice is done twice',
+    bug: 'a request that arrives twice is applied twice',
     diff: `
       src/systems/branch-bank/node.ts
       - if (existing !== undefined) {
@@ -187,7 +187,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/identity', 'exactly-once/twice'],
   },
   'reads-not-held': {
-    bug: 'a query is answered at once, whatever its customer has written or read elsewhere',
+    bug: 'a query is answered immediately, without waiting for what its customer wrote or read at other branches',
     diff: `
       src/systems/branch-bank/node.ts
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
@@ -195,7 +195,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['monotonic-reads/went-back', 'read-your-writes/stale-read'],
   },
   'withdrawals-not-held': {
-    bug: 'a withdrawal is decided on at once, without what its customer has paid in elsewhere',
+    bug: "a withdrawal is decided immediately, without waiting for its customer's deposits at other branches",
     diff: `
       src/systems/branch-bank/node.ts
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
@@ -203,7 +203,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['read-your-writes/stale-refusal'],
   },
   'deposits-not-held': {
-    bug: 'a deposit is applied at once, before what its customer has written or read elsewhere',
+    bug: 'a deposit is applied immediately, without waiting for what its customer wrote or read at other branches',
     diff: `
       src/systems/branch-bank/node.ts
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
@@ -211,7 +211,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['monotonic-writes/order', 'writes-follow-reads/order'],
   },
   'counted-not-compared': {
-    bug: 'write sets are compared by their size: as many writes, but not the same',
+    bug: 'write sets are compared by size instead of by content',
     diff: `
       src/systems/branch-bank/node.ts
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
@@ -219,21 +219,21 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['read-your-writes/stale-read'],
   },
   'set-marked-not-awaited': {
-    bug: "the customer's writes are put into the branch's set to satisfy the comparison, without being applied",
+    bug: "the branch adds a customer's missing writes to its write set without applying them, instead of waiting for them",
     diff: `
       src/systems/branch-bank/node.ts
-      - import { hasAllWrites, hasWrite, parseWriteSet, countWritesInSet, type BranchWriteSet } from './write-set.js';
-      + import { hasAllWrites, hasWrite, parseWriteSet, countWritesInSet, union, type BranchWriteSet } from './write-set.js';
+        import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, parseWriteSet } from './write-set.js';
+      + import { unionWriteSets } from './write-set.js';
 
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
       - if (next === undefined) return;
       + const [next] = held;
       + if (next === undefined) return;
-      + replica.set = union(replica.set, next.needs);`,
+      + replica.set = unionWriteSets(replica.set, next.needs);`,
     kills: ['exactly-once/everywhere', 'money-conservation/balance', 'replica-agreement/missing-writes'],
   },
   'applied-on-arrival': {
-    bug: 'writes are applied as they arrive',
+    bug: 'propagated writes are applied in arrival order, regardless of their dependencies',
     diff: `
       src/systems/branch-bank/node.ts
         const needs = parseWriteSet(message.body);
@@ -242,7 +242,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['causal-delivery/causal', 'monotonic-writes/elsewhere'],
   },
   'own-writes-only': {
-    bug: 'a write waits for earlier ones of the same branch only: what its customer had written or read elsewhere is forgotten',
+    bug: "a write's dependencies list only earlier writes of the same branch, and omit what its customer wrote or read elsewhere",
     diff: `
       src/systems/branch-bank/node.ts
       - const before = replica.set;
@@ -251,7 +251,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['causal-delivery/causal', 'writes-follow-reads/elsewhere'],
   },
   'others-writes-only': {
-    bug: "a write waits for those of other branches that its sender knew, and not for the sender's own earlier ones",
+    bug: "a write's dependencies list only writes of other branches, and omit the sender's own earlier writes",
     diff: `
       src/systems/branch-bank/node.ts
       - const before = replica.set;
@@ -260,7 +260,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['causal-delivery/fifo', 'monotonic-writes/elsewhere'],
   },
   'others-writes-untold': {
-    bug: 'writes of other branches change the balance and are not put into the write set that customers are told',
+    bug: 'writes of other branches change the balance but are missing from the write set in replies',
     diff: `
       src/systems/branch-bank/node.ts
         function buildReply(kind: 'query' | BranchWriteKind, fields: object): Body {
@@ -271,7 +271,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance', 'read-your-writes/stale-read'],
   },
   'number-stands-still': {
-    bug: "a branch's counter is never moved: all its writes bear the same number",
+    bug: 'a branch never increments its sequence number, so all of its writes have the same ID',
     diff: `
       src/systems/branch-bank/node.ts
       - lastSeq += 1;
@@ -284,7 +284,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     ],
   },
   'own-write-forgotten': {
-    bug: 'a branch passes a write on and waits for it to come back, as everybody else gets it',
+    bug: 'a branch propagates a write without applying it, as if it would receive its own message',
     diff: `
       src/systems/branch-bank/node.ts
         const before = replica.set;
@@ -293,7 +293,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'exactly-once/lost', 'replica-agreement/missing-writes'],
   },
   'amount-rounded': {
-    bug: 'amounts lose their last digit on the way: money is kept in another unit than it is asked for',
+    bug: 'amounts lose their last digit, because money is stored in a different unit than requests use',
     diff: `
       src/systems/branch-bank/node.ts
       - const { change, amount, tx, request } = job;
@@ -302,7 +302,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/uninvited', 'money-conservation/balance'],
   },
   'outcome-guessed': {
-    bug: 'asked what became of a transaction, a branch takes for applied whatever it has not refused itself',
+    bug: 'when asked for a transaction\'s outcome, a branch reports "applied" unless it refused the transaction itself',
     diff: `
       src/systems/branch-bank/node.ts
       - const outcome = replica.byTx.has(tx) ? 'applied' : wasRefused ? 'never' : 'unknown';
@@ -310,7 +310,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/outcome'],
   },
   'false-failure': {
-    bug: 'an error after the write makes the branch report a failure although the money has moved',
+    bug: 'an error after the write makes the branch report a failure although the write was applied',
     diff: `
       src/systems/branch-bank/node.ts
       - finish(job, appliedReply(write));

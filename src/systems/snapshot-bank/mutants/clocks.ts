@@ -3,7 +3,7 @@ import type { MutantDefinition } from '../../mutant.js';
 /** What goes wrong with vector clocks. */
 export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
   'merge-omitted': {
-    bug: 'the vector clock of a message is not merged into the own one',
+    bug: "the vector clock of a message is not merged into the node's clock",
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
         for (const [other, count] of Object.entries(parseTimestamp(body.vclock))) {
@@ -11,7 +11,7 @@ export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['vector-clock/too-little'],
   },
   'merge-overwrites': {
-    bug: 'the vector clock of a message overwrites what the node knew, instead of the greater of both',
+    bug: "the vector clock of a message overwrites the node's entries instead of being merged by maximum",
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
       - clock[other] = Math.max(clock[other] ?? 0, count);
@@ -19,7 +19,7 @@ export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['vector-clock/own'],
   },
   'own-component-stays': {
-    bug: 'the own component of the vector clock does not move from one event to the next',
+    bug: 'a node never increments its own vector clock entry',
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
       - clock[node.id]! += 1;
@@ -27,7 +27,7 @@ export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['vector-clock/own'],
   },
   'clock-left-out': {
-    bug: 'a token goes out without the vector clock',
+    bug: 'markers are sent without a vector clock',
     diff: `
       src/systems/snapshot-bank/node.ts
       - for (const peer of to) node.send(peer, stamped({ type: 'SnapshotToken', snapshot }));
@@ -38,7 +38,7 @@ export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['vector-clock/missing'],
   },
   'clock-as-list': {
-    bug: 'the vector clock is sent as a list, and every node counts its places by itself',
+    bug: 'the vector clock is sent as a list, and each node orders the entries differently',
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
       - return { ...clock };
@@ -46,18 +46,18 @@ export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['protocol/malformed', 'vector-clock/malformed'],
   },
   'only-sender-merged': {
-    bug: 'of the vector clock of a message only the component of its sender is merged',
+    bug: "only the sender's entry of a message's vector clock is merged",
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
       - merge({ body }) {
-      + hear({ src, body }) {
+      + merge({ src, body }) {
 
       - clock[other] = Math.max(clock[other] ?? 0, count);
       + if (other === src) clock[other] = Math.max(clock[other] ?? 0, count);`,
     kills: ['vector-clock/too-little'],
   },
   'wrong-component': {
-    bug: "a node counts its events in another one's component: an index is off by one",
+    bug: "an off-by-one error makes a node increment another node's vector clock entry",
     diff: `
       src/systems/snapshot-bank/vector-clock.ts
       - clock[node.id]! += 1;

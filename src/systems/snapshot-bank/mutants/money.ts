@@ -3,7 +3,7 @@ import type { MutantDefinition } from '../../mutant.js';
 /** What goes wrong with transfers, and with the channels by which they travel. */
 export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
   'drained-once': {
-    bug: 'told to receive everything, a node does so once, and leaves what comes of it in its channels',
+    bug: 'receiveAll stops as soon as the channels are empty, so messages that arrive later are never consumed',
     diff: `
       src/systems/snapshot-bank/channels.ts
         function finish(): void {
@@ -11,7 +11,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['progress/unanswered'],
   },
   'node-zero-unknown': {
-    bug: 'the node called 0 is taken for the master: numbers of nodes and of the master come from the same range',
+    bug: 'the node labeled 0 is mistaken for the master, because both get their numbers from the same range',
     diff: `
       src/systems/snapshot-bank/node.ts
         if (!isNew(message)) return false;
@@ -19,7 +19,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/credit'],
   },
   'master-among-senders': {
-    bug: "a random receive may choose the observer's own channel, in which no message of a node can be",
+    bug: 'a random receive can pick the observer, which has no channel',
     diff: `
       src/systems/snapshot-bank/channels.ts
       - const chosen = from ?? pickRandom(nonEmptyChannels());
@@ -27,7 +27,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['progress/silent', 'progress/unanswered', 'protocol/died'],
   },
   'token-jumps-queue': {
-    bug: 'a token is taken in before the transfers that came before it in its channel',
+    bug: 'a marker is consumed before the transfers that are ahead of it in its channel',
     diff: `
       src/systems/snapshot-bank/channels.ts
       - const message = channels.get(chosen)!.shift();
@@ -37,7 +37,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['causal-delivery/fifo', 'snapshot-consistency/channel'],
   },
   'latest-first': {
-    bug: 'a channel is a stack: the message that came last is taken in first',
+    bug: 'a channel is a stack, so the newest message is consumed first',
     diff: `
       src/systems/snapshot-bank/channels.ts
       - const message = channels.get(chosen)!.shift();
@@ -45,7 +45,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['causal-delivery/fifo'],
   },
   'credited-twice': {
-    bug: 'the receiver of a transfer adds it to its account twice',
+    bug: 'the recipient credits a transfer twice',
     diff: `
       src/systems/snapshot-bank/node.ts
       - changeBalance('credit', tx, amount, amount);
@@ -53,21 +53,21 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance'],
   },
   'repetition-credited': {
-    bug: 'a message that the network repeats is taken in again',
+    bug: 'a message that the network duplicates is consumed twice',
     diff: `
       src/systems/snapshot-bank/node.ts
       - if (ids.has(body.msg_id!)) return false;`,
     kills: ['money-conservation/credit'],
   },
   'debit-without-send': {
-    bug: 'the money is taken from the account and never sent',
+    bug: 'the amount is debited but never sent',
     diff: `
       src/systems/snapshot-bank/node.ts
       - node.send(to, stamped({ type: 'Transfer', amount, tx }));`,
     kills: ['money-conservation/debit'],
   },
   'fee-kept-back': {
-    bug: 'one less is sent than was taken from the account: a fee that nobody gets',
+    bug: 'a transfer carries 1 less than was debited, and no account gets the difference',
     diff: `
       src/systems/snapshot-bank/node.ts
       - node.send(to, stamped({ type: 'Transfer', amount, tx }));
@@ -75,7 +75,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/changed-amount'],
   },
   'refusal-takes': {
-    bug: 'a transfer is refused for want of funds, and taken from the account all the same',
+    bug: 'a transfer that is refused for insufficient funds is still debited',
     diff: `
       src/systems/snapshot-bank/node.ts
         if (amount > balance) {
@@ -83,7 +83,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance'],
   },
   'exact-balance-refused': {
-    bug: 'a transfer of all that an account holds is refused',
+    bug: 'a transfer of exactly the whole balance is refused',
     diff: `
       src/systems/snapshot-bank/node.ts
       - if (amount > balance) {
@@ -91,7 +91,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/refusal'],
   },
   'funds-unchecked': {
-    bug: 'the balance is not checked at all',
+    bug: 'the balance is not checked',
     diff: `
       src/systems/snapshot-bank/node.ts
       - if (amount > balance) {
@@ -99,7 +99,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/overdraft'],
   },
   'negative-accepted': {
-    bug: 'a negative amount passes: sending -5 takes 5 from the receiver',
+    bug: 'negative amounts are accepted, so sending -5 takes 5 from the recipient',
     diff: `
       src/systems/snapshot-bank/node.ts
       - if (!Number.isSafeInteger(amount) || amount <= 0) {
@@ -107,7 +107,7 @@ export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/impossible-transfer', 'protocol/malformed'],
   },
   'retry-sent-again': {
-    bug: 'a transfer that reaches the node twice is sent twice',
+    bug: 'a send request that arrives twice sends the money twice',
     diff: `
       src/systems/snapshot-bank/node.ts
       - const entry = replies.get(tx) ?? { to, amount, reply: transfer(to, amount, tx) };

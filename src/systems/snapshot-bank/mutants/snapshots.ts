@@ -3,7 +3,7 @@ import type { MutantDefinition } from '../../mutant.js';
 /** What goes wrong when a snapshot is taken or told: most of these were seen in real implementations of the protocol. */
 export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
   'last-snapshot-kept': {
-    bug: 'what was recorded is not cleared between snapshots: channels still hold what they held in the last one',
+    bug: "channel recordings are not cleared between snapshots, so they include the previous snapshot's contents",
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - channels: new Map(members.map((from) => [from, { amount: 0, transfers: [] }])),
@@ -16,7 +16,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'channels-summed': {
-    bug: 'there is one record for all channels together instead of one for each',
+    bug: 'all incoming channels share one recording instead of having one each',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - if (!open.includes(from)) continue;
@@ -31,7 +31,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'recorded-late': {
-    bug: 'tokens leave first, and the state is recorded when there is time for it',
+    bug: 'markers are sent first, and the state is recorded some time later',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         balance(): number;
@@ -40,18 +40,18 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
       - ports.record('record', { snapshot, balance: recording.balance });
       - ports.sendMarkers(members, snapshot);
       + ports.sendMarkers(members, snapshot);
-      + ports.schedule(() => {
+      + ports.later(() => {
       +   recording.balance = ports.balance();
       +   ports.record('record', { snapshot, balance: recording.balance });
       + });
 
       src/systems/snapshot-bank/node.ts
         balance: () => balance,
-      + schedule: (action) => void node.after(50, action),`,
+      + later: (action) => void node.after(50, action),`,
     kills: ['snapshot-consistency/first-marker', 'snapshot-consistency/initiator', 'snapshot-consistency/marker'],
   },
   'recorded-after-next-message': {
-    bug: 'the state is recorded when the message behind the token has been dealt with',
+    bug: 'the state is recorded only after the message that follows the marker has been processed',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         let lastComplete: Recording | undefined;
@@ -81,7 +81,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel', 'snapshot-consistency/first-marker'],
   },
   'token-late': {
-    bug: 'the node records its state and goes on sending money before it sends the tokens',
+    bug: 'a node records its state but keeps sending money before it sends its markers',
     diff: `
       src/systems/snapshot-bank/node.ts
       - for (const peer of to) node.send(peer, stamped({ type: 'SnapshotToken', snapshot }));
@@ -91,7 +91,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/cut', 'snapshot-consistency/marker'],
   },
   'recording-not-stopped': {
-    bug: "a channel's token does not end its recording: all go on until the last token has come",
+    bug: 'a marker does not stop the recording of its channel; all channels are recorded until the last marker arrives',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         open: string[];
@@ -106,7 +106,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'recording-stopped-early': {
-    bug: 'the first token ends the recording of all channels',
+    bug: 'the first marker stops the recording of all channels',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - if (recording.open.includes(from)) close(recording, from);
@@ -114,7 +114,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/closing'],
   },
   'first-channel-left-open': {
-    bug: 'the channel by which the first token came is recorded too: money that was sent after the cut is counted',
+    bug: 'the channel of the first marker is recorded too, so money sent after the cut is counted',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         open: string[];
@@ -133,7 +133,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'first-channel-never-closed': {
-    bug: 'the channel by which the first token came is recorded for ever: its token is not taken for the end of it',
+    bug: 'the first marker does not close its own channel, so that channel is recorded forever',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - const recording = recordings.get(snapshot) ?? start(snapshot, false);
@@ -142,7 +142,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/complete'],
   },
   'early-money-counted': {
-    bug: 'messages taken in before the state was recorded count as contents of their channels',
+    bug: 'transfers consumed before the state was recorded are counted as channel contents',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         let lastComplete: Recording | undefined;
@@ -160,7 +160,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'channels-not-recorded': {
-    bug: 'only balances are recorded: money on its way is in no snapshot',
+    bug: 'only balances are recorded, so money in flight is missing from the snapshot',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - channel.amount += amount;
@@ -168,7 +168,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/channel'],
   },
   'empty-channels-omitted': {
-    bug: 'channels in which nothing was are left out of the answer to the observer',
+    bug: 'empty channels are omitted from the reply to collect',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         const channels = [...recording.channels].map(([from, { amount }]) => ({ from, amount }));
@@ -178,7 +178,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/told'],
   },
   'first-snapshot-for-ever': {
-    bug: 'whatever snapshot the observer asks for, it is told the first one: an answer is kept and never renewed',
+    bug: "collect returns the first snapshot's data for every snapshot, because the reply is cached and never refreshed",
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         let lastComplete: Recording | undefined;
@@ -190,7 +190,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/told'],
   },
   'old-snapshot-told': {
-    bug: 'an observer that names no snapshot is told the first one that was complete, however many came after it',
+    bug: 'collect without a name returns the first complete snapshot instead of the latest',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - lastComplete = recording;
@@ -198,7 +198,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/told'],
   },
   'never-ready-to-tell': {
-    bug: 'the observer is told to come back later for ever: channels count as open although their recording is over',
+    bug: 'collect always returns "temporarily unavailable", because closed channels are counted as open',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - if (recording === undefined || recording.open.length > 0) return undefined;
@@ -206,7 +206,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/told'],
   },
   'snapshot-unasked': {
-    bug: 'the first snapshot is taken when the node comes up, before anybody asks for it, and answers the first request',
+    bug: 'a node takes a snapshot at startup, before any request, and returns it for the first request',
     diff: `
       src/systems/snapshot-bank/node.ts
         record('join', { account: node.id, version, balance });
@@ -214,7 +214,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/initiation'],
   },
   'live-state-told': {
-    bug: 'the observer is told the balance of the moment instead of the recorded one',
+    bug: 'collect returns the current balance instead of the recorded one',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - return { snapshot: recording.snapshot, balance: recording.balance, channels };
@@ -222,7 +222,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/told'],
   },
   'constant-state': {
-    bug: 'what is recorded as the state is what the account held at the start',
+    bug: 'a node records its initial balance instead of its current one',
     diff: `
       src/systems/snapshot-bank/node.ts
       - balance: () => balance,
@@ -230,7 +230,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/state'],
   },
   'late-nodes-forgotten': {
-    bug: 'tokens go only to those whom the node knew when it was created',
+    bug: 'a node sends markers only to the nodes that it knew when it joined',
     diff: `
       src/systems/snapshot-bank/node.ts
         let members = node.peers.filter((peer) => !lateNodes.has(peer));
@@ -244,7 +244,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/marker'],
   },
   'last-node-forgotten': {
-    bug: 'tokens go to all but the last: a loop ends one short',
+    bug: 'an off-by-one error skips the last node when markers are sent',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - ports.sendMarkers(members, snapshot);
@@ -252,7 +252,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/marker'],
   },
   'own-token-records-again': {
-    bug: 'the node that began a snapshot records its state again when a token comes back to it',
+    bug: 'the node that started a snapshot records its state again when it receives a marker',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
         const recording = recordings.get(snapshot) ?? start(snapshot, false);
@@ -263,7 +263,7 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/once'],
   },
   'every-token-records-again': {
-    bug: 'every token records the state again, not only the first',
+    bug: 'a node records its state on every marker instead of only on the first',
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - const recording = recordings.get(snapshot) ?? start(snapshot, false);
@@ -276,12 +276,12 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
     kills: ['snapshot-consistency/once'],
   },
   'snapshots-mixed': {
-    bug: 'there can be one snapshot at a time: a token counts for the one that is under way, whatever it names',
+    bug: "a node supports only one snapshot at a time, and attributes every marker to it regardless of the marker's name",
     diff: `
       src/systems/snapshot-bank/snapshots.ts
       - onMarker(snapshot, from) {
       + onMarker(named, from) {
-      +   const snapshot = inProgress.branchVectors(-1)?.snapshot ?? named;`,
+      +   const snapshot = inProgress.at(-1)?.snapshot ?? named;`,
     kills: ['snapshot-consistency/closing'],
   },
 };
