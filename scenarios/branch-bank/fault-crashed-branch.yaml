@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 dies and comes back. It has kept nothing on its disk: it begins with the opening balance and gives its next write the
-# number that its first one had, so that the others pass over it. This protocol does not tolerate crashes.
-scenario: a branch dies and has forgotten everything
+# n2 crashes and restarts. It stores nothing on disk, so it starts from the initial balance and reuses the ID of its
+# first write. The other branches ignore the new write as a duplicate. The protocol does not tolerate crashes.
+scenario: branch crashes and loses its state
 system: branch-bank
 host: sim
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 pays in 37, and 30 is what all branches book: they agree with each other, and every sum is right.
-scenario: the last digit is lost
+# c1 deposits 37, but all branches apply 30. They agree with each other, and their totals are consistent.
+scenario: amount loses its last digit
 system: branch-bank
 nodes: {run: {mutant: amount-rounded}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1's second deposit reaches n3 before its first, and n3 applies it. Who looks there just then sees an effect without
-# its cause.
-scenario: applied as they come
+# c1's second deposit reaches n3 before its first, and n3 applies it. A query at n3 then observes a write without its
+# dependency.
+scenario: writes are applied in arrival order
 system: branch-bank
 nodes: {run: {mutant: applied-on-arrival}}
 config: {initialBalance: 100}

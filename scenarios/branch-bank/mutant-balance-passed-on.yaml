@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two customers pay in at once, at two branches, and each branch passes on what it now holds. Whoever hears of the one
-# forgets the other's money. With nobody else at work the sums would be right.
-scenario: the balance passed on, not the change
+# Two customers deposit concurrently at two branches, and each branch propagates its new balance. Each update overwrites
+# the other deposit. Without concurrent writes the totals would be correct.
+scenario: new balance is propagated instead of the amount
 system: branch-bank
 nodes: {run: {mutant: balance-passed-on}}
 config: {initialBalance: 100}

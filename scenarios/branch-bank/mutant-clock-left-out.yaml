@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Deposits are passed on with the clock, withdrawals without: two pieces of code for one thing.
-scenario: a withdrawal without a clock
+# Deposits are propagated with a clock but withdrawals without one, as can happen when they use separate code.
+scenario: withdrawal is propagated without a clock
 system: branch-bank
 nodes: {run: {mutant: clock-left-out}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The clock of a branch moves by one on receipt, whatever the message says: n3, which has heard of little, takes in
-# what was sent later by its own account.
-scenario: the clock does not catch up
+# On receipt, a branch increments its clock and ignores the message's clock. n3 has received few messages, so its
+# receive events get lower clocks than the corresponding sends.
+scenario: clock ignores the clocks of received messages
 system: branch-bank
 nodes: {run: {mutant: clock-without-max}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# On receipt the clock becomes the higher of the two, and the receipt itself counts for nothing: n1's receipt of the
-# first request has the clock of its sending, that of the second the clock of what n1 did before.
-scenario: a receipt does not count
+# On receipt, a branch takes the maximum of the two clocks but does not add one. n1's first receive event has the same
+# clock as the send, and its second has the same clock as n1's previous event.
+scenario: clock is not incremented on receipt
 system: branch-bank
 nodes: {run: {mutant: clock-without-step}}
 config: {initialBalance: 100}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 has made one write, and n2 has one: of somebody else. n2 counts, and answers.
-scenario: as many, but not the same
+# c1 has made one write, and n2 has applied one write by another customer. n2 compares only the counts and answers the
+# query.
+scenario: write sets are compared by size
 system: branch-bank
 nodes: {run: {mutant: counted-not-compared}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 pays in at n1 and then at n2, which has not heard of the first; and then at n1 once more, after it has seen at n2
-# what c2 had paid in there.
-scenario: a deposit before what came before it
+# c1 deposits at n1 and then at n2, which lacks the first deposit. Later c1 reads c2's deposit at n2 and deposits again
+# at n1, which lacks that one.
+scenario: deposit does not wait for its session's earlier writes
 system: branch-bank
 nodes: {run: {mutant: deposits-not-held}}
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Everything that n1 sends to n2 comes twice, and n2 pays in twice.
-scenario: paid in twice
+# Every deposit that n1 propagates to n2 is delivered twice, and n2 applies both copies.
+scenario: duplicate write is applied twice
 system: branch-bank
 nodes: {run: {mutant: duplicates-applied}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1's second deposit reaches n3 before the first, on which it depends. n3 acknowledges it and throws it away, so
-# nobody sends it again.
-scenario: acknowledged and thrown away
+# c1's second deposit reaches n3 before the first, on which it depends. n3 acknowledges and discards it, so it is never
+# retransmitted.
+scenario: out-of-order write is acknowledged and discarded
 system: branch-bank
 nodes: {run: {mutant: early-forgotten}}
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 takes out all that there is, which is enough, and is refused.
-scenario: all that there is is not enough
+# c1 withdraws exactly the whole balance. That is allowed, but the branch refuses it.
+scenario: withdrawal of the whole balance is refused
 system: branch-bank
 nodes: {run: {mutant: exact-balance-refused}}
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The money has moved, and c1 is told that nothing has happened.
-scenario: a failure that was none
+# The branch applies the deposit but returns a definite error to c1.
+scenario: applied write is reported as failed
 system: branch-bank
 nodes: {run: {mutant: false-failure}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 has seen at n1 that the account is empty, and asks for money at n2, which does not know yet. n2 finds the money
-# there, holds the request until it knows what c1 knows, and then pays without looking again.
-scenario: checked before it was held
+# c1 reads a balance of 0 at n1, then withdraws at n2, which still has the old balance. n2 checks the funds, holds the
+# request until it has caught up, and then applies the withdrawal without checking again.
+scenario: balance is checked before the request is held
 system: branch-bank
 nodes: {run: {mutant: funds-checked-early}}
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nobody looks whether the money is there: c1 takes out more than there is.
-scenario: more than there is
+# The branch does not check the balance, so c1 withdraws more than the account holds.
+scenario: balance is not checked
 system: branch-bank
 nodes: {run: {mutant: funds-unchecked}}
 config: {initialBalance: 100}

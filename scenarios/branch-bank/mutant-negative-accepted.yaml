@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A deposit of less than nothing passes and takes money out, without any look at the balance.
-scenario: a negative deposit
+# The branch accepts a negative deposit, which takes money out without a balance check.
+scenario: negative deposit is accepted
 system: branch-bank
 nodes: {run: {mutant: negative-accepted}}
 config: {initialBalance: 100}

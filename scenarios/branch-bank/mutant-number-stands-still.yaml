@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 calls its first write number 1, and its second, too. The other branches know number 1 already and pass over it.
-scenario: every write is number 1
+# n1 gives its first and second writes the same sequence number. The other branches ignore the second as a duplicate.
+scenario: every write gets sequence number 1
 system: branch-bank
 nodes: {run: {mutant: number-stands-still}}
 config: {initialBalance: 100}

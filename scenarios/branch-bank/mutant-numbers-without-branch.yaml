@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Write ids are numbers alone, and each branch counts its own. The first write of n1 and the first of n2 have one id: each
-# takes the other's for its own. What c1 does next comes after the write that n2 will never have, and is never applied there.
-scenario: two writes of one id
+# A write ID is only a per-branch sequence number. The first writes of n1 and n2 have the same ID, so each branch
+# ignores the other's as a duplicate. c1's next write depends on a write that n2 never applies, so n2 never applies it
+# either.
+scenario: write IDs do not include the branch
 system: branch-bank
 nodes: {run: {mutant: numbers-without-branch}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 passes on two deposits, and the first is slow. The second names as what it comes after all that n1 knew of
-# others, but not n1's own first, and n2 applies it first.
-scenario: its own writes forgotten
+# n1 propagates two deposits, and the first is delayed. The second lists only other branches' writes as dependencies, so
+# n2 applies it before the first.
+scenario: dependencies omit the sender's own writes
 system: branch-bank
 nodes: {run: {mutant: others-writes-only}}
 config: {initialBalance: 100}

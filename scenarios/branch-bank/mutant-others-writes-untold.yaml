@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 has c1's deposit in its balance, and does not say so: it tells of its own writes only. The sum is right, and by what is
-# told it cannot be.
-scenario: a balance that nothing explains
+# n2's balance includes c1's deposit, but the write set in its reply lists only n2's own writes. The balance is correct,
+# but the listed writes do not explain it.
+scenario: reply omits the writes of other branches
 system: branch-bank
 nodes: {run: {mutant: others-writes-untold}}
 config: {initialBalance: 100}

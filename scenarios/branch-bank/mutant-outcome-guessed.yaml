@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1's request is lost. Asked at the end what became of it, the branches take it for applied: they have not refused
-# it.
-scenario: what nobody has refused
+# c1's request is lost. When the harness asks for its outcome at the end, the branches report it as applied, only
+# because they did not refuse it.
+scenario: branch reports an unknown transaction as applied
 system: branch-bank
 nodes: {run: {mutant: outcome-guessed}}
 config: {initialBalance: 100}

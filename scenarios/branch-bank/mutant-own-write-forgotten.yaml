@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 passes a deposit on to the others and tells c1 that it is done, and has forgotten to do it itself.
-scenario: applied everywhere else
+# n1 propagates a deposit and acknowledges it to c1, but does not apply it to its own replica.
+scenario: branch does not apply its own write
 system: branch-bank
 nodes: {run: {mutant: own-write-forgotten}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 sees at n1 what c2 has paid in there, and then pays in itself at n2. n2 passes that on as if it came after n2's
-# own writes alone, and at n3 it comes before what c1 had seen.
-scenario: only first in, first out
+# c1 reads c2's deposit at n1, then deposits at n2. n2 lists only its own writes as dependencies, so n3 applies c1's
+# deposit before the one that c1 had read.
+scenario: dependencies omit the writes of other branches
 system: branch-bank
 nodes: {run: {mutant: own-writes-only}}
 config: {initialBalance: 100}

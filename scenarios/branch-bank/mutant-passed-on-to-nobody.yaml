@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# What is paid in at a branch stays at that branch.
-scenario: nothing is passed on
+# Each deposit is applied only at the branch that accepted it.
+scenario: writes are not propagated
 system: branch-bank
 nodes: {run: {mutant: passed-on-to-nobody}}
 config: {initialBalance: 100}

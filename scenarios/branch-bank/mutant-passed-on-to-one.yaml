@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Each branch holds a connection for each other one, and all of them lead to the same: n1 speaks to n2 only, n2 and n3
-# to n1 only.
-scenario: all connections lead to one branch
+# Each branch has one connection per peer, but all of them use the same address. n1 reaches only n2, and n2 and n3 reach
+# only n1.
+scenario: writes are propagated to only one branch
 system: branch-bank
 nodes: {run: {mutant: passed-on-to-one}}
 config: {initialBalance: 100}

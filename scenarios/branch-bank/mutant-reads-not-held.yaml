@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 pays in at n1, looks there, and asks n2 at once. n2 has not heard of it and answers all the same.
-scenario: a stale answer
+# c1 deposits and queries at n1, then immediately queries n2. n2 does not have the deposit yet but replies anyway.
+scenario: query does not wait for its session's writes
 system: branch-bank
 nodes: {run: {mutant: reads-not-held}}
 config: {initialBalance: 100}

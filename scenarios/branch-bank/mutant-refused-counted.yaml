@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 refuses a withdrawal and counts it among its writes. No other branch will ever have it, and so none will ever
-# again serve c1.
-scenario: a refusal that everybody waits for
+# n1 refuses a withdrawal but adds it to its write set. No other branch ever receives that write, so they hold c1's
+# requests forever.
+scenario: refused withdrawal is added to the write set
 system: branch-bank
 nodes: {run: {mutant: refused-counted}}
 config: {initialBalance: 100}

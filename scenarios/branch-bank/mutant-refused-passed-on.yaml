@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 refuses a withdrawal, and passes it on nevertheless: the other branches take the money that n1 has not given.
-scenario: refused here, taken there
+# n1 refuses a withdrawal but still propagates it. The other branches subtract money that n1 never paid out.
+scenario: refused withdrawal is propagated
 system: branch-bank
 nodes: {run: {mutant: refused-passed-on}}
 config: {initialBalance: 100}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every request of c1 reaches its branch twice, as if it had asked again, and is done twice.
-scenario: asked twice and done twice
+# Every request of c1 is delivered twice, as if c1 had retried. The branch applies it twice.
+scenario: retried request is applied twice
 system: branch-bank
 nodes: {run: {mutant: retry-applied-again}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A branch books a write that it receives under its own name instead of its sender's. The sums are right, and nobody
-# can say any more which writes they are made of.
-scenario: writes under the wrong name
+# A branch records a received write under its own ID instead of the sender's. The balances are correct, but the write
+# sets no longer identify the writes behind them.
+scenario: remote write is recorded under the receiver's ID
 system: branch-bank
 nodes: {run: {mutant: sender-mislabelled}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A branch passes a write on with the clock that it had on receipt of the request: two events of one branch, one
-# clock.
-scenario: sending does not count
+# A branch propagates a write with the clock that it had when it received the request, so two of its events have the
+# same clock.
+scenario: clock is not incremented on send
 system: branch-bank
 nodes: {run: {mutant: sends-not-counted}}
 config: {initialBalance: 100}

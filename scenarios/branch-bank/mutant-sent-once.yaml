@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The one message from n1 to n2 gets lost, and n1 never looks whether it was acknowledged.
-scenario: sent once and lost
+# The write that n1 sends to n2 is lost, and n1 never checks whether it was acknowledged.
+scenario: lost write is not retransmitted
 system: branch-bank
 nodes: {run: {mutant: sent-once}}
 config: {initialBalance: 100}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 lacks c1's deposit, and instead of waiting for it notes that it has it. The answer looks as if it reflected the
-# deposit, without its money, and when the deposit comes it is taken for known.
-scenario: marked and not awaited
+# n2 lacks c1's deposit. Instead of waiting, it adds the deposit to its write set. The reply lists the deposit but the
+# balance does not include it, and n2 ignores the deposit as a duplicate when it arrives.
+scenario: missing write is marked as applied
 system: branch-bank
 nodes: {run: {mutant: set-marked-not-awaited}}
 config: {initialBalance: 100}

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A branch puts its clock into the message and moves it then, so that the message carries the clock of the event
-# before.
-scenario: stamped before the clock moves
+# A branch stamps a message before it increments its clock, so the message has the clock of the previous event.
+scenario: message is stamped before the clock is incremented
 system: branch-bank
 nodes: {run: {mutant: stamped-before-tick}}
 config: {initialBalance: 100}

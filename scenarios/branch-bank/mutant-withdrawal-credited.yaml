@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A withdrawal of another branch runs through the code for deposits: what c1 has taken out is paid in at the other two
-# branches.
-scenario: a withdrawal is paid in elsewhere
+# Branches handle a propagated withdrawal with the code for deposits. The other two branches add the amount that c1
+# withdrew.
+scenario: remote withdrawal is applied as a deposit
 system: branch-bank
 nodes: {run: {mutant: withdrawal-credited}}
 config: {initialBalance: 100}

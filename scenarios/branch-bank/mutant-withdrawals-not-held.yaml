@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c1 pays in at n1 what it wants to take out at n2. n2 has not heard of it, and refuses.
-scenario: refused for want of its own deposit
+# c1 deposits at n1 and then withdraws at n2. n2 does not have the deposit yet and refuses the withdrawal.
+scenario: withdrawal does not wait for its session's deposit
 system: branch-bank
 nodes: {run: {mutant: withdrawals-not-held}}
 config: {initialBalance: 100}

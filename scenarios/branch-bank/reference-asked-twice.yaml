@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every request of two customers reaches its branch twice, as if they had asked again. Each is done once, and both copies
-# are answered alike.
-scenario: requests come twice
+# Every request of two customers is delivered twice, as if they had retried. Each must be applied once, and both copies
+# must get the same reply.
+scenario: requests are retried
 system: branch-bank
 seed: 2
 config: {initialBalance: 10}

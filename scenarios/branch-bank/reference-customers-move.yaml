@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Four customers go from branch to branch faster than the branches tell each other what has been done. Whoever has paid in
-# at one branch must find the money at the next, and a later write must nowhere come before what its customer had seen.
+# Four customers switch branches faster than writes propagate. A customer must see its own deposit at the next branch,
+# and no branch may apply a write before the writes that its customer had observed.
 scenario: customers move between branches
 system: branch-bank
 seed: 1

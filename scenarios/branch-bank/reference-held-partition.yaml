@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n3 is cut off, and what is sent to it is held back. Its customers go on, with what they know; who comes from elsewhere
-# waits at n3 until the links are whole again. Afterwards all branches agree.
-scenario: a partition that holds messages
+# n3 is partitioned, and messages to it are held. It keeps serving customers whose writes it has. Customers that come
+# from other branches wait until the partition heals. Afterward all branches must agree.
+scenario: partition holds messages
 system: branch-bank
 seed: 4
 config: {initialBalance: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The branches fall into single ones, then n2 alone is cut off, and what is sent meanwhile is lost. Only sending again
-# brings the writes through: nothing but the acknowledgement of a branch proves that it has them.
-scenario: a partition that loses messages
+# First all branches are isolated from each other, then only n2, and messages across the partitions are dropped. Writes
+# arrive only through retransmission: only an acknowledgment proves that a branch has a write.
+scenario: partition drops messages
 system: branch-bank
 seed: 5
 config: {initialBalance: 10}

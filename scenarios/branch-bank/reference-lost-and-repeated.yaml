@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A quarter of all messages between branches is lost, as many come twice, and they overtake each other. Each write must
-# reach every branch, and be applied there once.
-scenario: messages lost, repeated and overtaken
+# A quarter of the messages between branches are lost, a quarter are duplicated, and links reorder them. Every write
+# must reach every branch and be applied there once.
+scenario: messages are lost, duplicated and reordered
 system: branch-bank
 seed: 2
 host: sim

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Some requests of c1 are lost on their way, and some answers on their way back. c1 cannot know whether its money moved,
-# gives up and goes on as somebody who knows nothing; at the end the branches are asked, and must agree.
-scenario: requests and answers get lost
+# Some of c1's requests and some replies to it are lost. c1 times out without knowing the outcome and starts a new
+# session. At the end the harness asks the branches for the outcomes, and they must agree.
+scenario: requests and replies are lost
 system: branch-bank
 seed: 7
 config: {initialBalance: 10}

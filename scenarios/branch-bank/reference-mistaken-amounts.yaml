@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Amounts that can never be: nothing, and less than nothing. Each is a definite error and leaves no trace; a withdrawal of
-# more than there is is none of these, but an answer: refused.
-scenario: amounts that can never be
+# Zero and negative amounts are invalid: each gets a definite error and changes nothing. A withdrawal that exceeds the
+# balance is different: it gets a successful reply with the result "refused".
+scenario: invalid amounts are rejected
 system: branch-bank
 config: {initialBalance: 100}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Each customer stays at its own branch, as in the original's first two phases: all write at once, and the sums must come
-# out the same everywhere, whatever order the deltas arrive in.
-scenario: everybody at once, each at its own branch
+# Each customer stays at its own branch, as in the first two phases of the assignment. All write concurrently, and every
+# branch must reach the same balance regardless of the order in which writes arrive.
+scenario: customers write concurrently at their own branches
 system: branch-bank
 seed: 6
 nodes: {count: 4}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Forty faults a second, drawn from the seed: links fall apart, slow down, lose and repeat messages, branches stand still.
-scenario: faults at random
+# Forty faults per second, chosen by the seed: partitions, delays, lost and duplicated messages, and node pauses.
+scenario: random faults
 system: branch-bank
 seed: 5
 nodes: {count: 4}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# What the write sets are for: c1 pays in at n1 and asks n2, to which the deposit is still on its way. n2 holds the question
-# until it has the deposit, while c2, which knows of nothing, is answered at once.
-scenario: a read waits for its customer's write
+# This shows what write sets are for. c1 deposits at n1, then queries n2 while the deposit is still in flight. n2 holds
+# that query until it has the deposit. It replies to c2, which has seen no writes, immediately.
+scenario: query waits for its session's write
 system: branch-bank
 config: {initialBalance: 100, retransmitMs: 250}
 faults:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Everything that links may do, while six customers move between four branches: messages get lost, come twice, come late
-# and overtake each other, and the branches fall apart twice, once with what is sent held and once with it lost.
-scenario: rough links
+# Six customers move between four branches while messages are lost, duplicated, delayed and reordered. There are also
+# two partitions: the first holds messages and the second drops them.
+scenario: all network faults combined
 system: branch-bank
 seed: 3
 host: sim

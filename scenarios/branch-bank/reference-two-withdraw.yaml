@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two customers take out all that there is, each at a branch that has not heard of the other: both succeed, and at the
-# third branch the account goes below zero. That is the protocol's own weakness, not a mistake of a branch: it is
-# reported, and a violation only with the option strict.
-scenario: two withdraw at once
+# Two customers withdraw concurrently at different branches, together more than the balance. Both succeed, and the third
+# branch ends up with a negative balance. This is a limitation of the protocol, not a bug in a branch, so it is reported
+# as a warning. It is a violation only with the option strict.
+scenario: concurrent withdrawals overdraw the account
 system: branch-bank
 config: {initialBalance: 100}
 network: {delay: {constant: 10ms}}

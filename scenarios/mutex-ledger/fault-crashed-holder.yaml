@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The holder of the ledger dies at the moment when it has entered for the third time, and comes back. This protocol does
-# not tolerate it: the dead is not answered for, and who comes back knows nothing of what it has said before.
-scenario: the holder dies inside
+# n2 crashes just after it enters the critical section for the third time, then restarts. The protocol does not tolerate
+# crashes: no node replies for the crashed one, and it restarts without its clock or ledger.
+scenario: node crashes inside the critical section
 system: mutex-ledger
 seed: 1
 host: sim

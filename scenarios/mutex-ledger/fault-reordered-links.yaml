@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One message of twenty steps out of line, so that a RELEASE arrives before its BLOCK and a REPLY before the REQUEST that it
-# must not overtake. Lamport's algorithm asks for links that keep their order, and this is what becomes of it without.
-scenario: links that do not keep their order
+# One message in twenty is reordered, so a RELEASE can overtake its BLOCK and a REPLY can overtake an earlier REQUEST.
+# Lamport's algorithm requires FIFO links. Without them the ledger forks.
+scenario: links reorder messages
 system: mutex-ledger
 seed: 2
 host: sim

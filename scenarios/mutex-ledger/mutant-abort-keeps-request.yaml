@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# After a refusal n1's own request heads its queue for ever: n1 never enters again, and whoever asks it waits in vain.
-scenario: a refused request stays in the own queue
+# After a refusal, n1's old request stays at the head of its queue. n1 never enters again, and its clients get no reply.
+scenario: refused request stays in the node's own queue
 system: mutex-ledger
 nodes: {run: {mutant: abort-keeps-request}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# After a refusal n1 sends no RELEASE: all others wait behind a request that is over, and the ledger stands still.
-scenario: a refused request is never released
+# n1 sends no RELEASE after a refusal. All other nodes wait behind its finished request, and the ledger stops growing.
+scenario: node sends no RELEASE after a refusal
 system: mutex-ledger
 nodes: {run: {mutant: abort-tells-nobody}}
 config: {initialBalance: 10}

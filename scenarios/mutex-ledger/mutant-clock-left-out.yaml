@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# BLOCK goes out without the clock, although everything that nodes tell each other carries it.
-scenario: a message without a clock
+# BLOCK is sent without a clock, although all other messages between nodes carry one.
+scenario: BLOCK is sent without a clock
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: clock-left-out}}

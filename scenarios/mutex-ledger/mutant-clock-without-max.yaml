@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# On receipt the clock moves by one, whatever the message says. The busier node is ahead, and what the slower one sends
-# looks older than what it answers.
-scenario: clocks do not catch up
+# On receipt, a node increments its clock and ignores the message's clock. A busier node runs ahead, so a slower node's
+# reply has a lower clock than the message that it answers.
+scenario: clock ignores the clocks of received messages
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: clock-without-max}}

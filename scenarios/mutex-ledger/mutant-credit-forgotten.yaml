@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# For a received block the table takes the money from the payer and gives it to nobody.
-scenario: a received block credits nobody
+# When a node receives a block, it debits the sender in its balance table but does not credit the recipient.
+scenario: received block does not credit the recipient
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: credit-forgotten}}

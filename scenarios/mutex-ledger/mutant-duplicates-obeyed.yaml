@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every REQUEST comes twice and is obeyed twice. n1's stands in n2's queue twice, of which RELEASE takes one: the other
-# one keeps n2 waiting for ever.
-scenario: a repeated message is obeyed again
+# Every REQUEST is delivered and processed twice. n2 queues n1's request twice, and RELEASE removes only one entry. The
+# other entry blocks n2 forever.
+scenario: duplicate message is processed twice
 system: mutex-ledger
 nodes: {count: 2, run: {mutant: duplicates-obeyed}}
 config: {initialBalance: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Links keep order one by one: n1's messages to n3 are slow, so n2's block gets there before the one that it points at.
-# n3 throws it away, and lacks it for ever.
-scenario: an early block is thrown away
+# There is no order across links. Messages from n1 to n3 are slow, so n2's block reaches n3 before its predecessor. n3
+# discards the block and never gets it again.
+scenario: out-of-order block is discarded
 system: mutex-ledger
 nodes: {run: {mutant: early-block-dropped}}
 config: {initialBalance: 10}

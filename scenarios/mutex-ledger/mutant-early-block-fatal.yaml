@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Links keep order one by one: n1's messages to n3 are slow, so n2's block gets there before the one that it points at.
-# An assertion fails, and n3 dies of a correct message.
-scenario: an early block is fatal
+# There is no order across links. Messages from n1 to n3 are slow, so n2's block reaches n3 before its predecessor. An
+# assertion fails, and n3 crashes on a valid message.
+scenario: out-of-order block crashes the node
 system: mutex-ledger
 nodes: {run: {mutant: early-block-fatal}}
 config: {initialBalance: 10}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Who wants to spend exactly what it has is refused. A bank that refuses too much keeps all sums right.
-scenario: all of it is too much
+# A transfer of exactly the remaining balance is refused. All totals stay correct, so only a check of refusals finds
+# this.
+scenario: transfer of the whole balance is refused
 system: mutex-ledger
 nodes: {run: {mutant: exact-balance-refused}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The node reports a failure after the block has been committed. The client believes that it still has its money.
-scenario: committed, and reported as failed
+# The node returns an error after it has committed the block. The client assumes that no money moved.
+scenario: committed transfer is reported as failed
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: false-failure}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Links keep order one by one: n1's messages to n3 are slow, so n2's block gets there before the one that it points at.
-# n3 overwrites the pointer with its own tail instead of checking it, and has another chain than the others.
-scenario: received blocks are relinked
+# There is no order across links. Messages from n1 to n3 are slow, so n2's block reaches n3 before its predecessor. n3
+# links the block to its own last block instead of verifying it, so its chain differs from the others.
+scenario: received block is relinked instead of verified
 system: mutex-ledger
 nodes: {run: {mutant: fork-relinked}}
 config: {initialBalance: 10}

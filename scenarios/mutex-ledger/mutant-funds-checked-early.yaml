@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The balance is checked when the client asks, not inside. Two clients of n1 ask at the same time, each for 6 of its 10:
-# both have been found good for it when the first one is served.
-scenario: the balance is checked too early
+# The node checks the balance when the request arrives, not inside the critical section. Two clients of n1 each transfer
+# 6 of its 10 at the same time, and both pass the check before the first transfer is applied.
+scenario: balance is checked before the critical section
 system: mutex-ledger
 nodes: {run: {mutant: funds-checked-early}}
 config: {initialBalance: 10}

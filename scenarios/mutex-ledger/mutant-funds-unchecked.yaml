@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nobody looks whether the account holds the amount.
-scenario: the balance is not checked
+# The node does not check that the balance covers the amount.
+scenario: balance is not checked
 system: mutex-ledger
 nodes: {run: {mutant: funds-unchecked}}
 config: {initialBalance: 10}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first block points at the hash of nothing, at all nodes alike: among themselves they agree, and with nobody else.
-scenario: another genesis
+# On every node, the first block references the hash of the empty string. The nodes agree with each other, but not with
+# the specification.
+scenario: first block references the wrong genesis hash
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: genesis-differs}}

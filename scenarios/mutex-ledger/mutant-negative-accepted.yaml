@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Paying -5 takes 5 from the receiver. All sums stay right. A workload draws no such amounts, so the steps are exact.
-scenario: paying less than nothing
+# A transfer of -5 takes 5 from the recipient, and all totals stay correct. Random workloads never use negative amounts,
+# so this scenario has explicit steps.
+scenario: negative amount is accepted
 system: mutex-ledger
 nodes: {run: {mutant: negative-accepted}}
 config: {initialBalance: 10}

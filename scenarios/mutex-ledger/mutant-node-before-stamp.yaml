@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 asks first, and n3's reply to it is slow. n1 asks later, and stands before n2 in every queue: it is served first,
-# although its request is younger and it knew of n2's.
-scenario: the queue is ordered by node alone
+# n2 requests first, and n3's reply to it is slow. n1 requests later but sorts before n2 in every queue. n1 enters
+# first, although it had already received n2's older request.
+scenario: queue is ordered by node ID only
 system: mutex-ledger
 nodes: {run: {mutant: node-before-stamp}}
 config: {initialBalance: 10}

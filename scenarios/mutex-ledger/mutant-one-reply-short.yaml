@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node enters when all but one have replied: the one it did not wait for may have asked earlier, and be inside. Here n1
-# and n2 are far from each other: each enters on n3's reply, and has not heard of the other.
-scenario: one reply too few
+# A node enters when all but one of its peers have replied. That peer may have requested earlier and be in the critical
+# section. Here the links between n1 and n2 are slow: each enters on n3's reply before it receives the other's request.
+scenario: node enters with one reply missing
 system: mutex-ledger
 nodes: {run: {mutant: one-reply-short}}
 config: {initialBalance: 10, holdMs: 200}

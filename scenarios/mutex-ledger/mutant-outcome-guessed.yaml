@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# c2's transfer is lost on its way to n2, and c2 gives up. Asked at the end what became of it, every node says that it was
-# applied.
-scenario: whatever was not refused was applied
+# c2's transfer is lost on the way to n2, and c2 times out. When the harness asks for its outcome at the end, every node
+# reports it as applied.
+scenario: node reports an unknown transaction as applied
 system: mutex-ledger
 nodes: {run: {mutant: outcome-guessed}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node announces its block and answers its client, and does not append the block itself.
-scenario: the own copy lacks the own block
+# A node broadcasts its block and replies to the client, but does not append the block to its own chain.
+scenario: node does not append its own block
 system: mutex-ledger
 nodes: {run: {mutant: own-block-forgotten}}
 config: {initialBalance: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A receiver queues a request under its own clock, which is past the stamp. Of two nodes that ask at the same time each
-# then thinks that it is first, and both enter.
-scenario: requests are queued under the wrong stamp
+# A receiver queues a request under its own clock, which is greater than the stamp. When two nodes request concurrently,
+# each finds itself first in its queue, and both enter.
+scenario: request is queued under the receiver's clock
 system: mutex-ledger
 nodes: {run: {mutant: own-clock-queued}}
 config: {initialBalance: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every block points at the one before the last, at all nodes alike. Whoever changes the last block but one breaks no link
-# that leads to it.
-scenario: the pointer is off by one
+# On every node, a new block references the second-to-last block instead of the last. Changing the last block would then
+# not invalidate the block that follows it.
+scenario: block references the second-to-last block
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: pointer-one-short}}

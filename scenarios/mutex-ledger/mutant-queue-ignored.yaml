@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node enters when all have replied. All reply at once, so whoever asks gets in; the stay is long enough here for both
-# to be seen inside at the same time.
-scenario: the queue is ignored
+# A node enters as soon as all peers have replied. Peers reply immediately, so every request gets in. holdMs is long
+# enough for two nodes to be observed in the critical section at the same time.
+scenario: node enters without checking its queue
 system: mutex-ledger
 nodes: {run: {mutant: queue-ignored}}
 config: {initialBalance: 10, holdMs: 100}

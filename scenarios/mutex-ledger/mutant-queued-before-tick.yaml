@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node queues its own request before it moves its clock: it thinks itself one tick earlier than it told the others. Of
-# two nodes that ask at the same time each then thinks that it is first, and both enter.
-scenario: the own request has an older stamp than was sent
+# A node queues its own request before it increments its clock, so its own entry is one tick older than the stamp that
+# it sends. When two nodes request concurrently, each finds itself first in its queue, and both enter.
+scenario: node queues its request with an older stamp than it sends
 system: mutex-ledger
 nodes: {run: {mutant: queued-before-tick}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The next node enters when it has the RELEASE, and builds on a ledger that lacks the last block: two blocks at one height.
-scenario: RELEASE leaves before BLOCK
+# The next node enters on RELEASE and extends a chain that lacks the last block. Two blocks get the same height.
+scenario: RELEASE is sent before BLOCK
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: release-before-block}}

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# An exception on the way out makes it run again: the node leaves, and tells the others so, twice for one request.
+# An exception makes the exit code run again. The node reports leave and sends RELEASE twice for one request.
 scenario: RELEASE is sent twice
 system: mutex-ledger
 seed: 1

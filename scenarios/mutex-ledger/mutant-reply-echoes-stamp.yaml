@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A REPLY carries the stamp of the request as its clock. It is below what its sender has claimed before, and tells the
-# requester nothing about its sender's time.
-scenario: replies carry the stamp they answer
+# A REPLY carries the request's stamp as its clock. That value is lower than the sender's previous clock, and the
+# requester learns nothing about the sender's clock from it.
+scenario: REPLY carries the request's stamp as its clock
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: reply-echoes-stamp}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A REPLY names the request's number where the message's id belongs. Nobody can tell which request it is for, so nobody
-# ever enters.
-scenario: replies that answer something else
+# A REPLY has the request number in in_reply_to instead of the message ID. The requester cannot match it to its request,
+# so it never enters.
+scenario: REPLY has the wrong in_reply_to
 system: mutex-ledger
 nodes: {run: {mutant: reply-misaddressed}}
 config: {initialBalance: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node that is inside does not reply, and has forgotten about it when it leaves. c2's transfer comes to n2 while n1 is
-# inside, so n2 waits for n1's reply for ever.
-scenario: no reply from inside
+# A node does not reply while it is in the critical section, and does not send the reply when it leaves. c2's transfer
+# reaches n2 while n1 is inside, so n2 waits forever for n1's reply.
+scenario: node in the critical section never replies
 system: mutex-ledger
 nodes: {run: {mutant: reply-withheld}}
 config: {initialBalance: 10, holdMs: 500}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every transfer reaches its node twice, as if the client had asked again; it is done twice.
-scenario: a transfer asked for twice is done twice
+# Every transfer request is delivered twice, as if the client had retried. The node applies it twice.
+scenario: retried transfer is applied twice
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: retry-applied-again}}

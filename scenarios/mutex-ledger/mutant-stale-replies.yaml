@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Replies are never cleared: at its second request n1 has "all replies" from the start, and enters without a word from
-# anybody. Here nobody else asks, so that it is but luck that nothing comes of it.
-scenario: replies of an older request count
+# The reply count is never reset, so on its second request n1 enters without waiting for any reply. No other node is
+# requesting here, so the ledger stays correct only by luck.
+scenario: replies to an earlier request are counted again
 system: mutex-ledger
 nodes: {run: {mutant: stale-replies}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A received block is appended to the chain, and the balance table stays as it was.
-scenario: a received block does not reach the table
+# A node appends a received block to its chain but does not update its balance table.
+scenario: received block does not update the balance table
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: table-not-updated}}

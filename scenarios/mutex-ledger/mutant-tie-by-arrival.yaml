@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two nodes ask at the same time and their requests have the same stamp. In each queue the own one has arrived first, and
-# both nodes enter: without the ids to break the tie there is no one order.
-scenario: equal stamps go by arrival
+# Two nodes request concurrently with the same stamp. Each queues its own request first, so both enter. Without node IDs
+# as a tiebreaker, the nodes do not agree on an order.
+scenario: equal stamps are ordered by arrival
 system: mutex-ledger
 nodes: {run: {mutant: tie-by-arrival}}
 config: {initialBalance: 10}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The fields of a block are hashed end to end, without a sign between them.
-scenario: fields end to end
+# The fields of a block are concatenated without separators before they are hashed.
+scenario: block fields are hashed without separators
 system: mutex-ledger
 seed: 1
 nodes: {run: {mutant: unseparated-hash}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The transfer is carried out, at all nodes alike and with all sums right, but to another account than the client said.
-scenario: the money goes to the next account
+# All nodes apply the transfer identically and all totals are correct, but the money goes to a different account than
+# the client requested.
+scenario: transfer credits the wrong account
 system: mutex-ledger
 nodes: {run: {mutant: wrong-receiver}}
 config: {initialBalance: 10}

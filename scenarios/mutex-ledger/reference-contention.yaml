@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Three clients want the ledger all the time, over links that take a few milliseconds. Whoever has the ledger must
-# have it alone, in the order of the requests, and all three copies must agree in the end. This is what `npm start` shows.
+# Three clients send transfers continuously over links with a delay of a few milliseconds. Nodes must enter the critical
+# section one at a time and in request order, and all three chains must agree at the end. `npm start` runs this
+# scenario.
 scenario: three clients contend for the ledger
 system: mutex-ledger
 seed: 7

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every fourth message between nodes comes twice. A REQUEST that is over must not come back into a queue, a BLOCK must
-# not be appended twice, and a REPLY must not count for two nodes.
-scenario: messages come twice
+# One in four messages between nodes is duplicated. A finished REQUEST must not be queued again, a BLOCK must not be
+# appended twice, and a REPLY must not count as two.
+scenario: messages are duplicated
 system: mutex-ledger
 seed: 11
 config: {initialBalance: 10}

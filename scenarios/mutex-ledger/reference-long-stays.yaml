@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every node stays in its critical section for longer than a message takes, and six clients want in: all others' requests
-# come while somebody is inside.
-scenario: long stays inside
+# Six clients compete, and each critical section lasts longer than a message takes to arrive. Requests therefore arrive
+# while another node is inside.
+scenario: critical sections outlast the message delay
 system: mutex-ledger
 seed: 5
 config: {initialBalance: 20, holdMs: 12}

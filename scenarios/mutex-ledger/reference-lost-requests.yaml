@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every third transfer of c1 is lost on its way to the node. c1 cannot know whether it was done, gives up and goes on; at
-# the end the nodes are asked, and what was lost is in no ledger. The links between the nodes are whole.
-scenario: requests get lost
+# A third of c1's transfer requests are lost. c1 times out without knowing the outcome and continues. At the end the
+# harness asks the nodes for the outcomes, and no ledger may contain a lost request. Links between nodes are reliable.
+scenario: client requests are lost
 system: mutex-ledger
 seed: 6
 config: {initialBalance: 10}

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Transfers that can never be: to oneself, to nobody, of nothing, of less than nothing. Each is a definite error, leaves
-# no trace in the ledger, and is not to be mixed up with a refusal, which is an answer of the ledger.
-scenario: transfers that can never be
+# Transfers to the same account, to an unknown account, of zero, and of a negative amount are invalid. Each gets a
+# definite error and leaves the ledger unchanged. A refusal is different: it is a successful reply that reports
+# insufficient funds.
+scenario: invalid transfers are rejected
 system: mutex-ledger
 config: {initialBalance: 10}
 steps:

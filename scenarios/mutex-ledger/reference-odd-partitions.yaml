@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The shapes in which networks fall apart: each node reaches only its neighbours; two halves that only n3 connects;
-# a drawn majority around n1 against the rest, and a drawn minority around n4. Messages are held, and safety holds.
-scenario: a ring, a bridge, majorities
+# Four partition shapes in turn: a ring in which each node reaches only its neighbors, two halves connected only by n3,
+# a random majority that includes n1, and a random minority that includes n4. Messages are held, and safety must hold.
+scenario: ring, bridge, majority and minority partitions
 system: mutex-ledger
 seed: 9
 host: sim

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 does not reach n3, which reaches n1; later n2 reaches nobody. Half a link that holds its messages is slow, not
-# broken: whoever waits for a REPLY waits longer, and nobody enters without it.
-scenario: links that work one way
+# First n1 cannot reach n3, while n3 still reaches n1. Later n2 is isolated. These partitions hold messages, so they
+# only add delay: a node waits longer for a REPLY and must not enter without it.
+scenario: one-way partition
 system: mutex-ledger
 seed: 4
 config: {initialBalance: 10}

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The original's own example: three clients with 10 each; client 1 pays client 2 4; then it tries to pay more than it
-# has left. The second one must be refused, add no block, and still give the ledger back. There is no contention,
-# and that is not vacuous: the ledger is asked for, entered and left.
-scenario: the original's example
+# Three clients have 10 each. Client 1 transfers 4 to client 2, then tries to transfer more than it has left. The second
+# transfer must be refused, append no block, and still release the critical section. There is no contention, but the
+# mutual-exclusion checker is still exercised, because the node requests, enters and leaves.
+scenario: example from the assignment
 system: mutex-ledger
 config: {initialBalance: 10}
 steps:

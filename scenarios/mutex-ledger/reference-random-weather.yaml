@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Forty faults a second, drawn from the seed: links fall apart in every shape, slow down and repeat themselves, nodes stand
-# still. None of it loses a message, so that every request is served in the end.
-scenario: faults at random
+# Forty faults per second, chosen by the seed: partitions of every shape, delays, duplicates and node pauses. None of
+# them loses a message, so every request must eventually complete.
+scenario: random faults
 system: mutex-ledger
 seed: 5
 nodes: {count: 4}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every transfer reaches its node twice, as if the client had asked again. It must be done once.
-scenario: transfers asked for twice
+# Every transfer request is delivered twice, as if the client had retried. It must be applied once.
+scenario: transfer requests are retried
 system: mutex-ledger
 seed: 2
 config: {initialBalance: 10}

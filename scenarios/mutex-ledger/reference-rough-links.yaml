@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Delays of ten times the usual, two partitions that hold messages, five nodes, two clients at each. Whatever order the
-# links make of it, safety holds, and every request is served once the links are whole.
-scenario: heavy delay and holding partitions
+# Five nodes with two clients each, ten times the usual delay, and two partitions that hold messages. Safety must hold
+# under any delivery order, and every request must complete once the network heals.
+scenario: long delays and partitions that hold messages
 system: mutex-ledger
 seed: 3
 host: sim

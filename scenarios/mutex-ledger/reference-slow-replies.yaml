@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2's replies to n1 crawl, and for a while n1 is cut off and its messages are held. Safety must not depend on fast
-# links: nobody may enter on the replies of an older request, and the ledger goes on when the links are whole again.
+# n2's replies to n1 are slow, and n1 is briefly partitioned with its messages held. Safety must not depend on fast
+# links: no node may enter on replies to an earlier request, and transfers must resume when the network heals.
 scenario: slow replies
 system: mutex-ledger
 seed: 7

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Whoever holds the ledger is stopped where it stands, again and again, at the moment when it has entered. The others
-# wait; when it goes on it still is the only one inside.
-scenario: the holder stands still
+# Each time a node enters the critical section, it is paused. The other nodes must wait, so that it is still the only
+# node inside when it resumes.
+scenario: node is paused inside the critical section
 system: mutex-ledger
 seed: 8
 config: {initialBalance: 10, holdMs: 2}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two clients ask at the same time and nobody can say who comes first: both outcomes are allowed, and each has its own
-# final state.
-scenario: two at once
+# Two clients send transfers concurrently, so either can go first. Both orders are allowed, and each has its own final
+# balances.
+scenario: two concurrent transfers run in either order
 system: mutex-ledger
 seed: 4
 config: {initialBalance: 10}

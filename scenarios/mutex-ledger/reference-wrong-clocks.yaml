@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2's clock runs a tenth too fast and n3's is set back by a second. Lamport's clocks count events, not time: nothing
-# may hang on what a wall clock shows. Only a simulated machine has a clock of its own.
-scenario: clocks that are wrong
+# n2's clock runs 10% fast, and n3's is set back by one second. Lamport clocks count events, so nothing may depend on
+# wall-clock time. Clock skew is available only in simulation.
+scenario: wall clocks are skewed
 system: mutex-ledger
 seed: 2
 host: sim

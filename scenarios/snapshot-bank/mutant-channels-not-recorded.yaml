@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 are on their way from n2 to n1 when both record. They are in nobody's state, and in no channel.
-scenario: no money on its way
+# A transfer of 10 is in flight from n2 to n1 when both record their state. The snapshot has it in no balance and no
+# channel.
+scenario: money in flight is not recorded
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: channels-not-recorded}}
 config: {manual: true}

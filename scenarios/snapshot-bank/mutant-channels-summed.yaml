@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 are on their way from n2 to n1 when n1 records. They end up in the record of both
-# channels to it, and in the total twice.
-scenario: one record for all channels
+# A transfer of 10 is in flight from n2 to n1 when n1 records its state. n1 records it in both incoming channels, so the
+# total counts it twice.
+scenario: all channels share one recording
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: channels-summed}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The clock is a list of numbers, and nobody can tell whose they are.
-scenario: a list of numbers
+# The vector clock is sent as a list of numbers, so a receiver cannot map its entries to nodes.
+scenario: vector clock is sent as a list
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: clock-as-list}}
 steps:

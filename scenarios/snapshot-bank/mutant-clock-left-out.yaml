@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Transfers carry the vector clock, and tokens do not: nothing can be learnt from them.
-scenario: a token without a clock
+# Transfers carry the vector clock, but markers do not, so a receiver cannot update its clock from a marker.
+scenario: marker is sent without a vector clock
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: clock-left-out}}
 steps:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 have left n1 and reached n2 before the snapshot. What both record is what they held at the start, which adds up as well.
-scenario: the state of the first day
+# n1 transfers 10 to n2 before the snapshot starts. Both nodes record their initial balance, and the total is still
+# correct.
+scenario: snapshot records the initial balances
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: constant-state}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 leave n1, and 20 come to n2: the bank has made 10 out of nothing.
-scenario: credited twice
+# n1 is debited 10 and n2 is credited 20, so the bank creates 10.
+scenario: transfer is credited twice
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: credited-twice}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 leave the account of n1, and no message leaves n1.
-scenario: taken and not sent
+# n1 debits 10 from its account but sends no Transfer message.
+scenario: transfer is debited but never sent
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: debit-without-send}}
 steps:

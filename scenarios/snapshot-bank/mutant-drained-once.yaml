@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Everybody is told to receive everything. n1, in whose channels nothing is yet, takes that for done: the token that
-# n2 sends in answer to its own stays where it is, and the snapshot never comes to an end.
-scenario: receive everything, once
+# Both nodes get receiveAll. n1's channels are still empty, so it stops consuming. The marker that n2 then sends stays
+# in the channel, and the snapshot never completes.
+scenario: receiveAll stops at the first empty moment
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: drained-once}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 has taken in 10 before it records. They are in its state, and in the record of the channel as well.
-scenario: money that had arrived
+# n1 receives 10 before it records its state. The snapshot counts that money in n1's balance and again in the channel.
+scenario: transfer received before the snapshot is recorded as in flight
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: early-money-counted}}
 config: {manual: true}

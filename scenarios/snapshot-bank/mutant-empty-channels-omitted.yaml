@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 tells the observer only of channels with something in them, and of the one that is empty nothing.
-scenario: an empty channel is no channel
+# n1's reply to collect lists only channels that contain money, so its empty channel is missing.
+scenario: collect omits empty channels
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: empty-channels-omitted}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Each further token makes a node record its state anew.
-scenario: recorded again by every token
+# A node records its state on every marker instead of only on the first.
+scenario: every marker records the state again
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: every-token-records-again}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 has 100, and refuses to send 100: equal is not enough for it.
-scenario: not the last coin
+# n1 has 100 and refuses to send 100, although a balance equal to the amount is sufficient.
+scenario: transfer of the whole balance is refused
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: exact-balance-refused}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 leave the account of n1, and 9 leave n1: one is gone on the way.
-scenario: one less on the way
+# n1 debits 10 but sends a Transfer of 9, so 1 is lost.
+scenario: transfer carries less than was debited
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: fee-kept-back}}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 hears of the snapshot by n1's token, and goes on recording that channel: the 10 that n1 sends afterwards are counted
-# in n1's state and in the channel.
-scenario: the first channel stays open
+# n2 starts the snapshot on n1's marker but keeps recording that channel. The 10 that n1 sends afterward is counted in
+# both n1's recorded balance and the channel.
+scenario: channel of the first marker is still recorded
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: first-channel-left-open}}
 config: {manual: true}

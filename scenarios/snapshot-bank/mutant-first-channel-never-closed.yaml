@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 hears of the snapshot by n1's token, and waits for another one from n1, which never comes.
-scenario: a channel without an end
+# n2 starts the snapshot on n1's marker, then waits for another marker from n1, which never arrives.
+scenario: node waits for a second marker on the first channel
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: first-channel-never-closed}}
 steps:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two snapshots, and 10 on their way from n1 to n2 in between. Asked for the second one, both tell of the first.
-scenario: a snapshot like the one before
+# n1 transfers 10 to n2 between two snapshots. When the observer collects the second snapshot, it gets the data of the
+# first.
+scenario: collect always returns the first snapshot's data
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: first-snapshot-for-ever}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 has 100, and sends 150, so that its account is below zero.
-scenario: money that is not there
+# n1 has 100 and sends 150, so its balance becomes negative.
+scenario: balance is not checked
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: funds-unchecked}}
 steps:

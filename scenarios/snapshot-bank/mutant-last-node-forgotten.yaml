@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A loop ends one short: the last of the other nodes gets no token.
-scenario: all but the last
+# An off-by-one error in a loop skips the last peer, so that node gets no marker.
+scenario: last node gets no marker
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: last-node-forgotten}}
 steps:

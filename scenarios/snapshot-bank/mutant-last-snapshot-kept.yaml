@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first snapshot finds 10 in the channel from n2 to n1, the second one none: but n1 does not begin with an empty record.
-scenario: the last snapshot in the next one
+# The first snapshot records 10 in the channel from n2 to n1. The channel is empty during the second snapshot, but n1
+# does not clear the earlier recording.
+scenario: channel recordings carry over to the next snapshot
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: last-snapshot-kept}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n3 comes after n1 and n2, who send tokens to each other only. No token comes to n3, and none from it.
-scenario: no token for those who came later
+# n3 joins after n1 and n2, which send markers only to each other. n3 receives no marker and therefore sends none.
+scenario: node that joined later gets no marker
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: late-nodes-forgotten}}
 config: {late: [n3]}

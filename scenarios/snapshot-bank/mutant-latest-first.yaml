@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two transfers wait in one channel, and the second one is taken in first.
-scenario: the last one first
+# Two transfers wait in one channel, and the node consumes the second one first.
+scenario: channel is consumed last in, first out
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: latest-first}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The snapshot is complete, then 10 leave n1. Asked for its recorded state it tells the balance of the moment.
-scenario: told live
+# n1 sends 10 after the snapshot is complete. Its reply to collect has its current balance instead of the recorded one.
+scenario: collect returns the current balance
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: live-state-told}}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Something has come from n1 and from n3, and n2 is told to take any of it. Now and then, and for certain
-# when nothing else is left, it looks into the channel of the observer, which is none.
-scenario: a random receive from nobody
+# Transfers from n1 and n3 are waiting, and n2 is asked to receive from a random channel. Sometimes, and always when the
+# channels are empty, it picks the observer, which has no channel, and crashes.
+scenario: random receive picks a channel that does not exist
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: master-among-senders}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 has taken in a transfer of n1, and its clock still knows nothing of n1.
-scenario: nothing learnt from a message
+# n2 consumes a transfer from n1, but its vector clock still has no entry for n1.
+scenario: vector clock of a message is not merged
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: merge-omitted}}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 sends 1 that n1 has heard of, and 1 that is still on its way when n1 sends something back. The clock that comes with it
-# is older than n2's own, and n2 falls back behind what it has said of itself.
-scenario: the older clock wins
+# n2 sends two transfers. n1 consumes the first, then sends one back while the second is still in flight. That message
+# has an old value for n2's entry, so n2's own entry goes backward.
+scenario: received vector clock overwrites the local one
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: merge-overwrites}}
 config: {manual: true}

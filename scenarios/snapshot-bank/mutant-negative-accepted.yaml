@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 sends -5 to n2, and so it takes 5 from n2, who has not been asked.
-scenario: less than nothing
+# n1 sends -5 to n2, which takes 5 from n2 without its consent.
+scenario: negative amount is accepted
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: negative-accepted}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The snapshot is over everywhere, and the observer is told to come back later.
-scenario: come back later, for ever
+# The snapshot is complete on every node, but collect still returns a "temporarily unavailable" error.
+scenario: collect fails although the snapshot is complete
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: never-ready-to-tell}}
 steps:

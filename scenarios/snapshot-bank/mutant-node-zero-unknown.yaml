@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 is called 0, and so is the master: n2 looks for a node's message, finds none, and the money is nowhere.
-scenario: the node called zero
+# n1 has the label 0, which the node also uses for the master. n2 therefore ignores n1's transfer, and the money is
+# lost.
+scenario: node 0 is mistaken for the master
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: node-zero-unknown}}
 config: {labels: {n1: 0, n2: 2}}

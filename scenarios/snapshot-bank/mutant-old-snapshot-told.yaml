@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two snapshots, one after the other. Asked for the last one, both nodes tell of the first.
-scenario: the last snapshot is the first
+# Two snapshots complete one after the other. When the observer asks for the latest one, it gets the first.
+scenario: collect without a name returns the oldest snapshot
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: old-snapshot-told}}
 steps:

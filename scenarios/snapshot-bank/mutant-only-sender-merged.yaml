@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 pays n2, who pays n3. What n2 had learnt of n1 went with the second payment, and n3 takes no notice.
-scenario: told by a third
+# n1 sends money to n2, and n2 then sends money to n3. The second transfer's clock has an entry for n1, but n3 ignores
+# it.
+scenario: only the sender's vector clock entry is merged
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: only-sender-merged}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# All events of a node bear the same clock, so that nobody can tell which came first.
-scenario: a clock that stands still
+# A node never increments its own vector clock entry, so all of its events have the same number.
+scenario: node does not increment its own clock entry
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: own-component-stays}}
 steps:

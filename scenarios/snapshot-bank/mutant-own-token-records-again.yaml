@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 has begun the snapshot, and when the token comes back it records its state again.
-scenario: recorded again by the one who began
+# The node that started the snapshot records its state a second time when it receives a marker.
+scenario: initiator records its state again on a marker
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: own-token-records-again}}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 has the token, and records only when it has dealt with the next message as well: 10 from n3 are in a state that was
-# due before they came.
-scenario: the state behind the next message
+# n2 receives n1's marker but records its state only after it has processed the next message. Its recorded balance
+# includes 10 from n3 that arrived after the marker.
+scenario: state is recorded one message too late
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: recorded-after-next-message}}
 config: {manual: true}

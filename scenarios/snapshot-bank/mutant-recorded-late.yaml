@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Tokens leave first, and the state is recorded a while later. Meanwhile n1 sends 10 and n2 takes them, each before its record.
-scenario: a token before the record
+# Nodes send their markers first and record their state later. In between, n1 sends 10 and n2 receives it, each before
+# it has recorded its state.
+scenario: markers are sent before the state is recorded
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: recorded-late}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The token of n2 reaches n1 long before that of n3. What n2 sends in between does not belong to the snapshot.
-scenario: recorded beyond the token
+# n2's marker reaches n1 long before n3's. n1 also records what n2 sends in between, which is not part of the snapshot.
+scenario: channel is still recorded after its marker
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: recording-not-stopped}}
 config: {manual: true}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 are on their way from n3 to n1. The token of n2 comes first, and n1 stops recording the channel from n3 as well.
-scenario: the first token stops all
+# A transfer of 10 is in flight from n3 to n1. n2's marker arrives first, and n1 also stops recording the channel from
+# n3.
+scenario: first marker stops the recording of all channels
 system: snapshot-bank
 nodes: {count: 3, run: {mutant: recording-stopped-early}}
 config: {manual: true}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 refuses to send 150, for it has 100; and then it has -50.
-scenario: refused and taken
+# n1 has 100 and refuses to send 150, but debits the amount anyway. Its balance becomes -50.
+scenario: refused transfer is still debited
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: refusal-takes}}
 steps:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The network delivers a transfer twice, and n2 adds it to its account twice.
-scenario: a repetition is credited
+# The network delivers a transfer twice, and n2 credits it both times.
+scenario: duplicate transfer is credited twice
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: repetition-credited}}
 network: {duplicate: 1}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client's request reaches n1 twice. It is one transfer, and the money leaves twice.
-scenario: asked for twice, sent twice
+# A client's request is delivered to n1 twice. Both copies are the same transfer, but n1 sends the money twice.
+scenario: retried request sends the money twice
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: retry-sent-again}}
 faults:

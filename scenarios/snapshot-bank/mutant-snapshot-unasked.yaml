@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The nodes come up and take a snapshot at once. When 10 have gone from n1 to n2 the observer asks for one, and is told
-# of a time before.
-scenario: a snapshot from yesterday
+# The nodes take a snapshot as soon as they start. The observer requests one after n1 has transferred 10 to n2, and gets
+# the state from before the transfer.
+scenario: snapshot is taken before it is requested
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: snapshot-unasked}}
 steps:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two snapshots are under way at once. n1 takes every token for one of the later, and the earlier never ends.
-scenario: two snapshots taken for one
+# Two snapshots are in progress at once. n1 attributes every marker to the later one, so the earlier one never
+# completes.
+scenario: markers of concurrent snapshots are confused
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: snapshots-mixed}}
 config: {manual: true}

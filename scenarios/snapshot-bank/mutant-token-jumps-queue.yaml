@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# 10 stand before the token in the channel from n1 to n2. n2 takes the token first.
-scenario: a token before its turn
+# A transfer of 10 is ahead of the marker in the channel from n1 to n2, but n2 consumes the marker first.
+scenario: marker overtakes a transfer in its channel
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: token-jumps-queue}}
 config: {manual: true}

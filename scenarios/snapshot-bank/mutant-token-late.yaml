@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n1 records its state, and sends 10 before its token: n2 has them when it records, and n1 has them too.
-scenario: money between the record and the token
+# n1 records its state, then sends 10 before it sends its marker. The recorded balances of both n1 and n2 include that
+# money.
+scenario: transfer is sent between recording and the marker
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: token-late}}
 steps:

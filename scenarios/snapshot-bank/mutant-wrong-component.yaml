@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# n2 counts what happens there as if it happened at n1.
-scenario: counted for another
+# n2 counts its own events in n1's entry of the vector clock.
+scenario: node increments another node's clock entry
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: wrong-component}}
 steps:

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Half of all messages between nodes come twice. Money must be credited once, and a token ends the recording of its channel once.
-scenario: messages that come twice
+# Half of all messages between nodes are duplicated. Each transfer must be credited once, and each marker must close its
+# channel once.
+scenario: messages are duplicated
 system: snapshot-bank
 seed: 4
 nodes: {count: 3}

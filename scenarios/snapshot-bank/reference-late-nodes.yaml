@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nodes come one after the other, also between two snapshots; the one that the script calls 0 is a node like any other. A
-# snapshot covers exactly those who take part when it begins: the last one has six channels, and a marker on each.
-scenario: nodes that come later
+# Nodes join one at a time, one of them between two snapshots. The node labeled 0 is an ordinary node. A snapshot covers
+# exactly the nodes that are members when it starts, so the last one has six channels, with a marker on each.
+scenario: nodes join later
 system: snapshot-bank
 nodes: {count: 3}
 config: {manual: true, late: [n1, n2, n3], labels: {n1: 0, n2: 2, n3: 10}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# What clients may get wrong: an amount below zero, a receiver that does not exist, or the node itself. All of it is an error
-# and changes nothing. All that an account holds may be sent; one more may not, and is answered with what it holds.
-scenario: sends that are mistakes
+# A negative amount, an unknown recipient and a send to the node itself are errors and change nothing. Sending the whole
+# balance is allowed. Sending more is refused, and the reply has the current balance.
+scenario: invalid sends are rejected
 system: snapshot-bank
 nodes: {count: 2}
 config: {initialBalance: 10}

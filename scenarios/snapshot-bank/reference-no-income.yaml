@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nobody ever sends n1 money, so that its channels hold nothing but tokens; n3 never sends any. A snapshot needs tokens on every
-# channel all the same, and empty channels are told too.
-scenario: a node without income
+# No node sends money to n1, so its incoming channels carry only markers, and n3 sends no money at all. A snapshot still
+# needs a marker on every channel, and collect must list empty channels too.
+scenario: node receives no transfers
 system: snapshot-bank
 nodes: {count: 3}
 steps:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The original's own example: two nodes, a snapshot while money is on its way in both directions. n1 records 300; n2 has taken in
-# both transfers of n1 before its token, so that it records 1100; the 100 that n2 had sent were on their way to n1.
-scenario: the original's example
+# Two nodes take a snapshot while money is in flight in both directions. n1 records 300. n2 receives both of n1's
+# transfers before the marker, so it records 1100. The 100 that n2 sent is recorded in the channel to n1.
+scenario: example from the assignment
 system: snapshot-bank
 nodes: {count: 2}
 config: {manual: true, initialBalance: {n1: 1000, n2: 500}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nodes keep what arrives until a client tells them to take one in, from a random channel: messages of different
-# channels are consumed in another order than they came in, those of one channel are not.
-scenario: receives at random
+# Nodes buffer arriving messages until a client asks them to receive one from a random channel. Messages from different
+# channels are consumed out of arrival order, but each channel stays FIFO.
+scenario: nodes receive from random channels
 system: snapshot-bank
 seed: 2
 nodes: {count: 3}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every request of a client reaches its node twice, as if the client had asked again. Money is sent once, and a snapshot begun once.
-scenario: sends and snapshots asked for twice
+# Every client request is delivered twice, as if the client had retried. Money must be sent once, and each snapshot
+# started once.
+scenario: send and snapshot requests are retried
 system: snapshot-bank
 seed: 2
 nodes: {count: 3}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Delays of ten times the usual, two partitions that hold messages, and ever new snapshots while those before are still under
-# way: markers of several cross the same channels in between the money. Each cut must be consistent and complete.
-scenario: concurrent snapshots under heavy delay and holding partitions
+# Ten times the usual delay, two partitions that hold messages, and new snapshots that start before earlier ones finish.
+# Markers of several snapshots share channels with transfers. Every cut must be consistent and complete.
+scenario: concurrent snapshots under long delays and partitions
 system: snapshot-bank
 seed: 3
 host: sim

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Five nodes send each other money without a pause while one snapshot after the other is taken, begun now here and now there.
-# Every cut must be consistent, and all the money in it.
-scenario: snapshots one after the other
+# Five nodes continuously send each other money while clients start snapshots at different nodes. Every cut must be
+# consistent and account for all money.
+scenario: repeated snapshots during transfers
 system: snapshot-bank
 seed: 1
 nodes: {count: 5}
