@@ -22,7 +22,7 @@ import { snapshotConsistency } from './snapshot-consistency/checker.js';
 import { vectorClock } from './vector-clock/checker.js';
 import { writesFollowReads } from './writes-follow-reads/checker.js';
 
-/** Every checker there is, by name. */
+/** All built-in checkers, by name. */
 export const CHECKERS: Readonly<Record<string, Checker>> = {
   'mutual-exclusion': mutualExclusion,
   'lamport-clock': lamportClock,

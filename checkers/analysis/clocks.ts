@@ -2,8 +2,8 @@ import type { History } from '../../src/history/history.js';
 import { formatIncarnation } from './incarnations.js';
 
 /**
- * Whether the system's spec says that the message or local event of a row carries a clock, in the field of that name.
- * `ticks`: kinds of events that carry one, whatever their schema says.
+ * Returns a predicate that is true for messages and local events that, according to the system's spec, carry a clock in
+ * `field`. Events of the kinds in `tickKinds` carry one regardless of their schema.
  */
 export function createClockFilter(
   history: History,
@@ -22,8 +22,9 @@ export function createClockFilter(
 }
 
 /**
- * Follows broadcasts through all claims. Answers whether a claim is that of one more message of a broadcast, which may share
- * its tick: with the same clock as the send right before it, of the same type, and to somebody new.
+ * Returns a function to call with each clocked event, in history order. It returns true if the event continues a
+ * broadcast, whose messages may share one tick: it is a send with the same clock and type as the node's previous send,
+ * and to a new recipient.
  */
 export function createBroadcastTracker(history: History) {
   const { process, processes, kind, type, to } = history;
@@ -46,13 +47,13 @@ export function createBroadcastTracker(history: History) {
   };
 }
 
-/** Never added to. */
+/** Shared, and never modified. */
 const NO_RECIPIENTS: number[] = [];
 
-/** `the Transfer of n1 to n2`, `the event "record" of n1`. */
+/** Formats a message or local event as a noun phrase: `n1's Transfer to n2`, `n1's "record" event`. */
 export function formatNodeEvent(history: History, row: number): string {
   const actor = formatIncarnation(history, history.process[row]);
   const { v, k } = history.kinds[history.kind[row]];
-  if (v !== 'relay') return `the event "${k}" of ${actor}`;
-  return `the ${history.types[history.type[row]] ?? 'message'} of ${actor} to ${history.participants[history.to[row]]}`;
+  if (v !== 'relay') return `${actor}'s "${k}" event`;
+  return `${actor}'s ${history.types[history.type[row]] ?? 'message'} to ${history.participants[history.to[row]]}`;
 }

@@ -2,20 +2,23 @@ import { type Consumption, computeConsumption } from '../../src/history/consumpt
 import type { History } from '../../src/history/history.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** What had certainly been consumed by when: the bound `must`. */
+/** For each delivered message, the event by which its receiver had certainly consumed it (the `must` bound). */
 export const consumptionOf: (history: History) => Consumption = oncePerHistory((history) =>
   computeConsumption(history, 'must'),
 );
 
-/** What can have been consumed by when: the bound `may`. The same, entry by entry, for a process that is exact. */
+/**
+ * For each delivered message, the earliest event by which its receiver may have consumed it (the `may` bound). The two
+ * bounds are equal for a process that reports exactly what it consumes.
+ */
 export const possibleConsumptionOf: (history: History) => Consumption = oncePerHistory((history) =>
   computeConsumption(history, 'may'),
 );
 
 /**
- * Which deliveries a process had consumed by each of its own events, as a stream of rows, to be taken in in index order. At
- * an event of a process's own, `consumed` is told of each delivery that came to be consumed since the event before: as
- * certain as soon as it is, and once before that as only possible, if there is a before.
+ * Returns a cursor whose `step` must be called for each event in history order. At each event of a process, it calls
+ * `onConsumed` for the deliveries that the process has consumed since its previous event. A delivery is reported once as
+ * certain, and before that once as possible if the two bounds differ.
  */
 export function createConsumptionCursor(
   history: History,

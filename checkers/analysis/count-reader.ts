@@ -5,8 +5,9 @@ const OPEN_BRACE = 123;
 const CLOSE_BRACE = 125;
 
 /**
- * Reads objects of whole numbers, at least 0, by name: vector clocks, sets of writes. They are many, and read off their
- * bytes; what is spelt with spaces or escapes, or names somebody else, is parsed. `others` are names that are passed over.
+ * Creates a reader for JSON objects that map `names` to non-negative integers, such as vector clocks and write sets.
+ * Keys in `ignored` are skipped. Histories hold many such objects, so the reader scans their bytes directly, and falls
+ * back to a full parse on whitespace, escapes or other keys.
  */
 export function createCountReader(names: readonly string[], ignored: ReadonlySet<string> = new Set()) {
   const keys = names.map((name) => Buffer.from(`${JSON.stringify(name)}:`.padEnd(4)));
@@ -25,9 +26,9 @@ export function createCountReader(names: readonly string[], ignored: ReadonlySet
   }
 
   return {
-    /** By name: what was read last; 0 of those that it does not name. */
+    /** The counts of the last object read, in the order of `names`. A missing name counts as 0. */
     counts,
-    /** Reads the value that begins at `at`; false where it is no such object. */
+    /** Reads the value at offset `at` into `counts`. Returns false if it is not a valid object of counts. */
     read(bytes: Uint8Array, at: number): boolean {
       if (bytes !== state.bytes) state.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
       state.bytes = bytes;
@@ -39,7 +40,9 @@ export function createCountReader(names: readonly string[], ignored: ReadonlySet
 
 interface ScanState {
   keys: readonly Uint8Array[];
-  /** Of each key: its length, its first four bytes and its last four, which are all that most have. */
+  /**
+   * Three entries per key: its length, its first four bytes and its last four. For most keys that covers every byte.
+   */
   words: Int32Array;
   counts: number[];
   bytes: Uint8Array;
@@ -51,7 +54,7 @@ function scan(state: ScanState, from: number): boolean {
   let p = from;
   let keyIndex = -1;
   do {
-    // Mostly it is the next name; if not, all are tried.
+    // Keys usually appear in the order of `names`, so try the next one first, then all the others.
     for (let remaining = keys.length; ; ) {
       if (++keyIndex >= keys.length) keyIndex = 0;
       if (remaining-- === 0) return false;

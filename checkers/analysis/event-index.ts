@@ -2,13 +2,18 @@ import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** The rows of all events of one kind, in their order, so that who asks for few need not go through all; none without a name. */
+/**
+ * Returns the indices of all events with source `v` and kind `k`, ascending, from a cached index. Empty if `k` is
+ * undefined.
+ */
 export function rowsOfKind(history: History, v: EventSourceName, k: string | undefined): Int32Array {
   const kind = k === undefined ? -1 : history.kindOf(v, k);
   return kind < 0 ? NONE : byKind(history)[kind];
 }
 
-/** The transaction of an event: as the recorder has noted it, or else as its body names it, which may be anything. */
+/**
+ * Returns an event's transaction id from the `tx` column, or else the `tx` field of its body, which may have any type.
+ */
 export function txAt(history: History, row: number): unknown {
   return history.tx[row] < 0 ? history.body(row).tx : history.txName(history.tx[row]);
 }

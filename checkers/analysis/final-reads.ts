@@ -3,28 +3,29 @@ import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
 import { ownershipTimelineOf } from './ownership.js';
 
+/** One node's final balances, merged from all pages of its reply to `dump`. */
 export interface FinalDump {
   node: string;
-  /** Rows of the answers. */
+  /** The reply event of each page. */
   rows: number[];
-  /** Whether it has told all its accounts. */
+  /** True if the node returned all its accounts. */
   isComplete: boolean;
-  /** What is wrong with a page of it, as a clause. */
+  /** Describes a malformed page, as a clause. */
   formatError?: string;
-  /** An account that it lists once more, with another balance at the same version. */
+  /** An account that is listed twice with the same version but different balances. */
   duplicate?: { account: string; balances: number[]; row: number };
   accounts: Map<string, FinalBalance>;
-  /** Changes that it holds for transactions of which it does not know the end. They are in no balance. */
+  /** Changes that the node holds for undecided transactions. They are not included in any balance. */
   held: { tx: string; account: string; change: number }[];
 }
 
-/** An account as a node tells it at the end. */
+/** One account in a dump. */
 export interface FinalBalance {
-  /** NaN in a bank that tells balances alone. */
+  /** NaN if the system returns only balances. */
   version: number;
   balance: number;
   row: number;
-  /** The set of writes that the balance reflects, as it was told, where it was. */
+  /** The unparsed write set that the balance reflects, if the node returned one. See `parseWriteSet`. */
   seen: unknown;
   also: unknown;
 }
@@ -37,17 +38,17 @@ export interface OutcomeReply {
 }
 
 /**
- * What the nodes answered when everything was over: to `dump` and `outcome {tx}`, which the harness asks. A dump asked for
- * anew replaces the one before.
+ * The final read: the nodes' replies to the `dump` and `outcome` requests that the harness sends at the end of a run.
+ * If a node is dumped again, the new dump replaces the earlier one.
  */
 export const finalReadsOf = oncePerHistory((history) => {
   const operations = clientOperationsOf(history);
   const final = {
-    /** One for each node that was asked for its accounts, in the order of the first question. */
+    /** One dump for each node that was asked for one, in the order of the first requests. */
     dumps: [] as FinalDump[],
-    /** Answers about transactions, in the order of the history. */
+    /** Replies to `outcome`, in history order. */
     outcomes: [] as OutcomeReply[],
-    /** Questions that got no answer, not even an error: the row of the question. */
+    /** Requests that got no reply, not even an error. `row` is the request event, and `asked` is its operation. */
     unanswered: [] as { row: number; node: string; asked: string; why: string }[],
   };
   const dumps = new Map<string, FinalDump>();
@@ -61,10 +62,10 @@ export const finalReadsOf = oncePerHistory((history) => {
       dumps.set(node, { node, rows: [], isComplete: false, accounts: new Map(), held: [] });
 
     const [row, end] = [operations.invoke[i], operations.end[i]];
-    // An error is an answer: a node may do without these requests.
+    // An error counts as a reply, because nodes need not support these requests.
     if (operations.ending[i] === ENDED_FAIL) continue;
     if (operations.ending[i] !== ENDED_OK) {
-      const why = end < 0 ? 'no answer' : history.why(end) || 'info';
+      const why = end < 0 ? 'no reply' : history.why(end) || 'info';
       final.unanswered.push({ row, node, asked, why });
     } else if (asked === 'dump') addPage(history, dumps.get(node)!, operations.result(i), end);
     else {
@@ -78,7 +79,7 @@ export const finalReadsOf = oncePerHistory((history) => {
   return final;
 });
 
-/** Who says that there is more has told all the same what he holds, if no account is missing. */
+/** A dump that lists every account the node owns is complete, even if its last page says `more`. */
 function hasAllAccounts(history: History, { node, accounts }: FinalDump): boolean {
   const { ofNode, ofAccount } = ownershipTimelineOf(history);
   const owned = Object.keys(history.header.accounts).filter((account) => ofAccount(account) === ofNode(node));
@@ -97,12 +98,12 @@ function addPage(
     Object.assign(dump, { isComplete: false, formatError: `${page} has an entry without ${fields}` });
   const defaultVersion = header.spec.observation === 'balance-only' ? Number.NaN : undefined;
   dump.isComplete = more === false;
-  if (!Array.isArray(accounts)) dump.formatError = `${page} has no list of "accounts"`;
+  if (!Array.isArray(accounts)) dump.formatError = `${page} has no "accounts" array`;
   for (const entry of Array.isArray(accounts) ? accounts : []) {
     const { account, version = defaultVersion, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
-    if (typeof account !== 'string') markMissing('a text as its "account"');
-    else if (typeof version !== 'number') markMissing('a number as its "version"');
-    else if (typeof balance !== 'number') markMissing('a number as its "balance"');
+    if (typeof account !== 'string') markMissing('a string "account"');
+    else if (typeof version !== 'number') markMissing('a numeric "version"');
+    else if (typeof balance !== 'number') markMissing('a numeric "balance"');
     else {
       const before = dump.accounts.get(account);
       if (before?.version === version && before.balance !== balance)
@@ -111,11 +112,11 @@ function addPage(
     }
   }
   if (more === true && dump.accounts.size === sizeBefore)
-    dump.formatError ??= `${page} has no new account, and says "more"`;
+    dump.formatError ??= `${page} has no new account but sets "more"`;
   for (const item of Array.isArray(held) ? held : []) {
     const { tx, account, change } = (item ?? {}) as Record<string, unknown>;
     const isValid = typeof tx === 'string' && typeof account === 'string' && typeof change === 'number';
     if (isValid) dump.held.push({ tx, account, change });
-    else markMissing('"tx", "account" and "change" in what is "held"');
+    else markMissing('"tx", "account" and "change" in "held"');
   }
 }

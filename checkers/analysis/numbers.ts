@@ -1,4 +1,7 @@
-/** The place of the first number above `limit` in an ascending list; its length where there is none. */
+/**
+ * Returns the index of the first number greater than `limit` in an ascending list, or the list's length if there is
+ * none.
+ */
 export function firstAbove(ascending: ArrayLike<number>, limit: number): number {
   let low = 0;
   let high = ascending.length;

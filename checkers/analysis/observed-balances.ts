@@ -9,33 +9,36 @@ import { ownershipTimelineOf } from './ownership.js';
 import { type ClientReply, type ClientResult, clientRepliesOf, clientResultsOf } from './replies.js';
 import { transferRequestsOf } from './transfer-requests.js';
 
-/** A balance that a node tells somebody, wherever it says so. */
+/** A balance that a node returned to a client or reported in a local event. */
 export interface ObservedBalance {
   row: number;
-  /** The row in which it was first asked for. */
+  /** The event at which the operation was invoked. For a retried transaction, the first invocation. */
   requestedAt: number;
   node: string;
   account: string;
   balance: number;
-  /** Of the account; NaN where it is not told. */
+  /** The account's version, or NaN if the node gave none. */
   version: number;
-  /** The set of writes that the balance reflects, as it was told: see WriteSetSpec. */
+  /** The unparsed write set that the balance reflects. See `WriteSetSpec`. */
   seen: unknown;
   also: unknown;
-  /** The transaction that it speaks of, '' if none. */
+  /** The related transaction, or '' if there is none. */
   tx: string;
-  /** Told as what the transaction made of the account, as a reason to refuse it, to whoever asked, in an event of its node, at the end. */
+  /**
+   * Where the balance appeared: in the result of an applied transfer (`made`), a refusal, a read, a local event, or
+   * the final read (`dump`).
+   */
   source: 'made' | 'refused' | 'read' | 'event' | 'dump';
 }
 
-/** Balances that clients, and the harness at the end, were told in results: in the order of the history. */
+/** All balances in the results of operations, including the harness's final read, in history order. */
 export const observedBalancesOf: (history: History) => readonly ObservedBalance[] = oncePerHistory((history) => {
   const balances: ObservedBalance[] = [];
   for (const result of clientResultsOf(history)) if (result.node !== '') collectBalances(history, result, balances);
   return balances;
 });
 
-/** Balances that nodes answered from their own copies, each in the message by which its node said it first. */
+/** Balances that nodes returned from their own replicas, each attributed to the message that first carried it. */
 export const localObservedBalancesOf: (history: History) => readonly ObservedBalance[] = oncePerHistory((history) => {
   const { ofNode, ofAccount } = ownershipTimelineOf(history);
   const originOf = replyOriginsOf(history);
@@ -44,7 +47,7 @@ export const localObservedBalancesOf: (history: History) => readonly ObservedBal
     const row = originOf(reply);
     collectBalances(history, { ...reply, row, node: nodeAt(history, row), result: history.body(reply.row) }, balances);
   }
-  // Of a payment that concerns others, too, a node tells what they said of theirs.
+  // The result of a transfer between clusters also contains a balance from the other cluster. Drop those.
   return balances.filter(({ node, account, row }) => ofNode(node) === ofAccount(account, row));
 });
 
@@ -56,7 +59,7 @@ function collectBalances(
   const invoke = clientOperationsOf(history).invoke[operation];
   const name = txAt(history, invoke);
   const tx = typeof name === 'string' ? name : '';
-  // Who is asked again for the same transaction may say again what he said.
+  // The reply to a retry may repeat the original result, so it is only as recent as the first request.
   const request = transferRequestsOf(history).get(tx);
   const requestedAt = request?.row ?? invoke;
   const { legs, accounts, result: outcome } = result;
@@ -66,20 +69,21 @@ function collectBalances(
     const { account, version, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
     if (typeof account !== 'string' || typeof balance !== 'number') continue;
     const number = typeof version === 'number' ? version : Number.NaN;
-    // No spread: this is a hot path, and a spread costs ten times the literal.
+    // This is a hot path, and an object spread costs ten times as much as a literal.
     balances.push({ row, requestedAt, node, account, balance, version: number, seen, also, tx, source });
   }
 }
 
 /**
- * The message by which an answer was first said. A node may ask another one, which sends it the answer whole, within a message:
- * then this says nothing of the copy of who hands it on. O(deliveries), and of each answer those that came meanwhile.
+ * Returns a function that finds the message in which a reply originated. A node may forward a request to another node,
+ * which sends the complete reply back nested in a message. Such a reply says nothing about the forwarding node's replica.
+ * O(deliveries), plus for each reply the deliveries made while its request was pending.
  */
 export const replyOriginsOf = oncePerHistory((history): ((reply: ClientReply) => number) => {
   const { process, processes, ref, type } = history;
   const nestedMessages = (row: number) =>
     Object.values(history.body(row)).filter((part) => typeof (part as Fields | null)?.type === 'string') as Fields[];
-  /** By type of message: whether such ones have others within. */
+  /** For each message type: whether its messages contain nested messages. */
   const isEnvelope = new Map<number, boolean>();
   const envelopesByProcess = processes.map((): number[] => []);
   for (const row of rowsOfKind(history, 'relay', 'deliver')) {

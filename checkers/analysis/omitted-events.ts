@@ -2,16 +2,16 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate } from './collections.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** Types of messages by which a node shows that it did something: that it sent one of these, and was given one of those. */
+/** Message types that show that a node did something: it sent one of `sent` and received one of `received`. */
 interface MessageEvidence {
   sent?: readonly string[];
   received?: readonly string[];
 }
 
 /**
- * Nodes that never once report a kind of local event, although their messages show that they did what it tells of. Local
- * events are optional, each kind by itself: of such nodes this silence says nothing. Who reports a kind at all is held to
- * it, and so is who never showed to have done it.
+ * Returns the nodes that never report local events of `kind`, although their messages show that they performed the
+ * action. Each kind of local event is optional, so for these nodes a missing event proves nothing. For all other nodes,
+ * a missing event means that the action did not happen.
  */
 export function nodesOmittingEvent(history: History, kind = '', { sent, received }: MessageEvidence = {}): Set<string> {
   const actors = actorsByAction(history);
@@ -27,19 +27,19 @@ export function nodesOmittingEvent(history: History, kind = '', { sent, received
 }
 
 /**
- * Of nodes that do not report a kind, those whose whole program leaves it out. Where messages show only that something was
- * due, not that it was done, another node that runs the same and reports it tells that this one did not do it.
+ * Removes from `nodes` those that run the same program as some node that reports `kind`. Use this when messages show only
+ * that an action was required, not that it happened: if the program reports the action, a missing event means it was skipped.
  */
 export function excludeIfPeersReport(history: History, kind: string, nodes: ReadonlySet<string>): Set<string> {
   const scenario = history.header.scenario as { nodes?: Record<string, { run?: unknown }> & { run?: unknown } } | null;
-  // Without a scenario nobody knows what runs where.
+  // Without a scenario, the program of each node is unknown.
   if (scenario === null) return new Set(nodes);
   const programOf = (node: string) => JSON.stringify(scenario.nodes?.[node]?.run ?? scenario.nodes?.run ?? 'reference');
   const reported = Array.from(actorsByAction(history).get(`report ${kind}`) ?? [], programOf);
   return new Set([...nodes].filter((node) => !reported.includes(programOf(node))));
 }
 
-/** Nodes that report local events at all: only of them does silence say something. */
+/** Nodes that report at least one local event. For any other node, a missing event proves nothing. */
 export const reportingNodes: (history: History) => ReadonlySet<string> = oncePerHistory(
   (history) =>
     new Set(
@@ -47,7 +47,7 @@ export const reportingNodes: (history: History) => ReadonlySet<string> = oncePer
     ),
 );
 
-/** By what is done, as in `send PAY`, `deliver PAY`, `report debit`: who has ever done it, or been given it. */
+/** Maps an action, such as `send PAY`, `deliver PAY` or `report debit`, to the participants that have such an event. */
 const actorsByAction: (history: History) => ReadonlyMap<string, ReadonlySet<string>> = oncePerHistory((history) => {
   const { kind, kinds, process, processes, ref, type, types } = history;
   const deliver = history.kindOf('relay', 'deliver');

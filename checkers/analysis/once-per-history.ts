@@ -1,9 +1,11 @@
 import type { History } from '../../src/history/history.js';
 
 /**
- * Reads something off a history once, however many checkers ask: bodies are parsed once, not once a checker. Histories
- * never change, so the answer is a function of the history alone; whoever gets it only reads it. It is kept in the history, so
- * that both go together: what a WeakMap holds outlives the young, and there are many in an exploration.
+ * Memoizes an analysis per history, so that checkers share the work of parsing bodies. Histories are immutable, so the
+ * result stays valid. Callers must not modify it.
+ *
+ * The cache is stored in the history, so that both are collected together. Values in a WeakMap survive young-generation
+ * garbage collections, which is costly when `explore` creates many short-lived histories.
  */
 export function oncePerHistory<T>(compute: (history: History) => T): (history: History) => T {
   return (history) => {

@@ -5,7 +5,7 @@ import { createNameInterner } from '../../src/history/json/interner.js';
 import { addIfAbsent } from './collections.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** How an operation ended: not at all; answered; provably without effect; nobody knows. */
+/** How an operation ended: not at all, with a result, provably without effect, or with an unknown outcome. */
 export const PENDING = 0;
 export const ENDED_OK = 1;
 export const ENDED_FAIL = 2;
@@ -13,10 +13,10 @@ export const ENDED_INFO = 3;
 
 type Fields = Record<string, unknown>;
 
-/** What clients asked, the harness among them, and how that ended: one place an operation, in the order of the invokes. */
+/** The operations of all clients, including the harness, as columns indexed by operation in invocation order. */
 export type ClientOperations = ReturnType<typeof readOperations>;
 
-/** All operations of a history. O(rows). */
+/** Returns all operations of a history. O(events). */
 export const clientOperationsOf: (history: History) => ClientOperations = oncePerHistory(readOperations);
 
 function readOperations(history: History) {
@@ -24,7 +24,7 @@ function readOperations(history: History) {
   const endings = Int8Array.from(history.kinds, ({ v, k }) =>
     v === 'client' ? (ENDINGS[k] ?? PENDING) : NOT_A_CLIENT_EVENT,
   );
-  // Large logs are little else than operations.
+  // Size the columns for the worst case: large histories consist almost entirely of operations.
   const invokes = new Int32Array(history.length);
   const end = new Int32Array(history.length);
   const ending = new Uint8Array(history.length);
@@ -33,7 +33,7 @@ function readOperations(history: History) {
   const seenTx = new Set<number>();
   let count = 0;
   let ended = 0;
-  /** By process: its operation; a client has no second one open. */
+  /** For each process: its latest operation. A client has at most one pending operation. */
   const latest = new Int32Array(history.processes.length);
   for (let row = 0; row < history.length; row++) {
     const endingKind = endings[kind[row]];
@@ -55,34 +55,33 @@ function readOperations(history: History) {
   const session = invoke.map((row) => process[row]);
   return {
     count,
-    /** The life of its client: a session. */
+    /** The client's process. Each incarnation of a client is one session. */
     session,
-    /** Rows of the invoke and of the end, -1 where it has none. */
+    /** The invocation event and the completion event. `end` is -1 for a pending operation. */
     invoke,
     end: end.subarray(0, count),
     ending: ending.subarray(0, count),
-    /** The node asked, as a participant; -1 where the client does not say. */
+    /** The participant id of the node that the request went to, or -1 if the invocation does not name one. */
     at: readTargetNodes(history, invoke),
     /**
-     * Whether its transaction had been asked for before. What it is answered may be the answer of old: it is no read of the
-     * state at that time, and the write was perhaps made long before.
+     * 1 if the transaction was requested before. The reply may then repeat the original result: it is not a read of the
+     * current state, and the write may have happened much earlier.
      */
     isRepeated: isRepeated.subarray(0, count),
-    /** Places of those that ended, in the order of their ends. */
+    /** The completed operations, in completion order. */
     byEnd: byEnd.subarray(0, ended),
     client: (operation: number) => history.processes[session[operation]].participant,
     isHarness: (operation: number) => isHarness[session[operation]] === 1,
-    /** The arguments, and what an `ok` tells; `{}` where there is nothing. Fresh objects each time. */
+    /** The arguments, and the result of an `ok` completion (`{}` otherwise). Each call returns a new object. */
     args: (operation: number): Fields => history.body(invoke[operation]),
     result: (operation: number): Fields => (ending[operation] === ENDED_OK ? history.body(end[operation]) : {}),
   };
 }
 
 const ENDINGS: Record<string, number> = { ok: ENDED_OK, fail: ENDED_FAIL, info: ENDED_INFO };
-/** No event of a client. */
 const NOT_A_CLIENT_EVENT = -1;
 
-/** The nodes that invokes say they ask. Read off the bytes, for they are many. */
+/** Reads the `at` field of each invocation. Scans the bytes without parsing, because there are many invocations. */
 function readTargetNodes(history: History, invokes: Int32Array): Int32Array {
   if (history.header.nodes.length === 0) return new Int32Array(invokes.length).fill(-1);
   const fields = createFieldScanner(history, ['at']);

@@ -4,7 +4,7 @@ import { addIfAbsent, getOrCreate } from './collections.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 
-/** An account goes from one group to another at this row. */
+/** An account moves from one cluster to another at event `row`. */
 export interface AccountMove {
   row: number;
   account: string;
@@ -13,16 +13,16 @@ export interface AccountMove {
 }
 
 export interface OwnershipTimeline extends AccountHolders {
-  /** In the order of the history. */
+  /** All moves, in history order. */
   readonly moves: readonly AccountMove[];
   movesOf(account: string): readonly AccountMove[];
-  /** Row of the first report of a move to a group that there is not, or -1. */
+  /** The first event that reports a move to a nonexistent cluster, or -1. */
   readonly firstInvalidMove: number;
-  /** The group that holds an account at a row; without one: at the end. */
+  /** Returns the cluster that owns the account at event `row`, or at the end of the history if `row` is omitted. */
   ofAccount(account: string, row?: number): number;
 }
 
-/** Who holds copies of which accounts. */
+/** Tracks which cluster owns each account over the course of the history. */
 export const ownershipTimelineOf: (history: History) => OwnershipTimeline = oncePerHistory((history) => {
   const initial = holdersOf(history.header);
   const moves: AccountMove[] = [];
@@ -35,7 +35,7 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
     const body = history.body(row);
     const [account, to] = [String(body.account), initial.names.indexOf(String(body.to))];
     if (to < 0 && firstInvalidMove < 0) firstInvalidMove = row;
-    // Every node of both groups may tell of a move, some of them late: the first one counts.
+    // Every node of both clusters may report the same move, some of them late. Only the first report counts.
     if (!addIfAbsent(seenMoves, JSON.stringify([txAt(history, row), account])) || to < 0) continue;
     const accountMove = { row, account, from: ofAccount(account), to };
     moves.push(accountMove);
@@ -44,7 +44,7 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
   return { ...initial, moves, movesOf: (account) => byAccount.get(account) ?? [], firstInvalidMove, ofAccount };
 });
 
-/** Whether what a client asks for moves money from one of the header's groups to another. */
+/** Returns true if an operation with these arguments moves money from one cluster to another. */
 export function isBetweenGroups(history: History, { from, to }: Record<string, unknown>): boolean {
   if (history.header.groups === undefined) return false;
   const [source, target] = [from, to].map((name) => ownershipTimelineOf(history).ofAccount(String(name)));

@@ -1,26 +1,27 @@
-/** What Paxos speaks of, as messages and events tell it. Nodes may say anything, so that every field is looked at. */
+/** Parses the Paxos fields of messages and local events. Nodes may send anything, so every field is validated. */
 
-/** Ordered by number, then by node. */
+/** Ballots are ordered by number, then by node. */
 export interface ObservedBallot {
   number: number;
   node: string;
-  /** The same for equal ballots. */
+  /** A map key that is equal for equal ballots. */
   key: string;
 }
 
-/** One thing to agree on in a cluster. */
+/** One consensus instance of a cluster, such as a slot of its log. */
 export interface PaxosInstance {
   number: number;
   phase: string;
   key: string;
 }
 
-/** What is proposed or voted for. */
+/** A value that was proposed or voted for. */
 export interface PaxosValue {
-  /** Its transaction; null: a no-op, or none is told. */
+  /** The value's transaction. Null for a no-op, or if the message names none. */
   tx: string | null;
-  /** All of it, with its fields in a fixed order; undefined where only the transaction is told. */
+  /** The complete value. Null for a no-op; undefined if only the transaction is known. */
   fields: Record<string, unknown> | null | undefined;
+  /** `fields` as JSON with sorted keys, for comparison. */
   text: string | undefined;
 }
 
@@ -34,7 +35,7 @@ export function isLowerBallot(one: ObservedBallot, other: ObservedBallot): boole
   return one.number < other.number || (one.number === other.number && one.node < other.node);
 }
 
-/** The instances of a list, each with the entry that names it; undefined where something else stands in it. */
+/** Parses a list of instances and pairs each with its raw entry. Returns undefined if any entry is invalid. */
 export function parseInstances(raw: unknown): [PaxosInstance, Record<string, unknown>][] | undefined {
   if (!Array.isArray(raw)) return undefined;
   const found: [PaxosInstance, Record<string, unknown>][] = [];
@@ -52,7 +53,7 @@ export function parseProposedValue(raw: unknown): PaxosValue {
   return { tx: txOf(fields.tx), fields, text: JSON.stringify(sortKeys(fields)) };
 }
 
-/** What a vote tells of its value. */
+/** A vote identifies its value only by the transaction. */
 export function parseVotedValue(tx: unknown): PaxosValue {
   return { tx: txOf(tx), fields: undefined, text: undefined };
 }
@@ -61,7 +62,7 @@ function txOf(tx: unknown): string | null {
   return typeof tx === 'string' ? tx : null;
 }
 
-/** Another program may write the same fields in another order. */
+/** Sorts object keys recursively, because different programs may serialize the same fields in different orders. */
 function sortKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortKeys);
   if (typeof value !== 'object' || value === null) return value;
@@ -72,13 +73,13 @@ function sortKeys(value: unknown): unknown {
   );
 }
 
-/** Whether two values are known to differ. */
+/** Returns true if the two values provably differ. */
 export function valuesDiffer(one: PaxosValue, other: PaxosValue): boolean {
   if (one.text !== undefined && other.text !== undefined) return one.text !== other.text;
   return one.tx !== other.tx;
 }
 
-/** Names two values by their transactions, and by a field in which they differ where that is the same. */
+/** Formats two values by their transaction ids. If the ids are equal, adds a field in which the values differ. */
 export function formatDifferingValues(one: PaxosValue, other: PaxosValue): [string, string] {
   if (one.tx !== other.tx || !one.fields || !other.fields) return [formatPaxosValue(one), formatPaxosValue(other)];
   const [first, second] = [one.fields, other.fields];

@@ -12,44 +12,46 @@ import { excludeIfPeersReport, nodesOmittingEvent, reportingNodes } from './omit
 import { oncePerHistory } from './once-per-history.js';
 import { ownershipTimelineOf } from './ownership.js';
 
-/** A node's report that it has changed its copy of an account for good. Numbers are NaN where it does not tell them. */
+/** A node's report of a permanent change to its replica of an account. Numbers that the node omits are NaN. */
 export interface ReportedPosting {
   row: number;
   process: number;
   node: string;
   tx: string;
   account: string;
-  /** As it is told, and whether the account pays it; `change` has both in one. */
+  /** The amount as reported, and its direction. `change` combines the two as a signed number. */
   amount: number;
   isDebit: boolean;
   change: number;
-  /** The account at the other end, '' where it is not told. */
+  /** The other account of the transfer, or '' if the event does not name it. */
   counterparty: string;
-  /** Of the account, right after it. */
+  /** The account's version and balance right after the change. */
   version: number;
   balance: number;
-  /** The name of what it carries out: of a block its height, of a write the node that accepted it and its number there. */
+  /**
+   * Identifies a write by the node that accepted it and its sequence number there. For a block, `seq` is the height.
+   */
   by: string;
   seq: number;
 }
 
 export interface ReportedPostings {
-  /** In the order of the history. */
+  /** All postings, in history order. */
   all: readonly ReportedPosting[];
-  /** Row of a report that lacks the fields of one, or -1. */
+  /** The first posting event that lacks a required field, or -1. */
   malformed: number;
-  /** Nodes of whose postings silence says something: those that report events, if any of them ever posts. */
+  /** Nodes that are taken to report all their postings. For these, a missing posting means that no change happened. */
   reporting: ReadonlySet<string>;
 }
 
-/** All that nodes report of accounts, in whichever of the forms that a spec names. */
+/** Collects all account changes that nodes report, from whichever kinds of local event the system's spec names. */
 export const reportedPostingsOf: (history: History) => ReportedPostings = oncePerHistory((history) => {
   const read = history.header.spec.hashChain === undefined ? readPostings(history) : readBlocks(history);
   const all = dropRepeatedAfterMove(history, read.all);
   return { all, malformed: read.malformed, reporting: findReportingNodes(history, all, read.malformed) };
 });
 
-/** Who is handed an account may tell how it has come to be as it is: that changes nothing a second time. */
+/** Drops postings that the new owner of a moved account repeats while restoring it. They are not new changes. */
 function dropRepeatedAfterMove(history: History, all: readonly ReportedPosting[]): readonly ReportedPosting[] {
   const { moves, movesOf, ofNode } = ownershipTimelineOf(history);
   if (moves.length === 0) return all;
@@ -67,9 +69,9 @@ function dropRepeatedAfterMove(history: History, all: readonly ReportedPosting[]
 }
 
 /**
- * Who never told of a change, and has other balances at the end than at the start, leaves these events out: local events are
- * optional, each kind by itself. So does who has changed accounts by their versions alone, unless others run the same
- * program and report what they change.
+ * Finds the nodes that report their postings. Each kind of local event is optional, so a node without any posting is
+ * taken to omit these events if its final balances differ from the initial ones. The same applies if only its versions
+ * changed, unless another node runs the same program and does report postings.
  */
 function findReportingNodes(history: History, all: readonly ReportedPosting[], malformed: number): ReadonlySet<string> {
   const { accounts: start, spec } = history.header;
@@ -78,7 +80,7 @@ function findReportingNodes(history: History, all: readonly ReportedPosting[], m
   if (malformed >= 0) return reportingNodes(history);
   const postingNodes = new Set(all.map(({ node }) => node));
   const moved = all.filter(({ account }) => ownershipTimelineOf(history).movesOf(account).length > 0);
-  /** What others have made of an account before they handed it over is no change of one's own. */
+  /** Account states that a node may have received through a move. They are not evidence of changes by that node. */
   const handedOver = new Set(moved.map(({ account, version, balance }) => `${account} ${version} ${balance}`));
   const withoutPostings = finalReadsOf(history).dumps.flatMap(({ node, accounts }) => {
     if (postingNodes.has(node)) return [];
@@ -96,8 +98,8 @@ function findReportingNodes(history: History, all: readonly ReportedPosting[], m
 }
 
 /**
- * Where money travels with messages, these show who leaves the one half of it out, all that he takes or all that he pays, and
- * has changed his account more often than he reports.
+ * The same for systems that send money in messages. A node omits postings if its messages show that it reports no debits
+ * or no credits, and its account's version is higher than the number of postings it reported.
  */
 function findReportingNodesInTransit(
   history: History,
@@ -118,14 +120,14 @@ function findReportingNodesInTransit(
   return new Set([...reportingNodes(history)].filter((node) => !isSilent(node)));
 }
 
-/** A block pays from one account to another; it tells no balances. */
+/** Converts each block into a debit and a credit. Blocks carry no balances. */
 function readBlocks(history: History): Omit<ReportedPostings, 'reporting'> {
   const all: ReportedPosting[] = [];
   const reports = reportedBlocksOf(history);
   for (const { row, process, block } of reports) {
     if (block === undefined) continue;
     const { tx, from, to, amount, height } = block;
-    // Spelt out: engines are slow to build objects of which a part is spread in between, and to read them.
+    // List every field: objects built with a spread in the middle are slow to create and to read.
     const posting = (account: string, counterparty: string, isDebit: boolean, change: number): ReportedPosting => ({
       row,
       process,
@@ -149,10 +151,10 @@ function readBlocks(history: History): Omit<ReportedPostings, 'reporting'> {
 
 const FIELDS = ['account', 'amount', 'change', 'version', 'balance', 'by', 'seq'];
 
-/** Reads events off their bytes, for they are many. */
+/** Reads posting events. Scans their bytes without parsing, because there are many. */
 function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
   const { transit, writeSets, postings } = history.header.spec;
-  /** By kind: which way an `amount` goes, or 0 where a `change` says so. */
+  /** For each event kind: the sign of its `amount`, or 0 if it has a signed `change` instead. */
   const kinds = new Map([
     [transit?.debit, -1],
     [transit?.credit, 1],
@@ -196,13 +198,16 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
   return { all, malformed };
 }
 
-/** Money that travels may come to an account of which nothing is told; that it has come is something, too. */
+/**
+ * A debit or credit of money in transit needs only a transaction id: it is useful evidence even without account
+ * details.
+ */
 function hasRequiredFields({ tx, account, change, by, seq, version }: ReportedPosting, sign: number): boolean {
   if (tx === '') return false;
   return sign !== 0 || (account !== '' && !Number.isNaN(change) && (by === '' ? version : seq) >= 0);
 }
 
-/** The name of what a posting carries out, as a key. */
+/** Returns a key for the write, block or account version that a posting applies. */
 export function postingKeyOf({ by, seq, account, version }: ReportedPosting): string {
   return Number.isNaN(seq) ? `${account} ${version}` : `${by} ${seq}`;
 }
@@ -211,11 +216,11 @@ export function postingKeyOf({ by, seq, account, version }: ReportedPosting): st
 export interface ReportedBlock {
   row: number;
   process: number;
-  /** Undefined where the event lacks the fields of a block. */
+  /** Undefined if the event lacks a field of a block. */
   block: LedgerBlock | undefined;
 }
 
-/** All blocks that nodes report, in the order of the history; none where the spec does not say which events those are. */
+/** All blocks that nodes report, in history order. Empty if the system's spec names no block event. */
 export const reportedBlocksOf: (history: History) => readonly ReportedBlock[] = oncePerHistory((history) =>
   Array.from(rowsOfKind(history, 'node', history.header.spec.hashChain?.append), (row) => {
     return { row, process: history.process[row], block: parseBlock(history.body(row)) };
@@ -229,14 +234,14 @@ function parseBlock(body: Record<string, unknown>): LedgerBlock | undefined {
   return hasNumbers && hasStrings ? (body as unknown as LedgerBlock) : undefined;
 }
 
-/** What a node does to its copy of an account: holds a change, gives it up, or carries out one for good. */
+/** A node's action on its replica of an account: it holds a change, releases it, or posts it permanently. */
 export interface AccountAction extends Pick<ReportedPosting, 'row' | 'process' | 'node' | 'tx' | 'account'> {
   action: 'hold' | 'release' | 'post';
-  /** The group of the node. */
+  /** The node's cluster. */
   group: number;
 }
 
-/** All of them, in the order of the history. */
+/** All holds, releases and postings, in history order. */
 export const accountActionsOf: (history: History) => readonly AccountAction[] = oncePerHistory((history) => {
   const actions: AccountAction[] = [];
   const add = (action: AccountAction['action'], row: number, tx: unknown, account: unknown) => {

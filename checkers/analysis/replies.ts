@@ -4,36 +4,38 @@ import { nodeAt } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 
-/** A message by which a node answered a request of a client's operation. */
+/** A node's reply to one of the requests of a client operation. */
 export interface ClientReply {
-  /** Row of its send, and of the request that it answers. */
+  /** The send events of the reply and of its request. */
   row: number;
   request: number;
-  /** Row at which it came to the client, or -1. */
+  /** The event at which the reply was delivered to the client, or -1. */
   delivered: number;
   node: string;
-  /** Place of the operation. */
+  /** The operation's index in `ClientOperations`. */
   operation: number;
-  /** How many requests the operation made. */
+  /** The number of requests that the operation sent. */
   requests: number;
   /**
-   * Whether the operation's end does not tell of it: it is not the first answer to its request, or it came when the
-   * operation had ended.
+   * True if the operation's completion does not reflect this reply: it is not the first reply to its request, or it
+   * arrived after the operation ended.
    */
   isExtra: boolean;
 }
 
-/** Every answer that a client was given, in the order in which they were sent. */
+/** All replies to clients other than the harness, in send order. */
 export const clientRepliesOf: (history: History) => readonly ClientReply[] = oncePerHistory((history) => {
   const { kind, process, processes, ref } = history;
   const { invoke, end, count, isHarness } = clientOperationsOf(history);
   const [send, deliver] = [history.kindOf('relay', 'send'), history.kindOf('relay', 'deliver')];
-  /** By process of a client: the operation that it is about. By operation: how many requests it made. */
+  /** For each client process: its current operation. */
   const current = new Int32Array(processes.length).fill(-1);
+  /** For each operation: the number of requests it sent. */
   const requests = new Int32Array(count);
-  /** By row of a request: its operation, and whether it has been answered. By row of an answer under way: its place. */
+  /** For each request event: its operation, and whether it has a reply. */
   const operationOf = new Int32Array(history.length).fill(-1);
   const isAnswered = new Uint8Array(history.length);
+  /** For the send event of each undelivered reply: its index in `replies`. */
   const replyIndexOf = new Int32Array(history.length).fill(-1);
   const replies: ClientReply[] = [];
   let next = 0;
@@ -62,12 +64,12 @@ export const clientRepliesOf: (history: History) => readonly ClientReply[] = onc
   return replies;
 });
 
-/** Whether an answer says that its request has had no effect, and never will have one. */
+/** Returns true if the reply is an error that guarantees that the request had no effect and never will. */
 export function isDefiniteErrorReply(history: History, { row }: ClientReply): boolean {
   return history.types[history.type[row]] === 'error' && isDefiniteError(history.body(row).code);
 }
 
-/** By the row at which an operation ended: the last answer that its client had been given by then. */
+/** Maps the completion event of each operation to the last reply that its client had received by then. */
 export const lastRepliesOf: (history: History) => ReadonlyMap<number, ClientReply> = oncePerHistory((history) => {
   const { end } = clientOperationsOf(history);
   const received = clientRepliesOf(history).filter(
@@ -76,7 +78,7 @@ export const lastRepliesOf: (history: History) => ReadonlyMap<number, ClientRepl
   return new Map(received.sort((a, b) => a.delivered - b.delivered).map((reply) => [end[reply.operation], reply]));
 });
 
-/** What a client was told of an operation: by its end, or by an answer of which the end does not tell. */
+/** A result returned to a client: in the operation's completion, or in an extra reply (see `ClientReply.isExtra`). */
 export interface ClientResult {
   operation: number;
   row: number;
@@ -84,7 +86,7 @@ export interface ClientResult {
   result: Record<string, unknown>;
 }
 
-/** All results of operations, in the order of the history. */
+/** All results returned to clients, in history order. */
 export const clientResultsOf: (history: History) => readonly ClientResult[] = oncePerHistory((history) => {
   const operations = clientOperationsOf(history);
   const results: ClientResult[] = [];

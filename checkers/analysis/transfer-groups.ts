@@ -6,8 +6,9 @@ import { accountActionsOf } from './postings.js';
 import type { TransferRequest } from './transfer-requests.js';
 
 /**
- * The group that an order is for in one of its accounts; -1: none. Accounts move: it is the one that holds the account when a
- * node first does something to it for that order, or else when the client is told, or asks.
+ * Returns the cluster responsible for one account of a transfer, or -1 if there is none. Accounts can move, so this is
+ * the owner when a node first acted on the account for this transfer. Failing that, it is the owner when the transfer
+ * was acknowledged, or else when it was requested.
  */
 export function owningGroupOf(history: History, { tx, applied, row }: TransferRequest, account: string): number {
   const { moves, ofAccount } = ownershipTimelineOf(history);
@@ -21,13 +22,13 @@ const firstActionsOf = oncePerHistory((history): ReadonlyMap<string, number> => 
   return rows;
 });
 
-/** The groups of the accounts that an order names, the payer's first. */
+/** Returns the clusters responsible for the accounts of a transfer, the source account's first. */
 export function involvedGroupsOf(history: History, request: TransferRequest): number[] {
   const accounts = [request.account, request.to].filter((name) => name !== '');
   return [...new Set(accounts.map((name) => owningGroupOf(history, request, name)))];
 }
 
-/** Whether it is a node's business to carry out an order. */
+/** Returns true if the node is expected to apply the transfer. */
 export function isInvolvedNode(history: History, request: TransferRequest, node: string): boolean {
   const groups = involvedGroupsOf(history, request);
   return groups.length === 0 || groups.includes(ownershipTimelineOf(history).ofNode(node));

@@ -6,10 +6,13 @@ import { oncePerHistory } from './once-per-history.js';
 import { reportedPostingsOf } from './postings.js';
 import { balanceChangeOf, rejectedAt, transferRequestsOf } from './transfer-requests.js';
 
-/** What became of an order, by what its client was told and what nodes answer at the end. */
+/** Whether a transfer was applied (`done`), according to its client's result and the nodes' final `outcome` replies. */
 export type TransferOutcome = 'done' | 'never' | 'unknown';
 
-/** By transaction id, of all orders. Where clients or nodes contradict each other, it is unknown. */
+/**
+ * Maps each transaction id to its outcome. The client's result takes precedence; if only nodes answer and they
+ * disagree, it is unknown.
+ */
 export const transferOutcomesOf: (history: History) => ReadonlyMap<string, TransferOutcome> = oncePerHistory(
   (history) => {
     const outcomes = new Map<string, TransferOutcome>();
@@ -27,8 +30,8 @@ export const transferOutcomesOf: (history: History) => ReadonlyMap<string, Trans
 );
 
 /**
- * What a node holds back of an account for transactions that are done elsewhere: it is as good as booked. A change that it
- * has posted is in its balance already, and one that nobody asked for belongs in none, whatever the node says that it holds.
+ * Sums the changes to an account that a node still holds for transfers known to be applied. They count as part of the
+ * balance. Excluded are changes that the node has already posted, and changes that match no client request.
  */
 export function committedHeldAmount(history: History, { node, held }: FinalDump, account: string): number {
   const isPosted = (tx: string) =>

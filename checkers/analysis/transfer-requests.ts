@@ -5,39 +5,39 @@ import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
 import { type ClientReply, clientRepliesOf, isDefiniteErrorReply } from './replies.js';
 
-/** What a client wants done with money. */
+/** The arguments of a transfer, deposit or withdrawal. */
 export interface TransferTerms {
   /** The operation's name. */
   operation: string;
   tx: string;
   amount: number;
-  /** The account that pays or, where there is no `to`, the one that changes; '' where the client does not say. */
+  /** The source account of a transfer, or the account of a deposit or withdrawal. '' if the client does not name it. */
   account: string;
-  /** Who is paid; '' where money enters or leaves the bank. */
+  /** The destination account. '' for a deposit or withdrawal. */
   to: string;
-  /** By how much `account` changes; undefined where its direction is not known: see `changes` of a spec. */
+  /** The signed change to `account`. Undefined if the direction is unknown; see `changes` in the system's spec. */
   change: number | undefined;
 }
 
 /**
- * Money that a client asked to be moved, under one transaction id, and what it learnt of it: rows, missing where it
- * did not come to that. What is asked for again may have come to several ends.
+ * A transfer that a client requested under one transaction id, with its results. `applied`, `refused`, `failed` and `info`
+ * are the events at which it ended that way. A retried transfer may have several of them.
  */
 export interface TransferRequest extends TransferTerms {
   client: string;
-  /** Row of the first invoke. */
+  /** The first invocation event. */
   row: number;
   applied?: number;
   refused?: number;
   failed?: number;
   info?: number;
-  /** The node that said `applied`, '' if none. */
+  /** The node that replied `applied`, or '' if none did. */
   appliedAt: string;
-  /** The name that its result gave it: see WriteSetSpec. */
+  /** The write id from the result. See `WriteSetSpec`. */
   write: unknown;
 }
 
-/** By transaction id, in the order of the history. */
+/** All requested transfers by transaction id, in history order. */
 export const transferRequestsOf: (history: History) => ReadonlyMap<string, TransferRequest> = oncePerHistory(
   (history) => {
     const operations = clientOperationsOf(history);
@@ -70,15 +70,16 @@ export const transferRequestsOf: (history: History) => ReadonlyMap<string, Trans
   },
 );
 
-/** The row at which its client learnt for certain that it had not been carried out. */
+/** Returns the event at which the client learned that the transfer was definitely not applied, if there is one. */
 export function rejectedAt({ refused, failed, info }: TransferRequest): number | undefined {
   return refused ?? (info === undefined ? failed : undefined);
 }
 
 /**
- * What came when an operation had been given up tells its end all the same: a result, which a vote is not, or the error by
- * which the last of its requests was turned away for good. Where groups commit together, so does an abort, whenever it comes: that
- * is said of the transaction, whatever became of other requests for it.
+ * Finds replies that decide an operation although it ended as `info`, usually by a timeout. Such a reply is one of:
+ * - a late result (a vote is not a result);
+ * - a late definite error, once every request of the operation has got one;
+ * - an abort in a system with atomic commit. It applies to the whole transaction, whenever it arrives.
  */
 function findLateReplies(history: History): ReadonlyMap<number, ClientReply> {
   const late = new Map<number, ClientReply>();
@@ -112,7 +113,10 @@ function recordResult(
   request.write ??= write;
 }
 
-/** What an invoke says of money; undefined where it moves none. The payer is the node asked, unless it is named. */
+/**
+ * Parses an invocation's arguments. Returns undefined if it moves no money. The source account defaults to the node in
+ * `at`.
+ */
 export function parseTransferTerms(history: History, args: Record<string, unknown>): TransferTerms | undefined {
   const { do: name, at, tx, amount, change, from, to, account } = args;
   if (amount === undefined && change === undefined) return undefined;
@@ -141,7 +145,7 @@ export function parseTransferTerms(history: History, args: Record<string, unknow
   };
 }
 
-/** By how much an order changes an account, once it is done; undefined where that is not known. */
+/** Returns the signed change that a transfer makes to account `target`, or undefined if the direction is unknown. */
 export function balanceChangeOf(
   { account, to, amount, change }: Omit<TransferTerms, 'operation' | 'tx'>,
   target: string,
@@ -150,17 +154,19 @@ export function balanceChangeOf(
   return target === to ? amount : target === account ? change : 0;
 }
 
-/** `transfer c1-3 (a pays b 5)`, `deposit c1-3 of 170`. */
+/** Formats as `transfer c1-3 (amount 5, account a → b)` or `deposit c1-3 (amount 170)`. */
 export function formatTransferTerms({ operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>): string {
-  return to === '' ? `${operation} ${tx} of ${amount}` : `transfer ${tx} (${account} pays ${to} ${amount})`;
+  return to === ''
+    ? `${operation} ${tx} (amount ${amount})`
+    : `transfer ${tx} (amount ${amount}, account ${account} → ${to})`;
 }
 
-/** The same with its client, where it does not name the payer: `c1's deposit c1-3 of 170`. */
+/** Like `formatTransferTerms`, but names the client of a deposit or withdrawal: `c1's deposit c1-3 (amount 170)`. */
 export function formatTransferRequest(request: TransferRequest): string {
   return request.to === '' ? `${request.client}'s ${formatTransferTerms(request)}` : formatTransferTerms(request);
 }
 
-/** A transfer as its client asked for it, as far as one did. */
+/** Formats a transfer as its client requested it, or as `transfer TX` if no client did. */
 export function formatTransfer(history: History, tx: string): string {
   const request = transferRequestsOf(history).get(tx);
   return request === undefined ? `transfer ${tx}` : formatTransferRequest(request);

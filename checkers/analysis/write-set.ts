@@ -3,24 +3,24 @@ import { firstAbove } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /**
- * A set of writes as a node tells it: for each stream of writes the number up to which it holds all, and single ones
- * beyond a gap. Kept so that no single one could be counted in.
+ * The set of writes that a node says a balance reflects. Writes are numbered from 1 within their stream. The set is
+ * normalized: it is a gapless prefix of each stream, plus extra writes that each come after a gap.
  */
 export interface ObservedWriteSet {
-  /** By stream: all writes up to this number are in the set. */
+  /** For each stream: all writes up to this sequence number are in the set. */
   upTo: number[];
-  /** Single writes as numbers, ascending: see `singleOf`; undefined: none. */
+  /** Packed ids of the writes after a gap, ascending (see `packWriteId`). Undefined if there are none. */
   extra: readonly number[] | undefined;
 }
 
-/** The streams of writes are the nodes that accept them, in the order of the header. */
+/** Maps each node to its stream number. A stream consists of the writes that one node accepted. */
 export const writeStreamsOf: (history: History) => ReadonlyMap<unknown, number> = oncePerHistory(
   ({ header }) => new Map(header.nodes.map((node, stream) => [node, stream])),
 );
 
 /**
- * Reads `seen` and `also` as a spec's `writeSets` describes them. Undefined where they do not have that form, or speak of a
- * node that there is not.
+ * Parses the `seen` and `also` fields described by `WriteSetSpec`. Returns undefined if they are malformed or name an
+ * unknown node.
  */
 export function parseWriteSet(
   history: History,
@@ -40,7 +40,9 @@ export function parseWriteSet(
   return also === undefined || addExtraWrites(set, also, streams) ? set : undefined;
 }
 
-/** Adds the single writes that `also` tells, and counts in what follows without a gap; false where it does not have the form. */
+/**
+ * Adds the writes listed in `also`, extending a prefix where they leave no gap. Returns false if `also` is malformed.
+ */
 export function addExtraWrites(set: ObservedWriteSet, also: unknown, streams: ReadonlyMap<unknown, number>): boolean {
   if (!Array.isArray(also)) return false;
   const ids = also.map((pair) => {
@@ -59,10 +61,10 @@ export function addExtraWrites(set: ObservedWriteSet, also: unknown, streams: Re
   return true;
 }
 
-/** Numbers of writes are below this. */
+/** Exclusive upper bound on sequence numbers. */
 const SEQ_LIMIT = 2 ** 31;
 
-/** A write as one number: by its stream, and then by its number there. */
+/** Packs a write id into one number that sorts by stream, then by sequence number. */
 export function packWriteId(stream: number, seq: number): number {
   return stream * SEQ_LIMIT + seq;
 }
@@ -75,7 +77,7 @@ export function writeSetContains({ upTo, extra }: ObservedWriteSet, stream: numb
   return seq <= upTo[stream] || hasExtraWrite(extra, stream, seq);
 }
 
-/** A write in the one set that the other lacks, if there is any. */
+/** Returns a write that is in `set` but not in `other`, if there is one. */
 export function findWriteNotIn(
   set: ObservedWriteSet,
   other: ObservedWriteSet,
@@ -88,13 +90,13 @@ export function findWriteNotIn(
   return undefined;
 }
 
-/** Whether single writes beyond a gap hold this one. */
+/** Returns true if the sorted list of packed ids contains the write. */
 export function hasExtraWrite(extra: readonly number[] = [], stream: number, seq: number): boolean {
   const id = packWriteId(stream, seq);
   return extra[firstAbove(extra, id) - 1] === id;
 }
 
-/** These single writes and this one. */
+/** Returns the sorted list of packed ids with the write added. Does not modify `extra`. */
 export function withExtraWrite(extra: readonly number[] = [], stream: number, seq: number): readonly number[] {
   const id = packWriteId(stream, seq);
   return hasExtraWrite(extra, stream, seq) ? extra : extra.toSpliced(firstAbove(extra, id), 0, id);

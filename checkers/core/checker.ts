@@ -1,22 +1,29 @@
 import type { History } from '../../src/history/history.js';
 import type { Coverage, UncheckedRule, Violation } from './verdict.js';
 
-/** One property. Pure: the same history and options give the same findings, and neither is changed. */
+/** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
 export interface Checker {
   name: string;
-  /** One line for `touchstone list checkers`. */
+  /** One-line description, printed by `touchstone list checkers`. */
   says: string;
+  /** The rules that this checker can report as violated, by name. */
   rules: Record<string, Rule>;
-  /** Counters of which each must be above zero, or the check was vacuous; and what they count, as the rest of "it takes ...". */
+  /**
+   * Counters in `Findings.counts` that must all be above zero; otherwise the check was not exercised. Each value
+   * describes what is counted, as a noun phrase that completes "requires ...".
+   */
   needs: Readonly<Record<string, string>>;
-  /** What has to be told where too little is, if not local events or Ts-Seen: as the rest of "it would show if ...". */
+  /**
+   * What nodes must report for the check to reach a verdict, as a clause that completes "this could be checked if ...".
+   * By default the remedy asks for local events or the Ts-Seen header.
+   */
   evidence?: string;
-  /** JSON Schema of the options; absent: it takes none. */
+  /** JSON Schema of the checker's options. Absent if it takes none. */
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;
 }
 
-/** One of some texts or, where these are not listed, true or false. */
+/** A checker option: one of the strings in `enum`, or a boolean if `enum` is absent. */
 interface CheckerOption {
   description: string;
   type?: 'boolean';
@@ -24,38 +31,41 @@ interface CheckerOption {
   default?: string;
 }
 
-/** How long a user waits for what can take for ever. */
+/** A time limit for searches that may take exponential time. */
 export interface TimeBudget {
   isOver(): boolean;
-  /** How long it is in all. */
+  /** The total limit, for use in messages. */
   seconds?: number;
 }
 
 export interface Rule {
+  /** One-line description of what the rule requires. */
   says: string;
-  /** A safety rule that cannot be judged makes the verdict unknown; a liveness rule is only listed as unjudged. */
+  /** An unchecked safety rule makes the verdict unknown. An unchecked liveness rule is only listed in the coverage. */
   kind: 'safety' | 'liveness';
 }
 
-/** Rules of one kind, by what each says. */
+/** Build a table of safety or liveness rules from a map of rule names to descriptions. */
 export const [safetyRules, livenessRules] = (['safety', 'liveness'] as const).map(
   (kind) =>
     (rules: Readonly<Record<string, string>>): Record<string, Rule> =>
       Object.fromEntries(Object.entries(rules).map(([name, says]) => [name, { says, kind }])),
 );
 
-/** What a checker found. The verdict follows from it by the same rules for all: see judge.ts. */
+/** What a checker found. `runChecker` derives the verdict from it, in the same way for every checker. */
 export interface Findings {
   violations: Violation[];
+  /** What the checker examined, by counter name. Must include the counters in `Checker.needs`. */
   counts: Coverage['counts'];
   warnings?: string[];
+  /** Rules that could not be checked on this history. */
   unjudged?: UncheckedRule[];
   certificate?: unknown;
-  /** The system has nothing that the checker is about. */
+  /** True if the checker does not apply to this system at all. */
   misplaced?: boolean;
 }
 
-/** A check that cannot be made: nobody knows its name or an option of it, or what is given as a checker is none. */
+/** An invalid check request: an unknown checker, an invalid option, or a custom checker of the wrong shape. */
 export class CheckerError extends Error {
   constructor(message: string) {
     super(message);

@@ -3,33 +3,47 @@ import type { History } from '../../src/history/history.js';
 import type { Checker, Findings } from './checker.js';
 import type { Coverage, UncheckedRule, UnknownReason, Violation, ViolationStep } from './verdict.js';
 
-/** Violations listed for each rule; all of them are counted. */
+/** At most this many violations are listed per rule. The rest are only counted. */
 export const MAX_LISTED_VIOLATIONS = 20;
-/** Characters of a sentence. */
-const MAX_MESSAGE_LENGTH = 400;
+/** Maximum length of a summary, step or reason, in characters. */
+const MAX_MESSAGE_LENGTH = 600;
 
 /**
- * A step of an argument. Rows that are absent (undefined or negative) are left out, and so is a step about events of which
- * there is none; one that names no events at all speaks of what is not there, and stays.
+ * Creates one step of a violation: a statement and the indices of the events that prove it.
+ *
+ * Indices that are undefined or negative are ignored. If all given indices are ignored, the step is dropped from the
+ * violation, so callers can pass optional events without a condition. A step that is given no indices at all is kept:
+ * it describes something that did not happen.
+ *
+ * @example step('n1 debits account 1', debitIndex)
  */
 export function step(why: string, ...events: (number | undefined)[]): ViolationStep {
   const present = sortedRows(events);
   return { why: present.length < 1 && events.length > 0 ? '' : why, events: present };
 }
 
-/** One sentence, and the steps that show it. */
+/** The text of a violation or of its cause: a summary, followed by the steps that prove it. */
 export type Explanation = [summary: string, ...steps: ViolationStep[]];
 
-/** An argument with what led to it, where that is known: it goes before the last step, which tells what came of it. */
+/**
+ * Adds a cause to an explanation, if the cause is known. Its summary is appended as a sentence that starts with
+ * "Cause:". Its steps go before the last step, which states the consequence.
+ */
 export function withCause(cause: Explanation | undefined, ...[summary, ...steps]: Explanation): Explanation {
   if (cause === undefined) return [summary, ...steps];
-  const [clause, ...causeSteps] = cause;
-  return [`${summary}; ${clause}`, ...steps.slice(0, -1), ...causeSteps, ...steps.slice(-1)];
+  const [causeSummary, ...causeSteps] = cause;
+  const text = `${endSentence(summary)} Cause: ${endSentence(causeSummary)}`;
+  return [text, ...steps.slice(0, -1), ...causeSteps, ...steps.slice(-1)];
+}
+
+/** Appends a period, unless the text is empty or already ends a sentence. */
+export function endSentence(text: string): string {
+  return text === '' || /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 export type FindingsBuilder = ReturnType<typeof createFindings>;
 
-/** Gathers what a checker finds, in any order, and hands it out in the order of the history. */
+/** Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. */
 export function createFindings(history: History) {
   const violations: Violation[] = [];
   const perRule = new Map<string, number>();
@@ -55,30 +69,36 @@ export function createFindings(history: History) {
   }
 
   return {
-    /** What is judged. */
+    /** The history being checked. */
     history,
-    /** What has been told, by names that the rules give it, so that one mistake is told once. */
+    /**
+     * Keys of problems that were already reported. A checker chooses its own keys, to report each problem only once.
+     */
     told: new Set<string>(),
-    /** A broken rule: one sentence, and the argument; its events are those of the steps. */
+    /** Reports a violation. Its witness is the union of the events of its steps. */
     violation: (rule: string, summary: string, ...steps: ViolationStep[]) => tell(rule, () => [summary, ...steps]),
-    /** The same, where the argument takes a search: those that are only counted need none. */
+    /** Like `violation`, but builds the text lazily: `explain` is not called for violations that are only counted. */
     tell,
-    /** Rules that could not be decided. Repeated for the same rule and reason, the first `why` stands. */
+    /** Marks rules as not checked. If called again with the same rule and reason, the first `why` is kept. */
     unjudged(rules: string | readonly string[], reason: UnknownReason, why: string): void {
       for (const rule of [rules].flat())
         if (!unjudged.some((u) => u.rule === rule && u.reason === reason))
           unjudged.push({ rule, reason, why: truncateMessage(why) });
     },
+    /** Adds a warning, which does not affect the verdict. Duplicates are ignored. */
     warn(warning: string): void {
       if (!warnings.includes(warning)) warnings.push(warning);
     },
-    /** Adds `violations` (how many there are, listed or not) to the counts. */
+    /**
+     * Returns the findings, with violations in history order. Adds the counter `violations`, which includes unlisted
+     * ones.
+     */
     done(counts: Coverage['counts'], certificate?: unknown): Findings {
       let total = 0;
       for (const [rule, count] of perRule) {
         total += count;
         if (count > MAX_LISTED_VIOLATIONS)
-          warnings.push(`${rule}: ${count} violations, of which the first ${MAX_LISTED_VIOLATIONS} are listed`);
+          warnings.push(`${rule}: ${count} violations, only the first ${MAX_LISTED_VIOLATIONS} are listed`);
       }
       violations.sort((a, b) => (a.events.at(-1) ?? -1) - (b.events.at(-1) ?? -1));
       const findings = { violations, counts: { ...counts, violations: total }, warnings, unjudged };
@@ -87,7 +107,7 @@ export function createFindings(history: History) {
   };
 }
 
-/** Findings of a checker that could judge none of its rules. */
+/** Returns findings in which every rule of the checker is marked as not checked. */
 export function uncheckedFindings(
   { rules, needs }: Pick<Checker, 'rules' | 'needs'>,
   reason: UnknownReason,
@@ -97,12 +117,12 @@ export function uncheckedFindings(
   return { violations: [], counts, unjudged: Object.keys(rules).map((rule) => ({ rule, reason, why })) };
 }
 
-/** The same, where the system's spec lacks what it needs. */
+/** Returns the findings of a checker that does not apply, because the system's spec lacks what it needs. */
 export function unsupportedFindings(checker: Pick<Checker, 'rules' | 'needs'>, why: string): Findings {
   return { ...uncheckedFindings(checker, 'unsupported', why), misplaced: true };
 }
 
-/** The less they can be trusted, the later: a node may lie, the harness itself does not. */
+/** Event sources from most to least trusted. A node may report wrongly; the harness does not. */
 const SOURCES_BY_TRUST: readonly EventSourceName[] = ['run', 'fault', 'client', 'relay', 'disk', 'node'];
 
 function leastTrustedSource(history: History, events: readonly number[]): EventSourceName {
@@ -110,7 +130,7 @@ function leastTrustedSource(history: History, events: readonly number[]): EventS
   return SOURCES_BY_TRUST.findLast((vantage) => sources.has(vantage)) ?? 'run';
 }
 
-/** Names come from nodes and may be of any length. */
+/** Limits the length of a message, which may quote arbitrarily long names from nodes. */
 export function truncateMessage(text: string): string {
   return text.length <= MAX_MESSAGE_LENGTH ? text : `${text.slice(0, MAX_MESSAGE_LENGTH - 3)}...`;
 }

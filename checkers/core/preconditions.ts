@@ -3,34 +3,33 @@ import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
 
-/** Faults that a system does not promise to withstand: beyond them it owes safety, and nothing that depends on delivery. */
+/**
+ * Under a fault that it does not tolerate, a system must stay safe, but nothing that depends on delivery is required.
+ */
 const FAULT_DESCRIPTIONS: Record<keyof Conditions, string> = {
-  loss: 'lose messages',
-  duplication: 'repeat messages',
-  reordering: 'let messages overtake',
-  crashes: 'crash nodes',
+  loss: 'message loss',
+  duplication: 'message duplication',
+  reordering: 'message reordering',
+  crashes: 'node crashes',
 };
 
-/**
- * What the scenario's faults do that the system does not promise to withstand, as a reason why a rule is not judged;
- * undefined where nothing.
- */
+/** Describes the scenario's faults that the system does not tolerate. Returns undefined if it tolerates them all. */
 export function whyFaultsNotTolerated({ spec, conditions, system }: Header): string | undefined {
   const untolerated = (Object.keys(FAULT_DESCRIPTIONS) as (keyof Conditions)[]).filter(
     (what) => conditions[what] && !spec.tolerates[what],
   );
   if (untolerated.length === 0) return undefined;
-  return `the scenario's faults ${untolerated.map((what) => FAULT_DESCRIPTIONS[what]).join(' and ')}, which ${system} does not promise to withstand`;
+  return `the scenario injects ${untolerated.map((what) => FAULT_DESCRIPTIONS[what]).join(' and ')}, which ${system} does not tolerate`;
 }
 
-/** Why what follows from a fault of the network or of a machine is not held against the nodes. */
+/** Formats the reason for not checking a rule after a fault that the system assumes never happens. */
 export function formatBrokenAssumption({ system }: Header, what: string, row: number): string {
-  return `${what} (event ${row}), and ${system} takes for granted that this does not happen`;
+  return `${what} (event ${row}), and ${system} assumes that this never happens`;
 }
 
-export const NOT_SETTLED = 'the history does not say that the system came to rest';
+export const NOT_SETTLED = 'the history does not show that the system settled';
 
-/** Why nothing can be said about the state at rest, if so. */
+/** Returns the reason why the final state cannot be checked, or undefined if it can. */
 export function whyNoFinalState(history: History): ['precondition' | 'incomplete-history', string] | undefined {
   const untolerated = whyFaultsNotTolerated(history.header);
   if (untolerated !== undefined) return ['precondition', untolerated];
@@ -38,8 +37,8 @@ export function whyNoFinalState(history: History): ['precondition' | 'incomplete
 }
 
 /**
- * Row of the first event at which a node's life ended before the run was done, or -1. From there on, what a node does or
- * leaves undone may follow from what another one has forgotten. -1 as well where the system promises to withstand that.
+ * Returns the first event before the end of the run at which a node stopped or restarted. From then on, any node's
+ * behavior may be a consequence of the lost state. Returns -1 if there is none, or if the system tolerates crashes.
  */
 export function firstUntoleratedCrash(history: History): number {
   if (history.header.spec.tolerates.crashes) return -1;
@@ -50,33 +49,33 @@ export function firstUntoleratedCrash(history: History): number {
   return rows.filter((row) => row >= 0 && (done < 0 || row < done)).sort((a, b) => a - b)[0] ?? -1;
 }
 
-/** Row at which a node began again that the system does not promise to bring back with all that it knew, or -1. */
+/** Returns the event at which the node first restarted, or -1 if it never did or the system tolerates crashes. */
 export function firstUntoleratedRestart({ header, processes, process }: History, node: string): number {
   const restarted = processes.findIndex(({ participant, life }) => participant === node && life > 1);
   return header.spec.tolerates.crashes || restarted < 0 ? -1 : process.indexOf(restarted);
 }
 
-/** The reason to give for what comes after it. */
+/** Formats the reason for not checking what follows the event returned by `firstUntoleratedCrash`. */
 export function formatUntoleratedCrash(history: History, row: number): string {
   const { participant } = history.processes[history.process[row]];
-  return `a life of ${participant} ended or began again (event ${row}), which ${history.header.system} does not promise to withstand`;
+  return `${participant} stopped or restarted (event ${row}), and ${history.header.system} does not tolerate crashes`;
 }
 
 /**
- * Where a node may first have forgotten what it was to remember, through no mistake of its own, and why; undefined:
- * nowhere. No system promises to withstand bits that turn over on a disk.
+ * Returns the first event at which a correct node may have lost state, with a description: a crash that the system does
+ * not tolerate, or disk corruption, which no system tolerates. Returns undefined if there is none.
  */
 export function firstStateLoss(history: History): { row: number; why: string } | undefined {
   const end = firstUntoleratedCrash(history);
   const flipped = history.kind.indexOf(history.kindOf('disk', 'flipped'));
   if (flipped >= 0 && (end < 0 || flipped < end)) {
     const { participant } = history.processes[history.process[flipped]];
-    return { row: flipped, why: `a bit turned over on the disk of ${participant} (event ${flipped})` };
+    return { row: flipped, why: `a bit flipped on ${participant}'s disk (event ${flipped})` };
   }
   return end < 0 ? undefined : { row: end, why: formatUntoleratedCrash(history, end) };
 }
 
-/** Why transactions may be in doubt for ever: a group without a majority of living nodes decides nothing any more. */
+/** Returns a reason if some cluster has no live majority at the end. Transactions may then stay undecided forever. */
 export function whyNoQuorum(history: History): ['precondition', string] | undefined {
   const { names, nodes } = holdersOf(history.header);
   const milestones = runMilestonesOf(history);
@@ -88,6 +87,6 @@ export function whyNoQuorum(history: History): ['precondition', string] | undefi
   if (group < 0) return undefined;
   return [
     'precondition',
-    `at the end ${names[group] || 'the system'} has no majority of living nodes, and decides nothing`,
+    `${names[group] || 'the system'} has no live majority at the end of the run, so it cannot make progress`,
   ];
 }

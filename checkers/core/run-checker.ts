@@ -5,8 +5,8 @@ import { NOT_SETTLED } from './preconditions.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
 
 /**
- * Turns findings into a verdict, by the same rules for every checker: a violation found is a fail, whatever else is
- * missing; a pass needs every safety rule judged, something observed, and a history that does not stop short.
+ * Runs one checker and derives its verdict. Any violation is a fail, even if other rules were not checked. A pass
+ * requires that every safety rule was checked, that the check was exercised, and that the history is not truncated.
  */
 export function runChecker(
   checker: Checker,
@@ -31,7 +31,9 @@ export function runChecker(
 
 interface Undecided {
   reason: UnknownReason;
-  /** What it comes from: where there was nothing to judge, often that too little was told. */
+  /**
+   * The underlying cause. It can differ from `reason`: a check is often not exercised because nodes report too little.
+   */
   cause: Pick<UncheckedRule, 'reason' | 'why'>;
 }
 
@@ -41,41 +43,44 @@ function whyUnknown(checker: Checker, history: History, { counts, unjudged = [] 
   if (blocking !== undefined) return { reason: blocking.reason, cause: blocking };
   if (history.ending === 'torn') {
     const reason = 'incomplete-history';
-    return { reason, cause: { reason, why: 'the history stops before its end' } };
+    return { reason, cause: { reason, why: HISTORY_TRUNCATED } };
   }
   const [first] = decisive;
   const missing = Object.entries(checker.needs).find(([counter]) => !(counts[counter] > 0));
   if (missing === undefined) return first && { reason: first.reason, cause: first };
   const reason = 'vacuous';
-  return { reason, cause: first ?? { reason, why: `it takes ${missing[1]}, and there was none` } };
+  return { reason, cause: first ?? { reason, why: `requires ${missing[1]}, but the history has none` } };
 }
 
-/** Whether the verdict hangs on this rule: a safety rule, or any rule of a checker that has liveness rules only. */
+/** Returns true if a pass depends on this rule: it is a safety rule, or the checker has only liveness rules. */
 function isDecisive(checker: Checker, rule: string): boolean {
   const hasSafety = Object.values(checker.rules).some((r) => r.kind === 'safety');
   return !hasSafety || checker.rules[rule]?.kind === 'safety';
 }
 
-/** What would let a check decide that lacks no evidence of its own, for whoever wrote the scenario or the nodes. */
+export const HISTORY_TRUNCATED = 'the history is truncated';
+
+/** Remedies for the reasons that more detailed reports from nodes would not fix. */
 export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
-  'incomplete-history': 'it would show in a run that comes to rest and ends by itself',
-  precondition: 'it would show in a run without that',
-  budget: 'it may show in more time (check --budget 10m), and would in a shorter history',
-  'broken-checker': 'it would show if the checker were mended',
+  'incomplete-history': 'this could be checked in a run that settles and ends normally',
+  precondition: 'this could be checked in a run where that does not happen',
+  budget: 'allow more time (check --budget 10m) or use a shorter history',
+  'broken-checker': 'fix the checker and run it again',
 };
 
-/** The same for every reason. Of what never happened, the reason says it. */
+/** Returns advice on how to get a verdict. A check that was not exercised gets none: its `why` says what is missing. */
 function remedyFor(
   { reason, why }: Undecided['cause'],
   { evidence }: Checker,
   { system, host }: Header,
   { misplaced }: Findings,
 ): string | undefined {
-  if (host === 'import' && why === NOT_SETTLED) return 'it would show with {"v":"run","k":"settled"} before the dumps';
+  if (host === 'import' && why === NOT_SETTLED) return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'unsupported' && misplaced)
-    return host === 'import' ? undefined : `leave this check out, it is not for ${system}`;
+    return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;
   const events = `every node reports the local events of ${system}`;
-  const missing = reason === 'unsupported' ? events : 'every node tells by Ts-Seen what it had consumed';
-  return `it would show if ${evidence ?? missing}`;
+  const missing =
+    reason === 'unsupported' ? events : 'every node reports the messages it has consumed in the Ts-Seen header';
+  return `this could be checked if ${evidence ?? missing}`;
 }

@@ -6,25 +6,25 @@ import { type Checker, CheckerError, type TimeBudget } from './checker.js';
 import { runChecker } from './run-checker.js';
 import type { Verdict } from './verdict.js';
 
-/** A check to make: by the checker of its name, or by somebody's own. */
+/** A request to run a built-in checker by name, or a user's `custom` checker. */
 export interface CheckerRequest extends CheckRequest {
   custom?: Checker;
 }
 
-/** The request for a check that a user asks for: by its name, or with the checker itself. */
+/** Creates the request for a check that the user asked for explicitly, by name or as a checker object. */
 export function createCheckerRequest(checker: string | Checker, options: CheckRequest['options'] = {}): CheckerRequest {
   if (typeof checker === 'string') return { name: checker, options, named: true };
   return { name: checker.name, options, named: true, custom: checker };
 }
 
-/** Whose check it is; undefined: there is no such checker. */
+/** Returns the requested checker, or undefined if none has that name. */
 export function findChecker({ name, custom }: Pick<CheckerRequest, 'name' | 'custom'>): Checker | undefined {
   return custom ?? (Object.hasOwn(CHECKERS, name) ? CHECKERS[name] : undefined);
 }
 
 /**
- * Judges a history by every requested checker, in the order of the requests. Throws CheckerError before judging
- * anything. `onProgress` hears how far it is.
+ * Runs the requested checkers on a history and returns their verdicts in the same order. Throws CheckerError, before
+ * running any checker, if a request is invalid. `onProgress` is called before each checker starts.
  */
 export function runCheckers(
   history: History,
@@ -39,25 +39,25 @@ export function runCheckers(
   });
 }
 
-/** Whose check it is. Throws CheckerError where nobody's is, or with an option that it does not take. */
+/** Returns the requested checker. Throws CheckerError if the name is unknown or an option is invalid. */
 function resolveChecker(request: CheckerRequest): Checker {
   const { name, options } = request;
   const checker = findChecker(request);
   if (checker === undefined) {
     const names = Object.keys(CHECKERS);
     throw new CheckerError(
-      `there is no checker "${name}"; ${formatHint(name, names, `there are ${names.join(', ')}`)}`,
+      `unknown checker "${name}"; ${formatHint(name, names, `available checkers: ${names.join(', ')}`)}`,
     );
   }
   const known = checker.options?.properties ?? {};
   const names = Object.keys(known);
   for (const [option, value] of Object.entries(options)) {
-    if (names.length === 0) throw new CheckerError(`the checker ${name} takes no options, but was given "${option}"`);
-    const hint = formatHint(option, names, `it takes ${names.join(', ')}`);
-    if (!names.includes(option)) throw new CheckerError(`the checker ${name} has no option "${option}"; ${hint}`);
+    if (names.length === 0) throw new CheckerError(`checker ${name} takes no options, but was given "${option}"`);
+    const hint = formatHint(option, names, `available options: ${names.join(', ')}`);
+    if (!names.includes(option)) throw new CheckerError(`checker ${name} has no option "${option}"; ${hint}`);
     const allowed: readonly unknown[] = known[option].enum ?? [true, false];
-    const requirement = `must be equal to one of the allowed values: ${allowed.join(', ')}`;
-    if (!allowed.includes(value)) throw new CheckerError(`the checker ${name}: option "${option}" ${requirement}`);
+    if (!allowed.includes(value))
+      throw new CheckerError(`option "${option}" of checker ${name} must be one of: ${allowed.join(', ')}`);
   }
   return checker;
 }

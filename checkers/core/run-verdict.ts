@@ -3,8 +3,8 @@ import type { History } from '../../src/history/history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
 import { formatTimes } from './counted.js';
-import { truncateMessage } from './findings.js';
-import { REMEDY_BY_REASON } from './run-checker.js';
+import { endSentence, truncateMessage } from './findings.js';
+import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import {
   countOperationOutcomes,
@@ -15,32 +15,36 @@ import {
 } from './run-warnings.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
 
-/** What all checks of a run come to. */
+/** The combined verdict of all checks of a run. */
 export interface RunVerdict {
   verdict: 'pass' | 'fail' | 'unknown';
-  /** One sentence. */
+  /** The reason for the verdict, for display. */
   because: string;
-  /** Names of checks that ran by default and had nothing to judge. */
+  /** Names of default checks whose verdict is unknown. They do not make the run's verdict unknown. */
   notExercised: string[];
-  /** What the run never put to the test, and the like: it changes no verdict. */
+  /** Warnings, such as a property that the run did not exercise. They do not affect the verdict. */
   remarks: string[];
-  /** A pass that takes on trust what only the nodes' own events could show: these promises. */
+  /** In a black-box pass: the properties that were assumed, because only local events of nodes could confirm them. */
   onTrust: string[];
 }
 
-/** What a run is held to, besides its checks. */
 export interface RunVerdictOptions {
-  /** Of its system. */
+  /** The properties that the system guarantees. */
   promises?: readonly PromiseSpec[] | undefined;
-  /** Whether promises that only a node's own events can show are taken on trust. */
+  /** If true, properties that can only be checked with local events of nodes are assumed to hold. */
   blackBox?: boolean | undefined;
 }
 
 /**
- * Fail if a check failed; else unknown if a check that was asked for by name is unknown, if a promise of the system was
- * put to the test and could not be judged, if no operation succeeded, or if no safety check passed; else pass. Checks that
- * ran only by default and are unknown are listed as not exercised. What only the nodes' own events could show may be taken
- * on trust. `verdicts[i]` answers `requests[i]`.
+ * Combines the verdicts of a run's checks. `verdicts[i]` must be the result of `requests[i]`.
+ *
+ * The run fails if any check failed. Otherwise it is unknown if
+ * - a check that was requested by name is unknown,
+ * - no operation succeeded,
+ * - a property of the system was exercised but could not be checked, or
+ * - no safety check passed.
+ *
+ * Otherwise it passes. Default checks that are unknown are listed as not exercised.
  */
 export function computeRunVerdict(
   verdicts: readonly Verdict[],
@@ -58,20 +62,20 @@ export function computeRunVerdict(
   );
   const notExercised = unknown.filter(({ isNamed }) => !isNamed).map(({ checker }) => checker);
   const undecided = unknown.filter(({ isNamed }) => isNamed);
-  const { open: unchecked, remarks } = checkProperties(history, verdicts, promises);
-  const common = { notExercised, remarks: [...runWarningsOf(history), ...remarks], onTrust: [] };
+  const { unchecked, warnings } = checkProperties(history, verdicts, promises);
+  const common = { notExercised, remarks: [...runWarningsOf(history), ...warnings], onTrust: [] };
   if (failed.length > 0) return { verdict: 'fail', because: formatFailed(failed), ...common };
 
-  // More events of the nodes would show what has no other remedy.
+  // A reason without a standard remedy means that local events are missing. Black-box nodes need not report those.
   const trusted = unchecked.filter(
-    ({ reason, isExternal: isOutside }) => blackBox && !isOutside && REMEDY_BY_REASON[reason] === undefined,
+    ({ reason, isExternal }) => blackBox && !isExternal && REMEDY_BY_REASON[reason] === undefined,
   );
   const hasSafetyPass = passed.some(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
   const because =
     formatUndecided(undecided.filter(({ reason }) => !blackBox || reason !== 'unsupported')) ??
     whyNothingSucceeded(history) ??
     formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
-    (hasSafetyPass ? undefined : 'no safety check passed: nothing was shown to be right');
+    (hasSafetyPass ? undefined : 'no safety check passed, so the run does not show that the system is correct');
   if (because !== undefined) return { verdict: 'unknown', because, ...common };
   const missing = notExercised.length === 0 ? '' : `; not exercised: ${notExercised.join(', ')}`;
   const onTrust = [...trusted.map(({ says }) => says), ...undecided.map(({ by }) => by!.says)];
@@ -83,79 +87,81 @@ export function computeRunVerdict(
   };
 }
 
-/** What much else may follow from: a node that is gone, or tells wrongly what it did in which order. */
+/** Violations that often cause others: a node died, or misreported the order of its events. */
 const ROOT_CAUSE_RULES = ['protocol/died', 'protocol/sequence-gap', 'protocol/impossible-seen'];
 
 function formatFailed(failed: readonly Verdict[]): string {
   const names = failed.map(({ checker }) => checker).join(', ');
-  const others = failed.length === 1 ? '' : ` (${failed.length} checks failed: ${names})`;
+  const others = failed.length === 1 ? '' : ` ${failed.length} checks failed: ${names}.`;
   const all = failed.flatMap(({ checker, violations }) =>
     violations.map(({ rule, summary }) => ({ name: `${checker}/${rule}`, summary })),
   );
   const root = all.find(({ name }) => ROOT_CAUSE_RULES.includes(name));
   const { name, summary } = root ?? all[0];
-  const caveat = root === undefined || failed.length === 1 ? '' : '; the rest may only follow from that';
-  return `${name}: ${summary}${caveat}${others}`;
+  const caveat =
+    root === undefined || failed.length === 1 ? '' : ' The other violations may be consequences of this one.';
+  return `${name}: ${failed.length === 1 ? summary : endSentence(summary)}${others}${caveat}`;
 }
 
 function formatUndecided([first, ...others]: readonly Verdict[]): string | undefined {
   if (first === undefined) return undefined;
   const why = first.why === undefined ? '' : `: ${first.why}`;
   const names = others.map(({ checker, reason }) => `${checker} (${reason})`).join(', ');
-  const more = others.length === 0 ? '' : `; so ${others.length === 1 ? 'is' : 'are'} ${names}`;
-  return `${first.checker} is undecided (${first.reason})${why}${more}`;
+  const more = others.length === 0 ? '' : `. Also unknown: ${names}`;
+  return `the verdict of ${first.checker} is unknown (${first.reason})${why}${more}`;
 }
 
-/** Where no operation of a run succeeded: that, and how most of them ended. */
+/** If no operation succeeded, returns a message that says so and gives the most frequent error. */
 function whyNothingSucceeded(history: History): string | undefined {
   const { operations, ok } = countOperationOutcomes(history);
   const { host, scenario } = history.header;
   if (ok > 0 || (operations === 0 && (host === 'import' || scenario === null))) return undefined;
-  if (operations === 0) return 'nothing was put to the test, as no client began an operation';
+  if (operations === 0) return 'nothing was tested, because no client started an operation';
   const [reason, times] = mostFrequentFailureReason(history) ?? [];
   const share = times === operations ? '' : ` (${times} of ${operations})`;
   const detail = reason === undefined ? '' : `: ${truncateMessage(reason)}${share}`;
   const remedy = hasExpectations(history)
-    ? '; where that is meant, add a step that succeeds, or "expect: unknown"'
+    ? '. If that is intended, add a step that succeeds or set "expect: unknown"'
     : '';
-  return `nothing was put to the test, as no operation succeeded${detail}${remedy}`;
+  return `nothing was tested, because no operation succeeded${detail}${remedy}`;
 }
 
-/** A scenario that says of its steps what is to come of them may want them to fail. */
+/** Returns true if a step of the scenario has an `expect`. Such a scenario may want its operations to fail. */
 function hasExpectations({ header: { scenario } }: History): boolean {
   const steps = [(scenario as { steps?: unknown } | null)?.steps ?? []].flat() as { together?: []; expect?: unknown }[];
   return steps.flatMap((step) => step?.together ?? [step]).some((step) => step?.expect !== undefined);
 }
 
-/** A promise of the system that the run put to the test and that could not be judged, and how its nodes would show it. */
+/** A property that the run exercised but that could not be checked, and the evidence that would be needed. */
 type UncheckedProperty = Pick<PromiseSpec, 'says' | 'evidence'> & MissingEvidence;
 
 interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
-  /** Whether answers, or money in them, are seen to be missing: that is never taken on trust. */
+  /**
+   * True if the problem is visible from outside, as missing replies or missing money. Black-box mode never excuses
+   * that.
+   */
   isExternal?: boolean;
   evidence?: string;
 }
 
 function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): string | undefined {
   if (first === undefined) return undefined;
-  const remedy = REMEDY_BY_REASON[first.reason] ?? `it would show if ${first.evidence}`;
-  const more = others.length === 0 ? '' : `; nor whether ${others.map(({ says }) => says).join(', and whether ')}`;
-  return `nobody can say whether ${first.says}: ${first.why}; ${remedy}${more}`;
+  const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${first.evidence}`;
+  const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
+  return `could not check that ${first.says}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;
 }
 
 /**
- * Which of its system's promises a run leaves open, and what is to be said of others. A promise counts as kept if none of its
- * rules was left unjudged; those whose checks were not asked for are nobody's business here, and neither are those of programs
- * whose output alone is seen.
+ * Returns the system's properties that could not be checked, and warnings about the others. A property counts as checked
+ * if all its rules were. Properties whose checkers did not run are skipped, and so are all properties of an imported history.
  */
 function checkProperties(history: History, verdicts: readonly Verdict[], promises: readonly PromiseSpec[]) {
   const { host, scenario } = history.header;
   const unchecked: UncheckedProperty[] = [];
-  const remarks: string[] = [];
+  const warnings: string[] = [];
   const expectsSuccess = scenario !== null && !hasExpectations(history);
-  for (const { property, attempted, refused, isExercised } of host === 'import'
-    ? []
-    : countAttempts(history, promises)) {
+  const attempts = host === 'import' ? [] : countAttempts(history, promises);
+  for (const { property, attempted, refused, isExercised } of attempts) {
     const { says, evidence, rules } = property;
     const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
     if (checks.length === 0 || (property.betweenGroups && !isExercised)) continue;
@@ -163,34 +169,39 @@ function checkProperties(history: History, verdicts: readonly Verdict[], promise
     const undecided = checks.find(({ verdict }) => verdict === 'unknown');
     if (!isExercised && attempted > 0 && expectsSuccess) {
       unchecked.push({ says, reason: 'vacuous', isExternal: true, ...whyNotExercised(attempted, refused) });
-    } else if (!isExercised || missing?.reason === 'precondition') remarks.push(`not put to the test: ${says}`);
+    } else if (!isExercised || missing?.reason === 'precondition') warnings.push(`not exercised: ${says}`);
     else if (missing !== undefined) unchecked.push({ says, evidence, ...missing });
     else if (undecided !== undefined)
-      remarks.push(`${says}, as far as could be seen; that it was no luck, nobody can say: ${undecided.why}`);
+      warnings.push(`no violation was found, but it is not confirmed that ${says}: ${undecided.why}`);
   }
   for (const [kind, times] of expectsSuccess && host !== 'import' ? findNeverSucceeded(history) : []) {
-    const why = `${kind} was asked for ${formatTimes(times)}, and never succeeded`;
-    if (times < MIN_FAILURES_FOR_UNKNOWN || isAlwaysCollectedEarly(history, kind)) remarks.push(why);
-    else unchecked.push({ says: `${kind} works`, evidence: 'it did', reason: 'vacuous', why, isExternal: true });
+    const why = `${kind} was requested ${formatTimes(times)} and never succeeded`;
+    if (times < MIN_FAILURES_FOR_UNKNOWN || isAlwaysCollectedEarly(history, kind)) warnings.push(why);
+    else
+      unchecked.push({
+        says: `${kind} works`,
+        evidence: 'one such request succeeded',
+        reason: 'vacuous',
+        why,
+        isExternal: true,
+      });
   }
-  return { open: unchecked, remarks };
+  return { unchecked, warnings };
 }
 
-/** Operations would have put a promise to the test, and none was carried out. */
+/** Explains a property whose operations were attempted but never applied. */
 function whyNotExercised(attempted: number, refused: number): Pick<UncheckedProperty, 'why' | 'evidence'> {
   const which =
-    attempted === 1
-      ? 'the only operation that would show it was'
-      : `the ${attempted} operations that would show it were`;
+    attempted === 1 ? 'the only operation that exercises it was' : `the ${attempted} operations that exercise it were`;
   return refused === attempted
-    ? { why: `${which} refused for want of money`, evidence: 'an amount were covered by its account' }
-    : { why: `${which} not carried out`, evidence: 'one succeeded' };
+    ? { why: `${which} refused for insufficient funds`, evidence: 'an account had enough money for such an operation' }
+    : { why: `${which} not applied`, evidence: 'such an operation succeeded' };
 }
 
-/** Fewer operations of a kind may all fail by bad luck. */
+/** If a kind of operation never succeeds in this many attempts, the run is unknown. Fewer failures may be bad luck. */
 const MIN_FAILURES_FOR_UNKNOWN = 10;
 
-/** Rules for which nodes need only answer `dump`. */
+/** Rules that need no local events, only replies to `dump`. */
 const FINAL_READ_RULES = ['money-conservation/total', 'money-conservation/grand-total'];
 
 function findMissingEvidence(
@@ -203,25 +214,28 @@ function findMissingEvidence(
     const finalReadRule = unjudged.find(
       (one) => REMEDY_BY_REASON[one.reason] === undefined && FINAL_READ_RULES.includes(`${checker}/${one.rule}`),
     );
-    // Where nodes take messages only when they are told to, money is meant to be left waiting.
+    // In manual mode nodes consume messages only on command, so money left in waiting messages is expected.
     if (finalReadRule?.reason === 'ambiguous')
       return {
         ...finalReadRule,
         isExternal: header.config.manual !== true,
-        evidence: 'every node tells what it has taken, by Ts-Seen or recv',
+        evidence: 'every node reports the messages it has consumed, in the Ts-Seen header or as recv events',
       };
     if (finalReadRule !== undefined) return { ...finalReadRule, isExternal: true };
     if (unjudged.length > 0) return unjudged[0];
-    if (reason === 'vacuous') return { reason, why: `${checker} found nothing to judge` };
-    if (reason === 'incomplete-history') return { reason, why: 'the history stops before its end' };
+    if (reason === 'vacuous') return { reason, why: `${checker} found nothing to check` };
+    if (reason === 'incomplete-history') return { reason, why: HISTORY_TRUNCATED };
   }
   return undefined;
 }
 
-/** How a run puts promises to the test: how many operations would have done so, how many were refused, and whether one was carried out. */
+/**
+ * For each property, counts the operations that exercise it and those that were refused, and notes whether any
+ * succeeded.
+ */
 function countAttempts(history: History, promises: readonly PromiseSpec[]) {
   const operations = clientOperationsOf(history);
-  /** `prepared`: sessions in which one of the operations has been carried out that have to come first. */
+  // `prepared` holds the sessions that have completed one of the property's `after` operations.
   const attempts = promises.map((property) => ({
     property,
     attempted: 0,

@@ -5,7 +5,7 @@ import { runMilestonesOf } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
 
-/** How the operations of clients ended: those of the harness do not count. */
+/** Counts client operations by outcome. Operations of the harness are excluded. */
 export function countOperationOutcomes(history: History): { operations: number; ok: number; failed: number } {
   const operations = clientOperationsOf(history);
   const counts = { operations: 0, ok: 0, failed: 0 };
@@ -18,7 +18,7 @@ export function countOperationOutcomes(history: History): { operations: number; 
   return counts;
 }
 
-/** Why most of the operations that did not succeed ended so, in the words of the nodes or the harness, and how many did. */
+/** Returns the most frequent reason given for unsuccessful operations, and how often it was given. */
 export function mostFrequentFailureReason(history: History): [reason: string, times: number] | undefined {
   const operations = clientOperationsOf(history);
   const times = new Map<string, number>();
@@ -30,10 +30,10 @@ export function mostFrequentFailureReason(history: History): [reason: string, ti
   return [...times].sort((a, b) => b[1] - a[1])[0];
 }
 
-/** Kinds of operations of which none succeeded, each with how often it was asked for. */
+/** Returns the kinds of operation that never succeeded, each with its number of attempts. */
 export function findNeverSucceeded(history: History): Map<string, number> {
-  const { count, ending, args: asked, isHarness } = clientOperationsOf(history);
-  const kindOf = (i: number) => `"${asked(i).do}"${isBetweenGroups(history, asked(i)) ? ' between groups' : ''}`;
+  const { count, ending, args, isHarness } = clientOperationsOf(history);
+  const kindOf = (i: number) => `"${args(i).do}"${isBetweenGroups(history, args(i)) ? ' between clusters' : ''}`;
   const times = new Map<string, number>();
   for (let i = 0; i < count; i++)
     if (ending[i] !== ENDED_OK && !isHarness(i)) times.set(kindOf(i), (times.get(kindOf(i)) ?? 0) + 1);
@@ -41,32 +41,34 @@ export function findNeverSucceeded(history: History): Map<string, number> {
   return times;
 }
 
-/** Who asks for a snapshot may come too early every time. Whether a node was right to say so, the rules of snapshots judge. */
+/**
+ * Returns true if `kind` is the operation that collects a snapshot and nodes rejected every attempt. The client may
+ * simply have asked too early each time; snapshot-consistency checks whether the rejections were right.
+ */
 export function isAlwaysCollectedEarly(history: History, kind: string): boolean {
-  const { end, ending, args: asked } = clientOperationsOf(history);
+  const { end, ending, args } = clientOperationsOf(history);
   const collect = history.header.spec.snapshots?.collect;
   const isRejected = (row: number, i: number) =>
     ending[i] === ENDED_FAIL && history.body(row).code !== ERROR_CODES.notSupported.code;
-  return kind === `"${collect}"` && end.every((row, i) => asked(i).do !== collect || isRejected(row, i));
+  return kind === `"${collect}"` && end.every((row, i) => args(i).do !== collect || isRejected(row, i));
 }
 
-/** What a reader of a verdict should know of the run, though it changes no verdict. */
+/** Returns warnings about the run as a whole. They do not affect the verdict. */
 export function runWarningsOf(history: History): string[] {
   const { operations, ok } = countOperationOutcomes(history);
   const warnings = ok > 0 && ok * 2 < operations ? [`only ${ok} of ${operations} operations succeeded`] : [];
   const { never, idle } = findIneffectiveFaults(history);
-  if (never.length > 0) warnings.push(`${never.join(', ')} of the scenario never struck`);
-  if (idle.length > 0) warnings.push(`${idle.join(', ')} of the scenario met no message`);
+  if (never.length > 0) warnings.push(`${never.join(', ')} of the scenario never fired`);
+  if (idle.length > 0) warnings.push(`${idle.join(', ')} of the scenario did not affect any message`);
   const { unsettled } = runMilestonesOf(history);
-  if (unsettled >= 0 && operations > 0)
-    warnings.push('the system never came to rest, so that nothing was asked of its end');
+  if (unsettled >= 0 && operations > 0) warnings.push('the system never settled, so its final state was not read');
   return warnings;
 }
 
-/** Keys of a fault in a scenario that are not its kind. */
+/** Keys that say when a fault fires. The remaining key of a fault is its kind. */
 const TIMING_KEYS = ['at', 'for', 'when', 'only', 'random'];
 
-/** The scenario's faults, by number and kind (`fault 2 (delay)`), that never struck, and partitions that met no message. */
+/** Returns the faults that never fired and the partitions that affected no message, each as `fault 2 (delay)`. */
 function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
   const { faults } = (history.header.scenario ?? {}) as { faults?: unknown };
   const found = { never: [] as string[], idle: [] as string[] };
@@ -80,8 +82,8 @@ function findIneffectiveFaults(history: History): { never: string[]; idle: strin
   for (const [index, fault] of faults.entries()) {
     const kind = Object.keys(fault ?? {}).find((key) => !TIMING_KEYS.includes(key)) ?? 'random';
     const isOwn = (row: number) => history.seq[row] === index + 1;
-    const name = `fault ${index + 1} (${kind}${misses.some(isOwn) ? ', of a role that no node had reported' : ''})`;
-    /** What was under way when it began is held without an event of its own: it comes after the end. */
+    const name = `fault ${index + 1} (${kind}${misses.some(isOwn) ? ', aimed at a role that no node had reported' : ''})`;
+    // A message in flight when the partition begins is held without a `hold` event, and is delivered after the end.
     const affectedMessage = (begin: number) => {
       const end = ends.find((row) => row > begin && isOwn(row)) ?? history.length;
       const isHeld = (row: number) => row > end && history.ref[row] < begin;

@@ -1,22 +1,25 @@
 import type { EventSourceName } from '../../src/history/event.js';
 
-/** The answer of one checker about one history. The field names are fixed: users' scripts read them. */
+/** The result of one checker on one history. The field names are stable, because users' scripts read them. */
 export interface Verdict {
   checker: string;
   options: Record<string, unknown>;
   verdict: 'pass' | 'fail' | 'unknown';
-  /** Why unknown: in a word, in a clause, and what would decide it, in another one. */
+  /** If the verdict is unknown: the category of the reason. */
   reason?: UnknownReason;
+  /** If the verdict is unknown: the reason, as a clause. */
   why?: string;
+  /** If the verdict is unknown: how to get a verdict, as a clause. */
   remedy?: string;
   violations: Violation[];
   coverage: Coverage;
+  /** A proof of the verdict that an independent verifier can check. Its format depends on the checker. */
   certificate?: unknown;
 }
 
 export type UnknownReason = (typeof UNKNOWN_REASONS)[number];
 
-/** `broken-checker` is said of checkers that are not ours. */
+/** specs/verdict.schema.json defines each reason. `broken-checker` applies only to custom checkers. */
 export const UNKNOWN_REASONS = [
   'vacuous',
   'incomplete-history',
@@ -28,29 +31,31 @@ export const UNKNOWN_REASONS = [
 ] as const;
 
 export interface Violation {
-  /** Name of the broken rule, without the checker's. */
+  /** Name of the violated rule, without the checker's name. */
   rule: string;
-  /** One sentence that a bank clerk would understand. */
+  /** What was observed, what was expected, and the cause if it is known. */
   summary: string;
-  /** Whose word the proof rests on: the weakest vantage among the events. */
+  /** The least trusted source among the witness events. The violation is only as reliable as that source. */
   vantage: EventSourceName;
-  /** Rows of the history, ascending: the witness. */
+  /** The witness: indices of the events that prove the violation, ascending. */
   events: number[];
-  /** The argument, step by step. */
+  /** The proof, step by step. */
   steps: ViolationStep[];
 }
 
 export interface ViolationStep {
+  /** A statement of what happened. */
   why: string;
+  /** Indices of the events that show it. */
   events: number[];
 }
 
 export interface Coverage {
-  /** What was observed, printed with every pass. */
+  /** What the checker examined, by counter name. Printed with every pass. */
   counts: Record<string, number>;
-  /** Remarks that change no verdict ("no contention"). */
+  /** Warnings, such as "no contention". They do not affect the verdict. */
   warnings: string[];
-  /** Rules that could not be decided on this history. */
+  /** Rules that could not be checked on this history. */
   unjudged: UncheckedRule[];
 }
 
