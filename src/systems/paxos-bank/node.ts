@@ -8,26 +8,29 @@ import type { LogCommand } from '../paxos/accept-log.js';
 import { createTwoPhaseCommit } from '../paxos/two-phase-commit.js';
 import type { PaxosBankReadMode } from './operations.js';
 
-/** A coordinator asks for a vote so often, and aborts. */
+/** The coordinator aborts after this many requests for a vote. */
 const MAX_PREPARE_ATTEMPTS = 10;
 
-/** A question of a client, which may have come by another node of the cluster. */
+/** A client's request. `forwardedBy` is the follower that forwarded it, if any. */
 interface ClientRequest extends Message {
   forwardedBy?: string;
 }
 
-/** A node of the bank: one replica of its cluster's accounts. */
+/** The reference node of paxos-bank: one replica of its cluster's accounts. */
 export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
   const clusters = Object.fromEntries(Object.entries(config.groups).map(([name, { nodes }]) => [name, nodes]));
   const clusterOf = createClusterLookup(config);
   const validator = createRequestValidator(node.id, config);
-  /** Clients to answer, by transaction: more than one question where a client asks again. */
+  /** Requests that are waiting for a transfer's result, by tx. A client that retries has several. */
   const waiting = new Map<string, ClientRequest[]>();
-  /** Questions that were passed on to a leader, by client and number. */
+  /** Requests that this node has forwarded to a leader, as "client msg_id". */
   const forwarded = new Set<string>();
-  /** Payments that others have passed on, likewise. The copy of one that was turned away for good must have no effect. */
+  /**
+   * Transfer requests forwarded to this node, as "client msg_id". A duplicate of a rejected request must have no
+   * effect.
+   */
   const seenTransfers = new Set<string>();
-  /** Reads that wait until an item is held by nobody. */
+  /** Reads that are waiting for an account to be unlocked. */
   let blockedReads: (() => void)[] = [];
 
   const accounts = createClusterAccounts(node, config);
@@ -61,13 +64,13 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     return result;
   }
 
-  /** A question that came by another node is answered by that way, too. */
+  /** Replies to the client, through the forwarding node if there was one. */
   function reply({ forwardedBy, src, body }: ClientRequest, result: Body): void {
     if (forwardedBy === undefined) node.reply({ src, dest: node.id, body }, result);
     else node.send(forwardedBy, { type: 'ANSWER', to: src, answers: body.msg_id, answer: result });
   }
 
-  /** Whoever does not lead passes a question on to whoever does. */
+  /** Wraps a handler so that it runs only on the serving leader. A follower forwards the request instead. */
   function onLeader(serve: (request: ClientRequest) => void): (request: ClientRequest) => void {
     return (request) => {
       const { forwardedBy, src, body } = request;
@@ -75,7 +78,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       else if (forwardedBy === undefined && log.leader !== undefined && log.leader !== node.id) {
         forwarded.add(`${src} ${body.msg_id}`);
         node.send(log.leader, { type: 'FORWARD', from: src, question: body });
-      } else reply(request, errorBody('temporarilyUnavailable', `nobody is known to lead the cluster of ${node.id}`));
+      } else reply(request, errorBody('temporarilyUnavailable', `${node.id} knows of no leader in its cluster`));
     };
   }
 
@@ -88,14 +91,14 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     waiting.set(tx, [...(waiting.get(tx) ?? []), request]);
     if (begin({ tx, from, to, amount, ...clusters })) return;
     waiting.delete(tx);
-    reply(request, errorBody('txnConflict', `another payment holds ${from} or ${to}`));
+    reply(request, errorBody('txnConflict', `another transfer has locked account ${from} or ${to}`));
   });
 
   const readAtLeader = onLeader((request) => {
     const { account, read } = request.body as unknown as { account: string; read: PaxosBankReadMode };
     if (read === 'leader') return replyWithBalance(request, account);
     const readWhenUnlocked = (): void => {
-      // What was prepared may have been committed by the other cluster, and its client told.
+      // The other cluster may already have committed and acknowledged a transfer that is only prepared here.
       if (accounts.held().some((hold) => hold.account === account)) blockedReads.push(readWhenUnlocked);
       else replyWithBalance(request, account);
     };
@@ -104,7 +107,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
 
   function replyWithBalance(request: ClientRequest, account: string): void {
     const result = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };
-    // What a node has told it knows in its next life.
+    // Sync first, so that a read after a restart cannot return an older balance than this one.
     log.whenDurable(() => reply(request, result));
   }
 
@@ -137,7 +140,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     },
     ANSWER({ body }) {
       const { to, answers, answer } = body as Body & { to: string; answers: number; answer: Body };
-      // It may come twice, or have been asked by an earlier life.
+      // Ignore a duplicate, and a reply to a request that an earlier incarnation forwarded.
       if (forwarded.delete(`${to} ${answers}`))
         node.reply({ src: to, dest: node.id, body: { type: '', msg_id: answers } }, answer);
     },

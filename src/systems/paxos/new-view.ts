@@ -2,9 +2,9 @@ import type { AcceptedProposal, PaxosProposal, SlotPhase } from './accept-log.js
 import { isLowerBallot } from './ballot.js';
 
 /**
- * NEW-VIEW: what a new leader proposes again, from the AcceptLogs that a majority has sent with its promises. Of every
- * instance it is the value accepted in the highest ballot, since that alone may have been chosen. Numbers without an
- * entry are filled with no-ops; decisions that nobody has accepted are left to be taken.
+ * Computes the NEW-VIEW proposals of a new leader from the accept logs in a quorum's promises. For each instance, the
+ * leader must re-propose the value accepted in the highest ballot, because only that value can have been chosen. A slot
+ * without an entry gets a no-op. A decision that no acceptor has accepted is left open.
  */
 export function computeNewView(
   executed: number,
@@ -18,11 +18,8 @@ export function computeNewView(
       highest[accepted.phase].set(accepted.number, accepted);
     lastSlot = Math.max(lastSlot, accepted.number);
   }
-  const proposalFor = (number: number, phase: SlotPhase) => ({
-    number,
-    phase,
-    value: highest[phase].get(number)?.value ?? null,
-  });
+  const safeValue = (number: number, phase: SlotPhase) => highest[phase].get(number)?.value ?? null;
+  const proposalFor = (number: number, phase: SlotPhase) => ({ number, phase, value: safeValue(number, phase) });
   const entries = Array.from({ length: lastSlot - executed }, (_, i) => proposalFor(executed + 1 + i, 'entry'));
   return [...entries, ...[...highest.decision.keys()].map((number) => proposalFor(number, 'decision'))];
 }

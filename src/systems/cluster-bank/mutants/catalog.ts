@@ -4,7 +4,7 @@ import { ACCOUNT_LOCK_BUGS } from './locks.js';
 import { PARTICIPANT_BUGS } from './participant.js';
 import { LOG_RECOVERY_BUGS } from './recovery.js';
 
-/** Bugs in what the banks of clusters share. */
+/** Bugs planted in the code that paxos-bank and shard-bank share. */
 export const CLUSTER_BANK_BUGS: Record<string, MutantDefinition> = {
   ...PAXOS_BUGS,
   ...PARTICIPANT_BUGS,

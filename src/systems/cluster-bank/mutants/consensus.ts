@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** How a cluster comes to agree: elections, votes, and what a new leader makes of them. */
+/** Bugs in Paxos: elections, voting and view changes. */
 export const PAXOS_BUGS: Record<string, MutantDefinition> = {
   'elected-by-half': {
-    bug: 'half of the cluster is taken for a majority: a node leads with no promise but its own',
+    bug: 'a candidate rounds the quorum size down, so in a cluster of three it becomes leader with only its own promise',
     diff: `
       src/systems/paxos/election.ts
       - const quorum = Math.floor(io.members.length / 2) + 1;
@@ -11,7 +11,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/leader'],
   },
   'chosen-by-half': {
-    bug: 'a leader takes half of the cluster for a majority, and declares chosen what it alone has voted for',
+    bug: 'a leader rounds the quorum size down, so in a cluster of three it commits with only its own vote',
     diff: `
       src/systems/paxos/leader.ts
       - const quorum = Math.floor(io.members.length / 2) + 1;
@@ -19,15 +19,15 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/unchosen'],
   },
   'new-view-of-no-ops': {
-    bug: 'a new leader fills all numbers with no-ops instead of what was accepted in the highest ballot',
+    bug: 'a new leader proposes a no-op for every slot instead of the value accepted in the highest ballot',
     diff: `
       src/systems/paxos/new-view.ts
-      - const proposalFor = (number: number, phase: SlotPhase) => ({ number, phase, value: highest[phase].get(number)?.value ?? null });
-      + const proposalFor = (number: number, phase: SlotPhase) => ({ number, phase, value: null });`,
+      - const safeValue = (number: number, phase: SlotPhase) => highest[phase].get(number)?.value ?? null;
+      + const safeValue = (number: number, phase: SlotPhase) => null;`,
     kills: ['consensus/agreement', 'consensus/new-view'],
   },
   'acceptances-concealed': {
-    bug: 'an acceptor promises, and does not tell the candidate what it has accepted',
+    bug: 'an acceptor leaves its accepted values out of its promise',
     diff: `
       src/systems/paxos/acceptor.ts
       - const ack = { type: 'ACK', ballot, accepted: log.acceptedAfter(progress) };
@@ -35,7 +35,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/agreement', 'consensus/new-view', 'consensus/promise'],
   },
   'old-leader-obeyed': {
-    bug: 'an acceptor does not look at what it has promised, and votes for a leader that was replaced',
+    bug: 'an acceptor ignores its promise and votes for a deposed leader',
     diff: `
       src/systems/paxos/election.ts
       - if (isLowerBallot(ballot, acceptor.promised)) {
@@ -43,7 +43,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/promise'],
   },
   'promise-forgotten': {
-    bug: 'a node that comes back has forgotten what it had promised',
+    bug: 'a node does not recover its promised ballot after a restart',
     diff: `
       src/systems/paxos/replicated-log.ts
       - if ('promised' in record) promised = maxBallot(promised, record.promised);
@@ -51,7 +51,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/promise'],
   },
   'gaps-passed-over': {
-    bug: 'entries are carried out as they come to be chosen: a number that is still on its way is passed over',
+    bug: 'a node executes entries as soon as they are chosen, skipping earlier slots that are not chosen yet',
     diff: `
       src/systems/paxos/executor.ts
       - const next = executed + 1;
@@ -60,14 +60,14 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/order'],
   },
   'decided-twice': {
-    bug: 'a leader decides anew when a vote comes after it has decided to abort',
+    bug: 'a leader that has proposed to abort proposes a second decision when a late vote arrives',
     diff: `
       src/systems/paxos/leader.ts
       - if (decided.has(number)) return;`,
     kills: ['consensus/value'],
   },
   'majority-of-three': {
-    bug: 'a leader takes two votes for a majority, however many nodes the cluster has',
+    bug: 'a leader treats two votes as a quorum, whatever the size of the cluster',
     diff: `
       src/systems/paxos/leader.ts
       - const quorum = Math.floor(io.members.length / 2) + 1;
@@ -75,7 +75,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/unchosen'],
   },
   'numbers-used-again': {
-    bug: 'a new leader counts on from what it has carried out itself, and uses numbers again that others have filled',
+    bug: 'a new leader assigns slots starting after the last one it executed, so it reuses slots that are already filled',
     diff: `
       src/systems/paxos/replicated-log.ts
       - const leader = createPaxosLeader({ io, ballot, view, nextSlot: viewEnd + 1 });
@@ -83,7 +83,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['consensus/value'],
   },
   'gaps-left-open': {
-    bug: 'a new leader leaves numbers free that nobody has an entry for: what comes after them is never carried out',
+    bug: 'a new leader does not fill empty slots with no-ops, so later entries are never executed',
     diff: `
       src/systems/paxos/new-view.ts
       - return [...entries, ...[...highest.decision.keys()].map((number) => proposalFor(number, 'decision'))];
@@ -96,29 +96,29 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     kills: ['progress/unanswered'],
   },
   'prepared-as-plain': {
-    bug: 'NEW-VIEW forgets that an entry only prepares its payment: it is carried out as one within the cluster',
+    bug: 'a new leader re-proposes a prepare entry without its prepare flag, so it is executed as a local transfer',
     diff: `
       src/systems/paxos/new-view.ts
-      - const proposalFor = (number: number, phase: SlotPhase) => ({ number, phase, value: highest[phase].get(number)?.value ?? null });
-      + const proposalFor = (number: number, phase: SlotPhase) => {
+      - const safeValue = (number: number, phase: SlotPhase) => highest[phase].get(number)?.value ?? null;
+      + const safeValue = (number: number, phase: SlotPhase) => {
       +   const { prepares: _prepares, ...value } = highest[phase].get(number)?.value ?? { tx: '' };
-      +   return { number, phase, value: value.tx === '' ? null : value };
+      +   return value.tx === '' ? null : value;
       + };`,
     kills: ['consensus/agreement', 'consensus/new-view', 'money-conservation/credit'],
   },
   'window-never-moves': {
-    bug: 'a message of proposals goes on counting as being on its way when all is chosen: after four of them nothing is proposed',
+    bug: 'a leader still counts a batch as in flight after it is chosen, so it stops proposing after four batches',
     diff: `
       src/systems/paxos/leader.ts
       - if (--inFlight.batch.remaining === 0) batchesInFlight--;`,
     kills: ['progress/unanswered'],
   },
   'reads-wait-for-a-payment': {
-    bug: 'a new leader confirms no read before it has carried out a payment of its own',
+    bug: 'a new leader does not confirm any read until it has executed a transfer of its own',
     diff: `
       src/systems/paxos/replicated-log.ts
       - confirmLeadership: (action) => leadership?.heartbeat.confirmLeadership(action),
-      + confirm(action) {
+      + confirmLeadership(action) {
       +   if (leadership !== undefined && executor.progress().executed > leadership.viewEnd) leadership.heartbeat.confirmLeadership(action);
       + },`,
     kills: ['progress/unanswered'],

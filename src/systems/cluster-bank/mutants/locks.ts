@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** Items that are held for a payment. */
+/** Bugs in the locking of accounts. */
 export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {
   'held-by-two': {
-    bug: 'nobody looks whether an item is held already: two payments prepare on the same balance',
+    bug: 'a node does not check whether an account is locked, so two transfers prepare against the same balance',
     diff: `
       src/systems/paxos/replicated-log.ts
       - areUnlocked: (keys) => keys.every((key) => locks.owner(key) === undefined),
@@ -18,7 +18,7 @@ export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/exclusive', 'money-conservation/overdraft', 'protocol/malformed'],
   },
   'release-of-nothing': {
-    bug: 'whoever aborts a payment frees its item, also where it was another payment that held it',
+    bug: 'an abort releases the account even if another transfer holds the lock',
     diff: `
       src/systems/cluster-bank/accounts.ts
       - if (held.delete(tx)) node.record('release', { tx, account: localChangeOf(command as TransferCommand).account });
@@ -27,11 +27,11 @@ export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/owner'],
   },
   'held-by-client': {
-    bug: 'an item is held for a client, not for a payment: the next payment of the same client passes by the lock',
+    bug: "a lock belongs to a client instead of a transfer, so the same client's next transfer bypasses it",
     diff: `
       src/systems/paxos/replicated-log.ts
       - areUnlocked(keys: readonly string[]): boolean;
-      + areFree(keys: readonly string[], tx: string): boolean;
+      + areUnlocked(keys: readonly string[], tx: string): boolean;
 
       - areUnlocked: (keys) => keys.every((key) => locks.owner(key) === undefined),
       + areUnlocked: (keys, tx) => keys.every((key) => (locks.owner(key) ?? tx).split('-')[0] === tx.split('-')[0]),
@@ -49,7 +49,7 @@ export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/exclusive'],
   },
   'written-over': {
-    bug: 'a payment between clusters writes the balance that it had seen when it prepared, over what others have made of it since',
+    bug: 'a cross-cluster transfer commits the balance that it computed when it prepared, overwriting later updates',
     diff: `
       src/systems/paxos/replicated-log.ts
       - areUnlocked: (keys) => keys.every((key) => locks.owner(key) === undefined),
@@ -74,18 +74,18 @@ export const ACCOUNT_LOCK_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'aborted-lock-kept': {
-    bug: 'an abort returns before it frees the item: nobody can use that any more',
+    bug: 'an abort does not release the account, so it stays locked forever',
     diff: `
       src/systems/cluster-bank/accounts.ts
       - if (held.delete(tx)) node.record('release', { tx, account: localChangeOf(command as TransferCommand).account });`,
     kills: ['lock-safety/left'],
   },
   'freed-twice-fatal': {
-    bug: 'a node that frees an item which nobody holds goes down',
+    bug: 'a node crashes when it releases a lock that is not held',
     diff: `
       src/systems/paxos/locks.ts
       - for (const key of held.get(tx) ?? []) owners.delete(key);
-      + if (!held.has(tx)) throw new Error('unlock of an unlocked item');
+      + if (!held.has(tx)) throw new Error('cannot release a lock that is not held');
       + for (const key of held.get(tx)!) owners.delete(key);`,
     kills: ['progress/silent', 'protocol/died'],
   },

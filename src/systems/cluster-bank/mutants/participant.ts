@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** A cluster's own share of a payment between clusters. */
+/** Bugs in how a cluster handles its own side of a transfer. */
 export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
   'abort-on-leader-only': {
-    bug: 'an aborted payment is undone by the leader alone, and its backups hold the item for ever',
+    bug: 'only the leader applies an abort, so the followers keep the account locked forever',
     diff: `
       src/systems/paxos/participant.ts
       - const result = state === 'commit' ? store.commit(prepared, share) : store.abort(prepared);
@@ -11,7 +11,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/left'],
   },
   'commit-on-leader-only': {
-    bug: 'a payment between clusters is carried out by the leaders alone, and never by their backups',
+    bug: 'only the leaders apply a committed cross-cluster transfer; the followers never do',
     diff: `
       src/systems/paxos/participant.ts
       - const result = state === 'commit' ? store.commit(prepared, share) : store.abort(prepared);
@@ -19,7 +19,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'lock-safety/left', 'replica-agreement/final-balances'],
   },
   'twice-on-backups': {
-    bug: 'a backup carries out its share of a payment between clusters twice when that is committed',
+    bug: 'a follower applies its side of a committed cross-cluster transfer twice',
     diff: `
       src/systems/paxos/participant.ts
       - const result = state === 'commit' ? store.commit(prepared, share) : store.abort(prepared);
@@ -34,7 +34,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'decision-under-a-new-number': {
-    bug: 'the decision gets a number of its own, and nobody finds it where the payment was prepared',
+    bug: "a leader proposes the decision in a new slot instead of the prepare entry's slot, so it is never executed",
     diff: `
       src/systems/paxos/leader.ts
       - enqueue(number, 'decision', value);
@@ -42,7 +42,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     kills: ['progress/unanswered', 'progress/unsettled'],
   },
   'credited-when-asked': {
-    bug: "the receiver's cluster credits as soon as it is asked to prepare, whatever becomes of the debit",
+    bug: "the receiver's cluster applies the credit when it prepares, whether or not the transfer commits",
     diff: `
       src/systems/paxos/participant.ts
       - const share = store.prepare(command);
@@ -55,7 +55,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/phases'],
   },
   'refused-by-old-balance': {
-    bug: 'a new leader answers before it has carried out what was agreed before it, and refuses payments that are covered',
+    bug: 'a new leader serves before it has executed earlier entries, so it refuses transfers that have sufficient funds',
     diff: `
       src/systems/paxos/replicated-log.ts
       - if (leadership === undefined || leadership.isServing || executed < leadership.viewEnd) return;
@@ -67,7 +67,7 @@ export const PARTICIPANT_BUGS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/refusal', 'serializability/G-single-realtime'],
   },
   'exact-balance-refused': {
-    bug: 'a payment of all that an item holds is refused: more is compared where as much would do',
+    bug: 'the funds check uses > instead of >=, so a transfer of the entire balance is refused',
     diff: `
       src/systems/cluster-bank/accounts.ts
       - return !own.has(from) || read(from).balance >= amount;

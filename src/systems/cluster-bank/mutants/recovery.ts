@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What a node remembers: its disk, its checkpoints, and how it catches up. */
+/** Bugs in durability, crash recovery, checkpoints and catch-up. */
 export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {
   'vote-before-sync': {
-    bug: 'votes and promises leave while the sync that makes them safe is on its way',
+    bug: 'a node sends votes and promises before the sync that makes them durable has completed',
     diff: `
       src/systems/paxos/write-ahead-log.ts
       - waiting.push(action);
@@ -11,22 +11,22 @@ export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {
     kills: ['durability/unsafe'],
   },
   'sync-asked-again': {
-    bug: 'when a sync has failed it is asked for again, and nothing is written anew: the second one succeeds, and has forgotten the first',
+    bug: 'a node retries a failed sync without rewriting the log, so the retry succeeds although the data is lost',
     diff: `
       src/systems/paxos/write-ahead-log.ts
       - disk.replace(encodeRecords(compactedRecords()));`,
     kills: ['durability/unsafe'],
   },
   'last-record-dropped': {
-    bug: 'whoever reads its log takes the last record for torn, and cuts it off',
+    bug: 'recovery treats the last log record as torn and truncates it, even if it is intact',
     diff: `
       src/systems/paxos/write-ahead-log.ts
-      - if (end === offset + HEADER_SIZE || end > bytes.length || crc32(bytes.subarray(offset + HEADER_SIZE, end)) !== bytes.readUInt32LE(offset + 4))
-      + if (end === offset + HEADER_SIZE || end >= bytes.length || crc32(bytes.subarray(offset + HEADER_SIZE, end)) !== bytes.readUInt32LE(offset + 4))`,
+      - end > bytes.length ||
+      + end >= bytes.length ||`,
     kills: ['durability/lost'],
   },
   'checkpoint-on-top': {
-    bug: 'whoever comes back carries out its log and then adds the checkpoint, which has the same payments in it',
+    bug: 'recovery replays the log and then applies the checkpoint on top, although it contains the same transfers',
     diff: `
       src/systems/paxos/replicated-log.ts
       - let promised = NO_BALLOT;
@@ -56,15 +56,15 @@ export const LOG_RECOVERY_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'never-caught-up': {
-    bug: 'a node that comes back is not told what it has missed',
+    bug: 'a leader never sends a restarted follower the entries that it missed',
     diff: `
       src/systems/paxos/replicated-log.ts
       - onFollowerLag: catchUp.sendMissing,
-      + lags() {},`,
+      + onFollowerLag() {},`,
     kills: ['exactly-once/everywhere', 'replica-agreement/final-balances'],
   },
   'checkpoint-without-balances': {
-    bug: 'a node that is far behind takes over how far the others are, but not their balances',
+    bug: "a node that installs a checkpoint adopts the checkpoint's log position but keeps its own balances",
     diff: `
       src/systems/paxos/replicated-log.ts
       - executor.load(checkpoint);

@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What clients are told, and what is made of their questions. */
+/** Bugs in how a node handles client requests and replies to them. */
 export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
   'answered-before-agreed': {
-    bug: 'a payment is told as done while the cluster has not agreed on it: if its leader falls, it is gone',
+    bug: 'a leader acknowledges a transfer before it is chosen, so the transfer is lost if the leader crashes',
     diff: `
       src/systems/paxos-bank/node.ts
       - if (begin({ tx, from, to, amount, ...clusters })) return;
@@ -17,19 +17,19 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/lost', 'money-conservation/balance'],
   },
   'failed-and-kept': {
-    bug: 'a payment that finds no majority is told as failed, and stays in the log: the next leader carries it out',
+    bug: 'a leader without a quorum reports a transfer as failed but keeps it in the log, where it is applied later',
     diff: `
       src/systems/paxos-bank/node.ts
       - if (begin({ tx, from, to, amount, ...clusters })) return;
-      + node.dependencies(100, () => {
-      +   for (const hold of waiting.get(tx) ?? []) reply(hold, errorBody('abort', 'there is no majority'));
+      + node.after(100, () => {
+      +   for (const pending of waiting.get(tx) ?? []) reply(pending, errorBody('abort', 'there is no majority'));
       +   waiting.delete(tx);
       + });
       + if (begin({ tx, from, to, amount, ...clusters })) return;`,
     kills: ['exactly-once/ghost', 'serializability/thin-air'],
   },
   'too-late-by-own-clock': {
-    bug: 'each node looks at its own clock whether an agreed payment has come too late to be carried out',
+    bug: 'each node uses its own clock to decide whether a chosen transfer has expired',
     diff: `
       src/systems/paxos-bank/node.ts
       - execute: (command) => replyToWaiting(command, accounts.execute(command)),
@@ -43,7 +43,7 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
     kills: ['exactly-once/everywhere', 'replica-agreement/final-balances'],
   },
   'held-money-read': {
-    bug: 'a read tells an item as a prepared payment would leave it, which may still be aborted',
+    bug: 'a read includes the change of a prepared transfer that may still abort',
     diff: `
       src/systems/paxos-bank/node.ts
       - const result = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };
@@ -53,18 +53,18 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
     kills: ['money-conservation/balance'],
   },
   'conflict-and-kept': {
-    bug: 'a payment that finds its item held is told so, for good, and is begun all the same when the item is free',
+    bug: 'a leader rejects a transfer because of a lock conflict, but starts it anyway once the lock is released',
     diff: `
       src/systems/paxos-bank/node.ts
       - waiting.delete(tx);
-      - reply(request, errorBody('txnConflict', \`another payment holds \${from} or \${to}\`));
+      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${from} or \${to}\`));
       + waiting.delete(tx);
-      + blockedReads.push(() => node.dependencies(0, () => log.isServing && !outcome(tx) && begin({ tx, from, to, amount, ...clusters })));
-      + reply(request, errorBody('txnConflict', 'another payment holds an item'));`,
+      + blockedReads.push(() => node.after(0, () => log.isServing && !outcome(tx) && begin({ tx, from, to, amount, ...clusters })));
+      + reply(request, errorBody('txnConflict', 'another transfer has locked an account'));`,
     kills: ['exactly-once/ghost'],
   },
   'read-unconfirmed': {
-    bug: 'a leader answers reads without asking whether it still leads: one that was replaced tells an old balance',
+    bug: 'a leader serves linearizable reads without confirming its leadership, so a deposed leader returns a stale balance',
     diff: `
       src/systems/paxos-bank/node.ts
       - log.confirmLeadership(readWhenUnlocked);

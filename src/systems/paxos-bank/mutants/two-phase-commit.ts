@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** Payments between clusters: what these say to each other, and what they make of it. */
+/** Bugs in two-phase commit between clusters. */
 export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
   'vote-before-prepared': {
-    bug: 'the participant votes as soon as it is asked, and prepares afterwards',
+    bug: 'the participant votes to commit before it has prepared',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - else if (!begin(command)) refuse(command);
@@ -12,7 +12,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/phases', 'protocol/malformed', 'serializability/thin-air'],
   },
   'other-amount-prepared': {
-    bug: 'the coordinator asks the other cluster to prepare another amount than its client pays',
+    bug: 'the coordinator asks the participant to prepare a different amount than the client requested',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - sendToLeader('2PC-PREPARE', command as CrossClusterCommand);
@@ -20,7 +20,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/terms', 'exactly-once/uninvited', 'money-conservation/changed-amount'],
   },
   'abort-told-as-commit': {
-    bug: 'the coordinator has the other cluster commit whatever it has decided',
+    bug: 'the coordinator sends 2PC-COMMIT even when it has decided to abort',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - const type = decision === 'commit' ? '2PC-COMMIT' : '2PC-ABORT';
@@ -34,7 +34,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'aborted-by-participant': {
-    bug: 'a participant that has voted to commit waits a while, and aborts by itself',
+    bug: 'a participant that has voted to commit aborts on its own after a timeout',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - if (!isCoordinator(command)) sendToCluster('2PC-PREPARED', command, outcome(command.tx)!.share);
@@ -42,7 +42,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/unilateral'],
   },
   'given-up-past-the-log': {
-    bug: 'a coordinator that has waited too long gives up its share without deciding, and commits when the vote comes',
+    bug: 'a coordinator that times out releases its account without logging a decision, and commits when the vote arrives',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - else if (ticks > maxPrepareAttempts) decide(command, { decision: 'abort' });
@@ -50,7 +50,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/reversal', 'exactly-once/ghost'],
   },
   'decision-told-once': {
-    bug: 'the coordinator tells its decision once, and a participant that hears nothing does not ask',
+    bug: 'the coordinator sends its decision only once, and a participant that misses it never asks for it',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - if (pending.shouldResend) sendToCluster(pending.type, pending.command);
@@ -66,17 +66,18 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'speaker-never-changes': {
-    bug: 'whoever speaks to another cluster speaks to its first node, also when that leads no more',
+    bug: 'a cluster always sends to the first node of the other cluster, even after that node has lost its leadership',
     diff: `
       src/systems/paxos/two-phase-commit.ts
-      - for (const member of clusters[otherClusterOf(command)]!) node.send(member, { type, command: withoutLogFields(command), share });
+      - for (const member of clusters[otherClusterOf(command)]!)
+      - node.send(member, { type, command: withoutLogFields(command), share });
       + sendToLeader(type, command, share);
 
       - leaderHints.set(clusterOf(src), src);`,
     kills: ['money-conservation/balance', 'progress/unsettled'],
   },
   'refused-past-the-log': {
-    bug: 'a participant says that it aborts and does not write it into its log: asked again, it votes to commit',
+    bug: 'a participant votes to abort without logging that vote, so it can vote to commit when it is asked again',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - else if (!begin(command)) refuse(command);
@@ -84,7 +85,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/decision'],
   },
   'unknown-acknowledged': {
-    bug: 'a participant keeps what it has prepared out of its log, and acknowledges the commit of what it does not know',
+    bug: 'a participant votes without logging a prepare entry, and acknowledges the commit of a transfer that it does not know',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - else if (!begin(command)) refuse(command);
@@ -101,7 +102,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     ],
   },
   'refusal-kept-back': {
-    bug: 'a participant that finds its item held says nothing, and the coordinator waits for its vote for ever',
+    bug: 'a participant whose account is locked does not reply, and the coordinator waits for its vote forever',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - else if (!begin(command)) refuse(command);
@@ -111,7 +112,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['progress/unsettled'],
   },
   'aborted-prepared-again': {
-    bug: 'a late request to prepare is followed although the payment has been aborted: it holds its item anew',
+    bug: 'a participant handles a late prepare request for an aborted transfer and locks the account again',
     diff: `
       src/systems/paxos/two-phase-commit.ts
       - if (state === 'abort') sendToLeader('2PC-ABORT', command);
@@ -123,7 +124,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/two-phase'],
   },
   'old-lock-stolen': {
-    bug: 'a lock that is held for long is taken for forgotten, although its payment is still in doubt',
+    bug: 'a leader releases a lock after a timeout, although its transfer is still in doubt',
     diff: `
       src/systems/paxos/replicated-log.ts
       - areUnlocked: (keys) => keys.every((key) => locks.owner(key) === undefined),
@@ -139,7 +140,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['lock-safety/exclusive'],
   },
   'refusal-keeps-lock': {
-    bug: 'a payment that is refused returns before it frees its items, and the next one waits for them for ever',
+    bug: 'a refused transfer does not release its locks, so the next transfer waits for them forever',
     diff: `
       src/systems/paxos/executor.ts
       - } else locks.release(command.tx);
@@ -148,7 +149,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
       src/systems/paxos-bank/node.ts
       - if (begin({ tx, from, to, amount, ...clusters })) return;
       - waiting.delete(tx);
-      - reply(request, errorBody('txnConflict', \`another payment holds \${from} or \${to}\`));
+      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${from} or \${to}\`));
       + begin({ tx, from, to, amount, ...clusters });`,
     kills: ['progress/unanswered'],
   },

@@ -1,10 +1,10 @@
 import { CLUSTER_BANK_BUGS } from '../../cluster-bank/mutants/catalog.js';
 import type { MutantDefinition } from '../../mutant.js';
 
-/** The next contact server that leads makes these good, always or now and then. */
+/** Bugs that shard-bank masks, always or sometimes, because the next contact server to lead repairs the damage. */
 const UNDETECTABLE = ['decided-twice', 'gaps-left-open', 'refused-by-old-balance', 'numbers-used-again'];
 
-/** Where clients coordinate, some bugs break other rules than where clusters do. */
+/** Bugs that violate different rules here than in paxos-bank, because the client is the coordinator. */
 const KILLS_OVERRIDES: Record<string, readonly string[]> = {
   'prepared-as-plain': [
     'atomic-commit/phases',
@@ -23,7 +23,7 @@ const KILLS_OVERRIDES: Record<string, readonly string[]> = {
   ],
 };
 
-/** The bugs in what the banks of clusters share, as they show in this one. */
+/** The shared bugs that are detectable in shard-bank, with the rules that they violate here. */
 export const SHARD_BANK_INHERITED_BUGS: Record<string, MutantDefinition> = Object.fromEntries(
   Object.entries(CLUSTER_BANK_BUGS)
     .filter(([name]) => !UNDETECTABLE.includes(name))

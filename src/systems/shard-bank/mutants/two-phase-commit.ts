@@ -1,9 +1,9 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What clusters make of a client that coordinates, and of one that has fallen. */
+/** Bugs in two-phase commit with a client as coordinator, including the handling of a crashed client. */
 export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
   'doubt-taken-for-abort': {
-    bug: 'a cluster that is in doubt itself tells the other one that the payment is aborted',
+    bug: 'a cluster that is in doubt itself replies to the other cluster that the transfer is aborted',
     diff: `
       src/systems/shard-bank/node.ts
       - else if (state === undefined && !log.isInProgress(transfer.tx)) refuse(transfer);
@@ -11,7 +11,7 @@ export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/decision'],
   },
   'given-up-in-doubt': {
-    bug: 'a cluster that has voted and hears nothing gives up its share by itself',
+    bug: 'a cluster that has voted to commit aborts on its own when no decision arrives',
     diff: `
       src/systems/shard-bank/node.ts
       - node.send(other, { type: '2PC-ASK', ...transferFieldsOf(transfer) });
@@ -19,7 +19,7 @@ export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/unilateral'],
   },
   'vote-before-agreed': {
-    bug: 'a contact server votes for its cluster before that has agreed to prepare',
+    bug: 'a contact server votes to commit before its cluster has chosen the prepare entry',
     diff: `
       src/systems/shard-bank/node.ts
       - else if (begin(transfer, isCrossCluster) === 'held') refuse(transfer);
@@ -34,7 +34,7 @@ export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/phases'],
   },
   'acknowledged-before-agreed': {
-    bug: 'a contact server acknowledges a commit as soon as it is told, before its cluster has agreed on it',
+    bug: 'a contact server acknowledges a commit before its cluster has chosen the decision',
     diff: `
       src/systems/shard-bank/node.ts
       - if (type === '2PC-COMMIT') enforceDecision(transfer, 'commit');
@@ -43,17 +43,17 @@ export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['atomic-commit/phases'],
   },
   'commit-unknown-to-old-leader': {
-    bug: 'a leader that was replaced, and does not know it, turns a commit away because it has not prepared the payment itself',
+    bug: 'a contact server that does not know it was deposed rejects a commit because it has no record of the transfer',
     diff: `
       src/systems/shard-bank/node.ts
       - if (known !== undefined && tryReply(request, known)) return;
       + if (known !== undefined && tryReply(request, known)) return;
       + if (known === undefined && type === '2PC-COMMIT')
-      +   return node.reply(request, errorBody('preconditionFailed', 'the payment is not prepared'));`,
+      +   return node.reply(request, errorBody('preconditionFailed', 'the transfer is not prepared'));`,
     kills: ['lock-safety/left'],
   },
   'held-item-read': {
-    bug: 'a read tells what an item held before a payment that is in doubt here, and done in the other cluster',
+    bug: 'a read returns the old balance of an account locked by an in-doubt transfer that the other cluster has committed',
     diff: `
       src/systems/shard-bank/node.ts
       - if (!accounts.held().some((hold) => hold.account === account)) return replyWithBalance();
@@ -61,7 +61,7 @@ export const SHARD_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
     kills: ['serializability/G-single-realtime'],
   },
   'copy-told-as-latest': {
-    bug: 'a contact server tells its own copy of an item, which may be old, as the latest',
+    bug: 'a contact server serves a read of the latest balance from its own replica, which may be stale',
     diff: `
       src/systems/shard-bank/node.ts
       - if (read === 'copy') return replyWithBalance();
