@@ -15,7 +15,7 @@ test.each<[string, Partial<typeof NONE>]>([
   ['faults: [{at: 1ms, loss: 0}, {at: 1ms, loss: 0.5}]', { loss: true }],
   ['faults: [{at: 1ms, delay: 5ms}]', {}],
   ['network: {loss: 1}\nfaults: [{at: 1ms, delay: 5ms, overtake: true}]', { loss: true, reordering: true }],
-])('what breaks by %p', (text, broken) => {
+])('derives the conditions of %p', (text, broken) => {
   const scenario = parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${text}\n`, 'a.yaml', TEST_REGISTRIES);
   expect(conditionsOf(scenario)).toEqual({ ...NONE, ...broken });
 });

@@ -2,7 +2,7 @@ import { FAULTS } from '../faults/registry.js';
 import type { Conditions } from '../history/header.js';
 import type { Scenario } from './scenario.js';
 
-/** What a scenario's network and faults may do to messages and nodes, in the words of a spec's `tolerates`. */
+/** Returns which of the conditions in a spec's `tolerates` the scenario's network and faults can cause. */
 export function conditionsOf({ network, faults }: Pick<Scenario, 'network' | 'faults'>): Conditions {
   const conditions: Conditions = {
     loss: network.loss > 0,

@@ -2,34 +2,34 @@ import type { ScenarioProblem } from './scenario-error.js';
 import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
 
-/** A scenario on its way from text to `Scenario`: its values, where they stand, and what was found wrong so far. */
+/** A scenario file during validation: its values, their source positions, and the errors found so far. */
 export interface ScenarioDocument {
   file: string;
   /** The document as plain values. */
   value: Record<string, unknown>;
   fractionAt: FractionAt;
-  /** Notes a mistake at an offset of the text. */
+  /** Records an error at a text offset. */
   reportAt(offset: number, fieldError: Omit<FieldError, 'path'>): void;
-  /** Notes a mistake at a value, or at its key. */
+  /** Records an error at a value or at its key. */
   report(fieldError: FieldError): void;
-  /** Puts what was meant in the place of what was written. */
+  /** Replaces a value with its corrected form. */
   replace(path: FieldPath, value: unknown): void;
-  /** Whether nothing was found wrong at or below a path, so that its values can be used. */
+  /** True if no error was recorded at or below `path`, so its values are safe to use. */
   isValid(path: FieldPath): boolean;
   /** `line:column` of a value. */
   where(path: FieldPath): string;
-  /** What was found wrong, in the order of the file: the first mistake of each place, and of these the first `most`. */
+  /** Returns at most `max` errors in file order, one per position, followed by a count of the omitted ones. */
   problems(max: number): ScenarioProblem[];
 }
 
-/** `tree` is undefined while there is nothing but text. */
+/** Creates an empty document. Call `setTree` once the text has been parsed as YAML. */
 export function createScenarioDocument(
   file: string,
   text: string,
 ): ScenarioDocument & { setTree(tree: YamlNode): void } {
   const lineStarts = findLineStarts(text);
-  const found: { offset: number; mistake: Omit<FieldError, 'path'> }[] = [];
-  /** Every path at or below which something was found wrong. */
+  const found: { offset: number; fieldError: Omit<FieldError, 'path'> }[] = [];
+  /** Every path with an error at or below it. */
   const invalidPaths = new Set<string>();
   let root: YamlNode | undefined;
   let last = { start: 0, offset: 0, column: 1 };
@@ -46,9 +46,9 @@ export function createScenarioDocument(
       const node = root && nodeAt(root, path);
       return node?.kind === 'scalar' && node.fraction === true ? node.text : undefined;
     },
-    reportAt: (offset, fieldError) => found.push({ offset, mistake: fieldError }),
+    reportAt: (offset, fieldError) => found.push({ offset, fieldError }),
     report({ path, ...fieldError }) {
-      found.push({ offset: offsetOf(root!, path, fieldError.key), mistake: fieldError });
+      found.push({ offset: offsetOf(root!, path, fieldError.key), fieldError });
       for (let length = 0; length <= path.length; length++) invalidPaths.add(pointer(path.slice(0, length)));
     },
     replace(path, value) {
@@ -67,11 +67,11 @@ export function createScenarioDocument(
         .filter(({ offset }) => !places.has(offset) && places.add(offset));
       const reported = first
         .slice(0, max)
-        .map(({ offset, mistake: { key: _key, correction: _meant, ...fieldError } }) => {
+        .map(({ offset, fieldError: { key: _key, correction: _correction, ...fieldError } }) => {
           const place = placeOf(offset);
           return { file, ...place, source: sourceOf(place.line), ...fieldError };
         });
-      const message = `and ${first.length - max} more of the kind`;
+      const message = `and ${first.length - max} more errors`;
       return first.length > max ? [...reported, { file, line: 0, column: 0, message }] : reported;
     },
   };
@@ -91,7 +91,7 @@ export function createScenarioDocument(
     return text.slice(lineStarts[line - 1]!, lineStarts[line] ?? text.length).replace(/[\r\n]+$/, '');
   }
 
-  /** Counts characters, not code units. Goes on from the last place in the line, since a line may be a whole file. */
+  /** Counts code points. Resumes from the previous call's position, because one line can be the whole file. */
   function columnOf(start: number, offset: number): number {
     const known = last.start === start && last.offset <= offset ? last : { start, offset: start, column: 1 };
     last = { start, offset, column: known.column + [...text.slice(known.offset, offset)].length };
@@ -105,7 +105,7 @@ function findLineStarts(text: string): number[] {
   return [0, ...Array.from(text.matchAll(/\r\n|\n|\r/g), (end) => end.index + end[0].length)];
 }
 
-/** Depth is limited by the reader, so recursion is too. Aliased nodes become one shared value. */
+/** Aliased nodes become one shared value. The recursion is bounded by the YAML reader's depth limit. */
 function toPlainValue(node: YamlNode, known = new Map<YamlNode, unknown>()): unknown {
   if (node.kind === 'scalar') return node.value;
   const before = known.get(node);
@@ -128,7 +128,7 @@ function nodeAt(root: YamlNode, path: FieldPath): YamlNode | undefined {
   return node;
 }
 
-/** Offset of a value or its key; of what is not there, that of the innermost thing around it which is. */
+/** Returns the offset of a value or its key. For a missing value, returns that of its closest existing ancestor. */
 function offsetOf(root: YamlNode, path: FieldPath, key = false): number {
   for (let length = path.length; length > 0; length--) {
     const node = nodeAt(root, path.slice(0, length));
@@ -144,7 +144,7 @@ function keyOffset(map: YamlMap, key: string): number {
   return map.entries.get(key)!.key;
 }
 
-/** Notes the paths that lead to anything at these offsets. Answers whether there is such a thing. */
+/** Adds to `invalidPaths` every path that leads to one of `offsets`. Returns true if `node` contains one. */
 function markInvalidPaths(
   node: YamlNode,
   offsets: ReadonlySet<number>,

@@ -16,12 +16,12 @@ function file(content: string | Uint8Array): string {
   return path;
 }
 
-test('a file is read', () => {
+test('loads a scenario file', () => {
   const path = file(TEXT);
   expect(loadScenario(path, TEST_REGISTRIES)).toMatchObject({ name: 'x', file: path });
 });
 
-test('a byte order mark and line ends of Windows do no harm', () => {
+test('accepts a byte order mark and Windows line endings', () => {
   expect(loadScenario(file(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`), TEST_REGISTRIES)).toMatchObject({ name: 'x' });
   expect(() => loadScenario(file(`\ufeff${TEXT}sede: 1\r\n`.replaceAll('\n', '\r\n')), TEST_REGISTRIES)).toThrow(
     /a\.yaml:4:1: unknown key "sede"\n {2}4 \| sede: 1\n {4}\| \^\n/,
@@ -29,13 +29,13 @@ test('a byte order mark and line ends of Windows do no harm', () => {
 });
 
 test.each<[string, () => string, string]>([
-  ['a file that is not there', () => join(folder, 'none.yaml'), 'cannot be read: there is no such file'],
+  ['a missing file', () => join(folder, 'none.yaml'), 'cannot be read: no such file'],
   ['a folder', () => folder, 'cannot be read: it is a folder'],
-  ['a path that cannot be one', () => 'a\0b', 'cannot be read: ERR_INVALID_ARG_VALUE'],
+  ['an invalid path', () => 'a\0b', 'cannot be read: ERR_INVALID_ARG_VALUE'],
 
-  ['a file beyond the limit', () => file(new Uint8Array(1024 * 1024 + 1).fill(0x23)), 'is larger than 1 MiB'],
-  ['a device without end', () => '/dev/zero', 'is larger than 1 MiB'],
-])('%s', (_name, make, message) => {
+  ['a file over the size limit', () => file(new Uint8Array(1024 * 1024 + 1).fill(0x23)), 'is larger than 1 MiB'],
+  ['an endless device', () => '/dev/zero', 'is larger than 1 MiB'],
+])('rejects %s', (_name, make, message) => {
   const path = make();
   const problems = [{ file: path, line: 0, column: 0, message, expected: expect.any(String) }];
   expect(() => loadScenario(path, TEST_REGISTRIES)).toThrow(
@@ -43,12 +43,12 @@ test.each<[string, () => string, string]>([
   );
 });
 
-test('a file at the limit is read', () => {
+test('loads a file exactly at the size limit', () => {
   const path = file(`${TEXT}#${'x'.repeat(1024 * 1024 - TEXT.length - 1)}`);
   expect(loadScenario(path, TEST_REGISTRIES)).toMatchObject({ name: 'x' });
 });
 
-test('a large file full of mistakes is answered soon, with the first of them', () => {
+test('reports only the first 20 errors of a large file', () => {
   const path = file(`${TEXT.replace('workload: {}\n', 'steps:\n')}${'- {clent: c1, at: n1}\n'.repeat(6_000)}`);
   let problems: readonly { message: string }[] = [];
   try {
@@ -58,6 +58,6 @@ test('a large file full of mistakes is answered soon, with the first of them', (
   }
   expect(problems.map(({ message }) => message)).toEqual([
     ...Array.from({ length: 20 }, () => 'unknown key "clent"'),
-    expect.stringMatching(/^and \d+ more of the kind$/),
+    expect.stringMatching(/^and \d+ more errors$/),
   ]);
 });

@@ -6,10 +6,10 @@ import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
 
 const MAX_BYTES = 1024 * 1024;
-/** How a history begins. */
+/** The first bytes of a history file, which users sometimes pass in place of a scenario. */
 const HISTORY_PREFIX = '{"touchstone":"history"';
 
-/** Reads a scenario file of at most 1 MiB. Throws ScenarioError with every mistake found in it. */
+/** Reads a scenario file of at most 1 MiB. Throws a ScenarioError that lists every error in it. */
 export function loadScenario(path: string, registries: ScenarioRegistries): Scenario {
   return parseScenario(readText(path), path, registries);
 }
@@ -25,8 +25,8 @@ function readText(path: string): string {
     return reject(`cannot be read: ${describeReadError(error)}`, 'the path of a scenario file');
   }
   if (Buffer.from(bytes.subarray(0, HISTORY_PREFIX.length)).toString() === HISTORY_PREFIX)
-    return reject('is the history of a run', 'a scenario; "check" judges a history, and "replay" does its run again');
-  if (bytes.length > MAX_BYTES) return reject('is larger than 1 MiB', 'a scenario, which is a few lines of YAML');
+    return reject('is a history, not a scenario', 'a scenario file; use "check" or "replay" for a history');
+  if (bytes.length > MAX_BYTES) return reject('is larger than 1 MiB', 'a scenario file of at most 1 MiB');
   try {
     return decodePlainText(bytes);
   } catch (error) {
@@ -36,7 +36,7 @@ function readText(path: string): string {
   }
 }
 
-/** Never asks how large the file is: pipes and devices do not know. */
+/** Reads up to `limit` bytes without relying on the file size, which pipes and devices do not report. */
 function readAtMost(path: string, limit: number): Uint8Array {
   const file = openSync(path, 'r');
   try {
@@ -52,8 +52,8 @@ function readAtMost(path: string, limit: number): Uint8Array {
 
 function describeReadError(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'ENOENT') return 'there is no such file';
+  if (code === 'ENOENT') return 'no such file';
   if (code === 'EISDIR') return 'it is a folder';
-  if (code === 'EACCES' || code === 'EPERM') return 'it may not be read by you';
+  if (code === 'EACCES' || code === 'EPERM') return 'permission denied';
   return code ?? 'it could not be opened';
 }

@@ -1,15 +1,12 @@
 import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
 
-/** The scenario with another seed. */
+/** Returns a copy of the scenario with a different seed. */
 export function withSeed(scenario: Scenario, seed: number): Scenario {
   return { ...scenario, seed, source: { ...documentOf(scenario), seed } };
 }
 
-/**
- * The scenario with this program as every node, whatever ran there. Throws ScenarioError where it is for the simulator
- * only, which runs no programs but ours.
- */
+/** Returns a copy of the scenario in which every node runs `command`. Throws ScenarioError if it has `host: sim`. */
 export function withNodeCommand(scenario: Scenario, command: readonly string[]): Scenario {
   refuseSimulated(scenario);
   const run = { command: [...command] };
@@ -21,7 +18,7 @@ export function withNodeCommand(scenario: Scenario, command: readonly string[]):
   };
 }
 
-/** The scenario with this program as every client. Throws as `withNodeCommand` does. */
+/** Returns a copy of the scenario in which every client runs `command`. Throws ScenarioError if it has `host: sim`. */
 export function withClientCommand(scenario: Scenario, command: readonly string[]): Scenario {
   refuseSimulated(scenario);
   return { ...scenario, client: { command: [...command] } };
@@ -29,7 +26,7 @@ export function withClientCommand(scenario: Scenario, command: readonly string[]
 
 function refuseSimulated({ host, file }: Scenario): void {
   if (host !== 'sim') return;
-  const message = 'says "host: sim", and a program of yours cannot run in the simulator';
+  const message = 'has "host: sim", but external programs cannot run in the simulator';
   throw new ScenarioError([{ file, line: 0, column: 0, message, expected: 'a scenario with host: any or host: nats' }]);
 }
 

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
+import { UPDATE_GOLDEN } from '../../test/support/golden.js';
 import { TEST_REGISTRIES } from '../../test/support/scenario/registries.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { parseScenario } from './parse.js';
@@ -50,7 +51,7 @@ finally:
     - {balances: {n3: {between: [0, 3]}}}
 `;
 
-test('a scenario that says everything', () => {
+test('parses a scenario that sets every key', () => {
   const { source, ...scenario } = parseScenario(FULL, 'full.yaml', TEST_REGISTRIES);
   expect(scenario).toEqual({
     name: 'everything at once',
@@ -102,7 +103,7 @@ test('a scenario that says everything', () => {
   ]);
 });
 
-test('a scenario that says little: the defaults', () => {
+test('fills in the defaults', () => {
   expect(parseScenario('scenario: little\nsystem: tiny-bank\nworkload: {}\n', 'little.yaml', TEST_REGISTRIES)).toEqual({
     name: 'little',
     file: 'little.yaml',
@@ -131,15 +132,15 @@ test('a scenario that says little: the defaults', () => {
   });
 });
 
-test('where nodes wait longer before they go on by themselves, rest takes longer', () => {
-  const patient = { ...TEST_REGISTRIES.systems['tiny-bank']!, longestSilence: () => 800 };
-  const registries = { ...TEST_REGISTRIES, systems: { 'tiny-bank': patient } };
+test('the default quiet period covers the longest idle time of the nodes', () => {
+  const slowSystem = { ...TEST_REGISTRIES.systems['tiny-bank']!, maxIdleMs: () => 800 };
+  const registries = { ...TEST_REGISTRIES, systems: { 'tiny-bank': slowSystem } };
   const quietOf = (limits: string) =>
     parseScenario(`scenario: x\nsystem: tiny-bank\nworkload: {}\n${limits}`, 'x.yaml', registries).limits.quiet;
   expect([quietOf(''), quietOf('limits: {quiet: 1ms}')]).toEqual([800e6, 1e6]);
 });
 
-test('steps and final states', () => {
+test('parses steps and final states', () => {
   const { steps, finally: states, workload } = parseScenario(STEPS, 'steps.yaml', TEST_REGISTRIES);
   expect({ steps, states, workload }).toEqual({
     steps: [
@@ -185,7 +186,7 @@ test('steps and final states', () => {
   });
 });
 
-test('steps begin and end faults, which are numbered after those of the list', () => {
+test('numbers the faults of steps after those in the faults list', () => {
   const text = `scenario: a node leaves
 system: tiny-bank
 faults: [{at: 1ms, delay: 1ms}]
@@ -208,7 +209,7 @@ steps:
   ]);
 });
 
-test('anchors, aliases and merge keys save writing', () => {
+test('supports anchors, aliases and merge keys', () => {
   const text = `scenario: short
 system: tiny-bank
 steps:
@@ -223,7 +224,7 @@ steps:
   ]);
 });
 
-test('a scenario is a JSON document too', () => {
+test('accepts a scenario written as JSON', () => {
   const { source, ...scenario } = parseScenario(FULL, 'full.yaml', TEST_REGISTRIES);
   const { source: again, ...same } = parseScenario(JSON.stringify(source), 'full.yaml', TEST_REGISTRIES);
   const [n1, n2] = scenario.nodes;
@@ -234,7 +235,7 @@ test('a scenario is a JSON document too', () => {
   expect({ ...same, again }).toEqual({ ...scenario, ...places, again: source });
 });
 
-/** Every mistake with all that is printed about it. UPDATE_GOLDEN=1 writes it anew: read the difference. */
+/** Invalid scenarios, each followed by its error output. UPDATE_GOLDEN=1 rewrites the output. */
 const GOLDEN = join(PACKAGE_ROOT, 'src/scenario/testdata/errors.golden.txt');
 const golden = readFileSync(GOLDEN, 'utf8')
   .split(/^=== /m)
@@ -244,17 +245,17 @@ const golden = readFileSync(GOLDEN, 'utf8')
     return { name: name!, text: text!, printed: printed!.trimEnd() };
   });
 
-/** Tabs and escapes are visible in the golden file. */
+/** The golden file writes tab and escape characters as visible symbols. */
 function printedFor(text: string): string {
   return errorTextFor(text.replaceAll('⇥', '\t').replaceAll('␛', '\x1b')) ?? 'nothing';
 }
 
-if (process.env.UPDATE_GOLDEN === '1') {
+if (UPDATE_GOLDEN) {
   for (const one of golden) one.printed = printedFor(one.text);
   writeFileSync(GOLDEN, golden.map(({ name, text, printed }) => `=== ${name}\n${text}>>>\n${printed}\n`).join('\n'));
 }
 
-test.each(golden)('what is said about $name', ({ text, printed }) => {
+test.each(golden)('reports errors for $name', ({ text, printed }) => {
   expect(printedFor(text)).toBe(printed);
   expect(printed).not.toBe('nothing');
 });
@@ -269,7 +270,7 @@ function errorTextFor(text: string): string | undefined {
   }
 }
 
-test('whatever is done to a scenario, it either parses or is refused with a place', () => {
+test('randomly edited text either parses or fails with a source position', () => {
   const bits = fc.constantFrom(
     ...['', ' ', '\n', '\t', ':', ': ', '- ', '[', ']', '{', '}', ',', '"', "'", '#', '&a ', '*a', '<<: ', '!', '? '],
     ...['|', '>', '%', '@', '---\n', '0', '1e3', '-', '.', 'null', '~', '__proto__', 'constructor', '\u0000', 'ä', '𝔸'],
@@ -288,7 +289,7 @@ test('whatever is done to a scenario, it either parses or is refused with a plac
   );
 });
 
-test('whatever stands in the place of any value, the scenario parses or is refused with a place', () => {
+test('a scenario with one random value either parses or fails with a source position', () => {
   const words = [
     'n1',
     'n9',
@@ -321,7 +322,7 @@ test('whatever stands in the place of any value, the scenario parses or is refus
   );
 });
 
-/** A copy of a document with one of its values, counted in the order of the text, replaced. */
+/** Returns a copy of `document` in which the value at index `place`, in text order, is replaced. */
 function replaced(document: unknown, place: number, put: unknown): unknown {
   let count = 0;
   JSON.stringify(document, (_key, value) => {
@@ -335,7 +336,7 @@ function replaced(document: unknown, place: number, put: unknown): unknown {
 
 const WITHOUT_WORKLOAD = 'scenario: x\nsystem: tiny-bank\n';
 
-test('what is meant for certain is taken: numbers as texts, percentages, decimal commas, ranges, case, curly quotes', () => {
+test('corrects quoted numbers, percentages, decimal commas, ranges, letter case and curly quotes', () => {
   const text = `scenario: “x”
 system: tiny-bank
 seed: "11"
@@ -357,17 +358,20 @@ expect: PASS
 });
 
 test.each([
-  ['network: {loss: 0,1, order: fifo}', /:4:17: the comma of 0,1 ends the entry before it.*expected a point: 0\.1/s],
+  [
+    'network: {loss: 0,1, order: fifo}',
+    /:4:17: the comma in 0,1 separates two entries.*expected a decimal point: 0\.1/s,
+  ],
   ['workload: {operations: "1,000"}', /operations cannot be "1,000".*did you mean 1000\?/s],
   ['workload: {operations: "many"}', /operations cannot be "many"/s],
-  ['faults: [{at: 1ms, drop: 0.1}]', /:4:20: "drop" makes no fault by itself.*did you mean loss\?/s],
+  ['faults: [{at: 1ms, drop: 0.1}]', /:4:20: "drop" alone is not a fault.*did you mean loss\?/s],
   ['faults: [{at: 1ms, lose: 0.1}]', /:4:20: unknown key "lose".*did you mean loss\?/s],
-])('what may mean two things is answered with its place and the remedy: %s', (line, message) => {
+])('rejects ambiguous input with a position and a fix: %s', (line, message) => {
   const text = `${WITHOUT_WORKLOAD}${line.startsWith('workload') ? '' : 'workload: {}'}\n${line}\n`;
   expect(() => parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toThrow(message);
 });
 
-test('keys that begin with x- are for anchors', () => {
+test('allows anchors under keys that start with x-', () => {
   const text = `x-few: &few {operations: 3}\n${WITHOUT_WORKLOAD}workload: *few\n`;
   expect(parseScenario(text, 'a.yaml', TEST_REGISTRIES)).toMatchObject({ workload: { operations: 3 } });
 });

@@ -12,8 +12,8 @@ import { readYaml } from './yaml/tree.js';
 const MAX_PROBLEMS = 20;
 
 /**
- * Reads a scenario from YAML text. `file` names it in messages; `world` says what it may speak of. Throws
- * ScenarioError with all mistakes, in the order of the file.
+ * Parses and validates a scenario. `file` is the name used in error messages, and `registries` lists the systems,
+ * faults and checkers that the scenario may name. Throws a ScenarioError with all errors in file order.
  */
 export function parseScenario(text: string, file: string, registries: ScenarioRegistries): Scenario {
   const complete: CompleteRegistries = { systems: SYSTEMS, faults: FAULTS, ...registries };
@@ -28,7 +28,7 @@ export function parseScenario(text: string, file: string, registries: ScenarioRe
     return reject(document);
   }
   if (tree.kind !== 'map') {
-    document.reportAt(tree.start, { message: 'this is no scenario', expected: MINIMAL_SCENARIO });
+    document.reportAt(tree.start, { message: 'this file is not a scenario', expected: MINIMAL_SCENARIO });
     return reject(document);
   }
   document.setTree(tree);
@@ -42,13 +42,13 @@ export function parseScenario(text: string, file: string, registries: ScenarioRe
   return document.problems(1).length > 0 ? reject(document) : scenario;
 }
 
-const MINIMAL_SCENARIO = 'keys and values, at least "scenario: TITLE", "system: SYSTEM" and a workload or steps';
+const MINIMAL_SCENARIO = 'a map with at least "scenario: TITLE", "system: SYSTEM" and a workload or steps';
 
 function reject(document: ScenarioDocument): never {
   throw new ScenarioError(document.problems(MAX_PROBLEMS));
 }
 
-/** Making a validator takes far longer than using it. */
+/** Validators are cached because compiling one takes far longer than running it. */
 const validators = new WeakMap<ScenarioRegistries, Map<unknown, SchemaValidator>>();
 
 function validatorOf(key: ScenarioRegistries, registries: CompleteRegistries, system: unknown): SchemaValidator {

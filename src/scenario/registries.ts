@@ -1,19 +1,21 @@
 import type { Fault } from '../faults/fault.js';
 import type { System } from '../systems/system.js';
 
-/** What a scenario may speak of. */
+/** The checkers, systems and faults that a scenario may name. */
 export interface ScenarioRegistries {
-  /** JSON Schema of a checker's options (absent: it takes none), and the names of its rules. */
+  /** For each checker, the names of its rules and, if it takes options, their JSON Schema. */
   checkers: Readonly<Record<string, { options?: object; rules: readonly string[] }>>;
-  /** Absent: those of the registry. */
-  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  /** Defaults to the built-in systems. */
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   systems?: Readonly<Record<string, System<any>>>;
-  /** Absent: those of the registry. */
+  /** Defaults to the built-in faults. */
   faults?: Readonly<Record<string, Fault>>;
-  /** Whether operations may name nodes and accounts that there are not. In a scenario somebody writes that is a slip. */
+  /**
+   * Lets operations name nonexistent nodes and accounts. Off by default, because in a handwritten file it is a typo.
+   */
   allowUnknownNames?: boolean;
 }
 
-/** A world with nothing left out. */
+/** Registries with the defaults filled in. */
 export type CompleteRegistries = Required<Omit<ScenarioRegistries, 'allowUnknownNames'>> &
   Pick<ScenarioRegistries, 'allowUnknownNames'>;

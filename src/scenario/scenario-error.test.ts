@@ -2,7 +2,7 @@ import { formatScenarioProblems, ScenarioError } from './scenario-error.js';
 
 const BASE = { file: 'a.yaml', line: 1, column: 1, message: 'wrong' };
 
-test('problems are printed with place, line, caret, what was expected and what was meant', () => {
+test('prints the position, source line, caret, expected value and suggestion', () => {
   const problems = [
     { ...BASE, line: 12, column: 7, expected: 'a cat', nearest: 'cat', source: 'pet:\t\tcta  ' },
     { ...BASE, file: 'b.yaml', line: 0, column: 0 },
@@ -18,19 +18,19 @@ b.yaml: wrong`;
   expect(new ScenarioError(problems)).toMatchObject({ name: 'ScenarioError', message: text, problems });
 });
 
-test('of a long line only the surroundings are shown, and the caret stays below its place', () => {
+test('truncates a long line and keeps the caret aligned', () => {
   const source = `${'a'.repeat(500)}X${'b'.repeat(500)}`;
   const [, shown, caret] = formatScenarioProblems([{ ...BASE, column: 501, source }]).split('\n');
   expect(shown).toBe(`  1 | …${'a'.repeat(48)}X${'b'.repeat(49)}…`);
   expect(shown!.indexOf('X')).toBe(caret!.indexOf('^'));
 });
 
-test('characters beyond 16 bits count as one', () => {
+test('counts a surrogate pair as one column', () => {
   const [, shown, caret] = formatScenarioProblems([{ ...BASE, column: 4, source: '𝔸𝔸 X' }]).split('\n');
   expect([shown, caret]).toEqual(['  1 | 𝔸𝔸 X', '    |    ^']);
 });
 
-test('nothing in a file can command the terminal', () => {
+test('replaces terminal control characters', () => {
   const evil = '\x1b[2J\x07\u202e\u2028\u200b\x9b';
   const text = formatScenarioProblems([
     { ...BASE, file: evil, message: evil, expected: evil, nearest: evil, source: evil },

@@ -1,21 +1,21 @@
-/** A mistake in a scenario file, with its place. */
+/** One error in a scenario file, with its position. */
 export interface ScenarioProblem {
   file: string;
-  /** From 1; 0 where the file as a whole is meant. */
+  /** 1-based, or 0 if the error concerns the whole file. */
   line: number;
-  /** From 1, in characters; 0 where the file as a whole is meant. */
+  /** 1-based and counted in code points, or 0 if the error concerns the whole file. */
   column: number;
   /** What is wrong. */
   message: string;
-  /** What would be right. */
+  /** What would be valid here. */
   expected?: string;
-  /** The legal word nearest to the one given. */
+  /** The "did you mean" suggestion. */
   nearest?: string;
-  /** The line of the file. */
+  /** The text of the source line. */
   source?: string;
 }
 
-/** A scenario that cannot run: every mistake found in it, in the order of the file. */
+/** Thrown for an invalid scenario. Holds all its errors in file order. */
 export class ScenarioError extends Error {
   constructor(readonly problems: readonly ScenarioProblem[]) {
     super(formatScenarioProblems(problems));
@@ -23,7 +23,7 @@ export class ScenarioError extends Error {
   }
 }
 
-/** Prints problems as text, one paragraph each; safe for a terminal whatever the file holds. */
+/** Formats one paragraph per error. The result is safe to print to a terminal, whatever the file contains. */
 export function formatScenarioProblems(problems: readonly ScenarioProblem[]): string {
   return problems.map(formatProblem).join('\n\n');
 }
@@ -39,7 +39,7 @@ function formatProblem(problem: ScenarioProblem): string {
 
 const WIDTH = 100;
 
-/** The source line with a caret below the column; of a long line only what surrounds it. */
+/** Returns the source line and a caret under the column. A long line is cut to the part around the column. */
 function excerpt(source: string, line: number, column: number): string[] {
   const characters = [...source.replaceAll('\t', ' ')];
   const from = column > WIDTH - 20 ? column - WIDTH / 2 : 0;
@@ -50,7 +50,7 @@ function excerpt(source: string, line: number, column: number): string[] {
   return [gutter + shown.join('').trimEnd(), `${' '.repeat(gutter.length - 2)}| ${' '.repeat(column - 1 - from)}^`];
 }
 
-/** Replaces what could command a terminal or turn the direction of writing, one sign for one. */
+/** Replaces control and bidirectional-text characters one for one, so that the caret stays aligned. */
 function replaceControlCharacters(text: string): string {
   return text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, '\ufffd');
 }

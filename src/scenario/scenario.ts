@@ -1,28 +1,28 @@
 import type { PlannedFault } from '../faults/fault.js';
 import type { DurationDistribution } from '../node-api/duration.js';
 
-/** A scenario after validation: nothing left to look up, durations in nanoseconds, defaults filled in. */
+/** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */
 export interface Scenario {
-  /** Its title. */
+  /** The title. */
   name: string;
-  /** Where it came from, for messages; never part of a simulated history. */
+  /** The source file, for messages. It is never written to a simulated history. */
   file: string;
   system: string;
   seed: number;
   host: 'any' | 'sim' | 'nats';
   nodes: PlannedNode[];
-  /** The program of every client, where that is somebody's own; absent: the clients are ours. */
+  /** The external program that every client runs. If absent, the built-in clients are used. */
   client?: { command: string[] };
-  /** The system's configuration, complete and checked against specs/<system>. */
+  /** The system's configuration, validated and with defaults filled in. */
   config: Record<string, unknown>;
-  /** Exactly one of the two. */
+  /** Exactly one of `workload` and `steps` is set. */
   workload?: ScenarioWorkload;
   steps?: ScenarioStep[];
   finally?: ExpectedFinalState[];
-  /** `inbox`: the longest time in ns that a simulated node leaves a message in its inbox. */
+  /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
   faults: PlannedFault[];
-  /** Checks to run; `named` false: they come from the spec's default list. */
+  /** The checks to run. `named` is false for those that come from the spec's default list. */
   checks: { name: string; options: Record<string, unknown>; named: boolean }[];
   expect: ScenarioExpectation;
   limits: ScenarioLimits;
@@ -35,20 +35,20 @@ export interface PlannedNode {
   run: NodeRun;
 }
 
-/** `where`: line:column of the command; absent where it does not come from the scenario. */
+/** What a node runs. `where` is the `line:column` of the command, if it comes from the scenario file. */
 export type NodeRun = { reference: true } | { mutant: string } | { command: string[]; where?: string };
 
 export interface ScenarioWorkload {
   clients: number;
-  /** Over all clients. */
+  /** The total over all clients. */
   operations: number;
-  /** Weights by the name of an operation of the system. */
+  /** The relative weight of each operation, by name. */
   mix: Record<string, number>;
-  /** Smallest and largest amount of a drawn operation. */
+  /** The minimum and maximum amount of a generated operation. */
   amount: [number, number];
-  /** Pause of a client between a completion and its next operation. */
+  /** How long a client pauses between operations. */
   think: DurationDistribution;
-  /** How a client finds its node: one of its own (the i-th client at the i-th node), or another for each operation. */
+  /** `own`: client i always uses node i. `any`: each operation goes to a random node. */
   route: 'own' | 'any';
 }
 
@@ -57,7 +57,7 @@ export type ScenarioStep =
   | { together: OperationStep[] }
   | { until: 'settled' }
   | { wait: number }
-  /** Begins or ends a fault, by its number among the scenario's. */
+  /** Starts or ends the fault with this `PlannedFault.number`. */
   | { disturb: 'begin' | 'end'; fault: number };
 
 export interface OperationStep {
@@ -65,16 +65,16 @@ export interface OperationStep {
   at: string;
   operation: string;
   arguments: Record<string, unknown>;
-  /** In a group: ns from its beginning, or as soon after as the client is free; absent: at once. */
+  /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
   after?: number;
-  /** A name for it in messages. */
+  /** The step's name in messages. */
   as?: string;
   expect?: AllowedOutcome[];
   /** line:column of the step, for messages. */
   where: string;
 }
 
-/** One allowed outcome: a word (`ok`, `refused`, `fail`, `info`), or values of the result. */
+/** An allowed outcome of a step: `ok`, `refused`, `fail` or `info`, or constraints on the fields of the result. */
 export type AllowedOutcome = { outcome: string } | { values: Record<string, ValueRule> };
 
 export type ValueRule =
@@ -82,7 +82,7 @@ export type ValueRule =
   | { between: [number, number] }
   | { oneOf: (string | number)[] };
 
-/** Balances by account; accounts not named are free. */
+/** Expected final balances by account. Accounts that are not listed may have any balance. */
 export interface ExpectedFinalState {
   balances: Record<string, ValueRule>;
   where: string;
@@ -91,12 +91,12 @@ export interface ExpectedFinalState {
 export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: string[] };
 
 export interface ScenarioLimits {
-  /** Nanoseconds without news before the system counts as settled. */
+  /** The system counts as settled after this long without activity. */
   quiet: number;
-  /** The longest a run may take until it has settled. */
+  /** The maximum time that a run may take to settle. */
   settle: number;
-  /** After this long without a reply an operation is `info`. */
+  /** An operation without a reply after this long completes as `info`. */
   timeout: number;
-  /** A node that has not answered `init` by then has not started. */
+  /** The maximum time that a node may take to reply to `init`. */
   start: number;
 }

@@ -5,8 +5,8 @@ import { describeChoices } from '../validate/phrases.js';
 
 type Checks = Scenario['checks'];
 
-/** The checks that the scenario names, or those that the system's spec lists. */
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+/** Returns the checks that the scenario lists, or the system's default checks if it lists none. */
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 export function resolveChecks(document: ScenarioDocument, system: System<any> | undefined): Checks {
   const raw = document.value.checks as (string | Record<string, Record<string, unknown>>)[] | undefined;
   if (raw === undefined) return (system?.spec.checks ?? []).map((name) => ({ name, options: {}, named: false }));
@@ -16,7 +16,7 @@ export function resolveChecks(document: ScenarioDocument, system: System<any> | 
     if (seen.has(name))
       document.report({
         path: ['checks', i],
-        message: `the check "${name}" stands here twice`,
+        message: `the check "${name}" is listed twice`,
         expected: 'each check once',
       });
     seen.add(name);
@@ -24,7 +24,7 @@ export function resolveChecks(document: ScenarioDocument, system: System<any> | 
   });
 }
 
-/** An expected failure must be one that the checks of this scenario can find. */
+/** Resolves `expect`. Every expected violation must belong to one of the scenario's checks. */
 export function resolveExpectation(document: ScenarioDocument, checks: Checks): ScenarioExpectation {
   const raw = document.value.expect as 'pass' | 'unknown' | { fail: string[] } | undefined;
   if (!document.isValid(['expect'])) return { verdict: 'pass' };
@@ -32,7 +32,7 @@ export function resolveExpectation(document: ScenarioDocument, checks: Checks): 
   const run = new Set(checks.map(({ name }) => name));
   for (const [i, rule] of raw.fail.entries()) {
     if (run.size === 0 || run.has(rule.split('/')[0]!)) continue;
-    const message = `${rule} cannot fail, because this check is not run`;
+    const message = `${rule} cannot fail, because its checker is not among the scenario's checks`;
     document.report({ path: ['expect', 'fail', i], message, expected: `a rule of ${describeChoices([...run])}` });
   }
   return { fail: [...raw.fail] };

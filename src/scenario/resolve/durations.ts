@@ -9,7 +9,7 @@ import type { FieldPath } from '../validate/field-error.js';
 
 export const ZERO_SPAN: DurationDistribution = { constant: 0 };
 
-/** Nanoseconds of a duration that has the right form; 0 with a complaint where they are too many or no whole number. */
+/** Converts a well-formed duration to nanoseconds. If it is too long or fractional, reports that and returns 0. */
 export function resolveDuration(document: ScenarioDocument, path: FieldPath, value: unknown): number {
   const ns = parseDuration(value);
   if (ns !== undefined) return ns;
@@ -18,21 +18,21 @@ export function resolveDuration(document: ScenarioDocument, path: FieldPath, val
   document.report(
     tooLong
       ? { path, message: `${value} is too long`, expected: 'at most 100 days' }
-      : { path, message: `${value} is no whole number of nanoseconds`, expected: 'a duration in whole nanoseconds' },
+      : { path, message: `${value} is not a whole number of nanoseconds`, expected: 'a duration in whole nanoseconds' },
   );
   return 0;
 }
 
-/** A duration that has the right form and must not be zero. */
+/** Like `resolveDuration`, but also rejects zero. */
 export function resolvePositiveDuration(document: ScenarioDocument, path: FieldPath, value: unknown): number {
   const ns = resolveDuration(document, path, value);
   if (ns === 0 && document.isValid(path)) {
-    document.report({ path, message: `${path[path.length - 1]} cannot be nothing`, expected: 'a duration above zero' });
+    document.report({ path, message: `${path[path.length - 1]} cannot be zero`, expected: 'a positive duration' });
   }
   return ns;
 }
 
-/** A span that has the right form; absent: no time at all. */
+/** Resolves a well-formed duration or distribution of durations. A missing value means zero. */
 export function resolveSpan(document: ScenarioDocument, path: FieldPath, value: unknown): DurationDistribution {
   if (value === undefined) return ZERO_SPAN;
   const span = parseDistribution(value);
@@ -48,6 +48,5 @@ export function resolveSpan(document: ScenarioDocument, path: FieldPath, value: 
 
 function checkRange(document: ScenarioDocument, path: FieldPath, range: unknown[]): void {
   const [low, high] = range.map((end, i) => resolveDuration(document, [...path, i], end));
-  if (low! > high!)
-    document.report({ path, message: 'the range is upside down', expected: 'the shorter duration first' });
+  if (low! > high!) document.report({ path, message: 'the range is reversed', expected: 'the shorter duration first' });
 }

@@ -16,19 +16,19 @@ import { resolveDuration, resolvePositiveDuration, resolveSpan } from './duratio
 
 type RawMap = Record<string, unknown>;
 
-/** What patterns may name. */
+/** The names that a fault or a message pattern may use. */
 interface KnownNames extends FaultTargets {
-  /** Message types and local events of the system; none where the system is unknown. */
+  /** The system's message types and local event kinds. Both are empty if the system is unknown. */
   messages: readonly string[];
   events: readonly string[];
-  /** Whether nobody can say what roles are called, because the groups follow from a configuration that has mistakes. */
+  /** True if role names cannot be checked, because they depend on a configuration that has errors. */
   areRolesUnknown: boolean;
   host: unknown;
 }
 
 /**
- * The faults of a scenario, each read only if it is sound: those of its list, and then those that its steps begin. Their numbers
- * go by that order.
+ * Resolves the entries of `faults`, then the faults started by steps, and numbers them in that order. Entries that
+ * failed schema validation are skipped.
  */
 export function resolveFaults(
   document: ScenarioDocument,
@@ -75,7 +75,7 @@ function resolveFault(
   if (trigger === undefined || options === undefined) return undefined;
   const why = fault.unsupported?.(options.value)[names.host as 'sim'];
   if (why !== undefined) {
-    const message = `${name} cannot be done on host: ${names.host}: ${why}`;
+    const message = `${name} is not supported on host: ${names.host}: ${why}`;
     document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
   }
   const { for: _, ...withoutDuration } = entry;
@@ -89,20 +89,20 @@ function resolveFault(
   };
 }
 
-/** What "when", "for" and "only" say must fit what the fault is. */
+/** Checks that the combination of "when", "for" and "only" makes sense for this fault. */
 function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, path: FieldPath): void {
   const { name } = fault;
   if (entry.only !== undefined && (fault.actions !== undefined || fault.generator !== undefined)) {
-    const message = `${name} concerns no messages by itself, so that "only" says nothing`;
-    document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without it' });
+    const message = `"only" has no effect on ${name}, which does not act on messages`;
+    document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
   }
   if (entry.when === undefined || entry.for !== undefined || fault.lasting) return;
   if ((entry.when as RawMap).event !== undefined) {
-    const message = `an event is no message that ${name} could strike`;
-    document.report({ path: [...path, 'when'], key: true, message, expected: 'a "for" that says how long it lasts' });
+    const message = `${name} acts on messages, so it needs a duration when a local event triggers it`;
+    document.report({ path: [...path, 'when'], key: true, message, expected: '"for: DURATION" next to "when"' });
   } else if (entry.only !== undefined) {
-    const message = `without "for", ${name} strikes the messages of "when", so that "only" says nothing`;
-    const expected = 'the pattern in "when" alone, or a "for"';
+    const message = `"only" has no effect here: without "for", ${name} applies only to the messages that match "when"`;
+    const expected = 'the whole pattern in "when", or "for: DURATION"';
     document.report({ path: [...path, 'only'], key: true, message, expected });
   }
 }
@@ -127,26 +127,26 @@ function resolveTrigger(
   if (entry.when === undefined && fault.generator !== undefined) return { at: 0 };
   if (entry.when === undefined) {
     const expected =
-      'at: 100ms, counted from the start of the workload, when: {message: TYPE, from: NODE, to: NODE, nth: 1}, or ' +
+      'at: 100ms (counted from the start of the workload), when: {message: TYPE, from: NODE, to: NODE, nth: 1}, or ' +
       'when: {event: KIND, node: NODE, nth: 1}';
-    document.report({ path, message: 'the fault does not say when it begins', expected });
+    document.report({ path, message: 'the fault has no trigger', expected });
     return undefined;
   }
   const when = entry.when as RawMap;
   if (when.event !== undefined) return resolveEventTrigger(document, names, when, [...path, 'when']);
   if (when.node !== undefined) {
-    const message = '"node" says who reports an event, and "when" names none';
+    const message = '"node" selects the node that reports an event, but "when" has no "event"';
     document.report({
       path: [...path, 'when', 'node'],
       key: true,
       message,
-      expected: 'event: KIND beside it, or from',
+      expected: 'event: KIND next to it, or "from" to select the sender of a message',
     });
   }
   const pattern = resolvePattern(document, names, when, [...path, 'when']);
   if (when.nth !== undefined && pattern.message === undefined) {
-    const message = '"nth" counts messages of one type, and "when" names none';
-    document.report({ path: [...path, 'when', 'nth'], key: true, message, expected: 'message: TYPE beside it' });
+    const message = '"nth" counts messages of one type, but "when" has no "message"';
+    document.report({ path: [...path, 'when', 'nth'], key: true, message, expected: 'message: TYPE next to it' });
   }
   return { when: { ...pattern, ...(when.nth !== undefined && { nth: when.nth as number }) } };
 }
@@ -159,8 +159,13 @@ function resolveEventTrigger(
 ): FaultTrigger {
   const unexpected = ['message', 'from', 'to'].find((key) => when[key] !== undefined);
   if (unexpected !== undefined) {
-    const message = `"event" and "${unexpected}" do not go together`;
-    document.report({ path: [...path, unexpected], key: true, message, expected: 'event, node and nth, or a message' });
+    const message = `"event" and "${unexpected}" cannot be combined`;
+    document.report({
+      path: [...path, unexpected],
+      key: true,
+      message,
+      expected: 'either {event, node, nth} or {message, from, to, nth}',
+    });
   }
   const event = when.event as string;
   const node = when.node as string | undefined;

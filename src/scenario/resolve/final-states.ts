@@ -8,7 +8,7 @@ interface RawState {
   balances: Record<string, unknown>;
 }
 
-/** The states allowed at the end; `accounts` is undefined where the configuration has mistakes. */
+/** Resolves `finally` to the allowed final states. `accounts` is undefined if the configuration has errors. */
 export function resolveFinally(
   document: ScenarioDocument,
   accounts: readonly string[] | undefined,

@@ -6,7 +6,7 @@ import { unknownNameError } from '../validate/unknown-name.js';
 type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun }>;
 type RawRun = 'reference' | { mutant: string } | { command: string[] };
 
-/** Names of the nodes. Where their number is in doubt these are all names there can be, so that none is called wrong. */
+/** Returns the node IDs. If the count is invalid, returns every possible ID to avoid follow-up errors. */
 export function resolveNodeIds(document: ScenarioDocument): string[] {
   const { count = 3 } = (document.value.nodes ?? {}) as { count?: number };
   return Array.from({ length: document.isValid(['nodes']) ? count : MAX_SCENARIO_NODES }, (_, i) => `n${i + 1}`);
@@ -38,9 +38,9 @@ function checkCommand(document: ScenarioDocument, path: string[]): void {
   );
   const command = (run as { command?: string[] } | undefined)?.command;
   if (command === undefined) return;
-  if (command[0] === '') document.report({ path: [...path, 'command', 0], message: 'the program has no name' });
+  if (command[0] === '') document.report({ path: [...path, 'command', 0], message: 'the program name is empty' });
   if (document.value.host === 'sim') {
-    const message = 'a program of yours cannot run in the simulator, which runs built-in nodes only';
-    document.report({ path, message, expected: 'host: any or host: nats, or nodes that run: reference or a mutant' });
+    const message = 'external programs cannot run in the simulator';
+    document.report({ path, message, expected: 'host: any or host: nats, or built-in nodes (reference or a mutant)' });
   }
 }

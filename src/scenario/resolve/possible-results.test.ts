@@ -6,11 +6,11 @@ test.each([
   ['paxos-bank', 'balance', ['read']],
   ['paxos-bank', 'balance-linearizable', ['applied', 'refused', 'read']],
   ['branch-bank', 'deposit', ['applied']],
-])('what a %s can answer to %s', (system, operation, results) => {
+])('lists the results of %s for %s', (system, operation, results) => {
   expect(possibleResults(SYSTEMS[system]!.spec, operation)).toEqual(results);
 });
 
-test('of a system that does not say it, nobody knows', () => {
+test('returns an empty list if the spec lists no results', () => {
   const { spec } = SYSTEMS['paxos-bank']!;
   expect(possibleResults({ ...spec, messages: {} }, 'transfer')).toEqual([]);
 });

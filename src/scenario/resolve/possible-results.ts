@@ -1,8 +1,8 @@
 import type { SystemSpec } from '../../history/header.js';
 
 /**
- * What the `result` of an operation can be, as far as the system's spec tells: by the answers to the message of its name,
- * or, where it is a program that sends others, by all answers that have one. None: nobody can say.
+ * Returns the values that an operation's `result` can have according to the spec. They come from the replies to the
+ * message with the operation's name or, if there is no such message, from all replies. Empty if the spec lists none.
  */
 export function possibleResults({ messages }: SystemSpec, operation: string): string[] {
   const answers = Object.values(messages).filter(({ to, answers }) => to !== 'node' && answers !== undefined);

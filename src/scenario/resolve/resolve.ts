@@ -14,8 +14,8 @@ import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveWorkload } from './workload.js';
 
 /**
- * Fills in what a scenario leaves out and checks what no schema can see. Reads only what is sound so far, so that one
- * mistake is not told twice; the result is of use only if the draft has no problem afterwards.
+ * Fills in defaults and runs the checks that JSON Schema cannot express. Sections that already have errors are skipped,
+ * so that no error is reported twice. The result is usable only if `document` has no errors afterwards.
  */
 export function resolveScenario(document: ScenarioDocument, registries: CompleteRegistries): Scenario {
   const { value } = document;
@@ -78,7 +78,7 @@ const DEFAULT_LIMITS: ScenarioLimits = { quiet: 500e6, settle: 30e9, timeout: 5e
 
 function resolveConfig(
   document: ScenarioDocument,
-  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   system: System<any> | undefined,
   nodes: readonly string[],
 ): Record<string, unknown> | undefined {
@@ -106,13 +106,13 @@ function requireWorkloadOrSteps(document: ScenarioDocument): void {
   if (!('workload' in document.value) && !('steps' in document.value) && !hasMisspelledSection(document)) {
     document.report({
       path: [],
-      message: 'the scenario does nothing',
+      message: 'the scenario has neither a workload nor steps',
       expected: 'workload: {operations: 100}, or steps: [...]',
     });
   }
 }
 
-/** A misspelt `workload` or `steps` has been reported already. */
+/** True if a key looks like a misspelled `workload` or `steps`, which was already reported as an unknown key. */
 function hasMisspelledSection(document: ScenarioDocument): boolean {
   return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
 }
@@ -128,26 +128,26 @@ function resolveNetwork(document: ScenarioDocument): Scenario['network'] {
   };
 }
 
-/** A system at rest is quiet for longer than one that is about to go on. */
-function resolveLimits(document: ScenarioDocument, longestSilence = 0): ScenarioLimits {
+/** The default `quiet` must cover the longest time that the system's nodes can stay idle while work is pending. */
+function resolveLimits(document: ScenarioDocument, maxIdleMs = 0): ScenarioLimits {
   const raw = (document.value.limits ?? {}) as Record<string, unknown>;
-  const silence = longestSilence * 1e6;
+  const maxIdle = maxIdleMs * 1e6;
   const defaults = {
     ...DEFAULT_LIMITS,
-    quiet: Math.max(DEFAULT_LIMITS.quiet, silence),
-    settle: Math.max(DEFAULT_LIMITS.settle, SILENCES_TO_SETTLE * silence),
+    quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
+    settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle),
   };
   const limit = (name: keyof ScenarioLimits): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
   const limits = { quiet: limit('quiet'), settle: limit('settle'), timeout: limit('timeout'), start: limit('start') };
-  if (raw.quiet === undefined && limits.settle <= silence) {
-    const message = `no run can settle in that time: its nodes may be silent for ${longestSilence} ms and then go on`;
-    document.report({ path: ['limits', 'settle'], message, expected: 'a longer time, or a "quiet" of your own' });
+  if (raw.quiet === undefined && limits.settle <= maxIdle) {
+    const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
+    document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
   }
   return limits;
 }
 
-/** A few elections and repeated questions, one after the other. */
-const SILENCES_TO_SETTLE = 10;
+/** Leaves time for several consecutive elections and retries. */
+const IDLE_PERIODS_TO_SETTLE = 10;

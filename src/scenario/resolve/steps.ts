@@ -15,52 +15,53 @@ import { resolveValueRule } from './value-rules.js';
 
 type RawMap = Record<string, unknown>;
 
-/** What the operation steps of a scenario share. */
+/** State shared by all steps while they are resolved. */
 interface StepContext {
-  draft: ScenarioDocument;
-  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  document: ScenarioDocument;
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   system: System<any> | undefined;
   nodes: readonly string[];
-  /** None where the configuration has mistakes. */
+  /** Empty if the configuration has errors. */
   accounts: readonly string[];
   /** The nodes that hold an account. */
   holders(account: string): readonly string[];
-  /** See World. */
+  /** See `ScenarioRegistries.allowUnknownNames`. */
   allowUnknownNames: boolean;
-  /** Names given by `as`. */
+  /** The names defined with `as` so far. */
   names: Set<string>;
-  /** Numbers of the faults that steps begin, by the step's place and by the name given. */
+  /** The number of each fault that a step starts, keyed by step index and by its `as` name. */
   faults: Map<number | string, number>;
 }
 
-/** The steps of a scenario, each read only if it is sound; undefined where it has none. */
+/** Resolves the steps that passed schema validation. Returns undefined if the scenario has no steps. */
 export function resolveSteps(
   document: ScenarioDocument,
-  about: Omit<StepContext, 'draft' | 'names' | 'faults'>,
+  about: Omit<StepContext, 'document' | 'names' | 'faults'>,
 ): ScenarioStep[] | undefined {
   const raw = document.value.steps;
   if (!Array.isArray(raw)) return undefined;
-  const context: StepContext = { ...about, draft: document, names: new Set(), faults: new Map() };
+  const context: StepContext = { ...about, document, names: new Set(), faults: new Map() };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
   return raw.flatMap((step, i) => (document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : []));
 }
 
 function resolveStep(context: StepContext, step: RawMap, path: FieldPath): ScenarioStep {
-  if ('wait' in step) return { wait: resolveDuration(context.draft, [...path, 'wait'], step.wait) };
+  if ('wait' in step) return { wait: resolveDuration(context.document, [...path, 'wait'], step.wait) };
   if ('until' in step) return { until: 'settled' };
   if ('fault' in step) return { disturb: 'begin', fault: resolveFaultStep(context, step, path) };
   if ('heal' in step) return { disturb: 'end', fault: resolveHealStep(context, String(step.heal), path) };
   if (!('together' in step)) return resolveOperation(context, step, path);
-  /** When the last operation of a client begins. */
+  /** The start offset of each client's latest operation in this group. */
   const lastStart = new Map<unknown, number>();
   const together = (step.together as RawMap[]).map((one, i) => {
     const place = [...path, 'together', i];
-    const after = one.after === undefined ? undefined : resolveDuration(context.draft, [...place, 'after'], one.after);
+    const after =
+      one.after === undefined ? undefined : resolveDuration(context.document, [...place, 'after'], one.after);
     if ((lastStart.get(one.client) ?? 0) > (after ?? 0)) {
-      const message = `the client "${one.client}" does one thing at a time, in this order, and has a later one before this`;
-      const expected = 'another client, or no earlier "after" than that of its operation before';
-      context.draft.report({ path: [...place, 'client'], message, expected });
+      const message = `client "${one.client}" runs its operations in order, but this one starts before its previous one`;
+      const expected = 'another client, or an "after" that is not earlier than that of the previous operation';
+      context.document.report({ path: [...place, 'client'], message, expected });
     }
     lastStart.set(one.client, after ?? 0);
     return { ...resolveOperation(context, one, place), ...(after !== undefined && { after }) };
@@ -76,29 +77,29 @@ function resolveFaultStep(context: StepContext, { as }: RawMap, path: FieldPath)
   return number;
 }
 
-function resolveHealStep({ draft: document, faults }: StepContext, name: string, path: FieldPath): number {
+function resolveHealStep({ document, faults }: StepContext, name: string, path: FieldPath): number {
   const number = faults.get(name);
   if (number !== undefined) return number;
   const known = [...faults.keys()].filter((key) => typeof key === 'string');
-  const expected = 'the "as" of a step before, {fault: ..., as: NAME}';
-  const unknown = known.length === 0 ? { message: `no step before has begun a fault "${name}"`, expected } : undefined;
+  const expected = 'the name of an earlier step {fault: ..., as: NAME}';
+  const unknown = known.length === 0 ? { message: `no earlier step starts a fault "${name}"`, expected } : undefined;
   document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameError('fault', name, known)) });
   return 0;
 }
 
-function registerName({ draft: document, names }: StepContext, name: string, path: FieldPath): void {
+function registerName({ document, names }: StepContext, name: string, path: FieldPath): void {
   if (names.has(name)) {
-    const message = `an earlier step is called "${name}" too`;
-    document.report({ path: [...path, 'as'], message, expected: 'a name of its own' });
+    const message = `an earlier step is already named "${name}"`;
+    document.report({ path: [...path, 'as'], message, expected: 'a unique name' });
   }
   names.add(name);
 }
 
 function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): OperationStep {
-  const { draft: document, system, nodes } = context;
+  const { document, system, nodes } = context;
   const client = step.client as string;
   if (client === HARNESS || nodes.includes(client)) {
-    const message = client === HARNESS ? `"${HARNESS}" is our own name` : `"${client}" is a node`;
+    const message = client === HARNESS ? `"${HARNESS}" is a reserved name` : `"${client}" is a node`;
     document.report({
       path: [...path, 'client'],
       message: `${message} and cannot be a client`,
@@ -111,7 +112,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
 
   const [operation, raw] =
     typeof step.do === 'string' ? [step.do, {}] : (Object.entries(step.do as RawMap)[0] as [string, RawMap]);
-  // Who expects a failure may mean a node that there is not.
+  // A step that expects `fail` may name a nonexistent node or account on purpose.
   const allowsUnknownNames = context.allowUnknownNames || [step.expect].flat().includes('fail');
   const known = allowsUnknownNames ? { ...context, nodes: [], accounts: [] } : context;
   const args = resolveArguments(known, operation, raw, step.do, [...path, 'do']);
@@ -134,9 +135,9 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
   };
 }
 
-/** A node that is asked for an account has to hold it. */
+/** Checks that the node that receives an operation holds the operation's account. */
 function checkHolder(
-  { draft: document, nodes, holders, allowUnknownNames }: StepContext,
+  { document, nodes, holders, allowUnknownNames }: StepContext,
   node: unknown,
   account: string | undefined,
   path: FieldPath,
@@ -149,15 +150,15 @@ function checkHolder(
   )
     return;
   const expected = `${joinWithOr(holders(account))}, or no "${path.at(-1)}"`;
-  document.report({ path, message: `${node} does not hold the account ${account}`, expected });
+  document.report({ path, message: `${node} does not hold account ${account}`, expected });
 }
 
 /**
- * The arguments, with numbers that name accounts as texts. Checks what their schema cannot say: that a bare word has none
- * of them, and which nodes and accounts there are.
+ * Returns the arguments with numeric account names converted to strings. Also checks what their schema cannot: that an
+ * operation written as a bare name requires no arguments, and that the nodes and accounts exist.
  */
 function resolveArguments(
-  { draft: document, system, nodes, accounts }: StepContext,
+  { document, system, nodes, accounts }: StepContext,
   operation: string,
   args: RawMap,
   raw: unknown,
@@ -191,7 +192,7 @@ function resolveArguments(
   return resolved;
 }
 
-/** `results`: what there can be as `result`, where that is known. */
+/** Resolves a step's `expect`. `results` lists the valid values of `result`, and is empty if they are unknown. */
 function resolveAllowedOutcomes(
   document: ScenarioDocument,
   expect: unknown,
@@ -212,7 +213,7 @@ function resolveAllowedOutcomes(
   });
 }
 
-/** Whoever expects a result that there cannot be would wait for it in vain. */
+/** Rejects an expected `result` that the operation can never return. */
 function checkResult(
   document: ScenarioDocument,
   rule: ValueRule | undefined,
@@ -228,7 +229,7 @@ function checkResult(
   }
 }
 
-/** Names of all clients, in the order of their steps. Where their number is in doubt: all names that there can be. */
+/** Returns the client IDs in order of first use. If the count is invalid, returns every possible ID. */
 export function resolveClientIds(document: ScenarioDocument, nodes: readonly string[]): string[] {
   const { workload, steps } = document.value;
   if (workload !== undefined) {

@@ -2,7 +2,7 @@ import type { ScenarioDocument } from '../document.js';
 import type { ValueRule } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';
 
-/** An expected value, given as itself, as {between: [low, high]} or as {oneOf: [...]}. */
+/** Resolves an expected value: a literal, {between: [low, high]} or {oneOf: [...]}. */
 export function resolveValueRule(document: ScenarioDocument, path: FieldPath, rule: unknown): ValueRule {
   if (typeof rule !== 'object' || rule === null) return { equals: rule as string | number | boolean };
   if ('oneOf' in rule) return { oneOf: rule.oneOf as (string | number)[] };
@@ -10,7 +10,7 @@ export function resolveValueRule(document: ScenarioDocument, path: FieldPath, ru
   if (between[0] > between[1]) {
     document.report({
       path: [...path, 'between'],
-      message: 'the range is upside down',
+      message: 'the range is reversed',
       expected: `[${between[1]}, ${between[0]}]`,
     });
   }

@@ -3,10 +3,10 @@ import type { ScenarioDocument } from '../document.js';
 import type { ScenarioWorkload } from '../scenario.js';
 import { resolveSpan } from './durations.js';
 
-/** A workload with its defaults filled in; undefined where the scenario has none. */
+/** Returns the workload with defaults filled in, or undefined if the scenario has none. */
 export function resolveWorkload(
   document: ScenarioDocument,
-  // biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+  // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   system: System<any> | undefined,
   nodes: readonly string[],
 ): ScenarioWorkload | undefined {
@@ -19,13 +19,13 @@ export function resolveWorkload(
   if (system !== undefined && Object.values(mix).every((weight) => weight === 0)) {
     document.report({
       path: ['workload', 'mix'],
-      message: 'every weight of the mix is 0',
-      expected: 'at least one above 0',
+      message: 'every weight in the mix is 0',
+      expected: 'at least one positive weight',
     });
   }
   if (amount[0] > amount[1]) {
     const path = ['workload', 'amount'];
-    document.report({ path, message: 'the range of amounts is upside down', expected: `[${amount[1]}, ${amount[0]}]` });
+    document.report({ path, message: 'the range of amounts is reversed', expected: `[${amount[1]}, ${amount[0]}]` });
   }
   return {
     clients: (raw.clients as number | undefined) ?? nodes.length,

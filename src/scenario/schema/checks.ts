@@ -4,7 +4,7 @@ import { embedSchema, type GrammarSchema, listSchema, recordSchema } from './def
 export function checksSchema(registries: CompleteRegistries): GrammarSchema {
   const names = Object.keys(registries.checkers);
   return {
-    description: "Checks to run, by name or as {name: options}; default: all that the system's spec lists.",
+    description: "The checks to run, each as a checker name or as {name: options}. Default: the system's own checks.",
     ...listSchema({
       title: 'check',
       anyOf: [
@@ -20,7 +20,7 @@ export function checksSchema(registries: CompleteRegistries): GrammarSchema {
 
 export function expectationSchema(registries: CompleteRegistries): GrammarSchema {
   return {
-    description: 'What the run must come to, default pass. {fail: [...]}: these rules are broken, and no others.',
+    description: 'The expected verdict of the run. {fail: [...]} means that exactly these rules are violated.',
     anyOf: [
       { enum: ['pass', 'unknown'] },
       recordSchema(

@@ -1,26 +1,26 @@
 import { DISTRIBUTION_SCHEMA, DURATION_UNITS } from '../../node-api/duration.js';
 
-/** A JSON Schema. `title` is the noun that messages use, `examples` what they show. */
+/** A JSON Schema. Error messages use `title` as the noun for a value and quote its `examples`. */
 export type GrammarSchema = Record<string, unknown>;
 
 const duration: GrammarSchema = {
   title: 'duration',
-  description: `A number and its unit: ${Object.keys(DURATION_UNITS).join(', ')}.`,
+  description: `A number followed by a unit: ${Object.keys(DURATION_UNITS).join(', ')}.`,
   type: 'string',
   pattern: `^\\d{1,9}(\\.\\d{1,9})?(${Object.keys(DURATION_UNITS).join('|')})$`,
   examples: ['5ms', '1.5s', '200us', '2m'],
 };
 
 const span: GrammarSchema = {
-  title: 'span of time',
-  description: 'A duration, always the same or drawn anew each time.',
+  title: 'duration or distribution',
+  description: 'A fixed duration, or a distribution that is sampled for each use.',
   anyOf: [
     schemaRef('duration'),
     recordSchema({ constant: schemaRef('duration') }, ['constant']),
     recordSchema(
       { uniform: { title: 'range of durations', ...pairSchema(schemaRef('duration')), examples: ['[1ms, 5ms]'] } },
       ['uniform'],
-      'Anything from the first to the second, equally likely.',
+      'Uniformly distributed between these two durations.',
     ),
     recordSchema({ exponential: schemaRef('duration') }, ['exponential'], 'Exponentially distributed with this mean.'),
   ],
@@ -29,7 +29,7 @@ const span: GrammarSchema = {
 
 const id: GrammarSchema = {
   title: 'name',
-  description: 'Lower-case letters, digits and hyphens, a letter first, at most 32.',
+  description: 'Up to 32 lower-case letters, digits and hyphens, starting with a letter.',
   type: 'string',
   pattern: '^[a-z][a-z0-9-]{0,31}$',
   examples: ['c1'],
@@ -37,7 +37,7 @@ const id: GrammarSchema = {
 
 const valueRule: GrammarSchema = {
   title: 'value',
-  description: 'The value itself, {between: [low, high]} with both included, or {oneOf: [...]}.',
+  description: 'An exact value, an inclusive range {between: [low, high]}, or {oneOf: [...]}.',
   anyOf: [
     { type: ['integer', 'string', 'boolean'] },
     recordSchema({ between: pairSchema({ type: 'integer' }) }, ['between']),
@@ -49,7 +49,7 @@ const valueRule: GrammarSchema = {
 const amountRule: GrammarSchema = {
   ...valueRule,
   title: 'amount',
-  description: 'An amount in minor units, {between: [low, high]} with both included, or {oneOf: [...]}.',
+  description: 'An exact amount in minor units, an inclusive range {between: [low, high]}, or {oneOf: [...]}.',
   anyOf: [
     { type: 'integer' },
     recordSchema({ between: pairSchema({ type: 'integer' }) }, ['between']),
@@ -63,7 +63,7 @@ export function schemaRef(name: string): GrammarSchema {
   return { $ref: `#/$defs/${name}` };
 }
 
-/** A map with these keys and no others. */
+/** Returns the schema of a map that allows only these keys. */
 export function recordSchema(
   properties: Record<string, GrammarSchema>,
   required: readonly string[],
@@ -86,12 +86,7 @@ export function listSchema(items: GrammarSchema): GrammarSchema {
   return { type: 'array', items, minItems: 1 };
 }
 
-/** A word that the language keeps for a later version: always refused, and its description says why. */
-export function later(description: string): GrammarSchema {
-  return { description, not: {} };
-}
-
-/** A registry's own schema as a part of the grammar: spans become ours, which know their units. */
+/** Adapts the schema of a fault or checker option by replacing each duration distribution with a shared reference. */
 export function embedSchema(schema: object): GrammarSchema {
   if (isSpanSchema(schema)) return schemaRef('span');
   const { properties, ...rest } = schema as GrammarSchema;

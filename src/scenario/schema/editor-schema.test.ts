@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { CHECKERS } from '../../../checkers/registry.js';
+import { UPDATE_GOLDEN } from '../../../test/support/golden.js';
 import { TEST_REGISTRIES } from '../../../test/support/scenario/registries.js';
 import { FAULTS } from '../../faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
@@ -14,13 +15,12 @@ const FILE = join(PACKAGE_ROOT, 'specs/scenario.schema.json');
 const rules = Object.values(CHECKERS).map((c) => [c.name, { options: c.options, rules: Object.keys(c.rules) }]);
 const REAL: CompleteRegistries = { systems: SYSTEMS, faults: FAULTS, checkers: Object.fromEntries(rules) };
 
-test('the schema for editors is up to date: else UPDATE_GOLDEN=1 writes it anew', () => {
+test('specs/scenario.schema.json is up to date (UPDATE_GOLDEN=1 rewrites it)', () => {
   const text = formatEditorSchema(REAL);
-  if (process.env.UPDATE_GOLDEN === '1') writeFileSync(FILE, text);
+  if (UPDATE_GOLDEN) writeFileSync(FILE, text);
   expect(JSON.parse(readFileSync(FILE, 'utf8'))).toEqual(JSON.parse(text));
 });
 
-/** Every case of the golden file is judged by the schema for editors too. */
 const validate = new Ajv({
   strict: true,
   strictRequired: false,
@@ -28,7 +28,7 @@ const validate = new Ajv({
   formats: { node: true },
 }).compile(JSON.parse(formatEditorSchema(TEST_REGISTRIES)));
 
-test('the schema refuses what the validator refuses, as far as a schema can see', () => {
+test('the editor schema accepts valid scenarios and rejects invalid ones', () => {
   const good = parseScenario(
     'scenario: x\nsystem: tiny-bank\nworkload: {clients: 2}\n',
     'a.yaml',
@@ -46,14 +46,14 @@ test('the schema refuses what the validator refuses, as far as a schema can see'
     with_({ faults: [{ at: '5ms', partiton: [['n1'], ['n2']] }] }),
     with_({ faults: [{ at: '5ms', loss: 1, drop: true }] }),
     with_({ checks: ['ordre'] }),
-    with_({ nodes: { run: { maelstrom: ['./node'] } } }),
+    with_({ nodes: { run: { script: ['./node'] } } }),
     with_({ config: { mode: 'fast' } }),
     with_({ workload: { mix: { transfr: 1 } } }),
     with_({ steps: [{ client: 'c1', at: 'n1', do: { transfer: { to: 'n2' } } }] }),
   ]).toEqual([...Array(5).fill(true), ...Array(9).fill(false)]);
 });
 
-test('no map of the language takes unknown keys', () => {
+test('no map in the language allows unknown keys', () => {
   const open: string[] = [];
   const walk = (part: unknown, path: string): void => {
     if (typeof part !== 'object' || part === null) return;
@@ -65,7 +65,7 @@ test('no map of the language takes unknown keys', () => {
   expect(open).toEqual([]);
 });
 
-test('what one registry says of another is there', () => {
+test('every checker and rule that a system names exists', () => {
   const known = (name: string): boolean => {
     const [checker, rule] = name.split('/') as [string, string | undefined];
     return CHECKERS[checker] !== undefined && (rule === undefined || CHECKERS[checker].rules[rule] !== undefined);

@@ -4,52 +4,57 @@ import { embedSchema, type GrammarSchema, recordSchema, schemaRef } from './defi
 const participant: GrammarSchema = { title: 'node or client', type: 'string' };
 
 const pattern: Record<string, GrammarSchema> = {
-  message: { title: 'message type', type: 'string', description: 'Type of the message.' },
-  from: { ...participant, description: 'Its sender.' },
-  to: { ...participant, description: 'Its receiver.' },
+  message: { title: 'message type', type: 'string', description: 'The message type.' },
+  from: { ...participant, description: 'The sender of the message.' },
+  to: { ...participant, description: 'The receiver of the message.' },
 };
 
-/** When a fault begins. */
+/** The keys that define when a fault starts. */
 const triggerKeys: Record<string, GrammarSchema> = {
-  at: { ...schemaRef('duration'), description: 'It begins so long after the workload has started.' },
+  at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
   when: recordSchema(
     {
       ...pattern,
       event: {
         title: 'local event',
         type: 'string',
-        description: 'Instead of a message: a local event, at the moment when a node reports it.',
+        description: 'Triggers on a local event of this kind instead of a message.',
       },
-      node: { title: 'node', type: 'string', description: 'The node that reports the event; without it: any.' },
+      node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
       nth: {
-        description: 'Only the nth of these, from 1; without it: every one.',
+        description: 'Triggers only on the nth match, counted from 1. Default: every match.',
         type: 'integer',
         minimum: 1,
       },
     },
     [],
-    'It strikes messages like this one; with "for", or where the fault lasts, it begins as such a message passes or a ' +
-      'node reports such an event.',
+    'Starts the fault at a matching message or local event. Without "for", a fault such as delay or loss applies only ' +
+      'to the matching messages.',
   ),
 };
 
-/** What else may be said of any fault. */
+/** The keys that limit how long a fault lasts and which messages it affects. */
 const scopeKeys: Record<string, GrammarSchema> = {
-  for: { ...schemaRef('duration'), description: 'It ends after so long; without it: when the workload is over.' },
-  only: recordSchema(pattern, [], 'It concerns no other messages than these.'),
+  for: { ...schemaRef('duration'), description: 'Ends the fault after this long. Default: when the workload ends.' },
+  only: recordSchema(pattern, [], 'Restricts the fault to matching messages.'),
 };
 
-/** The list of faults: each has one trigger (at or when), and one name of a fault with what belongs to it. */
+/** Returns the schema of `faults`. Each entry has one trigger (`at` or `when`) and one fault with its options. */
 export function faultsSchema(registries: CompleteRegistries): GrammarSchema {
   const items = faultSchema(
     registries,
     { ...triggerKeys, ...scopeKeys },
     '{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}',
   );
-  return { type: 'array', items, examples: ['[{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}]'] };
+  return {
+    description: 'The faults to inject, each with a trigger.',
+    type: 'array',
+    items,
+    examples: ['[{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}]'],
+  };
 }
 
-/** A fault that a step begins. */
+/** Returns the schema of a fault that a step starts. It has no trigger. */
 export function stepFaultSchema(registries: CompleteRegistries): GrammarSchema {
   return faultSchema(registries, scopeKeys, '{partition: [[n1], [n2, n3]]}');
 }
@@ -72,5 +77,5 @@ function faultSchema(
   };
 }
 
-/** Keys of a fault's entry that say when and where, not what. */
+/** The keys that all faults share, as opposed to a fault's own options. */
 export const TIMING_KEYS: readonly string[] = Object.keys({ ...triggerKeys, ...scopeKeys });

@@ -7,23 +7,23 @@ export const NETWORK_SCHEMA: GrammarSchema = {
     {
       delay: {
         ...schemaRef('span'),
-        description: 'What every message between nodes takes on its way; default: nothing added.',
+        description: 'The delay added to every message between nodes. Default: none.',
       },
       order: {
-        description: 'fifo: links keep their order; any: messages may overtake each other.',
+        description: 'fifo: each link delivers in order. any: messages may be reordered.',
         enum: ['fifo', 'any'],
         default: 'fifo',
       },
-      loss: { ...probability, description: 'Probability of losing a message.' },
-      duplicate: { ...probability, description: 'Probability of delivering a message twice.' },
+      loss: { ...probability, description: 'The probability that a message is lost.' },
+      duplicate: { ...probability, description: 'The probability that a message is delivered twice.' },
       inbox: {
         ...schemaRef('duration'),
         description:
-          'In simulation: the longest that a delivered message waits until its node consumes it, drawn for each; default 2ms.',
+          'In simulation, a node handles a delivered message after a random delay of at most this long. Default: 2ms.',
       },
     },
     [],
-    'How the links are all the time.',
+    'Network conditions that apply for the whole run.',
   ),
   examples: ['{delay: {exponential: 5ms}}'],
 };
@@ -34,22 +34,25 @@ export const LIMITS_SCHEMA: GrammarSchema = {
       quiet: {
         ...schemaRef('duration'),
         description:
-          'So long without news, and the system has settled; default 500ms, or as long as its nodes may wait.',
+          'The system counts as settled after this long without activity. Default: 500ms, or the longest time that the ' +
+          "system's nodes can stay idle if that is longer.",
       },
       settle: {
         ...schemaRef('duration'),
-        description: 'The longest a run may take until it has settled; default 30s.',
+        description:
+          'The maximum time that the run may take to settle. Default: 30s, or ten times the longest idle time if that is longer.',
       },
       timeout: {
         ...schemaRef('duration'),
-        description: 'An operation without a reply by then is indeterminate; default 5s.',
+        description: 'An operation without a reply after this long is indeterminate (info). Default: 5s.',
       },
       start: {
         ...schemaRef('duration'),
-        description: 'A node that has not answered init by then has not started; default 10s.',
+        description: 'The maximum time that a node may take to reply to init. Default: 10s.',
       },
     },
     [],
+    'Timeouts of the harness.',
   ),
   examples: ['{timeout: 5s}'],
 };

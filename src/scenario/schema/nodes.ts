@@ -1,18 +1,18 @@
-import { type GrammarSchema, later, listSchema, recordSchema } from './definitions.js';
+import { type GrammarSchema, listSchema, recordSchema } from './definitions.js';
 
 export const MAX_SCENARIO_NODES = 100;
 
-/** How many nodes, and what runs on them; without names of mutants, any will do. */
+/** Returns the schema of `nodes`. If `mutants` is undefined, any mutant name is accepted. */
 export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
   const run = {
-    description: 'What runs there: our reference, a known-bad variant of it, or a program of yours.',
+    description: 'The program that the nodes run: the reference implementation, a mutant of it, or your own command.',
     anyOf: [
       { enum: ['reference'] },
       recordSchema(
         {
           mutant: {
             title: 'mutant',
-            description: 'touchstone list mutants',
+            description: 'The name of a mutant, as listed by "touchstone list mutants".',
             type: 'string',
             ...(mutants && (mutants.length > 0 ? { enum: mutants } : { not: {} })),
           },
@@ -23,30 +23,36 @@ export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
         {
           command: {
             ...listSchema({ type: 'string' }),
-            description: 'Program and arguments.',
+            description: 'The program and its arguments.',
             examples: ['[python3, my_node.py]'],
           },
         },
         ['command'],
-        'It runs as you, with your rights: see specs/README.md.',
+        'An external program. It runs with your user permissions; see specs/README.md.',
       ),
-      recordSchema({ maelstrom: later('nodes that speak Maelstrom come in a later version; use command') }, [
-        'maelstrom',
-      ]),
     ],
     default: 'reference',
     examples: ['reference', '{mutant: NAME}', '{command: [python3, my_node.py]}'],
   };
   return {
-    description: 'How many nodes, and what runs on them. Their names are n1, n2, n3, ...',
+    description: 'The number of nodes and the program that they run. Nodes are named n1, n2, n3, ...',
     type: 'object',
     additionalProperties: false,
     examples: ['{count: 3, run: reference}'],
-    properties: { count: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES, default: 3 }, run },
+    properties: {
+      count: {
+        description: 'The number of nodes.',
+        type: 'integer',
+        minimum: 1,
+        maximum: MAX_SCENARIO_NODES,
+        default: 3,
+      },
+      run,
+    },
     patternProperties: {
       '^n[1-9][0-9]{0,2}$': {
-        title: 'a node by its name, such as n2',
-        ...recordSchema({ run }, ['run'], 'One node that differs from the rest.'),
+        title: 'a node name such as n2',
+        ...recordSchema({ run }, ['run'], 'Overrides "run" for one node.'),
       },
     },
   };

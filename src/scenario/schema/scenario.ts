@@ -8,10 +8,11 @@ import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
 import { workloadSchema } from './workload.js';
 
 /**
- * The scenario language as one JSON Schema, for editors. The sections that a system decides hang on `system:` by
- * if/then; only the names of mutants are left open, which change too often for a file. Two conventions hold
- * throughout, so that mistakes can be told in few words: alternatives stand under `anyOf`, and an alternative that is a
- * map is known by its first required key.
+ * Returns the scenario language as one JSON Schema, for editors. System-specific sections are selected by if/then on
+ * `system`. Mutant names are not listed, because they change too often.
+ *
+ * Error reporting relies on two conventions: alternatives are listed under `anyOf`, and an alternative that is a map is
+ * identified by its first required key.
  */
 export function editorSchema(registries: CompleteRegistries): GrammarSchema {
   const systems = Object.keys(registries.systems);
@@ -25,16 +26,16 @@ export function editorSchema(registries: CompleteRegistries): GrammarSchema {
     title: 'Touchstone scenario',
     ...topLevelSchema(registries, { ...SYSTEM_SECTIONS, nodes: nodesSchema(undefined) }),
     allOf: [
-      // biome-ignore lint/suspicious/noThenProperty: JSON Schema's own word.
+      // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
       ...systems.map((name) => ({ if: whenSystemIs(name), then: { properties: sectionsOf(name) } })),
-      // biome-ignore lint/suspicious/noThenProperty: JSON Schema's own word.
+      // biome-ignore lint/suspicious/noThenProperty: "then" is a JSON Schema keyword.
       { if: { not: known }, then: { properties: sectionsOf(undefined) } },
     ],
     $defs: definitions(registries),
   };
 }
 
-/** The same for one system, with its sections in their places; of no system, their shape alone. */
+/** Returns the schema for one system. If `system` is undefined, system-specific sections are only checked for shape. */
 export function schemaForSystem(registries: CompleteRegistries, system: string | undefined): GrammarSchema {
   return { ...topLevelSchema(registries, sections(registries, system)), $defs: definitions(registries) };
 }
@@ -46,30 +47,31 @@ function definitions(registries: CompleteRegistries): Record<string, GrammarSche
 type Sections = Record<'nodes' | keyof typeof SYSTEM_SECTIONS, GrammarSchema>;
 
 const SYSTEM_SECTIONS = {
-  config: { description: "The system's configuration: see specs/<system>." },
-  workload: { description: 'Random operations. Either this or steps.' },
-  steps: { description: 'Exact operations, one after the other. Either this or workload.' },
+  config: { description: "The system's own settings; see specs/<system>/README.md." },
+  workload: { description: 'Randomly generated operations. A scenario has either workload or steps.' },
+  steps: { description: 'Scripted operations, run in order. A scenario has either workload or steps.' },
 };
 
 function topLevelSchema(registries: CompleteRegistries, sections: Sections): GrammarSchema {
   const properties = {
     scenario: {
       title: 'title',
-      description: 'What the scenario shows, in a few words.',
+      description: 'A short title that says what the scenario tests.',
       type: 'string',
       pattern: '^[^\\n]{1,200}$',
       examples: ['slow replies'],
     },
     system: { title: 'system', description: 'The system under test.', enum: Object.keys(registries.systems) },
     seed: {
-      description: 'Every draw of the run follows from it.',
+      description: 'The seed for all random choices in the run.',
       type: 'integer',
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
       default: 1,
     },
     host: {
-      description: 'Where it can run: on any host, only in the simulator (virtual time), or only as processes on NATS.',
+      description:
+        'Where the scenario can run: anywhere (any), only in the simulator (sim), or only on a broker (nats).',
       enum: ['any', 'sim', 'nats'],
       default: 'any',
     },
@@ -86,14 +88,14 @@ function topLevelSchema(registries: CompleteRegistries, sections: Sections): Gra
 
 const EXTENSION_KEY: GrammarSchema = {
   title: 'x-NAME',
-  description: 'Anything: a place for &anchors that *aliases repeat.',
+  description: 'Ignored. Use such keys to define YAML anchors.',
 };
 
 function whenSystemIs(name: string): GrammarSchema {
   return { required: ['system'], properties: { system: { const: name } } };
 }
 
-/** What depends on the system. */
+/** Returns the schemas of the sections that depend on the system. */
 function sections(registries: CompleteRegistries, name: string | undefined): Sections {
   const system = name === undefined ? undefined : registries.systems[name];
   return {

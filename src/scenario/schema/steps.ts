@@ -1,11 +1,11 @@
 import type { System } from '../../systems/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
 
-/** Words for the outcome of an operation. */
+/** The outcomes that a step can expect. */
 export const STEP_OUTCOMES = ['ok', 'refused', 'fail', 'info'] as const;
 
 const values: GrammarSchema = {
-  description: 'Values of the result, by field.',
+  description: 'Expected values of fields of the result.',
   type: 'object',
   minProperties: 1,
   additionalProperties: schemaRef('valueRule'),
@@ -13,31 +13,34 @@ const values: GrammarSchema = {
 
 const outcome: GrammarSchema = {
   description:
-    'ok: done, and not refused; refused: answered with a refusal; fail: provably no effect; info: no answer, or none ' +
-    'that proves anything.',
+    'ok: the operation succeeded. refused: it was refused for insufficient funds. fail: it definitely had no effect. ' +
+    'info: its effect is unknown.',
   anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, values],
   examples: [...STEP_OUTCOMES, '{balance: 10}'],
 };
 
 const expected: GrammarSchema = {
-  description: 'The outcome that it must have, or {anyOf: [...]} to allow several.',
+  description: 'The expected outcome (ok, refused, fail or info), expected fields of the result, or {anyOf: [...]}.',
   anyOf: [{ title: 'outcome', enum: STEP_OUTCOMES }, recordSchema({ anyOf: listSchema(outcome) }, ['anyOf']), values],
   examples: [...STEP_OUTCOMES, '{anyOf: [ok, refused]}', '{result: applied}', '{balance: {between: [10, 19]}}'],
 };
 
-/** One operation of one client; its arguments are those of the system. */
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+/** Returns the schema of a step in which one client runs one operation. */
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 function operationStep(system: System<any> | undefined, more: Record<string, GrammarSchema> = {}): GrammarSchema {
   const isGrouped = system?.groups !== undefined;
   return recordSchema(
     {
       client: {
         ...schemaRef('id'),
-        description: 'Who asks: a name of your choice, which keeps its session from step to step.',
+        description: 'The client that runs the operation. Choose any name; a client keeps its session across steps.',
       },
       at: { title: 'node', type: 'string', description: AT_DESCRIPTIONS[Number(isGrouped)]! },
-      do: operation(system),
-      as: { ...schemaRef('id'), description: 'A name for this step in messages.' },
+      do: {
+        description: 'The operation and its arguments, as listed by "touchstone list operations SYSTEM".',
+        ...operation(system),
+      },
+      as: { ...schemaRef('id'), description: 'A name that identifies this step in messages.' },
       expect: expected,
       ...more,
     },
@@ -45,9 +48,12 @@ function operationStep(system: System<any> | undefined, more: Record<string, Gra
   );
 }
 
-const AT_DESCRIPTIONS = ['The node asked.', 'The node asked; default: one that holds the account.'];
+const AT_DESCRIPTIONS = [
+  'The node that receives the request.',
+  'The node that receives the request. Default: a node that holds the account.',
+];
 
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 function operation(system: System<any> | undefined): GrammarSchema {
   if (system === undefined) return { type: ['string', 'object'] };
   const operations = Object.entries(system.operations);
@@ -64,11 +70,11 @@ function operation(system: System<any> | undefined): GrammarSchema {
 const after: GrammarSchema = {
   ...schemaRef('duration'),
   description:
-    'So long after the group begins; a client that is still busy then asks as soon as it is free. Default: at once.',
+    'Delays the operation from the start of the group. If its client is still busy, it waits. Default: no delay.',
 };
 
-/** The list of steps; without a system, any operation will do. */
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+/** Returns the schema of `steps`. If `system` is undefined, any operation is accepted. */
+// biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 export function stepsSchema(system: System<any> | undefined): GrammarSchema {
   const operation = operationStep(system);
   const items = {
@@ -78,20 +84,19 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
       recordSchema(
         { together: listSchema(operationStep(system, { after })) },
         ['together'],
-        'Started at the same time, or each so long "after" that; the next step waits for all of them.',
+        'Runs operations concurrently. The next step waits for all of them.',
       ),
-      recordSchema({ until: { enum: ['settled'] } }, ['until'], 'Waits until nothing is on its way any more.'),
-      recordSchema({ wait: schemaRef('duration') }, ['wait']),
+      recordSchema({ until: { enum: ['settled'] } }, ['until'], 'Waits until the system has settled.'),
+      recordSchema({ wait: schemaRef('duration') }, ['wait'], 'Waits for this long.'),
       recordSchema(
-        { fault: schemaRef('stepFault'), as: { ...schemaRef('id'), description: 'A name, by which "heal" ends it.' } },
+        {
+          fault: schemaRef('stepFault'),
+          as: { ...schemaRef('id'), description: 'A name by which "heal" can end the fault.' },
+        },
         ['fault'],
-        'Begins a fault here, between two steps. It lasts until "heal" ends it, or to the end of the steps.',
+        'Starts a fault. It lasts until a "heal" step ends it, or until the last step is done.',
       ),
-      recordSchema(
-        { heal: { ...schemaRef('id'), description: 'The name of the fault.' } },
-        ['heal'],
-        'Ends a fault of a step.',
-      ),
+      recordSchema({ heal: schemaRef('id') }, ['heal'], 'Ends the fault that an earlier step started under this name.'),
     ],
     examples: [
       '{client: c1, at: n1, do: OPERATION}',
@@ -108,7 +113,7 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
 const state: GrammarSchema = recordSchema(
   {
     balances: {
-      description: 'Balances at the end, by account; accounts that are not named are free.',
+      description: 'The expected final balances by account. Accounts that are not listed may have any balance.',
       type: 'object',
       minProperties: 1,
       additionalProperties: schemaRef('amountRule'),
@@ -118,7 +123,7 @@ const state: GrammarSchema = recordSchema(
 );
 
 export const FINALLY_SCHEMA: GrammarSchema = {
-  description: 'The state at the end, or {anyOf: [...]} to allow several.',
+  description: 'The expected final state, or {anyOf: [...]} to allow several.',
   anyOf: [state, recordSchema({ anyOf: listSchema(state) }, ['anyOf'])],
   examples: ['{balances: {n1: 10}}', '{anyOf: [{balances: {n1: 10}}, {balances: {n1: 6}}]}'],
 };

@@ -2,26 +2,27 @@ import { type GrammarSchema, pairSchema, recordSchema, schemaRef } from './defin
 
 export const MAX_SCENARIO_CLIENTS = 1000;
 
-/** Random operations; without the names of a system's, the mix is left open. */
+/** Returns the schema of `workload`. If `operations` is undefined, `mix` accepts any operation name. */
 export function workloadSchema(operations: string[] | undefined): GrammarSchema {
   const weight = { type: 'number', minimum: 0 };
   const keys = recordSchema(
     {
       clients: {
-        description: 'How many, named c1, c2, ...; default: as many as nodes.',
+        description: 'The number of clients, which are named c1, c2, ... Default: the number of nodes.',
         type: 'integer',
         minimum: 1,
         maximum: MAX_SCENARIO_CLIENTS,
       },
       operations: {
-        description: 'How many, over all clients.',
+        description: 'The total number of operations over all clients.',
         type: 'integer',
         minimum: 1,
         maximum: 10_000_000,
         default: 100,
       },
       mix: {
-        description: 'Weights of the operations; default: all of the system, equally.',
+        description:
+          "The relative weight of each operation. Default: all of the system's operations, equally weighted.",
         type: 'object',
         minProperties: 1,
         ...(operations && {
@@ -30,13 +31,13 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         }),
       },
       amount: {
-        description: 'Smallest and largest amount, in minor units.',
+        description: 'The minimum and maximum amount of an operation, in minor units.',
         ...pairSchema({ type: 'integer', minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
         default: [1, 10],
       },
-      think: { ...schemaRef('span'), description: "A client's pause before its next operation; default: none." },
+      think: { ...schemaRef('span'), description: 'How long a client pauses between operations. Default: no pause.' },
       route: {
-        description: 'own: the i-th client stays at the i-th node; any: another node for each operation.',
+        description: 'own: client i always uses node i. any: each operation goes to a random node.',
         enum: ['own', 'any'],
         default: 'own',
       },

@@ -7,8 +7,8 @@ import { describeChoices, describeSchema, explainBadDuration, quoteYamlValue } f
 import { suggestionField, unknownNameError } from './unknown-name.js';
 
 /**
- * One error of ajv in words; undefined where another error of the same value tells it better. `strange` holds the
- * unknown keys of the same map.
+ * Translates an Ajv error into a message for the scenario's author. Returns undefined if another error already covers
+ * it. `unknownKeys` lists the unknown keys of the same map.
  */
 export function translateAjvError(
   error: ErrorObject,
@@ -29,13 +29,13 @@ export function translateAjvError(
     case 'const':
       return invalidEnumValue(error, schema, path);
     case 'not':
-      return { path, key: true, message: String(schema.description ?? `${name} is not allowed here`) };
+      return { path, key: true, message: `${name} is not allowed here` };
     case 'pattern':
       return schema.title === 'duration'
         ? { path, ...explainBadDuration(error.data), expected: describeSchema(schema) }
         : {
             path,
-            message: `${quoteYamlValue(error.data)} is no ${schema.title ?? 'legal text'}`,
+            message: `${quoteYamlValue(error.data)} is not a valid ${schema.title ?? 'string'}`,
             expected: describeSchema(schema),
           };
     case 'whole': {
@@ -66,7 +66,7 @@ export function translateAjvError(
 
 function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldError {
   const properties = (schema.properties ?? {}) as Record<string, GrammarSchema>;
-  const valid = Object.keys(properties).filter((name) => properties[name]!.not === undefined);
+  const valid = Object.keys(properties);
   const patterns = Object.values((schema.patternProperties ?? {}) as Record<string, GrammarSchema>);
   const expected = [describeChoices(valid, key), ...patterns.map(({ title }) => String(title))].join(', or ');
   return {
@@ -78,7 +78,7 @@ function unknownKey(key: string, schema: GrammarSchema, path: FieldPath): FieldE
   };
 }
 
-/** Silent where an unknown key of the same map is near to the missing one: that one tells it better. */
+/** Returns undefined if an unknown key looks like a misspelling of the missing one, since that is reported instead. */
 function missingKey(
   key: string,
   schema: GrammarSchema,
@@ -107,13 +107,13 @@ function invalidEnumValue({ keyword, data }: ErrorObject, schema: GrammarSchema,
   };
 }
 
-/** A value that is of the wrong kind, or out of range. */
+/** Describes a value that has the wrong type or is out of range. */
 export function invalidValue(value: unknown, schema: GrammarSchema, path: FieldPath): FieldError {
   const alternatives = (schema.anyOf ?? schema.oneOf ?? []) as GrammarSchema[];
   const isDuration = [schema, ...alternatives].some(({ title }) => title === 'duration');
   const expected = describeSchema(schema);
   if (isDuration && typeof value === 'number') return { path, ...explainBadDuration(value), expected };
-  const verb = typeof path[path.length - 1] === 'number' ? 'hold' : 'be';
+  const verb = typeof path[path.length - 1] === 'number' ? 'contain' : 'be';
   const corrected = coerceString(value, schema);
   return {
     path,
@@ -133,7 +133,7 @@ function describeLengthBounds(
   return bounds.flat().join(' and ');
 }
 
-/** The innermost key on the way to a value; of an entry of a list, the list's. */
+/** Names a value by the last key in its path. A list element is named after its list. */
 function nameOf(path: FieldPath): string {
   const names = path.filter((part) => typeof part === 'string');
   const [map, name] = [names.at(-2), names.at(-1)];

@@ -3,12 +3,12 @@ import type { FieldError } from './field-error.js';
 import { describeChoices, quoteYamlValue, withArticle } from './phrases.js';
 import { suggestionField } from './unknown-name.js';
 
-/** The alternative that was meant, by its place; or why none can be told, with a path from the value on. */
+/** The index of the intended alternative, or an error (with a path relative to the value) if it is unclear. */
 export type AlternativeChoice = { branch: number } | { fieldError: FieldError };
 
 /**
- * Which alternative of a union a wrong value was meant to be: the one of its type and, among maps, the one whose
- * first required key it has. Undefined when no alternative is of its type.
+ * Picks the alternative of a union that an invalid value was meant to match. It must have the value's type and, if
+ * it is a map, the value must have its tag (its first required key). Returns undefined if none has the value's type.
  */
 export function chooseAlternative(
   value: unknown,
@@ -26,16 +26,16 @@ export function chooseAlternative(
   return untagged === undefined ? chooseWithoutTag(keys, candidates, branches, title) : { branch: untagged };
 }
 
-/** The value has the first keys of several: fine if one of them has room for all. */
+/** Handles a value that has the tags of several alternatives. This is valid if one of them allows all its keys. */
 function chooseAmongTagged(keys: string[], tagged: number[], branches: readonly GrammarSchema[]): AlternativeChoice {
   const complete = tagged.find((i) => keys.every((key) => keysOf(branches[i]!).includes(key)));
   if (complete !== undefined) return { branch: complete };
   const [first, second] = keys.filter((key) => tagged.some((i) => tagOf(branches[i]!) === key));
-  const message = `"${first}" and "${second}" do not go together`;
+  const message = `"${first}" and "${second}" cannot be combined`;
   return { fieldError: { path: [second!], key: true, message, expected: 'one of the two' } };
 }
 
-/** What faults are called elsewhere. */
+/** Names that other tools use for our faults, for "did you mean" suggestions. */
 const FAULT_SYNONYMS: Readonly<Record<string, string>> = {
   drop: 'loss',
   lose: 'loss',
@@ -46,7 +46,7 @@ const FAULT_SYNONYMS: Readonly<Record<string, string>> = {
   isolate: 'partition',
 };
 
-/** The value has no first key: it is misspelt, or it is missing, and then the other keys may tell. */
+/** Handles a value without a tag. The tag is either misspelled, or missing and inferred from the other keys. */
 function chooseWithoutTag(
   keys: string[],
   candidates: number[],
@@ -72,7 +72,7 @@ function chooseWithoutTag(
   }
   const synonym = keys.find((key) => Object.hasOwn(FAULT_SYNONYMS, key) && tags.includes(FAULT_SYNONYMS[key]!));
   if (synonym !== undefined) {
-    const message = `"${synonym}" makes no ${String(title ?? 'value')} by itself`;
+    const message = `"${synonym}" alone is not ${withArticle(String(title ?? 'value'))}`;
     return {
       fieldError: {
         path: [synonym],
@@ -90,7 +90,7 @@ function chooseWithoutTag(
   return {
     fieldError: {
       path: [],
-      message: `the key that makes this ${withArticle(String(title ?? 'value'))} is missing`,
+      message: `this ${String(title ?? 'value')} lacks a key that identifies its kind`,
       expected: describeChoices(tags),
     },
   };

@@ -1,6 +1,6 @@
 import type { GrammarSchema } from '../schema/definitions.js';
 
-/** What a text in the place of something else says for certain, or else what it may say. */
+/** The value that a string unambiguously stands for, or a suggestion if it is ambiguous. */
 export type Coercion = { value: number | [number, number] } | { nearest: string } | undefined;
 
 const PLAIN = /^[-+]?\d+(?:\.\d+)?$/;
@@ -9,7 +9,7 @@ const PERCENT = /^(\d+(?:[.,]\d+)?) ?%$/;
 const COMMA = /^([-+]?\d+),(\d+)$/;
 const RANGE = /^(\d+) ?(?:-|–|\.\.|to|,) ?(\d+)$/;
 
-/** Reads `"11"`, `0,1`, `10%`, `1 000` and `1-6` where a number or a pair of them is wanted. */
+/** Converts strings such as `"11"`, `0,1`, `10%`, `1 000` and `1-6` where the schema expects a number or a pair. */
 export function coerceString(raw: unknown, schema: GrammarSchema): Coercion {
   if (typeof raw !== 'string') return undefined;
   const text = raw.trim();
@@ -28,7 +28,7 @@ function coerceNumber(text: string, { type, maximum }: GrammarSchema): Coercion 
   if (share !== undefined && maximum === 1) return { value: Number(share.replace(',', '.')) / 100 };
   const [, whole, rest] = COMMA.exec(text) ?? [];
   if (whole === undefined) return undefined;
-  // 1,000 is a thousand to some, and one to others.
+  // "1,000" means one thousand in some locales and one in others.
   if (rest!.length === 3 && /[1-9]/.test(whole)) return { nearest: `${whole}${rest}` };
   return type === 'number' ? { value: Number(`${whole}.${rest}`) } : undefined;
 }

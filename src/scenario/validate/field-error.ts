@@ -1,15 +1,15 @@
 export type FieldPath = readonly (string | number)[];
 
-/** Something wrong with a value, by its path; `key`: with its name rather than with what stands there. */
+/** An error in the value at `path`. If `key` is true, the error is in the key and not in the value. */
 export interface FieldError {
   path: FieldPath;
   key?: boolean;
   message: string;
   expected?: string;
   nearest?: string;
-  /** What was meant for certain: it is taken instead, and nobody hears of the mistake. */
+  /** The value that the author clearly intended. If set, it is used and the error is not reported. */
   correction?: unknown;
 }
 
-/** What the schema cannot see: how a number was written. Undefined where it was written as an integer. */
+/** Returns the source text of a whole number written as a float (`1.0`, `1e3`), which JSON Schema cannot detect. */
 export type FractionAt = (path: FieldPath) => string | undefined;

@@ -1,6 +1,6 @@
 import type { FieldPath } from './field-error.js';
 
-/** The path of a JSON pointer, with the numbers of list entries as numbers. */
+/** Converts a JSON pointer into `value` to a path in which list indexes are numbers. */
 export function parseJsonPointer(pointer: string, value: unknown): FieldPath {
   let current = value;
   return pointer

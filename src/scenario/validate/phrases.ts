@@ -3,10 +3,10 @@ import { collapseRanges } from '../../support/collapse-ranges.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 
-/** Lists longer than this are cut in messages. */
+/** Messages truncate longer lists. */
 const MAX_LISTED = 16;
 
-/** What a schema wants, in words: "an integer from 1 to 100", "one of any, sim or nats". */
+/** Describes what a schema accepts, such as "an integer from 1 to 100" or "one of any, sim or nats". */
 export function describeSchema(schema: GrammarSchema): string {
   const { title, examples, anyOf, oneOf, type, required, enum: words } = schema;
   if (words !== undefined) return describeChoices((words as unknown[]).map(String));
@@ -28,7 +28,7 @@ function describeType(type: unknown, schema: GrammarSchema): string {
   if (type === 'array')
     return `a list${schema.minItems === schema.maxItems && schema.minItems ? ` of ${schema.minItems}` : ''}`;
   if (type === 'object') return 'a map';
-  return type === 'null' ? 'nothing' : 'a text';
+  return type === 'null' ? 'null' : 'a string';
 }
 
 function describeRange(low: unknown, high: unknown): string {
@@ -38,9 +38,12 @@ function describeRange(low: unknown, high: unknown): string {
   return top === undefined ? '' : ` of at most ${top}`;
 }
 
-/** "one of a, b or c"; of words such as checker/rule, those that begin as `like` does; of too many, those first. */
+/**
+ * Formats "one of a, b or c". If `like` is `checker/rule`, lists only that checker's rules. A truncated list starts
+ * with the words similar to `like`.
+ */
 export function describeChoices(words: readonly string[], like?: string): string {
-  if (words.length === 0) return 'nothing: there is none';
+  if (words.length === 0) return 'nothing (no value is valid here)';
   if (words.length === 1) return words[0]!;
   const start = like?.split('/')[0];
   const samePrefix = words.filter((word) => word.startsWith(`${start}/`));
@@ -63,7 +66,7 @@ export function withArticle(noun: string): string {
   return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
 }
 
-/** A value as a message shows it. */
+/** Formats a YAML value for an error message. */
 export function quoteYamlValue(value: unknown): string {
   if (value === null) return 'empty';
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
@@ -73,10 +76,10 @@ export function quoteYamlValue(value: unknown): string {
   return text.replace(new RegExp(UNICODE_SPACE, 'gu'), (character) => `\\u${hexCodeOf(character).toLowerCase()}`);
 }
 
-/** A character that looks like a space, or like nothing, and is a letter to YAML. */
+/** Matches a character that is invisible or looks like a space, but that YAML does not treat as whitespace. */
 export const UNICODE_SPACE = /(?! )\p{Zs}|\u200b/u;
 
-/** Four hexadecimal digits. */
+/** Returns a character's code as four hexadecimal digits. */
 export function hexCodeOf(character: string): string {
   return character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
 }
@@ -98,20 +101,20 @@ const UNIT_NAMES: Readonly<Record<string, string>> = {
   minutes: 'm',
 };
 
-/** What is wrong with a text or number that should be a duration, and the duration that was probably meant. */
+/** Explains why a value is not a valid duration, and suggests the duration that was probably intended. */
 export function explainBadDuration(value: unknown): { message: string; nearest?: string } {
   const match = /^\s*(\d+(?:\.\d+)?)\s*(\S*)\s*$/.exec(String(value));
-  if (match === null) return { message: `${quoteYamlValue(value)} is no duration` };
+  if (match === null) return { message: `${quoteYamlValue(value)} is not a valid duration` };
   const [, number, unit] = match as unknown as [string, string, string];
   if (unit === '') return { message: `${quoteYamlValue(value)} has no unit` };
   const lower = unit.toLowerCase();
   if (/^h(ours?)?$/.test(lower))
-    return { message: `${quoteYamlValue(value)} has no unit that is known here`, nearest: `${Number(number) * 60}m` };
+    return { message: `${quoteYamlValue(value)} has an unknown unit`, nearest: `${Number(number) * 60}m` };
   const intendedUnit =
     lower in DURATION_UNITS ? lower : (UNIT_NAMES[lower] ?? didYouMean(unit, Object.keys(DURATION_UNITS)));
   const message =
     unit in DURATION_UNITS
-      ? `${quoteYamlValue(value)} is no duration`
-      : `${quoteYamlValue(value)} has no unit that is known here`;
+      ? `${quoteYamlValue(value)} is not a valid duration`
+      : `${quoteYamlValue(value)} has an unknown unit`;
   return intendedUnit === undefined ? { message } : { message, nearest: number + intendedUnit };
 }

@@ -1,7 +1,7 @@
 import { didYouMean } from '../../support/did-you-mean.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';
 
-/** The words of a mistake: there is no such thing, what there is, and which of these was probably meant. */
+/** Builds the error for an unknown name, with the valid names and a "did you mean" suggestion. */
 export function unknownNameError(
   noun: string,
   word: string,
@@ -14,7 +14,7 @@ export function unknownNameError(
   };
 }
 
-/** `{nearest}`, or nothing. */
+/** Returns `{nearest}` if a valid name is similar to `word`, and `{}` otherwise. */
 export function suggestionField(word: string, valid: readonly string[]): { nearest?: string } {
   const found = didYouMean(word, valid);
   return found === undefined ? {} : { nearest: found };

@@ -1,7 +1,7 @@
 import type { FieldError, FieldPath } from './field-error.js';
 import { createSchemaValidator } from './validator.js';
 
-/** Schemas of systems, faults and checkers may be any JSON Schema: whatever is wrong must be told, never swallowed. */
+/** Systems, faults and checkers may use any JSON Schema feature, so every kind of violation must produce an error. */
 function find(schema: object, value: unknown, fractions: Record<string, string> = {}): FieldError[] {
   return createSchemaValidator(schema as Record<string, unknown>).find(
     value,
@@ -9,25 +9,25 @@ function find(schema: object, value: unknown, fractions: Record<string, string> 
   );
 }
 
-test('what is right has no mistakes', () => {
+test('a valid value has no errors', () => {
   expect(find({ type: 'object', properties: { a: { type: 'integer' } } }, { a: 1 })).toEqual([]);
 });
 
 test.each<[string, object, unknown, FieldError[]]>([
   [
-    'a value that fits two alternatives of oneOf',
+    'a value that matches two alternatives of oneOf',
     { oneOf: [{ type: 'integer' }, { type: 'number' }] },
     3,
     [{ path: [], message: 'the scenario cannot be 3', expected: 'an integer or a number' }],
   ],
   [
-    'an alternative of no type',
+    'an alternative without a type',
     { properties: { a: { anyOf: [{ minimum: 5 }, { type: 'string' }] } } },
     { a: 3 },
-    [{ path: ['a'], message: 'a cannot be 3', expected: 'a text' }],
+    [{ path: ['a'], message: 'a cannot be 3', expected: 'a string' }],
   ],
   [
-    'a keyword that has no words of its own',
+    'a keyword without a custom message',
     { properties: { a: { type: 'string', minLength: 3 } } },
     { a: 'x' },
     [{ path: ['a'], message: 'a must NOT have fewer than 3 characters' }],
@@ -48,22 +48,22 @@ test.each<[string, object, unknown, FieldError[]]>([
     'keys with slashes and tildes',
     { properties: { 'a/b~c': { items: { type: 'integer' } } } },
     { 'a/b~c': [1, 'x'] },
-    [{ path: ['a/b~c', 1], message: 'a/b~c cannot hold "x"', expected: 'an integer' }],
+    [{ path: ['a/b~c', 1], message: 'a/b~c cannot contain "x"', expected: 'an integer' }],
   ],
   [
-    'unions inside of unions',
+    'nested unions',
     { properties: { a: { anyOf: [{ type: 'array', items: { anyOf: [{ type: 'integer' }, { enum: ['x'] }] } }] } } },
     { a: [1, 'y', 'x', null] },
     [
       { path: ['a', 1], message: 'a cannot be "y"', expected: 'x' },
-      { path: ['a', 3], message: 'a cannot hold empty', expected: 'an integer or x' },
+      { path: ['a', 3], message: 'a cannot contain empty', expected: 'an integer or x' },
     ],
   ],
-])('%s', (_name, schema, value, expected) => {
+])('reports %s', (_name, schema, value, expected) => {
   expect(find(schema, value)).toEqual(expected);
 });
 
-test('an integer must be written as one, wherever a schema asks for one', () => {
+test('rejects an integer written as a float', () => {
   const schema = {
     properties: { a: { anyOf: [{ type: 'array', items: { type: 'integer' } }] }, b: { type: 'number' } },
   };

@@ -7,21 +7,21 @@ import type { FieldError, FieldPath, FractionAt } from './field-error.js';
 import { parseJsonPointer } from './json-pointer.js';
 import { describeSchema } from './phrases.js';
 
-/** A schema made ready; `find` tells what is wrong with a value, one mistake for each thing to mend. */
+/** A compiled schema. `find` returns one error for each thing that the author must fix. */
 export interface SchemaValidator {
   find(value: unknown, fractionAt: FractionAt): FieldError[];
 }
 
 interface Context {
-  /** Where the value that is being validated stands in the document. */
+  /** The path of the value that is being validated. */
   base: FieldPath;
   root: unknown;
   fractionAt: FractionAt;
 }
 
 /**
- * Makes a JSON Schema into a validator that speaks to authors. Of alternatives (`anyOf`, `oneOf`) it picks the one
- * that was meant, by its type and its first required key, and reports only what is wrong with that one.
+ * Compiles a JSON Schema into a validator with readable errors. For a union (`anyOf`, `oneOf`), it reports only the
+ * errors of the alternative that the author intended. Ajv is slow to load, so it runs only if the fast path fails.
  */
 export function createSchemaValidator(schema: GrammarSchema): SchemaValidator {
   let thorough: SchemaValidator | undefined;
@@ -34,7 +34,7 @@ export function createSchemaValidator(schema: GrammarSchema): SchemaValidator {
   };
 }
 
-/** Whether a whole number is written as a fraction anywhere, be it allowed or not. */
+/** True if `value` contains a whole number written as a float, whether or not the schema allows that. */
 function hasFraction(value: unknown, path: FieldPath, fractionAt: FractionAt): boolean {
   if (typeof value === 'number') return fractionAt(path) !== undefined;
   if (typeof value !== 'object' || value === null) return false;
@@ -86,7 +86,7 @@ function createExplainingValidator(schema: GrammarSchema): SchemaValidator {
     return fieldErrors.map(withUnionExamples(union, context.base));
   };
 
-  /** A wrong word may have meant any alternative, so that all are shown where the union has examples of them. */
+  /** For an invalid scalar, lists the examples of the whole union, because any alternative may have been intended. */
   const withUnionExamples =
     ({ parentSchema, data }: ErrorObject, path: FieldPath) =>
     (fieldError: FieldError): FieldError =>
@@ -99,7 +99,10 @@ function createExplainingValidator(schema: GrammarSchema): SchemaValidator {
   return { find: (value, fractionAt) => find(root, value, { base: [], root: value, fractionAt }) };
 }
 
-/** The failed unions that stand in no other one, by their place. Of two at one place, ajv reports the outer one later. */
+/**
+ * Returns the failed unions that are not nested in another, by pointer. At equal pointers, Ajv reports the outer one
+ * last.
+ */
 function outermostUnions(errors: readonly ErrorObject[]): Map<string, ErrorObject> {
   const unions = new Map<string, ErrorObject>();
   for (const error of errors) {
@@ -111,7 +114,7 @@ function outermostUnions(errors: readonly ErrorObject[]): Map<string, ErrorObjec
   return unions;
 }
 
-/** The unknown keys of every map. */
+/** Returns the unknown keys of each map, by pointer. */
 function unknownKeysByPath(errors: readonly ErrorObject[]): Map<string, string[]> {
   const keys = new Map<string, string[]>();
   for (const { keyword, instancePath, params } of errors) {
@@ -121,15 +124,15 @@ function unknownKeysByPath(errors: readonly ErrorObject[]): Map<string, string[]
   return keys;
 }
 
-/** A JSON pointer and all that lead to it. */
+/** Returns a JSON pointer and all its prefixes. */
 function ancestors(pointer: string): string[] {
   const parts = pointer.split('/');
   return parts.map((_, i) => parts.slice(0, i + 1).join('/'));
 }
 
 /**
- * The schema with its references written out, since ajv takes quadratic time to gather errors across them; every
- * place that wants an integer is marked, so that the way it was written can be judged too.
+ * Inlines every `$ref`, because Ajv takes quadratic time to collect errors across references. Also adds the `whole`
+ * keyword to each integer schema, which rejects integers written as floats.
  */
 function inlineReferences(schema: unknown, definitions: Record<string, GrammarSchema>): unknown {
   if (Array.isArray(schema)) return schema.map((part) => inlineReferences(part, definitions));

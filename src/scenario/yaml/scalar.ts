@@ -5,8 +5,8 @@ const FRACTION = /^[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?$/;
 const NON_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
 
 /**
- * What an unquoted word means by YAML 1.2's core schema. Integers are judged by their text, since a number of
- * JavaScript would round them silently; `fraction` marks whole numbers that were not written as integers.
+ * Parses an unquoted scalar according to the YAML 1.2 core schema. Integers that JavaScript would round are errors.
+ * `fraction` is true for a whole number written as a float.
  */
 export function parsePlainScalar(
   text: string,
@@ -19,11 +19,12 @@ export function parsePlainScalar(
   if (INTEGER.test(text)) {
     // + 0 turns -0 into 0.
     const value = Number(text) + 0;
-    if (!Number.isSafeInteger(value)) report(start, `${text} is too large to be exact`, 'an integer below 2^53');
+    if (!Number.isSafeInteger(value))
+      report(start, `${text} is too large to represent exactly`, 'an integer below 2^53');
     return { value };
   }
   if (NON_FINITE.test(text)) {
-    report(start, `${text} is no number to count with`, 'a finite number');
+    report(start, `${text} is not a finite number`, 'a finite number');
     return { value: text };
   }
   if (!FRACTION.test(text)) return { value: text };

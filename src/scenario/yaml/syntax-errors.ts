@@ -1,52 +1,52 @@
 import { hexCodeOf, UNICODE_SPACE } from '../validate/phrases.js';
 
-/** Reports a mistake at an offset of the text. */
+/** Reports an error at a text offset. */
 export type ReportYamlError = (offset: number, message: string, expected?: string, nearest?: string) => void;
 
-/** What the YAML parser's reasons mean to an author, and what to do about them. */
+/** Maps the YAML parser's error reasons to a readable message and a fix. */
 const REASONS: readonly [reason: RegExp, message: string, expected: string][] = [
-  [/tab characters/, 'a tab stands in the indentation', 'spaces: YAML does not allow tabs there'],
-  [/non-printable|null byte/, 'a control character stands here', 'printable text'],
+  [/tab characters/, 'the indentation contains a tab', 'spaces: YAML does not allow tabs in indentation'],
+  [/non-printable|null byte/, 'unexpected control character', 'printable text'],
   [/maxDepth/, 'lists and maps are nested too deeply', 'at most 32 levels'],
-  [/quoted scalar/, 'a quoted text does not end', 'the closing quote'],
+  [/quoted scalar/, 'unterminated quoted string', 'a closing quote'],
   [
     /unknown escape|hexadecimal/,
-    'this is no escape in a "quoted text"',
+    'invalid escape sequence in a double-quoted string',
     "\\\\, \\\", \\n or the text in 'single quotes'",
   ],
-  [/missed comma/, 'the entry before this does not end here', 'a comma, or the closing bracket of the right kind'],
+  [/missed comma/, 'the previous entry is not terminated', 'a comma, or the matching closing bracket'],
   [/expected the node content/, 'an entry is missing before this comma', 'one comma between two entries'],
   [/indentation of a sequence/, 'this line is indented differently from the items above', 'all items in one column'],
-  [/multiline key|':' after a mapping key/, 'a key without its colon', '"key: value"'],
+  [/multiline key|':' after a mapping key/, 'a colon is missing after this key', '"key: value"'],
   [/whitespace character is expected/, 'a space is missing after the colon', '"key: value"'],
   [
     /indentation of a mapping/,
-    'this does not fit in here',
-    'one "key: value" a line, in one column; quote texts with : or @',
+    'invalid indentation or unquoted special character',
+    'one "key: value" per line, aligned in one column; quote strings that contain : or @',
   ],
-  [/document separator is expected/, 'this does not belong to what stands above', 'keys in one column, "key: value"'],
   [
-    /anchor node|alias node|anchor property/,
-    'this is no anchor or alias',
-    '&name before a value, *name in place of one',
+    /document separator is expected/,
+    'this line does not continue the structure above',
+    '"key: value" lines aligned in one column',
   ],
+  [/anchor node|alias node|anchor property/, 'invalid anchor or alias', '&name before a value, *name in place of one'],
 ];
 
-/** Complains of the first space in a part of the text that is none to YAML; false where there is no such. */
+/** Reports the first space-like character in a range that YAML does not treat as whitespace. Returns true if found. */
 export function reportUnicodeSpace(text: string, from: number, to: number, report: ReportYamlError): boolean {
   const [character] = UNICODE_SPACE.exec(text.slice(from, to)) ?? [];
   if (character === undefined) return false;
   const name = '\u00a0\u202f'.includes(character) ? 'a no-break space' : 'a character that only looks like a space';
-  report(text.indexOf(character, from), `${name} (U+${hexCodeOf(character)}) stands here`, 'a plain space, or none');
+  report(text.indexOf(character, from), `found ${name} (U+${hexCodeOf(character)})`, 'a plain space, or none');
   return true;
 }
 
-/** Turns the parser's complaint into one that says what to mend; an unclosed bracket is shown where it was opened. */
+/** Reports a parser error with a suggested fix. An unclosed bracket or quote is reported where it was opened. */
 export function reportSyntaxError(text: string, position: number, reason: string, report: ReportYamlError): void {
   if (reportUnicodeSpace(text, text.lastIndexOf('\n', position - 1) + 1, position, report)) return;
   const bracket = /stream within a flow|deficient/.test(reason) ? findUnclosed(text, position) : undefined;
   if (bracket?.character === '"' || bracket?.character === "'") {
-    report(bracket.at, 'a quoted text does not end', `the closing ${bracket.character}`);
+    report(bracket.at, 'unterminated quoted string', `a closing ${bracket.character}`);
     return;
   }
   if (bracket !== undefined) {
@@ -59,10 +59,10 @@ export function reportSyntaxError(text: string, position: number, reason: string
   }
   const known = REASONS.find(([pattern]) => pattern.test(reason));
   if (known !== undefined) report(clampToText(text, position), known[1], known[2]);
-  else report(clampToText(text, position), `this is no YAML: ${reason}`);
+  else report(clampToText(text, position), `invalid YAML: ${reason}`);
 }
 
-/** The innermost bracket or quote that is open at `end`. */
+/** Returns the innermost bracket or quote that is still open at `end`. */
 function findUnclosed(text: string, end: number): { at: number; character: string } | undefined {
   const open: { at: number; character: string }[] = [];
   let quote: { at: number; character: string } | undefined;
@@ -86,7 +86,7 @@ function lineEnd(text: string, from: number): number {
   return end < 0 ? text.length : end;
 }
 
-/** The parser stops at the end of the file where nothing can be shown: the last character says more. */
+/** Moves an error at the end of the file back to the last non-blank line, so that the excerpt shows something. */
 function clampToText(text: string, position: number): number {
   return position >= text.length ? Math.max(0, text.trimEnd().length) : position;
 }

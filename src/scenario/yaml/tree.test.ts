@@ -1,7 +1,7 @@
 import { createScenarioDocument } from '../document.js';
 import { readYaml } from './tree.js';
 
-/** The values of a text, or what was wrong with it. */
+/** Returns the parsed value, or the list of errors. */
 function read(text: string): unknown {
   const document = createScenarioDocument('a.yaml', text);
   const errors: string[] = [];
@@ -34,7 +34,7 @@ test.each<[string, unknown]>([
   ['- &x 1\n- &x 2\n- *x\n', [1, 2, 2]],
   ['%YAML 1.2\n---\na: 1\n...\n', { a: 1 }],
   ['{"constructor": 1, toString: 2, hasOwnProperty: 3}', { constructor: 1, toString: 2, hasOwnProperty: 3 }],
-])('%s', (text, expected) => {
+])('parses %s', (text, expected) => {
   const same = text.slice(1, -1).split(', ');
   expect(read(text)).toEqual(expected === 'the same' ? same : expected);
 });
@@ -42,24 +42,24 @@ test.each<[string, unknown]>([
 test.each<[string, string[]]>([
   [
     '[9007199254740992, 1e999, .inf]',
-    ['1: 9007199254740992 is too large to be exact', '19: 1e999 is too large', '26: .inf is no number to count with'],
-  ],
-  ['{a: 1, a: 2, "a": 3}', ['7: the key "a" stands here twice', '13: the key "a" stands here twice']],
-  ['{<<: [{a: 1}, 2]}', ['1: << can only merge maps']],
-  ['[&x [1, *x], *y]', ['8: *x stands inside of what it stands for', '13: there is no &y above']],
-  [
-    '[!a {}, !!set {b}, !<tag:x> 1]',
     [
-      '4: the tag !a has no meaning here',
-      '14: the tag !!set has no meaning here',
-      '28: the tag !<tag:x> has no meaning here',
+      '1: 9007199254740992 is too large to represent exactly',
+      '19: 1e999 is too large',
+      '26: .inf is not a finite number',
     ],
   ],
-])('%s is refused', (text, errors) => {
+  ['{a: 1, a: 2, "a": 3}', ['7: duplicate key "a"', '13: duplicate key "a"']],
+  ['{<<: [{a: 1}, 2]}', ['1: << can only merge maps']],
+  ['[&x [1, *x], *y]', ['8: the alias *x refers to a value that contains it', '13: the anchor &y is not defined']],
+  [
+    '[!a {}, !!set {b}, !<tag:x> 1]',
+    ['4: the tag !a is not supported', '14: the tag !!set is not supported', '28: the tag !<tag:x> is not supported'],
+  ],
+])('rejects %s', (text, errors) => {
   expect(read(text)).toEqual(errors);
 });
 
-test('lines end as on any machine', () => {
+test('accepts LF, CRLF and CR line endings', () => {
   for (const end of ['\n', '\r\n', '\r']) {
     const text = ['a: 1', 'b: 2', 'c: 3'].join(end);
     const document = createScenarioDocument('a.yaml', text);

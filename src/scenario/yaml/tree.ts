@@ -10,13 +10,13 @@ import {
 import { parsePlainScalar } from './scalar.js';
 import { type ReportYamlError, reportSyntaxError, reportUnicodeSpace } from './syntax-errors.js';
 
-/** A YAML document that remembers where everything stood. Aliases share the node they stand for. */
+/** A YAML node with its source position. An alias is the same object as its anchored node. */
 export type YamlNode = YamlScalar | YamlList | YamlMap;
 
 interface Positioned {
   /** Offset in the text. */
   start: number;
-  /** Nodes below it, itself included and aliases written out. */
+  /** The number of nodes in this subtree after expanding aliases. */
   size: number;
   depth: number;
 }
@@ -24,9 +24,9 @@ interface Positioned {
 export interface YamlScalar extends Positioned {
   kind: 'scalar';
   value: string | number | boolean | null;
-  /** As it was written. */
+  /** The source text. */
   text: string;
-  /** A number written with a point or an exponent, though it is whole: 1.0, 1e3. */
+  /** True for a whole number written as a float, such as 1.0 or 1e3. */
   fraction?: boolean;
 }
 
@@ -49,19 +49,19 @@ export interface YamlEntry {
 const MAX_DEPTH = 32;
 const MAX_SIZE = 100_000;
 
-/** A container whose end has not come yet. */
+/** A list or map whose end the parser has not reached yet. */
 interface OpenContainer {
   node: YamlList | YamlMap;
   anchor: string | undefined;
-  /** Of a map: the key that waits for its value. */
+  /** In a map, the key whose value comes next. */
   key?: { text: string; start: number };
-  /** What `<<` brought in; keys of the map itself win. */
+  /** Entries merged in with `<<`. The map's own keys take precedence. */
   merged: Map<string, YamlEntry>;
 }
 
 /**
- * Reads one document by YAML 1.2's core schema, with anchors, aliases and merge keys, iteratively. Whatever is wrong
- * goes to `complain` with its offset; undefined when nothing could be read.
+ * Parses one YAML 1.2 document with anchors, aliases and merge keys, without recursion. Errors go to `report`. Returns
+ * undefined if there is no usable tree.
  */
 export function readYaml(text: string, report: ReportYamlError): YamlNode | undefined {
   const events = eventsOf(text, report);
@@ -80,7 +80,7 @@ export function readYaml(text: string, report: ReportYamlError): YamlNode | unde
       continue;
     }
     if (documents > 1) {
-      report(place, 'a second document begins here', 'one scenario a file');
+      report(place, 'a second YAML document starts here', 'one scenario per file');
       return root;
     }
     let done: YamlNode | undefined;
@@ -123,7 +123,7 @@ function eventsOf(text: string, report: ReportYamlError): Event[] | undefined {
   }
 }
 
-/** Puts a finished node into its parent; false where nothing that follows would make sense. */
+/** Adds a finished node to its parent. Returns false after an error from which parsing cannot continue. */
 function addChild(parent: OpenContainer, child: YamlNode, text: string, report: ReportYamlError): boolean {
   const { node } = parent;
   if (node.kind === 'map' && parent.key === undefined) {
@@ -136,23 +136,25 @@ function addChild(parent: OpenContainer, child: YamlNode, text: string, report: 
   node.depth = Math.max(node.depth, child.depth + 1);
   if (node.size > MAX_SIZE || node.depth > MAX_DEPTH) {
     const what = node.size > MAX_SIZE ? `more than ${MAX_SIZE} values` : `nesting deeper than ${MAX_DEPTH}`;
-    report(parent.key?.start ?? child.start, `with its aliases written out, the file comes to ${what}`, 'less of it');
+    report(parent.key?.start ?? child.start, `after expanding aliases, the file has ${what}`, 'a smaller scenario');
     return false;
   }
   if (node.kind === 'list') node.items.push(child);
   else if (isRestOfNumber(text, parent.key!, child)) {
     const [number = ''] = /\d+,$/.exec(text.slice(0, parent.key!.start)) ?? [];
     const written = `${number}${parent.key!.text}`;
-    const message = `the comma of ${written} ends the entry before it`;
+    const message = `the comma in ${written} separates two entries`;
     const isThousands = /^[1-9]\d{0,2},\d{3}$/.test(written);
-    const fix = isThousands ? `digits alone: ${written.replace(',', '')}` : `a point: ${written.replace(',', '.')}`;
+    const fix = isThousands
+      ? `digits only: ${written.replace(',', '')}`
+      : `a decimal point: ${written.replace(',', '.')}`;
     report(parent.key!.start - number.length, message, fix);
     parent.key = undefined;
   } else putEntry(node, parent, child, report);
   return true;
 }
 
-/** Whether `5` is no key but what stands behind the comma of `{loss: 0,5}`. */
+/** True if the key is really the digits after a decimal comma, such as the `5` in `{loss: 0,5}`. */
 function isRestOfNumber(text: string, key: { text: string; start: number }, child: YamlNode): boolean {
   const isBare = child.kind === 'scalar' && child.text === '';
   return isBare && /^\d+$/.test(key.text) && /[:\s]\d+,$/.test(text.slice(Math.max(0, key.start - 20), key.start));
@@ -164,13 +166,13 @@ function putEntry(node: YamlMap, parent: OpenContainer, child: YamlNode, report:
   if (key === '<<') merge(parent, child, start, report);
   else if (key === '__proto__') report(start, '"__proto__" cannot be a key');
   else if (node.entries.has(key)) {
-    report(start, `the key ${JSON.stringify(key.slice(0, 60))} stands here twice`, 'each key once');
+    report(start, `duplicate key ${JSON.stringify(key.slice(0, 60))}`, 'each key once');
   } else node.entries.set(key, { key: start, value: child });
 }
 
 function keyOf(key: YamlNode, text: string, report: ReportYamlError): { text: string; start: number } {
   if (key.kind !== 'scalar') {
-    report(key.start, 'a list or a map cannot be a key', 'a word as the key');
+    report(key.start, 'a list or a map cannot be a key', 'a string as the key');
     return { text: text.slice(key.start, key.start + 20), start: key.start };
   }
   return { text: typeof key.value === 'string' ? key.value : key.text, start: key.start };
@@ -179,14 +181,14 @@ function keyOf(key: YamlNode, text: string, report: ReportYamlError): { text: st
 function merge(parent: OpenContainer, from: YamlNode, start: number, report: ReportYamlError): void {
   for (const source of from.kind === 'list' ? from.items : [from]) {
     if (source.kind !== 'map') {
-      report(start, '<< can only merge maps', '<<: *name, where &name stands before a map');
+      report(start, '<< can only merge maps', '<<: *name, where &name is the anchor of a map');
       return;
     }
     for (const [key, entry] of source.entries) if (!parent.merged.has(key)) parent.merged.set(key, entry);
   }
 }
 
-/** Adds to a finished map what it merged. */
+/** Completes a container by adding its merged entries. */
 function close({ node, merged }: OpenContainer): YamlNode {
   if (node.kind === 'map') {
     for (const [key, entry] of merged) if (!node.entries.has(key)) node.entries.set(key, entry);
@@ -202,8 +204,8 @@ function resolveAlias(
 ): YamlNode {
   const target = anchors.get(name);
   if (typeof target === 'object') return target;
-  if (target === 'open') report(start, `*${name} stands inside of what it stands for`);
-  else report(start, `there is no &${name} above`, 'an anchor that was set before');
+  if (target === 'open') report(start, `the alias *${name} refers to a value that contains it`);
+  else report(start, `the anchor &${name} is not defined`, 'an anchor defined earlier in the file');
   return { kind: 'scalar', value: null, text: '', start, size: 1, depth: 1 };
 }
 
@@ -214,7 +216,7 @@ function scalar(text: string, event: ScalarEvent, start: number, report: ReportY
   if (tag === '!!str' || tag === '!') return { ...base, value: written };
   rejectTag(text, event, start, report);
   if (event.style !== SCALAR_STYLE.PLAIN) return { ...base, value: written };
-  // Word processors make curly what was typed as straight quotes.
+  // Word processors replace straight quotes with curly ones.
   const [, quoted] =
     /^(?:[“”„]([^“”„]*)[“”]|[‘’‚]([^‘’‚]*)[‘’])$/.exec(written)?.filter((part) => part !== undefined) ?? [];
   if (quoted !== undefined) return { ...base, value: quoted };
@@ -230,14 +232,14 @@ function rejectTag(
   if (event.tagStart < 0) return;
   const tag = text.slice(event.tagStart, event.tagEnd);
   if (tag === '!!map' || tag === '!!seq') return;
-  report(start, `the tag ${tag} has no meaning here`, 'values without tags');
+  report(start, `the tag ${tag} is not supported`, 'values without tags');
 }
 
 function anchorOf(text: string, event: { anchorStart: number; anchorEnd: number }): string | undefined {
   return event.anchorStart < 0 ? undefined : text.slice(event.anchorStart, event.anchorEnd);
 }
 
-/** Where an event stands; an empty value stands where the last event did. */
+/** Returns an event's offset, or undefined for an empty value, which takes the previous event's offset. */
 function startOf(event: Event): number | undefined {
   if (event.type === EVENT_ID.SCALAR) return event.valueStart < 0 ? undefined : event.valueStart - quotes(event);
   if (event.type === EVENT_ID.ALIAS) return event.anchorStart - 1;
@@ -245,7 +247,7 @@ function startOf(event: Event): number | undefined {
   return undefined;
 }
 
-/** Columns point at the opening quote. */
+/** Returns 1 for a quoted scalar, so that its position is the opening quote. */
 function quotes(event: ScalarEvent): number {
   return event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED ? 1 : 0;
 }

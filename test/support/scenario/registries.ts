@@ -9,7 +9,7 @@ import type { ClientOperation } from '../../../src/run/workload/operation.js';
 import type { CompleteRegistries } from '../../../src/scenario/registries.js';
 import { ConfigError, type System } from '../../../src/systems/system.js';
 
-/** A small world for tests, which stays as it is when systems, faults and checkers are added to the real one. */
+/** Small, fixed registries, so that tests do not change when a system, fault or checker is added. */
 export const TEST_REGISTRIES: CompleteRegistries = {
   checkers: {
     order: { rules: ['fifo', 'causal'] },
@@ -30,7 +30,7 @@ function tinyBank(): System<{ balance: number; mode: string }> {
     request: () => ({ type: 'x' }),
     outcome: () => undefined,
   });
-  const message = { says: 'says something', from: 'any', to: 'any', body: {} } as const;
+  const message = { says: 'a message', from: 'any', to: 'any', body: {} } as const;
   return {
     name: 'tiny-bank',
     says: 'a bank for tests',
@@ -38,7 +38,7 @@ function tinyBank(): System<{ balance: number; mode: string }> {
       name: 'tiny-bank',
       observation: 'chain',
       messages: { transfer: message, ASK: message, GRANT: message },
-      events: { entered: { says: 'is in', fields: {} }, left: { says: 'is out', fields: {} } },
+      events: { entered: { says: 'the node entered', fields: {} }, left: { says: 'the node left', fields: {} } },
       background: [],
       tolerates: { loss: false, duplication: false, reordering: false, crashes: false },
       checks: ['order', 'conservation'],
