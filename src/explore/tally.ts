@@ -1,4 +1,4 @@
-import { violatedRules } from '../run/check-run.js';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
 

@@ -2,22 +2,11 @@ import {
   formatCounter,
   formatElapsed,
   formatFields,
-  formatThousands,
   formatTimestamp,
   joinWithAnd,
-  pluralize,
   splitIdentifier,
   truncateText,
 } from './format.js';
-
-test('counts', () => {
-  expect([pluralize(1, 'message'), pluralize(0, 'crash', 'crashes'), pluralize(1204567, 'event')]).toEqual([
-    '1 message',
-    '0 crashes',
-    '1,204,567 events',
-  ]);
-  expect([formatThousands(999), formatThousands(1000)]).toEqual(['999', '1,000']);
-});
 
 test('durations', () => {
   expect(

@@ -1,15 +1,7 @@
+import { pluralize } from '../support/pluralize.js';
 import { escapeTerminal } from './escape.js';
 
 /** How numbers, times and names of data are put into words, the same in every report. */
-
-/** `1 message`, `1,204 messages`. */
-export function pluralize(n: number, singular: string, plural = `${singular}s`): string {
-  return `${formatThousands(n)} ${n === 1 ? singular : plural}`;
-}
-
-export function formatThousands(n: number): string {
-  return String(n).replace(/\B(?=(\d{3})+$)/g, ',');
-}
 
 /** Nanoseconds for a reader: `850 ns`, `12.3 ms`, `4.21 s`, `3 min 20 s`. */
 export function formatElapsed(ns: number): string {

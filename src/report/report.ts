@@ -1,5 +1,5 @@
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { pluralize } from './format.js';
+import { pluralize } from '../support/pluralize.js';
 
 /**
  * What there is to tell of one judged history, whether it was just run or only read: the input of every renderer.

@@ -1,10 +1,10 @@
 import type { Checker } from '../../checkers/core/checker.js';
+import { matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import { createCheckerRequest, runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict, type RunVerdict } from '../../checkers/core/run-verdict.js';
 import { countOperationOutcomes } from '../../checkers/core/run-warnings.js';
-import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
-import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { SYSTEMS } from '../systems/registry.js';
 import { findUnmetExpectations } from './expectations.js';
 import type { RunResult, UnmetExpectation } from './result.js';
@@ -32,7 +32,8 @@ export function checkRun(
   const { promises } = SYSTEMS[scenario.system]?.spec ?? {};
   const verdict = downgradeIfStopped(stopped, computeRunVerdict(checks, requests, history, { promises, blackBox }));
   if (stopped === undefined) verdict.remarks.push(...warnNeverStarted(scenario, history));
-  const isMet = isExpected(scenario.expect, verdict.verdict, violatedRules(checks));
+  const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
+  const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
   // A scenario that expects unknown does not mean this.
   const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
   return { checks, unmet, verdict, asExpected };
@@ -68,16 +69,4 @@ export function checkMinOk(history: History, minOk: number | undefined): UnmetEx
   const percent = (share: number) => `${Math.floor(share * 1000) / 10}%`;
   const summary = `${ok} of ${operations} operations succeeded, ${percent(ok / operations)}; at least ${percent(minOk)} were asked for`;
   return [{ where: '--min-ok', summary, events: [] }];
-}
-
-/** The rules that were violated, as checker/rule, sorted and each once. */
-export function violatedRules(checks: readonly Verdict[]): string[] {
-  const rules = checks.flatMap(({ checker, violations }) => violations.map(({ rule }) => `${checker}/${rule}`));
-  return [...new Set(rules)].sort();
-}
-
-function isExpected(expect: ScenarioExpectation, verdict: string, violated: readonly string[]): boolean {
-  if ('verdict' in expect) return verdict === expect.verdict;
-  const expected = [...new Set(expect.fail)].sort();
-  return expected.length === violated.length && expected.every((rule, index) => rule === violated[index]);
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { violatedRules } from '../run/check-run.js';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { openScenario } from '../run/open-scenario.js';
 import { checkInSimulation } from '../run/simulate.js';
 import { withSeed } from '../scenario/overrides.js';

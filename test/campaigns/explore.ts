@@ -1,7 +1,7 @@
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { isReproducible, writeShrunkScenario } from '../../src/explore/shrink/scenario-file.js';
 import { type ShrunkScenario, shrink } from '../../src/explore/shrink/shrink.js';
 import type { SeedTally } from '../../src/explore/tally.js';
-import { violatedRules } from '../../src/run/check-run.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { countPlannedOperations } from '../../src/run/runner/progress.js';
 import { checkInSimulation } from '../../src/run/simulate.js';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { replayRecordedRun as replayHistory } from '../../src/explore/replay/replay.js';
 import type { SeedTally } from '../../src/explore/tally.js';
 import { parseHistory } from '../../src/history/io/read.js';
-import { violatedRules } from '../../src/run/check-run.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runScenario } from '../../src/run/run.js';
 import { withSeed } from '../../src/scenario/overrides.js';

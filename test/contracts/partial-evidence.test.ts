@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import type { History } from '../../src/history/history.js';
 import { parseHistory } from '../../src/history/io/read.js';
-import { violatedRules } from '../../src/run/check-run.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runInSimulation } from '../../src/run/simulate.js';
 import { createHistoryEditor, type EditableEvent, editableEventsOf } from '../../src/selftest/history-editor.js';

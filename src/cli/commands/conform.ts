@@ -12,11 +12,11 @@ import {
   formatConformanceTable,
 } from '../../report/conformance.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
-import { pluralize } from '../../report/format.js';
 import { reportOutcome } from '../../report/report.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { withClientCommand, withNodeCommand, withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { pluralize } from '../../support/pluralize.js';
 import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';

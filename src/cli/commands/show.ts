@@ -5,7 +5,6 @@ import type { History } from '../../history/history.js';
 import { readLog } from '../../history/import/formats.js';
 import { firstProblemOf } from '../../report/conformance.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { pluralize } from '../../report/format.js';
 import {
   type EventFilter,
   filterEvents,
@@ -15,6 +14,7 @@ import {
 import { formatHistoryOverview } from '../../report/terminal/history-overview.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
 import { countViolations, numberViolations } from '../../report/violations.js';
+import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
 import {

@@ -1,10 +1,10 @@
 import type { HostChoice } from '../../app/host-choice.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
-import { pluralize } from '../../report/format.js';
 import type { Report } from '../../report/report.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { pluralize } from '../../support/pluralize.js';
 import { finalAssignmentOutput } from '../assignment/input-scenario.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';

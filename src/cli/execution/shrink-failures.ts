@@ -1,9 +1,9 @@
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import { UsageError, unknownNameError } from '../../app/usage-error.js';
 import { runTwice } from '../../explore/determinism.js';
 import { isReproducible, writeShrunkScenario } from '../../explore/shrink/scenario-file.js';
 import { shrink } from '../../explore/shrink/shrink.js';
-import { violatedRules } from '../../run/check-run.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { ExploreFlags } from '../commands/explore.js';

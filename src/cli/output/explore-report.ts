@@ -4,10 +4,11 @@ import type { ExplorationOutcome } from '../../explore/outcome.js';
 import type { ShrunkScenario } from '../../explore/shrink/shrink.js';
 import type { SeedFinding } from '../../explore/tally.js';
 import { escapeTerminal, quoteShellWord, stringifySafely } from '../../report/escape.js';
-import { formatThousands, pluralize, truncateText } from '../../report/format.js';
+import { truncateText } from '../../report/format.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
+import { formatThousands, pluralize } from '../../support/pluralize.js';
 
 /** All that an exploration has to tell. */
 export interface ExploreReport {

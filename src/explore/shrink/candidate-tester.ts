@@ -1,4 +1,4 @@
-import { violatedRules } from '../../run/check-run.js';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { RunResult } from '../../run/result.js';
 import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';

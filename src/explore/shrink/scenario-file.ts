@@ -5,6 +5,7 @@ import { openScenario } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
+import { pluralize } from '../../support/pluralize.js';
 import { runWorkerPool } from '../worker-pool.js';
 import type { ShrunkScenario } from './shrink.js';
 import { formatScenarioYaml } from './yaml-writer.js';
@@ -59,10 +60,6 @@ export async function isReproducible(path: string): Promise<boolean> {
 export function runScenarioFile(path: string): ScenarioFileResult {
   const { asExpected, bytes } = runInSimulation(openScenario(path));
   return { asExpected, digest: createHash('sha256').update(bytes!).digest('hex') };
-}
-
-function pluralize(n: number, noun: string): string {
-  return `${n} ${noun}${n === 1 ? '' : 's'}`;
 }
 
 function slug(text: string): string {

@@ -1,6 +1,6 @@
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
-import { violatedRules } from '../../run/check-run.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ddmin } from '../../support/ddmin.js';

@@ -1,6 +1,6 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
-import { pluralize } from '../format.js';
 import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, violatedRulesOf } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
 import { rerunCommandOf } from '../terminal/terminal-report.js';

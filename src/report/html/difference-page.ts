@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
 import type { HistoryDifference } from '../first-difference.js';
-import { pluralize } from '../format.js';
 import { describeEvent } from '../terminal/event-line.js';
 import { contextRows } from '../terminal/event-list.js';
 import { renderSequenceDiagram } from './diagram.js';

@@ -1,7 +1,8 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
-import { formatCounter, pluralize } from '../format.js';
+import { formatCounter } from '../format.js';
 import type { Report } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
 import { EVIDENCE_SOURCES, violationContext } from '../terminal/event-list.js';

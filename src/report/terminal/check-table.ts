@@ -1,7 +1,8 @@
 import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
 import { FINAL_TOTAL_PREFIX } from '../../../checkers/money-conservation/total.js';
+import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { formatCounter, joinWithAnd, pluralize } from '../format.js';
+import { formatCounter, joinWithAnd } from '../format.js';
 import type { Report } from '../report.js';
 import { countViolations } from '../violations.js';
 import { displayWidth, padToWidth, type TextLayout, wrapText } from './layout.js';

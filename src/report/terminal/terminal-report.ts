@@ -1,7 +1,8 @@
 import type { History } from '../../history/history.js';
+import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
-import { formatElapsed, formatThousands, joinWithAnd, pluralize } from '../format.js';
+import { formatElapsed, joinWithAnd } from '../format.js';
 import {
   caveatsOf,
   describeMissedExpectation,

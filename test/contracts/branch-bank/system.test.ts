@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { violatedRules } from '../../../src/run/check-run.js';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { violatedRules } from '../../../src/run/check-run.js';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/cli/assignment/input-scenario.js';
 import { runTwice } from '../../../src/explore/determinism.js';
-import { violatedRules } from '../../../src/run/check-run.js';
 import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
