@@ -1,14 +1,14 @@
 import { HARNESS } from '../history/event.js';
 import type { History } from '../history/history.js';
 
-/** What runs went through: counts that add up. */
+/** Counts of what one or more runs exercised. The counts of several runs can be summed. */
 export interface ExplorationCoverage {
   events: number;
-  /** Operations of clients. */
+  /** Client operations. */
   operations: number;
   /** Messages delivered between nodes. */
   deliveries: number;
-  /** Times that a fault began or struck a message. */
+  /** Number of times that a fault began or fired on a message. */
   faults: number;
 }
 
@@ -34,8 +34,8 @@ export function measureRunCoverage(history: History): ExplorationCoverage {
 }
 
 /**
- * A number for the order in which the nodes got each other's messages: runs with different numbers went differently.
- * 32-bit FNV-1a over (receiver, sender, type) of each delivery.
+ * Hashes the order in which nodes received each other's messages. Runs with different hashes had different schedules.
+ * The hash is 32-bit FNV-1a over the (receiver, sender, type) of each delivery.
  */
 export function hashDeliveryOrder(history: History): number {
   const deliver = history.kindOf('relay', 'deliver');

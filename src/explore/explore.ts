@@ -2,16 +2,16 @@ import { availableParallelism } from 'node:os';
 import type { Scenario } from '../scenario/scenario.js';
 import { createSeedTally, mergeTally, type SeedTally } from './tally.js';
 import type { SeedBatchResult } from './try-seeds.js';
-import type { SeedBatch } from './worker.js';
+import type { ExploreTask } from './worker.js';
 import { runWorkerPool } from './worker-pool.js';
 
-/** How a scenario came out on many seeds. */
+/** The result of running a scenario on many seeds. */
 export interface Exploration {
   firstSeed: number;
-  /** How many were asked for; `tally.runs` says how many were run. */
+  /** Number of seeds requested. `tally.runs` is the number that actually ran. */
   seeds: number;
   tally: SeedTally;
-  /** Different orders in which the nodes got each other's messages. */
+  /** Number of distinct orders in which nodes received each other's messages. */
   orders: number;
   seconds: number;
   interrupted: boolean;
@@ -20,16 +20,16 @@ export interface Exploration {
 export interface ExploreOptions {
   firstSeed: number;
   seeds: number;
-  /** Child processes; absent: one for each core. */
+  /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
-  /** Ends it where it stands. */
+  /** Stops the exploration early. Results collected so far are kept. */
   signal?: AbortSignal;
   onProgress?(progress: Exploration): void;
 }
 
 const MAX_BATCH_SIZE = 10;
 
-/** Runs a scenario in simulation on `seeds` seeds in a row, over the cores. */
+/** Simulates a scenario on `seeds` consecutive seeds, in parallel worker processes. */
 export async function explore(scenario: Scenario, options: ExploreOptions): Promise<Exploration> {
   const { firstSeed, seeds, jobs = availableParallelism(), signal } = options;
   const startedAt = performance.now();
@@ -45,7 +45,7 @@ export async function explore(scenario: Scenario, options: ExploreOptions): Prom
     seconds: (performance.now() - startedAt) / 1000,
     interrupted: signal?.aborted === true,
   });
-  await runWorkerPool<SeedBatch, SeedBatchResult>({
+  await runWorkerPool<ExploreTask, SeedBatchResult>({
     entry: 'src/explore/worker.ts',
     jobs: Math.min(jobs, Math.ceil(seeds / batchSize)),
     ...(signal !== undefined && { signal }),

@@ -1,17 +1,18 @@
 import type { ScenarioExpectation } from '../scenario/scenario.js';
 import type { SeedTally } from './tally.js';
 
-/** What an exploration comes to. */
+/** The overall outcome of an exploration. */
 export interface ExplorationOutcome {
   kind: 'as expected' | 'not as expected' | 'broken' | 'undecided';
-  /** One sentence. */
+  /** The reason, as one clause. */
   because: string;
 }
 
 /**
- * Holds what many seeds came to against what the scenario expects of one. `pass` and `unknown` must hold on every seed.
- * A planned failure depends on the schedule, so it must show on at least one seed, rule by rule, and nothing else may
- * fail on any. Seeds that were undecided leave a `pass` undecided, and say nothing against a planned failure.
+ * Compares the results of many seeds with the scenario's expectation for a single run. An expected `pass` or `unknown`
+ * must hold on every seed. An expected failure depends on the schedule, so each expected rule must be violated on at
+ * least one seed, and no other rule on any seed. Undecided seeds make an expected `pass` undecided, but do not count
+ * against an expected failure.
  */
 export function evaluateExploration(expect: ScenarioExpectation, tally: SeedTally): ExplorationOutcome {
   const expectedRules = 'fail' in expect ? expect.fail : [];
@@ -23,18 +24,21 @@ export function evaluateExploration(expect: ScenarioExpectation, tally: SeedTall
     return { kind: 'not as expected', because: `violated: ${unexpected.join(', ')}${suffix}` };
   }
   if (Object.keys(tally.unmet).length > 0) {
-    return { kind: 'not as expected', because: 'steps or final states were not as the scenario expects' };
+    return { kind: 'not as expected', because: "a step or the final state did not match the scenario's expectations" };
   }
-  if (Object.keys(tally.broken).length > 0) return { kind: 'broken', because: 'runs broke down' };
+  if (Object.keys(tally.broken).length > 0) return { kind: 'broken', because: 'some runs could not be completed' };
   if (missing.length > 0) {
-    return { kind: 'not as expected', because: `expected to fail, and held on all of ${seeds}: ${missing.join(', ')}` };
+    return { kind: 'not as expected', because: `expected violations did not occur in ${seeds}: ${missing.join(', ')}` };
   }
   if (expectedRules.length > 0) return { kind: 'as expected', because: `violated: ${expectedRules.join(', ')}` };
   const expectedVerdict = 'verdict' in expect ? expect.verdict : 'pass';
   if (tally.asExpected === tally.runs && tally.runs > 0) {
-    return { kind: 'as expected', because: `${expectedVerdict} on all of ${seeds}` };
+    return { kind: 'as expected', because: `${expectedVerdict} on ${tally.runs} of ${seeds}` };
   }
   if (expectedVerdict === 'unknown')
-    return { kind: 'not as expected', because: 'decided on some seeds, expected to be unknown' };
+    return {
+      kind: 'not as expected',
+      because: 'the scenario expects the verdict unknown, but some seeds were decided',
+    };
   return { kind: 'undecided', because: `undecided on ${tally.unknown} of ${seeds}` };
 }

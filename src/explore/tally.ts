@@ -2,40 +2,39 @@ import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
 
-/** What many runs of one scenario came to; `addTally` joins two. */
+/** Aggregated results of many runs of one scenario. `mergeTally` combines two tallies. */
 export interface SeedTally {
   runs: number;
   pass: number;
   unknown: number;
-  /** Runs that came out as the scenario expects, as far as one run alone can tell. */
+  /** Runs that met the scenario's expectation, each considered on its own. */
   asExpected: number;
-  /** Rules that were violated, as checker/rule. */
+  /** Violated rules, keyed by checker/rule. */
   rules: Record<string, SeedFinding>;
-  /** Why runs were undecided. */
+  /** Undecided runs, keyed by reason. */
   undecided: Record<string, SeedFinding>;
-  /** Steps and final states that were not as the scenario expects, by where they stand in it. */
+  /** Steps and final states that did not match their expectation, keyed by their position in the scenario file. */
   unmet: Record<string, SeedFinding>;
-  /** Why no verdict could come of a run. */
+  /** Runs that could not be completed and have no verdict, keyed by reason. */
   broken: Record<string, SeedFinding>;
-  /** What runs never put to the test, and the like: it changes no verdict. */
+  /** Warnings, such as a fault that never fired. They do not affect verdicts. */
   warnings: Record<string, SeedFinding>;
-  /** The first seed of all that did not pass, and why. */
+  /** The lowest seed that did not pass, and the reason. */
   firstNonPass?: { seed: number; because: string };
   covered: ExplorationCoverage;
-  /** What else was counted, by what it is. */
+  /** Additional counters, by name. */
   counts?: Record<string, number>;
 }
 
-/** The same thing seen in several runs. */
+/** A result that occurred in one or more runs. */
 export interface SeedFinding {
   runs: number;
-  /** The first few seeds, ascending. */
+  /** The lowest few seeds, in ascending order. */
   seeds: number[];
-  /** One sentence about the first. */
+  /** The summary from the run with the lowest seed. */
   summary: string;
 }
 
-/** So many seeds of a finding are remembered. */
 const MAX_SEEDS_PER_FINDING = 3;
 
 export function createSeedTally(): SeedTally {
@@ -43,7 +42,7 @@ export function createSeedTally(): SeedTally {
   return { runs: 0, pass: 0, unknown: 0, asExpected: 0, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE } };
 }
 
-/** The tally of one run in simulation. */
+/** Returns the tally of a single simulated run. */
 export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log }: RunResult): SeedTally {
   const tally = createSeedTally();
   const isClean = unmet.length === 0 && broken === undefined;
@@ -55,7 +54,7 @@ export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log
   for (const rule of violatedRules(checks)) tally.rules[rule] = finding(summaryOf(rule, checks));
   if (verdict.verdict === 'unknown' && broken === undefined) {
     tally.unknown = 1;
-    // What comes after the colon differs from seed to seed: events, versions.
+    // The text after the colon varies between seeds, because it names events and versions.
     tally.undecided[verdict.because.split(': ', 1)[0]!] = finding(verdict.because);
   }
   for (const { where, summary } of unmet) tally.unmet[where] ??= finding(summary);
@@ -66,7 +65,7 @@ export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log
   return tally;
 }
 
-/** The two tallies as one, in `into`. */
+/** Adds `from` to `into`. */
 export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.runs += from.runs;
   into.pass += from.pass;
@@ -97,7 +96,9 @@ function mergeFindings(into: Record<string, SeedFinding>, from: Readonly<Record<
   }
 }
 
-/** A remark on one run in the words that it shares with those on other seeds, each with what it says of this one. */
+/**
+ * Returns [key, text] pairs for a warning. The key omits what varies between seeds, so that equal warnings are grouped.
+ */
 function normalizeWarning(warning: string): [string, string][] {
   const [, faults, outcome] = /^(fault .*) of the scenario (.*)$/.exec(warning) ?? [];
   if (faults !== undefined) return faults.split(', ').map((fault) => [`${fault} ${outcome}`, `${fault} ${outcome}`]);

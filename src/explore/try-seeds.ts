@@ -3,14 +3,14 @@ import type { Scenario } from '../scenario/scenario.js';
 import { hashDeliveryOrder } from './coverage.js';
 import { createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
 
-/** What some seeds came to, as a child process answers. */
+/** The result of a batch of seeds, as a worker returns it. */
 export interface SeedBatchResult {
   tally: SeedTally;
-  /** For each run a number for the order of its deliveries. */
+  /** The hash of each run's delivery order. */
   orders: number[];
 }
 
-/** Runs what `scenario` gives for each of `count` seeds from `first` on. */
+/** Simulates `scenario(seed)` for `count` consecutive seeds, starting at `first`. */
 export function trySeeds(scenario: (seed: number) => Scenario, first: number, count: number): SeedBatchResult {
   const tally = createSeedTally();
   const orders: number[] = [];

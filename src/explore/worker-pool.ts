@@ -3,23 +3,27 @@ import { availableParallelism } from 'node:os';
 import { compiledEntry } from '../support/package-root.js';
 
 export interface WorkerPoolOptions<Task, TaskResult> {
-  /** Source file of the child process, from the package root, which calls `serve`. */
+  /** The worker's source file, relative to the package root. It must call `serveTasks`. */
   entry: string;
-  /** Child processes; absent: one for each core. */
+  /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
-  /** The next portion of the work; undefined: there is none left. */
+  /** Returns the next task, or undefined if none is left. */
   next(): Task | undefined;
   onResult(result: TaskResult): void;
-  /** Ends the work; what was answered by then stands. */
+  /** Stops the pool. Results that were already delivered remain valid. */
   signal?: AbortSignal;
-  /** How children hear of that. One that goes on to answer is listened to; default: they end at once. */
+  /**
+   * The process signal sent to workers on abort. With SIGINT their results are still accepted. By default they are
+   * killed at once.
+   */
   abortSignal?: 'SIGINT';
 }
 
 /**
- * How a process is started that simulates run after run. What one leaves behind is gone when the next begins: with room for
- * several, little of it is ever copied. Nothing is put among what is old from the start because its like has lived long: it
- * would keep half a run alive. There is a process for each core, so that one thread tidies up.
+ * V8 flags for a process that simulates many runs in a row. All objects of one run are garbage when the next starts, so
+ * with a young generation that fits several runs, little is ever copied. Pretenuring is off, because objects allocated
+ * directly in the old generation would keep half a run alive. There is one process per core, so the garbage collector
+ * uses a single thread.
  */
 export const SIMULATION_V8_FLAGS = [
   '--min-semi-space-size=64',
@@ -28,10 +32,10 @@ export const SIMULATION_V8_FLAGS = [
   '--single-threaded-gc',
 ];
 
-/** A child's answer to a portion, or why there is none. */
+/** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
 
-/** In a child process: does what the parent asks for, one portion after another, until the parent is gone. */
+/** Worker side: runs the parent's tasks one at a time until the parent disconnects. */
 export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | Promise<TaskResult>): void {
   process.on('message', async (task: Task) => {
     let reply: WorkerReply<TaskResult>;
@@ -40,16 +44,16 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
     } catch (error) {
       reply = { error: error instanceof Error ? `${error.name}: ${error.message}` : String(error) };
     }
-    // Nobody waits for the answer when the parent has been killed.
+    // The parent may have been killed in the meantime.
     if (process.connected) process.send!(reply, undefined, undefined, () => {});
   });
 }
 
-/** Spreads work over child processes, a portion at a time. Throws when a child ends by itself. */
+/** Distributes tasks over worker processes, one task per worker at a time. Throws if a worker exits unexpectedly. */
 export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions<Task, TaskResult>): Promise<void> {
   const { signal } = options;
   if (signal?.aborted) return;
-  // In a group of its own a child does not hear the terminal's Ctrl-C: the parent alone decides what it means.
+  // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
   const children = Array.from({ length: options.jobs ?? availableParallelism() }, () =>
     fork(compiledEntry(options.entry), { serialization: 'advanced', detached: true, execArgv: SIMULATION_V8_FLAGS }),
   );
@@ -74,7 +78,7 @@ function driveWorker<Task, TaskResult>(
     const sendNextTask = (): void => {
       const task = options.next();
       if (task === undefined) child.disconnect();
-      // A child that is gone is heard of by its exit.
+      // Send errors are ignored: the exit handler reports a worker that has died.
       else child.send(task as object, () => {});
     };
     child.on('message', (reply: WorkerReply<TaskResult>) => {
@@ -86,7 +90,7 @@ function driveWorker<Task, TaskResult>(
     child.on('error', reject);
     child.on('exit', (code, exitSignal) => {
       if (code === 0 || options.signal?.aborted) resolve();
-      else reject(new Error(`a child process that runs scenarios ended with ${exitSignal ?? `code ${code}`}`));
+      else reject(new Error(`a worker process that runs scenarios exited with ${exitSignal ?? `code ${code}`}`));
     });
     sendNextTask();
   });

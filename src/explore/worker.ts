@@ -3,12 +3,12 @@ import type { Scenario } from '../scenario/scenario.js';
 import { trySeeds } from './try-seeds.js';
 import { serveTasks } from './worker-pool.js';
 
-/** Seeds of one scenario. */
-export interface SeedBatch {
+/** A range of seeds of one scenario. */
+export interface ExploreTask {
   scenario: Scenario;
   first: number;
   count: number;
 }
 
-// A child process: takes one portion of seeds after another.
-serveTasks(({ scenario, first, count }: SeedBatch) => trySeeds((seed) => withSeed(scenario, seed), first, count));
+// Worker process: runs one batch of seeds at a time.
+serveTasks(({ scenario, first, count }: ExploreTask) => trySeeds((seed) => withSeed(scenario, seed), first, count));

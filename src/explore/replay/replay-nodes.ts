@@ -5,16 +5,16 @@ import { createNodeRuntime, type NodeRuntime } from '../../hosts/node-runtime.js
 import { createMemoryDisk } from '../../node-api/memory-disk.js';
 import type { NodeProgram } from '../../node-api/program.js';
 
-/** What came of enforcing recorded inputs on node programs. */
+/** The result of replaying recorded inputs against node programs. */
 export interface NodeReplayResult {
-  /** Messages and local events that came out again, word for word. */
+  /** Number of messages and local events that were reproduced exactly. */
   outputs: number;
-  /** Where the programs first did something else. */
+  /** The first point at which a program's output differed from the history. */
   difference?: ReplayDifference;
 }
 
 export interface ReplayDifference {
-  /** Row of the history. */
+  /** Index of the event in the history. */
   row: number;
   node: string;
   recorded: string;
@@ -22,9 +22,9 @@ export interface ReplayDifference {
 }
 
 /**
- * Runs node programs again on what the record says they were given: deliveries in their order, timers that fired, clock
- * readings, lives that began and ended. A node is a deterministic function of these, so everything it says must come
- * out again in the same order; the first thing that does not is the difference. Nodes without a program are passed over.
+ * Reruns node programs on their recorded inputs: deliveries, timer firings, clock readings, and the start and end of
+ * each incarnation. A node is a deterministic function of these inputs, so it must produce the same outputs in the same
+ * order. Stops at the first output that differs. Nodes without an entry in `programs` are skipped.
  */
 export function replayNodes(
   history: History,
@@ -66,11 +66,11 @@ export function replayNodes(
 }
 
 interface ReplayedIncarnation {
-  /** Deliveries in their order, as texts. */
+  /** Delivered messages in order, as JSON text. */
   inbox: string[];
-  /** Lets it go on until it says something, and compares that with the row. */
+  /** Runs the program until its next output and compares that output with the event at `row`. */
   expectOutput(history: History, row: number): Pick<ReplayDifference, 'recorded' | 'replayed'> | undefined;
-  /** Lets it go on to its end: it must throw. */
+  /** Feeds the program its remaining deliveries and expects it to throw. */
   expectCrash(why: string): Pick<ReplayDifference, 'recorded' | 'replayed'> | undefined;
 }
 
@@ -130,30 +130,33 @@ function createReplayedIncarnation(node: string, program: NodeProgram<never>, re
       const recorded = formatOutput(history, row);
       const next = pendingOutputs.shift();
       if (next === undefined)
-        return { recorded, replayed: crashMessage === undefined ? 'nothing' : `it died: ${crashMessage}` };
+        return { recorded, replayed: crashMessage === undefined ? 'no output' : `the node crashed: ${crashMessage}` };
       if (next.text !== recorded) return { recorded, replayed: next.text };
       if ((next.seen ?? -1) === seen) return undefined;
-      return { recorded: `${recorded} after ${seen} deliveries`, replayed: `the same after ${next.seen}` };
+      return {
+        recorded: `${recorded} after ${seen} deliveries`,
+        replayed: `the same output after ${next.seen} deliveries`,
+      };
     },
     expectCrash(why) {
       consumeUpTo(inbox.length);
       if (crashMessage !== undefined) return undefined;
       return {
-        recorded: `it ended: ${why}`,
-        replayed: pendingOutputs.length === 0 ? 'it lives' : pendingOutputs[0]!.text,
+        recorded: `the node exited: ${why}`,
+        replayed: pendingOutputs.length === 0 ? 'the node keeps running' : pendingOutputs[0]!.text,
       };
     },
   };
 }
 
-/** How many deliveries a life that gives no Ts-Seen says it had been handed; 0 where it does not say. */
+/** Returns the delivery count in a local event's `handed` field, or 0 if there is none. Used when Ts-Seen is absent. */
 function deliveriesHandedAt(history: History, row: number): number {
   if (history.kinds[history.kind[row]!]!.v !== 'node') return 0;
   const { handed } = history.body(row);
   return typeof handed === 'number' ? handed : 0;
 }
 
-/** What each life's clock showed, in the order in which its program looked. */
+/** Returns the clock readings of each incarnation, in the order in which its program took them. */
 function collectClockReadings(history: History): Map<number, number[]> {
   const now = history.kindOf('node', NODE_KINDS.now);
   const readings = new Map<number, number[]>();
@@ -166,7 +169,7 @@ function collectClockReadings(history: History): Map<number, number[]> {
   return readings;
 }
 
-/** A delivered message as its receiver got it. */
+/** Formats a delivered message as its receiver saw it. */
 function formatEnvelope(history: History, row: number): string {
   const sent = history.ref[row]!;
   const src = history.processes[history.process[sent]!]!.participant;

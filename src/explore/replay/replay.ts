@@ -8,19 +8,19 @@ import { SYSTEMS } from '../../systems/registry.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 
 export interface ReplayResult {
-  /** How the run was done again. */
-  method: 'simulated again' | 'recorded inputs enforced';
-  /** What was compared: lines of the record, or messages and events of nodes. */
+  /** How the run was replayed. */
+  method: 'simulated again' | 'using recorded inputs';
+  /** Number of history lines (in simulation) or of node messages and local events (otherwise) that matched. */
   compared: number;
   difference?: ReplayDifference;
-  /** Nodes that are no programs of ours: nothing is known of them. */
+  /** Nodes that ran an external command and therefore cannot be replayed. */
   externalNodes: string[];
 }
 
 /**
- * Does a recorded run again. What was recorded in simulation is simulated again and must come out byte for byte; what
- * was recorded on a broker is enforced on the programs, input by input (see replay-lives.ts). Runs nothing but built-in
- * programs.
+ * Replays a recorded run. A simulated run is simulated again and must match byte for byte. For a run on a broker, each
+ * node program is fed its recorded inputs (see replay-nodes.ts). Only built-in programs are executed, never external
+ * commands.
  */
 export function replayRecordedRun(history: History, bytes: Uint8Array, file: string): ReplayResult {
   const scenario = parseRecordedScenario(history, file);
@@ -31,7 +31,7 @@ export function replayRecordedRun(history: History, bytes: Uint8Array, file: str
   for (const { id, run } of scenario.nodes)
     if (!externalNodes.includes(id)) programs[id] = builtInProgram(system, id, run);
   const { outputs, difference } = replayNodes(history, programs);
-  return { method: 'recorded inputs enforced', compared: outputs, externalNodes, ...(difference && { difference }) };
+  return { method: 'using recorded inputs', compared: outputs, externalNodes, ...(difference && { difference }) };
 }
 
 function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array): ReplayResult {
@@ -45,7 +45,7 @@ function simulateAgain(scenario: Scenario, history: History, bytes: Uint8Array):
     const row = rowOf(recorded[line]) ?? rowOf(replayed[line]) ?? history.length - 1;
     const process = history.process[row] ?? -1;
     const node = process < 0 ? 'the run' : history.processes[process]!.participant;
-    const [before, after] = [recorded[line] ?? 'nothing', replayed[line] ?? 'nothing'];
+    const [before, after] = [recorded[line] ?? 'end of history', replayed[line] ?? 'end of history'];
     return { method, compared: line, externalNodes: [], difference: { row, node, recorded: before, replayed: after } };
   }
   return { method, compared: recorded.length, externalNodes: [] };

@@ -6,41 +6,52 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
-/** Runs cases of one shrinking, within a budget that is counted in events, so that it ends the same way everywhere. */
+/**
+ * Runs the candidates of one shrink. Its budget is counted in events, not time, so the result is the same on every
+ * machine.
+ */
 export interface CandidateTester {
-  /** Whether the language takes the case as a scenario. */
+  /** Whether the candidate is a valid scenario. */
   isValid(candidate: ShrinkCandidate): boolean;
-  /** The result of a case in which the rule is violated; undefined where it holds, or the case makes no sense. */
+  /** Returns the run if the candidate violates the rule, or undefined if it does not or is invalid. */
   fails(candidate: ShrinkCandidate): RunResult | undefined;
   /**
-   * The case with its own seed or the first of `seeds` others (1, 2, ...) with which the rule is violated. What is left
-   * to chance is drawn anew for a smaller case, where the same draws would meet other messages. A case whose runs are long
-   * gets fewer seeds.
+   * Looks for a seed with which the candidate violates the rule: first its own, then 1 to `seeds`. Returns the candidate
+   * with that seed. Other seeds are worth trying because, in a smaller candidate, the same random numbers apply to
+   * different messages. Candidates with long runs get fewer seeds.
    */
   search(candidate: ShrinkCandidate, seeds: number): ShrinkCandidate | undefined;
 }
 
-/** What a run costs besides its events, in events. */
+/** Fixed cost of a run, in events. */
 const RUN_OVERHEAD = 300;
-/** What the seeds of one case may cost each, on the whole: more is better spent on other cases. */
+/**
+ * Average cost, in events, allowed per seed of one candidate. Beyond that the budget is better spent on other
+ * candidates.
+ */
 const MAX_COST_PER_SEED = 5_000;
-/** A run that takes no more events than this is never too long. */
+/** `maxGrowth` never lowers the event limit of a run below this value. */
 const ALWAYS_ALLOWED_EVENTS = 4_000;
 
-/** What a case has to show. */
+/** The failure that every candidate must reproduce. */
 export interface ShrinkTarget {
-  /** The rule that is violated, as checker/rule. */
+  /** The violated rule, as checker/rule. */
   rule: string;
-  /** The reference holds it: else a case might show no more than that the scenario asks too much. */
+  /**
+   * If true, the reference implementation must not violate the rule. Otherwise a candidate could fail only because it
+   * demands too much of any implementation.
+   */
   isMutantSpecific: boolean;
 }
 
 export interface ShrinkLimits {
-  /** Events that all runs may take together. */
+  /** Maximum number of events over all runs. */
   budget: number;
-  /** Events that a run may take. */
   maxEventsPerRun: number;
-  /** A run that takes so many times the events of the shortest that failed is given up: it makes nothing smaller. */
+  /**
+   * A run is abandoned when it is this many times as long as the shortest failing run, since it cannot be an
+   * improvement.
+   */
   maxGrowth: number;
 }
 
@@ -48,7 +59,7 @@ export function createCandidateTester(
   base: CandidateBase,
   { rule, isMutantSpecific }: ShrinkTarget,
   { budget, maxEventsPerRun, maxGrowth }: ShrinkLimits,
-  /** Hears of each run, and of the last case that failed before it. */
+  /** Called before each run with the most recent failing candidate. */
   onRun: (lastFailing: ShrinkCandidate | undefined) => void,
 ): CandidateTester {
   const [checker] = rule.split('/');
@@ -66,7 +77,7 @@ export function createCandidateTester(
     }
   }
 
-  /** The result if it violates the rule. */
+  /** Returns the result only if the run violates the rule. */
   function run(scenario: Scenario): RunResult | undefined {
     const result = runWithinLimit(scenario, eventLimit);
     spent += RUN_OVERHEAD + (result?.log?.length ?? eventLimit) * (1 + scenario.faults.length / 100);
@@ -104,7 +115,7 @@ export function createCandidateTester(
   };
 }
 
-/** The scenario without its planted bugs; undefined where there are none. */
+/** Replaces every mutant with the reference implementation. Returns undefined if the scenario has no mutants. */
 export function withoutMutants(scenario: Scenario): Scenario | undefined {
   if (!scenario.nodes.some(({ run }) => 'mutant' in run)) return undefined;
   const nodes = scenario.nodes.map((node) =>

@@ -2,16 +2,16 @@ import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../scenario/scenario.js';
 
-/** A failing scenario while it is being shrunk: everything explicit, so that it can be deleted piece by piece. */
+/** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
 export interface ShrinkCandidate {
   seed: number;
   nodes: readonly PlannedNode[];
   operations: readonly PlannedOperation[];
-  /** One after the other, each when the one before has ended; else each at its own time. */
+  /** If true, each operation starts when the previous one completes. Otherwise each starts at its own time. */
   inSequence: boolean;
-  /** ns for which faults go on after the last operation, before all heals. */
+  /** How long faults stay active after the last operation, in ns. */
   tailNs?: number;
-  /** These as a scenario spells them. */
+  /** This field and the following ones use the syntax of a scenario file. */
   network: ScenarioFields;
   faults: readonly ScenarioFields[];
   config: ScenarioFields;
@@ -25,27 +25,27 @@ export interface PlannedOperation {
   at: string;
   operation: string;
   arguments: ScenarioFields;
-  /** ns from the start of the workload. */
+  /** Start time in ns, relative to the start of the workload. */
   after: number;
-  /** It names a node or an account that there is not, as the scenario that it comes from may have meant it. */
+  /** The operation names a node or account that does not exist, which the source scenario may have intended. */
   isInvalid?: true;
 }
 
-/** What stays as it is. */
+/** The parts of the scenario that shrinking does not change. */
 export interface CandidateBase {
   name: string;
   system: string;
   checks?: unknown;
 }
 
-/** The case as the document of a scenario. */
+/** Converts a candidate to the document of a scenario file. */
 export function candidateToDocument(
   base: CandidateBase,
   { seed, nodes, operations, inSequence, ...rest }: ShrinkCandidate,
 ): ScenarioFields {
   const isSequence = inSequence || operations.length === 1;
   const after = operations[0]?.after ?? 0;
-  // One that is alone comes at its time, too.
+  // A single operation becomes a plain step, so a wait must preserve its start time.
   const start = !inSequence && isSequence && after > 0 ? [{ wait: formatScenarioDuration(after) }] : [];
   const steps = [...start, ...operations.map((operation) => stepOf(operation, isSequence))];
   const end = rest.tailNs ? [{ wait: formatScenarioDuration(rest.tailNs) }] : [];
@@ -65,12 +65,12 @@ export function candidateToDocument(
   };
 }
 
-/** The case as a scenario that can run. Throws ScenarioError where it makes no sense. */
+/** Converts a candidate to a runnable scenario. Throws ScenarioError if it is invalid. */
 export function candidateToScenario(base: CandidateBase, candidate: ShrinkCandidate): Scenario {
   return parseScenario(JSON.stringify(candidateToDocument(base, candidate)), base.name, SCENARIO_CONTEXT);
 }
 
-/** Nanoseconds as a scenario spells them. */
+/** Formats nanoseconds as a duration in scenario syntax. */
 export function formatScenarioDuration(ns: number): string {
   const [whole, fraction] = [
     Math.floor(ns / 1e6),
@@ -82,14 +82,14 @@ export function formatScenarioDuration(ns: number): string {
 }
 
 function stepOf(planned: PlannedOperation, inSequence: boolean): ScenarioFields {
-  const { client, at, operation, arguments: args, after, isInvalid: isMistake } = planned;
+  const { client, at, operation, arguments: args, after, isInvalid } = planned;
   const action = Object.keys(args).length === 0 ? operation : { [operation]: args };
   const timing = !inSequence && after > 0 ? { after: formatScenarioDuration(after) } : {};
-  // The language takes such names only where a failure is expected.
-  return { client, at, ...timing, do: action, ...(isMistake && { expect: 'fail' }) };
+  // A scenario may name an unknown node or account only in a step that is expected to fail.
+  return { client, at, ...timing, do: action, ...(isInvalid && { expect: 'fail' }) };
 }
 
-/** What most nodes run is said once. */
+/** Builds the `nodes` key: the most common program becomes the default, and other nodes override it. */
 function nodesOf(nodes: readonly PlannedNode[]): ScenarioFields {
   const serialized = nodes.map(({ run }) => JSON.stringify(run));
   const count = (text: string): number => serialized.filter((other) => other === text).length;

@@ -1,5 +1,5 @@
 import { serveTasks } from '../worker-pool.js';
 import { runScenarioFile } from './scenario-file.js';
 
-// A child process: runs scenario files and says what came of each.
+// Worker process: runs each scenario file that it is given and returns the result.
 serveTasks(runScenarioFile);

@@ -3,7 +3,7 @@ import { HARNESS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { formatScenarioDuration, type PlannedOperation, type ScenarioFields } from './candidate.js';
 
-/** The operations that a run performed before a row, each with the time at which it began. */
+/** Returns the client operations invoked before event `end`, each with its start time. */
 export function extractOperations(history: History, end = history.length): PlannedOperation[] {
   const invoke = history.kindOf('client', 'invoke');
   const operations: PlannedOperation[] = [];
@@ -19,7 +19,7 @@ export function extractOperations(history: History, end = history.length): Plann
   return operations;
 }
 
-/** The faults with those that were drawn at random before a row in the place of what drew them, each with its time. */
+/** Replaces `random` fault entries with the concrete faults that began before event `before`, each with its time. */
 export function freezeRandomFaults(
   faults: readonly ScenarioFields[],
   history: History,
@@ -46,7 +46,7 @@ export function freezeRandomFaults(
   return [...faults.filter((fault) => !('random' in fault)), ...explicit];
 }
 
-/** How long a run went on after its last operation until faults were healed, in ns. */
+/** Returns the time in ns from the last client event of the workload until faults were healed. */
 export function measureTailNs(history: History): number {
   const { kind, kinds, time } = history;
   const healed = kind.lastIndexOf(history.kindOf('run', 'healed'));
@@ -54,7 +54,7 @@ export function measureTailNs(history: History): number {
   return last < 0 ? 0 : time[healed]! - time[last]!;
 }
 
-/** When the workload began: as the last node that was waited for got ready. */
+/** The workload starts when the last node becomes ready. */
 function workloadStartTime(history: History): number {
   const ready = history.kindOf('run', 'ready');
   const nodes = new Set<string>();
@@ -67,8 +67,9 @@ function workloadStartTime(history: History): number {
 }
 
 /**
- * What became of each message until faults healed, as faults aimed at that message: a delay for what took longer than
- * `base` ns, loss for what was lost on the way, duplicate for what came twice. What other faults did is in them too.
+ * Converts the outcome of each message sent before faults were healed into a fault that targets only that message: a
+ * delay if it took longer than `baseDelayNs`, a loss if it was dropped in transit, or a duplicate if it arrived twice.
+ * The result includes the effects of the run's own faults on messages.
  */
 export function freezeMessageOutcomes(history: History, baseDelayNs: number): ScenarioFields[] {
   const kinds = {
@@ -101,7 +102,7 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
       faults.push({ when, duplicate: 1 });
     } else {
       delivered.add(send);
-      // Only links between nodes take the network's time.
+      // The network delay applies only to links between nodes.
       const delay = history.time[row]! - history.time[send]! - (isBetweenNodes ? baseDelayNs : 0);
       if (delay > 0) faults.push({ when, delay: formatScenarioDuration(delay) });
     }
@@ -109,7 +110,7 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
   return faults;
 }
 
-/** A pattern that no other message fits. */
+/** Returns a `when` pattern that matches only this message. */
 function patternFor(history: History, row: number, sendCounts: Map<string, number>): ScenarioFields | undefined {
   const message = history.types[history.type[row]!];
   const from = history.processes[history.process[row]!]!.participant;
@@ -121,12 +122,12 @@ function patternFor(history: History, row: number, sendCounts: Map<string, numbe
   return { message, from, to, nth };
 }
 
-/** Whether a message that was dropped was lost on the way, and not at its receiver. */
+/** Whether a fault dropped the message in transit, as opposed to a drop at the receiver. */
 function isLoss(why: string): boolean {
   return Object.hasOwn(FAULTS, why);
 }
 
-/** The faults that concern nodes themselves, and not messages. */
+/** Returns the faults that act on nodes rather than on messages. */
 export function selectNodeFaults(faults: readonly ScenarioFields[]): ScenarioFields[] {
   return faults.filter((fault) => Object.keys(fault).some((name) => FAULTS[name]?.actions !== undefined));
 }

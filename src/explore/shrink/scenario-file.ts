@@ -10,22 +10,26 @@ import { runWorkerPool } from '../worker-pool.js';
 import type { ShrunkScenario } from './shrink.js';
 import { formatScenarioYaml } from './yaml-writer.js';
 
-/** The text of a shrunk scenario: what it shows and where it comes from, then the scenario. */
+/** Formats a shrunk scenario as YAML, with a leading comment that gives the violation and the scenario's origin. */
 export function formatShrunkScenario(
-  { rule, summary, document, originalOperations: from, operations, faults }: ShrunkScenario,
+  { rule, summary, document, originalOperations, operations, faults }: ShrunkScenario,
   source: Scenario,
 ): string {
   const size = `${pluralize(operations, 'operation')}${faults === 0 ? '' : ` and ${pluralize(faults, 'fault')}`}`;
+  const reduction =
+    operations < originalOperations
+      ? `shrunk from ${pluralize(originalOperations, 'operation')} to ${size}`
+      : `simplified to ${size}`;
   return formatScenarioYaml(document, [
     ...wrapText(`${rule}: ${summary}`),
     ...wrapText(
-      `Found by touchstone explore in "${source.name}" with seed ${source.seed}, ` +
-        `${operations < from ? `shrunk from ${pluralize(from, 'operation')} to ${size}` : `made plain: ${size}`}. It runs in simulation and expects what it shows; when the bug is mended, let it expect: pass.`,
+      `Found by touchstone explore in "${source.name}" with seed ${source.seed}, and ${reduction}. ` +
+        'This scenario runs in simulation and expects the violation. Once the bug is fixed, change it to expect: pass.',
     ),
   ]);
 }
 
-/** Writes a shrunk scenario into a folder; answers the path. */
+/** Writes a shrunk scenario to `folder` and returns its path. */
 export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, folder: string): string {
   mkdirSync(folder, { recursive: true });
   const name = `${slug(source.name)}-${slug(shrunk.rule)}-seed-${source.seed}.yaml`;
@@ -34,14 +38,17 @@ export function writeShrunkScenario(shrunk: ShrunkScenario, source: Scenario, fo
   return path;
 }
 
-/** What came of a scenario file in a process of its own. */
+/** The result of running a scenario file in a separate process. */
 export interface ScenarioFileResult {
   asExpected: boolean;
   /** SHA-256 of the history. */
   digest: string;
 }
 
-/** Runs the file twice, each time in a fresh process. True when both came out as the file expects, byte for byte alike. */
+/**
+ * Runs the file twice, each time in a new process. Returns true if both runs meet its expectations and have identical
+ * histories.
+ */
 export async function isReproducible(path: string): Promise<boolean> {
   const results: ScenarioFileResult[] = [];
   for (let attempt = 0; attempt < 2; attempt++) {
@@ -67,7 +74,7 @@ function slug(text: string): string {
   return words.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';
 }
 
-/** Lines of at most 110 characters. */
+/** Wraps text into lines of at most 110 characters. */
 function wrapText(text: string): string[] {
   const lines: string[] = [];
   for (const word of text.split(/\s+/)) {

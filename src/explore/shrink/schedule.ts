@@ -4,19 +4,19 @@ import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes, selectNodeFaults } from './freeze.js';
 import { broadenFault } from './simplify.js';
 
-/** So many failing schedules of the same operations are compared, of so many seeds. */
+/** At most this many failing schedules of the same operations are compared, found among `MAX_SEEDS` seeds. */
 const MAX_SCHEDULES = 4;
 const MAX_SEEDS = 30;
-/** So few faults need not be said in fewer. */
+/** A list of at most this many faults is not worth merging. */
 const FEW_FAULTS = 2;
-/** So many are a list that nobody reads. */
+/** A longer list of faults is too hard to read to be useful. */
 const MAX_READABLE_FAULTS = 3;
-/** Each message is held against each fault: what a restless system has sent would take minutes. */
+/** Every message is matched against every fault, so freezing all messages of a busy system would take minutes. */
 const MAX_FROZEN_FAULTS = 300;
 
 /**
- * What the network and the faults did to each message, spelt out. Other seeds may fail for fewer reasons: of some that do,
- * and of several ways to say each, the smallest is taken.
+ * Replaces network randomness with explicit faults on individual messages. Other seeds may fail with fewer faults, so
+ * this tries several failing seeds, and several base delays for each, and returns the candidate with the fewest faults.
  */
 export function freezeSchedule(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
   if (candidate.network.inbox !== '0ms' || isAlreadyExplicit(candidate)) return undefined;
@@ -29,11 +29,11 @@ export function freezeSchedule(candidate: ShrinkCandidate, tester: CandidateTest
     if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
     if (smallest.faults.length <= Math.max(1, candidate.faults.length)) return smallest;
   }
-  // A long list of delays explains less than chance does.
+  // A long list of delays explains the failure less well than a random network does.
   return smallest === undefined || smallest.faults.length > MAX_READABLE_FAULTS ? undefined : smallest;
 }
 
-/** Whether there is nothing to spell out: links are all alike, and few faults disturb them. */
+/** Whether freezing would gain nothing: all links have the same constant delay, and there are only a few faults. */
 function isAlreadyExplicit({ network, faults }: ShrinkCandidate): boolean {
   const { delay = '0ms', inbox: _inbox, ...rest } = network;
   return typeof delay === 'string' && Object.keys(rest).length === 0 && faults.length <= FEW_FAULTS;
@@ -56,7 +56,9 @@ function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester):
   return smallest;
 }
 
-/** Several faults aimed at single messages said as one that strikes a whole link, where that will do. */
+/**
+ * Replaces several single-message faults with one broader fault, such as one on a whole link, if the run still fails.
+ */
 function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
   let best = candidate;
   for (const fault of candidate.faults) {
@@ -70,7 +72,7 @@ function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Shrin
   return best;
 }
 
-/** The faults that the failure needs. */
+/** Removes the faults that the failure does not need. */
 export function minimizeFaults(
   candidate: ShrinkCandidate,
   tester: CandidateTester,

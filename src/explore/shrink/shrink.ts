@@ -27,41 +27,48 @@ import {
   valueSimplifications,
 } from './simplify.js';
 
-/** A failing run made small. */
+/** The result of shrinking a failing run. */
 export interface ShrunkScenario {
   rule: string;
-  /** The scenario as a document; it expects the rules that it breaks. */
+  /** The scenario document. It expects the rules that it violates. */
   document: ScenarioFields;
-  /** One sentence about the violation in the small run. */
+  /** Summary of the violation in the shrunk run. */
   summary: string;
   operations: number;
-  /** Faults and delays together. */
+  /** Number of faults, including delays. */
   faults: number;
-  /** Operations of the run that was shrunk. */
+  /** Number of operations before shrinking. */
   originalOperations: number;
-  /** Runs that it took. */
+  /** Number of runs that shrinking took. */
   runs: number;
 }
 
-/** Events of some seconds of work; a long run takes more, as little comes of it before it is short. */
+/**
+ * The budget, in events, is a few seconds of work. Long runs get more, because progress is slow until they are short.
+ */
 const MIN_BUDGET = 600_000;
 const MAX_BUDGET = 1_500_000;
 const MIN_RUNS = 60;
-/** A second to make what is left easy to read. */
+/** About one second of work to make the shrunk scenario easier to read. */
 const CLEANUP_LIMITS = { budget: 200_000, maxEventsPerRun: 50_000, maxGrowth: Infinity };
-/** So many seeds are tried for a case that is smaller by much, or by little. */
+/** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
 const MANY_SEEDS = 60;
 const FEW_SEEDS = 8;
-/** So long a system may take to come to rest while it is being shrunk: one that never does would take most of the time. */
+/** Settle timeout during shrinking. With a longer one, a system that never settles would use up most of the budget. */
 const SHORT_SETTLE_NS = 3e9;
-/** Few operations that fail by themselves, without any fault, are all that is needed. */
+/** The longest prefix of the operations that is tried without any faults. If it fails, nothing else is needed. */
 const MAX_PREFIX_LENGTH = 8;
 
 /**
- * Shrinks a run in simulation that violates `rule`: freezes it into explicit operations with their times, deletes
- * what the violation does not need (what came after it, then nodes, faults, operations, clients), freezes what the network
- * did to each message into faults aimed at that message, deletes those, and makes the rest plain. Every step is held only if
- * the same rule is still violated. Deterministic. Undefined where the seed does not violate the rule.
+ * Shrinks a simulated run that violates `rule`:
+ *
+ * 1. Converts the run to explicit operations with start times.
+ * 2. Removes what the violation does not need: everything after it, then nodes, faults, operations and clients.
+ * 3. Converts the network's effect on each message to a fault on that message, and removes the unnecessary ones.
+ * 4. Simplifies the remaining values and names.
+ *
+ * A change is kept only if the same rule is still violated. Shrinking is deterministic. Returns undefined if the
+ * scenario's seed does not violate the rule.
  */
 export function shrink(
   original: Scenario,
@@ -71,7 +78,7 @@ export function shrink(
   const quickFailure = reproduceFailure(withShortSettle(original), rule);
   const failure = quickFailure?.isMutantSpecific ? quickFailure : reproduceFailure(original, rule);
   if (failure === undefined) return undefined;
-  const { scenario, log, violation, isMutantSpecific: isOfBug } = failure;
+  const { scenario, log, violation, isMutantSpecific } = failure;
   const { checks: requestedChecks } = scenario.source as ScenarioFields;
   const name = `${rule} from ${scenario.name}`.slice(0, 200);
   const base: CandidateBase = {
@@ -83,7 +90,7 @@ export function shrink(
   let runs = 0;
   let smallest: ShrinkCandidate | undefined;
   const testerWithin = (limits: ShrinkLimits): CandidateTester =>
-    createCandidateTester(base, { rule, isMutantSpecific: isOfBug }, limits, (last) => {
+    createCandidateTester(base, { rule, isMutantSpecific }, limits, (last) => {
       runs++;
       smallest = last ?? smallest;
       const [operations, faults] = [smallest?.operations.length ?? originalOperations, smallest?.faults.length ?? 0];
@@ -111,21 +118,22 @@ interface Failure {
   scenario: Scenario;
   log: History;
   violation: Violation;
-  /** A planted bug fails where the reference does not. */
+  /** A mutant violates the rule, and the reference implementation does not. */
   isMutantSpecific: boolean;
 }
 
-/** The run of a scenario that violates the rule; undefined where it does not. */
+/** Runs the scenario. Returns undefined if it does not violate the rule. */
 function reproduceFailure(scenario: Scenario, rule: string): Failure | undefined {
   const { log, checks } = checkInSimulation(scenario);
   const violation = findViolation(checks, rule);
   if (violation === undefined) return undefined;
   const reference = withoutMutants(scenario);
-  const isOfBug = reference !== undefined && findViolation(checkInSimulation(reference).checks, rule) === undefined;
-  return { scenario, log: log!, violation, isMutantSpecific: isOfBug };
+  const isMutantSpecific =
+    reference !== undefined && findViolation(checkInSimulation(reference).checks, rule) === undefined;
+  return { scenario, log: log!, violation, isMutantSpecific };
 }
 
-/** The scenario with no more time to come to rest than most need. */
+/** Caps the scenario's settle timeout at a value that is enough for most systems. */
 function withShortSettle(scenario: Scenario): Scenario {
   const { limits, source } = scenario;
   if (limits.settle <= SHORT_SETTLE_NS) return scenario;
@@ -139,7 +147,10 @@ function withShortSettle(scenario: Scenario): Scenario {
   return { ...scenario, limits: { ...limits, settle: SHORT_SETTLE_NS }, source: shortened };
 }
 
-/** The run as a case that fails: few of its operations without any fault, or all until `end`, a row, or all. */
+/**
+ * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before event `end`,
+ * then all operations.
+ */
 function toCandidate(
   scenario: Scenario,
   log: History,
@@ -154,7 +165,7 @@ function toCandidate(
     operations: extractOperations(log),
     inSequence: false,
     network: (source.network as ScenarioFields) ?? {},
-    // Where steps began and ended faults, these have to come at their times from the start.
+    // Faults that steps began and ended need explicit times, because the steps are replaced.
     faults: scenario.steps === undefined ? declaredFaults : freezeRandomFaults(declaredFaults, log),
     config: (source.config as ScenarioFields) ?? {},
     limits: (source.limits as ScenarioFields) ?? {},
@@ -177,7 +188,7 @@ function toCandidate(
   );
 }
 
-/** What may make a case smaller. What makes runs short comes first: all that follows takes less time. */
+/** The reduction passes, in order. Those that shorten runs come first, because they make all later passes cheaper. */
 const REDUCTION_PASSES: readonly ((
   candidate: ShrinkCandidate,
   tester: CandidateTester,
@@ -190,13 +201,13 @@ const REDUCTION_PASSES: readonly ((
   removeRandomness,
   removeUnusedNodes,
   (candidate, tester) => minimizeOperations(candidate, tester, FEW_SEEDS),
-  // Runs are short by now, and what takes several faults is rare.
+  // Runs are short by now, and a failure that needs several faults shows on few seeds.
   (candidate, tester) => minimizeFaults(candidate, tester, candidate.faults.length > 2 ? MANY_SEEDS : 0),
   freezeSchedule,
   (candidate, tester) => reduceToFixpoint(candidate, tester, 0),
 ];
 
-/** What a reader would stumble over: crooked numbers, odd names, and what the scenario says though it need not. */
+/** Makes the candidate easier to read: rounds numbers, renumbers clients, and drops settings that are not needed. */
 function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
   const best = applySimplifications(candidate, [...valueSimplifications(candidate), renumberClients], tester, 0);
   return applySimplifications(best, configSimplifications(best), tester, 0);
@@ -204,10 +215,10 @@ function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCan
 
 function findViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
   const [checker, name] = rule.split('/');
-  return checks.find((one) => one.checker === checker)?.violations.find((one) => one.rule === name);
+  return checks.find((verdict) => verdict.checker === checker)?.violations.find((violation) => violation.rule === name);
 }
 
-/** Fewer faults, operations and nodes, and plainer ones, until nothing more can go. */
+/** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */
 function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester, seeds: number): ShrinkCandidate {
   let best = minimizeOperations(minimizeFaults(candidate, tester, seeds), tester, seeds);
   best = removeUnusedNodes(best, tester) ?? best;
@@ -219,7 +230,7 @@ function sizeOf({ operations, faults, nodes }: ShrinkCandidate): number {
   return operations.length + faults.length + nodes.length;
 }
 
-/** The case with all that can be made plainer, each on top of what went before. */
+/** Applies the simplifications in order, keeping each one after which the candidate still fails. */
 function applySimplifications(
   candidate: ShrinkCandidate,
   simplifications: readonly Simplification[],
@@ -232,7 +243,7 @@ function applySimplifications(
   }, candidate);
 }
 
-/** The shortest beginning of the run that will do. */
+/** Returns the shortest failing prefix of the operations, trying lengths 1, 2, 4 and so on. */
 function findFailingPrefix(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
   for (let count = 1; count <= candidate.operations.length && count <= MAX_PREFIX_LENGTH; count *= 2) {
     const found = tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, FEW_SEEDS);
@@ -241,7 +252,7 @@ function findFailingPrefix(candidate: ShrinkCandidate, tester: CandidateTester):
   return undefined;
 }
 
-/** The operations that the failure needs. What would make much of a difference gets more seeds, up to so many. */
+/** Removes the operations that the failure does not need. Larger removals get more seeds, up to `seeds`. */
 function minimizeOperations(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
@@ -260,13 +271,13 @@ function minimizeOperations(
   return best;
 }
 
-/** Much of a long case at a time, before anybody asks for single faults and operations. */
+/** Removes faults and operations in large chunks, before later passes try them one at a time. */
 function removeLargeChunks(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
   const fewer = minimizeFaults(candidate, tester, 2, Math.ceil(candidate.faults.length / 4));
   return minimizeOperations(fewer, tester, 2, Math.ceil(fewer.operations.length / 4));
 }
 
-/** Without any chance at all: messages take a constant while, nodes consume at once, nothing fails. */
+/** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */
 function removeRandomness(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
   for (const faults of [[], selectNodeFaults(candidate.faults)]) {
     for (const network of [{ inbox: '0ms' }, { delay: '1ms', inbox: '0ms' }]) {

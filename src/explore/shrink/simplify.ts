@@ -1,10 +1,10 @@
 import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
-/** A way to make a case plainer, to be tried on its own. */
+/** One way to simplify a candidate. Each is tried separately. */
 export type Simplification = (candidate: ShrinkCandidate) => ShrinkCandidate;
 
-/** Plainer networks and faults. */
+/** Simplifications that drop faults or one network setting. */
 export function networkSimplifications({ network, faults }: ShrinkCandidate): Simplification[] {
   return [
     ...(faults.length > 0 ? [override({ faults: [] })] : []),
@@ -14,8 +14,8 @@ export function networkSimplifications({ network, faults }: ShrinkCandidate): Si
 }
 
 /**
- * What the scenario says of the system and of its own patience, with one thing left out. It comes last: it often says less than is
- * usual, so that runs are short.
+ * Simplifications that drop one key of `limits` or `config`. They are tried last, because these keys often lower the
+ * defaults and so keep runs short.
  */
 export function configSimplifications({
   limits,
@@ -31,21 +31,17 @@ function override(part: Partial<ShrinkCandidate>): Simplification {
   return (candidate) => ({ ...candidate, ...part });
 }
 
-/** The map without one of its keys, for each of them. */
+/** Returns one copy of the map per key, each without that key. */
 function withoutEachKey(map: ScenarioFields): ScenarioFields[] {
   return Object.keys(map).map((removed) => Object.fromEntries(Object.entries(map).filter(([key]) => key !== removed)));
 }
 
-/** Plainer forms of all operations together. */
-export function operationSimplifications({
-  inSequence,
-  operations,
-  tailNs: linger,
-}: ShrinkCandidate): Simplification[] {
+/** Simplifications that change the timing or the clients of all operations at once. */
+export function operationSimplifications({ inSequence, operations, tailNs }: ShrinkCandidate): Simplification[] {
   const last = Math.max(...operations.map(({ after }) => after));
   const first = Math.min(...operations.map(({ after }) => after));
   return [
-    ...(linger ? [override({ tailNs: 0 })] : []),
+    ...(tailNs ? [override({ tailNs: 0 })] : []),
     ...(inSequence ? [] : [(candidate: ShrinkCandidate) => ({ ...candidate, inSequence: true })]),
     ...(last > 0
       ? [(candidate: ShrinkCandidate) => mapOperations(candidate, (operation) => ({ ...operation, after: 0 }))]
@@ -60,7 +56,7 @@ export function operationSimplifications({
   ];
 }
 
-/** The case with its clients called c1, c2, ... in the order in which they come up. */
+/** Renames the clients to c1, c2, ... in order of first appearance. */
 export function renumberClients({ operations, faults, ...rest }: ShrinkCandidate): ShrinkCandidate {
   const clients = [...new Set(operations.map(({ client }) => client))];
   const renamed = new Map(clients.map((client, i) => [client, `c${i + 1}`]));
@@ -71,7 +67,7 @@ export function renumberClients({ operations, faults, ...rest }: ShrinkCandidate
   };
 }
 
-/** The case on far fewer nodes: each of these does what several did. */
+/** Tries the candidate on at most half as many nodes, each of which takes the place of several original ones. */
 export function foldOntoFewerNodes(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
@@ -93,7 +89,7 @@ export function foldOntoFewerNodes(
   return undefined;
 }
 
-/** The case without the nodes that nobody asks, pays, or aims at, the others numbered anew. */
+/** Removes nodes that no request is sent to and no fault targets, and renumbers the rest. */
 export function removeUnusedNodes(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
   let best: ShrinkCandidate | undefined;
   for (let index = candidate.nodes.length - 1; index >= 0 && (best ?? candidate).nodes.length > 1; index--) {
@@ -104,7 +100,10 @@ export function removeUnusedNodes(candidate: ShrinkCandidate, tester: CandidateT
   return best;
 }
 
-/** Undefined where something still names the node. */
+/**
+ * Removes a node and redirects arguments that name it. Returns undefined if a request is sent to it or a fault names
+ * it.
+ */
 function withoutNode(candidate: ShrinkCandidate, index: number): ShrinkCandidate | undefined {
   const removed = candidate.nodes[index]!.id;
   const { nodes, operations, faults } = candidate;
@@ -124,12 +123,15 @@ function withoutNode(candidate: ShrinkCandidate, index: number): ShrinkCandidate
   };
 }
 
-/** A part of a document with other names wherever one of these stands alone. */
+/** Returns a deep copy in which every string that equals a key of `names` is replaced. */
 function substituteNames<Part>(part: Part, names: ReadonlyMap<string, string>): Part {
   return JSON.parse(JSON.stringify(part), (_key, value) => names.get(value as string) ?? value);
 }
 
-/** An aimed fault that strikes every such message on its link; all on its link; all that its sender sends. */
+/**
+ * Returns broader versions of a single-message fault: for that message type on the link, for the whole link, and for
+ * all messages of the sender.
+ */
 export function broadenFault({ when, ...effect }: ScenarioFields): ScenarioFields[] {
   const { message, from, to } = (when ?? {}) as ScenarioFields;
   if (from === undefined || to === undefined) return [];
@@ -140,7 +142,7 @@ export function broadenFault({ when, ...effect }: ScenarioFields): ScenarioField
   ];
 }
 
-/** Plainer numbers, from the plainest on: times and amounts of single operations, and times of single faults. */
+/** Simplifications of single numbers, simplest first: the times and amounts of operations, and the times of faults. */
 export function valueSimplifications({ operations, faults }: ShrinkCandidate): Simplification[] {
   return [
     ...operations.flatMap((_, i) => [
@@ -178,7 +180,7 @@ export function valueSimplifications({ operations, faults }: ShrinkCandidate): S
   ];
 }
 
-/** Ascending, so that the smallest that will do is taken and the rest leave it alone. */
+/** In ascending order, so that the smallest amount that still fails is kept and larger ones leave it unchanged. */
 const AMOUNTS = [1, 2, 5, 10];
 const TIME_ROUNDINGS = [0, 1e8, 1e7, 1e6, 1e5].map(
   (unit) => (ns: number) => (unit === 0 ? 0 : Math.floor(ns / unit) * unit),

@@ -2,8 +2,8 @@ import { parsePlainScalar } from '../../scenario/yaml/scalar.js';
 import type { ScenarioFields } from './candidate.js';
 
 /**
- * A scenario's document as YAML that people like to read: a key a line, the entries of lists of maps one below the other,
- * all that is inside them on one line.
+ * Formats a scenario document as readable YAML: one line per top-level key and per entry of a list of maps, with
+ * everything nested inside them in flow style.
  */
 export function formatScenarioYaml(document: ScenarioFields, comment: readonly string[]): string {
   const lines = comment.map((line) => `# ${escapeNonAscii(line)}`.trimEnd());
@@ -34,7 +34,7 @@ function formatFlow(value: unknown): string {
     .join(', ')}}`;
 }
 
-/** Texts go without quotes where nobody can take them for something else. */
+/** Strings are unquoted only if YAML cannot read them as anything else. */
 function formatScalar(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value);
   const isPlain = /^[A-Za-z0-9][\w./ -]*$/.test(value) && !value.endsWith(' ');
@@ -47,7 +47,9 @@ function isMap(value: unknown): value is ScenarioFields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** No text of a node may end a comment or move a cursor: what is not plain ASCII is spelt out, as JSON and YAML do. */
+/**
+ * Escapes everything but printable ASCII, so that text from a node cannot end a comment or move a terminal's cursor.
+ */
 function escapeNonAscii(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
