@@ -1,4 +1,4 @@
-/** One place in a source file, and what stands there instead. */
+/** A range of lines in a source file, and its replacement. */
 interface Hunk {
   file: string;
   old: string[];
@@ -6,10 +6,11 @@ interface Hunk {
 }
 
 /**
- * The files that a diff changes, as they are afterwards; `read` gives them as they are. A hunk opens with the path of its
- * file, or is of the same file as the one before, and an empty line ends it. Of its lines those with `-` go, those with
- * `+` come, and the others show the place; indentation counts for nothing. Throws where a hunk does not fit in exactly
- * one place.
+ * Applies a mutant's diff and returns the new content of each changed file. `read` returns a file's original content.
+ *
+ * A hunk starts with a file path, or applies to the same file as the previous hunk, and ends at an empty line. Lines with
+ * `-` are removed, lines with `+` are added, and all others are context. Indentation is ignored. Throws unless every hunk
+ * matches in exactly one place.
  */
 export function applyMutantDiff(diff: string, read: (file: string) => string): Map<string, string> {
   const changed = new Map<string, string>();
@@ -18,14 +19,14 @@ export function applyMutantDiff(diff: string, read: (file: string) => string): M
   return changed;
 }
 
-/** The lines of a diff, without the margin that it has in a table. */
+/** Splits a diff into lines and removes the indentation that it has in the mutant table. */
 export function splitMutantDiff(diff: string): string[] {
   const lines = diff.replace(/^\n/, '').split('\n');
   const margin = lines[0]!.search(/\S/);
   return lines.map((line) => line.slice(margin));
 }
 
-/** Whether a line of a diff names the file of those that follow. */
+/** Whether a line of a diff names the file for the lines that follow. */
 export function isDiffFileHeader(line: string): boolean {
   return /^[^\s+-]/.test(line);
 }
@@ -48,7 +49,7 @@ function parseHunks(diff: string): Hunk[] {
 
 function applyHunk(source: string, { file, old, new: replacement }: Hunk): string {
   const lines = source.split('\n');
-  /** How many lines of the hunk stand at a place, one after the other. */
+  /** Returns the number of consecutive hunk lines that match the source from line index `at` on. */
   const countMatchingLines = (at: number) => {
     const mismatch = old.findIndex((line, i) => lines[at + i]?.trim() !== line);
     return mismatch === -1 ? old.length : mismatch;
@@ -59,7 +60,7 @@ function applyHunk(source: string, { file, old, new: replacement }: Hunk): strin
   if (positions.length > 1) {
     const lineNumbers = positions.map((at) => at + 1).join(', ');
     throw new Error(
-      `${file} has this more than once (lines ${lineNumbers}): show a line beside it\n  ${old.join('\n  ')}`,
+      `the hunk matches ${file} more than once (lines ${lineNumbers}): add a context line\n  ${old.join('\n  ')}`,
     );
   }
   const longest = Math.max(...matchLengths);

@@ -4,15 +4,15 @@ import type { NodeProgram } from '../node-api/program.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import type { Mutant } from './system.js';
 
-/** A bug, as the lines of a system's reference that it changes. */
+/** A planted bug, defined as a diff against the system's reference implementation. */
 export type MutantDefinition = Required<Omit<Mutant, 'program'>>;
 
 const load = createRequire(import.meta.url);
 
 /**
- * The reference of a system with each of these bugs in it. tools/build/mutants.ts applies the diffs to the sources and
- * writes each program into a file of its own in dist/, which is loaded when somebody runs it: from there by the tool,
- * by its workers and node processes, and by tests, before which all are built anew.
+ * Creates a system's mutants from their definitions. tools/build/mutants.ts applies each diff to the sources and bundles
+ * the program into its own file in dist/. That file is loaded on first use by the CLI, its workers, node processes and
+ * tests. The test setup rebuilds these files first.
  */
 export function defineMutants<Config>(
   system: string,
@@ -29,7 +29,7 @@ export function defineMutants<Config>(
   );
 }
 
-/** Where the build puts a mutant's program. */
+/** Returns the path at which the build writes a mutant's program. */
 export function mutantBundlePath(system: string, name: string): string {
   return join(PACKAGE_ROOT, 'dist', 'mutants', system, `${name}.cjs`);
 }

@@ -2,18 +2,18 @@ import { ConfigError } from './system.js';
 
 const MONEY = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 
-/** JSON Schema of `initialBalance` where every node has an account of its own. */
+/** Returns the JSON Schema of `initialBalance` for systems in which each node owns an account. */
 export function initialBalanceSchema(defaultBalance: number): object {
   return {
-    description: 'What every account holds at the start, in minor units; or an object with an entry for each node.',
+    description: 'Initial balance of each account, in minor units: one number, or an object with an entry per node.',
     anyOf: [MONEY, { type: 'object', additionalProperties: MONEY }],
     default: defaultBalance,
   };
 }
 
 /**
- * The balance of every node's account, in minor units, by an `initialBalance` of that schema. Throws ConfigError where it
- * speaks of other nodes than there are, or of more money than can be counted.
+ * Resolves `initialBalance` to a balance per node, in minor units. Throws ConfigError if its entries do not match `nodes`,
+ * or if the total is too large to represent exactly.
  */
 export function resolveInitialBalances(
   initialBalance: number | Readonly<Record<string, number>>,
@@ -21,12 +21,15 @@ export function resolveInitialBalances(
 ): Record<string, number> {
   const balances = resolvePerNode('initialBalance', initialBalance, nodes);
   if (Number.isSafeInteger(Object.values(balances).reduce((sum, balance) => sum + balance, 0))) return balances;
-  throw new ConfigError('all balances together are too much to be counted exactly: keep them below 2^53', [
+  throw new ConfigError('the total of all balances is too large to represent exactly: keep it below 2^53', [
     'initialBalance',
   ]);
 }
 
-/** What a configuration says under `key` for every node: one number for all, or an entry each. Throws ConfigError. */
+/**
+ * Resolves the config value under `key`, which is one number or an entry per node, to a value per node. Throws
+ * ConfigError.
+ */
 export function resolvePerNode(
   key: string,
   value: number | Readonly<Record<string, number>>,
@@ -35,18 +38,18 @@ export function resolvePerNode(
   if (typeof value === 'number') return Object.fromEntries(nodes.map((node) => [node, value]));
   for (const node of nodes) {
     if (!Object.hasOwn(value, node))
-      throw new ConfigError(`${key} has no entry for ${node}: give one for each node`, [key]);
+      throw new ConfigError(`${key} has no entry for ${node}: add one for each node`, [key]);
   }
   for (const name of Object.keys(value)) requireKnownNode(name, nodes, key, name);
   return Object.fromEntries(nodes.map((node) => [node, value[node]!]));
 }
 
-/** Throws ConfigError where `name`, which stands at this path of a configuration, is no node. */
+/** Throws ConfigError if `name`, found at `path` in the configuration, is not a node. */
 export function requireKnownNode(
   name: string,
   nodes: readonly string[],
-  ...path: [key: string, place: string | number]
+  ...path: [key: string, subkey: string | number]
 ): void {
   if (nodes.includes(name)) return;
-  throw new ConfigError(`${path[0]} names ${name}, which is no node here: there are ${nodes.join(', ')}`, path);
+  throw new ConfigError(`${path[0]} refers to the unknown node ${name}: the nodes are ${nodes.join(', ')}`, path);
 }

@@ -5,8 +5,8 @@ import { shardBank } from './shard-bank/system.js';
 import { snapshotBank } from './snapshot-bank/system.js';
 import type { System } from './system.js';
 
-/** Every system that comes with us, by its name in a scenario. */
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+/** All built-in systems, by the name that scenarios use. */
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
 export const SYSTEMS: Record<string, System<any>> = {
   'branch-bank': branchBank,
   'mutex-ledger': mutexLedger,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { SystemSpec } from '../history/header.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 
-/** The contract of a system as data: specs/<system>/spec.json of this installation. */
+/** Reads a system's machine-readable contract, specs/<system>/spec.json, from this installation. */
 export function readSystemSpec(system: string): SystemSpec {
   return JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs', system, 'spec.json'), 'utf8')) as SystemSpec;
 }

@@ -1,6 +1,6 @@
 /**
- * An amount of minor units as a decimal number, without needless digits: 41050 at two decimals is 410.5, 40000 is 400.
- * `atLeast`: how many digits stand behind the point in any case.
+ * Formats minor units as a decimal number without trailing zeros: with two decimals, 41050 is 410.5 and 40000 is 400.
+ * The fraction is padded to at least `minDecimals` digits.
  */
 export function formatMinorUnits(minor: number, decimals: number, minDecimals = 0): string {
   const digits = String(Math.abs(minor)).padStart(decimals + 1, '0');
@@ -10,8 +10,8 @@ export function formatMinorUnits(minor: number, decimals: number, minDecimals = 
 }
 
 /**
- * Minor units of a written number (`400`, `12.50`, `-1`, `1.0E7`), or undefined when it is no decimal number, has more
- * digits behind the point than there are, or is too big to be exact.
+ * Parses a number (`400`, `12.50`, `-1`, `1.0E7`) into minor units. Returns undefined if the text is not a decimal
+ * number, needs more than `decimals` decimal places, or is too large to represent exactly.
  */
 export function parseMinorUnits(text: string, decimals: number): number | undefined {
   const number = parseDigits(text);
@@ -24,22 +24,27 @@ export function parseMinorUnits(text: string, decimals: number): number | undefi
   return number.isNegative ? -units : units;
 }
 
-/** An amount as people write it in a text, `$12`, `12,50` or `12.50 €`, as a number has it. Where 1,000 may be one, it stays. */
+/**
+ * Strips currency symbols and converts a decimal comma, as in `$12`, `12,50` or `12.50 €`. The comma in `1,000` is
+ * kept, because it may separate thousands.
+ */
 export function normalizeAmount(text: string): string {
   const bare = text.replace(/^\s*[$€£]?\s*|\s*[$€£]?\s*$/g, '');
   return bare.replace(/^(-?\d+),(\d{1,2})$/, '$1.$2');
 }
 
-/** How many digits behind the point a written number needs; 0 where it is none. */
+/** Returns the number of decimal places that a number needs, or 0 if the text is not a number. */
 export function countDecimals(text: string): number {
   const number = parseDigits(text);
   return number === undefined || number.digits === '' ? 0 : Math.max(0, number.scale);
 }
 
-/** More digits than an exact number has. */
+/** A safe integer has at most this many digits. */
 const MAX_DIGITS = 16;
 
-/** A number's digits without zeros around them, and how many of them stand behind the point: below 0, zeros follow. */
+/**
+ * Splits a number into its digits, without leading or trailing zeros, and a scale: its magnitude is digits / 10^scale.
+ */
 function parseDigits(text: string): { isNegative: boolean; digits: string; scale: number } | undefined {
   const match = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(text);
   if (match === null) return undefined;

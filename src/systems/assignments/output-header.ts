@@ -1,6 +1,6 @@
 import { type Header, HISTORY_FORMAT } from '../../history/header.js';
 
-/** The header of a history told from what somebody's own program printed: of no run of ours, and without faults. */
+/** Creates the header of a history that is built from an assignment output. Such a history has no run and no faults. */
 export function createOutputHeader({
   spec,
   accounts,

@@ -1,8 +1,9 @@
 import { type AssignmentFile, AssignmentInputError } from '../system.js';
 
 /**
- * Parts of one output tell of different things. Throws InputError where two files tell of the same, by the names that `told` gives
- * it: they are whole outputs, and each wants to be judged by itself.
+ * Throws AssignmentInputError if two files describe the same subject, such as the same customer. `subjects[i]` lists the
+ * subjects of `outputs[i]`. The parts of one output never overlap, so such files are separate outputs and must be checked
+ * separately.
  */
 export function rejectOverlappingOutputs(
   outputs: readonly AssignmentFile[],
@@ -13,8 +14,8 @@ export function rejectOverlappingOutputs(
     for (const subject of new Set(subjects[i])) {
       const otherFile = fileBySubject.get(subject);
       if (otherFile !== undefined) {
-        const why = `it tells of ${subject}, and so does ${otherFile}: these are two whole outputs, and --output takes the parts of one`;
-        throw new AssignmentInputError(file, 1, `${why}; named without --output, each is judged by itself`);
+        const why = `this file and ${otherFile} both describe ${subject}, so they are separate outputs, but --output takes the parts of a single output`;
+        throw new AssignmentInputError(file, 1, `${why}. Pass them without --output to check each one separately.`);
       }
     }
     for (const subject of subjects[i]!) fileBySubject.set(subject, file);

@@ -1,17 +1,20 @@
 import type { BankFile } from './assignment/bank-file.js';
 
-/** The account that all branches hold. */
+/** The account that every branch replicates. */
 export const JOINT_ACCOUNT = 'joint';
 
-/** What every node receives in `init`. */
+/** The configuration that every node receives in `init`. */
 export interface BranchConfig {
-  /** What the account holds at the start at every branch, in minor units. */
+  /** The initial balance at every branch, in minor units. */
   initialBalance: number;
-  /** How long a branch waits for an acknowledgement before it sends a write again, in milliseconds. */
+  /** How long a branch waits for an acknowledgment before it retransmits a write, in milliseconds. */
   retransmitMs: number;
-  /** Digits of a printed amount behind the point: 2 means that the minor unit is a cent. */
+  /** Decimal places of printed amounts. 2 means that the minor unit is a cent. */
   decimals: number;
-  /** How the original prints, and what it calls our clients and nodes; absent where nothing is printed. */
+  /**
+   * The assignment phase to print, and the assignment's IDs for the clients and nodes. Absent if there is no assignment
+   * output.
+   */
   original?: { phase: BankFile['phase']; customers: number[]; branches: number[] };
 }
 
@@ -23,7 +26,7 @@ export const BRANCH_CONFIG_SCHEMA = {
   additionalProperties: false,
   properties: {
     initialBalance: {
-      description: 'What the account holds at the start, at every branch, in minor units.',
+      description: 'Initial balance of the account at every branch, in minor units.',
       type: 'integer',
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
@@ -31,14 +34,14 @@ export const BRANCH_CONFIG_SCHEMA = {
     },
     retransmitMs: {
       description:
-        'How long a branch waits for an acknowledgement before it sends a write again, in milliseconds; less than the time after which a quiet system counts as settled.',
+        'How long a branch waits for an acknowledgment before it retransmits a write, in milliseconds. Must be shorter than the idle time after which the system counts as settled.',
       type: 'integer',
       minimum: 1,
       maximum: 250,
       default: 100,
     },
     decimals: {
-      description: 'Digits behind the point when money is printed as the original prints it.',
+      description: 'Decimal places of amounts in assignment output.',
       type: 'integer',
       minimum: 0,
       maximum: 15,
@@ -46,7 +49,7 @@ export const BRANCH_CONFIG_SCHEMA = {
     },
     original: {
       description:
-        'Which phase of the original prints, and its numbers for the customers c1, c2, ... and the branches n1, n2, ...',
+        "The assignment phase whose output to print, and the assignment's IDs for the customers c1, c2, ... and the branches n1, n2, ...",
       type: 'object',
       additionalProperties: false,
       required: ['phase', 'customers', 'branches'],

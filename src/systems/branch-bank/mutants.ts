@@ -1,6 +1,6 @@
 import type { MutantDefinition } from '../mutant.js';
 
-/** Bugs to plant, most of them seen in real implementations of this protocol. */
+/** The planted bugs. Most were seen in real implementations of this protocol. */
 export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
   'clock-without-max': {
     bug: "on receipt the branch increments its clock but ignores the message's clock",
@@ -222,7 +222,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     bug: "the branch adds a customer's missing writes to its write set without applying them, instead of waiting for them",
     diff: `
       src/systems/branch-bank/node.ts
-        import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, parseWriteSet } from './write-set.js';
+        import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, writeSetOfBody } from './write-set.js';
       + import { unionWriteSets } from './write-set.js';
 
       - const next = held.find(({ needs }) => hasAllWrites(replica.set, needs));
@@ -236,7 +236,7 @@ export const BRANCH_MUTANTS: Record<string, MutantDefinition> = {
     bug: 'propagated writes are applied in arrival order, regardless of their dependencies',
     diff: `
       src/systems/branch-bank/node.ts
-        const needs = parseWriteSet(message.body);
+        const needs = writeSetOfBody(message.body);
       - if (hasAllWrites(replica.set, needs)) {
       + if (true) {`,
     kills: ['causal-delivery/causal', 'monotonic-writes/elsewhere'],

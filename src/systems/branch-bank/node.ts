@@ -11,34 +11,34 @@ import {
   recordWrite,
   signedAmountOf,
 } from './replica.js';
-import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, parseWriteSet } from './write-set.js';
+import { type BranchWriteSet, countWritesInSet, hasAllWrites, hasWrite, writeSetOfBody } from './write-set.js';
 
-/** A deposit or withdrawal that a customer has asked this branch for. */
+/** A deposit or withdrawal that a customer has requested at this branch. */
 interface Job {
   change: BranchWriteKind;
   amount: number;
   tx: string;
   request: number | undefined;
-  /** Requests to answer: more than one when a customer asks again. */
+  /** The messages to reply to. There are several if the customer retries. */
   requests: Message[];
   reply?: Body;
 }
 
-/** A request that waits until this branch has what its customer has written and read. */
+/** A request that waits until this branch has applied all writes that its customer has made or seen. */
 interface HeldRequest {
   kind: 'query' | BranchWriteKind;
   needs: BranchWriteSet;
   serve(): void;
 }
 
-/** A write of another branch that waits for those that it depends on. */
+/** A write from another branch that waits for its dependencies. */
 interface BufferedWrite {
   write: BranchWrite;
   needs: BranchWriteSet;
   message: Message;
 }
 
-/** A branch of the bank. */
+/** The reference implementation of a branch. See specs/branch-bank/README.md. */
 export const program: NodeProgram<BranchConfig> = (node, config) => {
   const replica = createBranchReplica(config.initialBalance);
   const jobs = new Map<string, Job>();
@@ -48,7 +48,7 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
   let held: HeldRequest[] = [];
   let buffered: BufferedWrite[] = [];
 
-  /** Every message that carries a clock is heard, and reported, before anything comes of it. */
+  /** Advances the clock and reports `receive`. Must be called before a request or write has any other effect. */
   function onReceive({ src, body }: Message): void {
     const messageClock = Number.isSafeInteger(body.clock) ? (body.clock as number) : 0;
     clock = Math.max(clock, messageClock) + 1;
@@ -140,11 +140,11 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
       if (existing !== undefined) return handleRetry(existing, change, amount, message);
       const job = { change, amount, tx, request, requests: [message] };
       jobs.set(tx, job);
-      serveOrHold({ kind: change, needs: parseWriteSet(message.body), serve: () => perform(job) }, message);
+      serveOrHold({ kind: change, needs: writeSetOfBody(message.body), serve: () => perform(job) }, message);
     };
   }
 
-  /** A customer asks again for what it has asked for: it is not done twice. */
+  /** Handles a repeated request without applying it again. */
   function handleRetry(job: Job, change: BranchWriteKind, amount: number, message: Message): void {
     if (job.change !== change || job.amount !== amount) {
       node.reply(message, txReusedError(job.tx));
@@ -158,9 +158,9 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
       const { by, seq, tx, amount, balance, request } = message.body as Body & BranchWrite;
       const write: BranchWrite = { by, seq, change, amount, tx, balance, request };
       if (buffered.some((other) => String(branchWriteId(other.write)) === String(branchWriteId(write)))) return;
-      // Whoever sends again what is applied may have missed the thanks.
+      // The sender may have missed the acknowledgment, so send it again.
       if (hasWrite(replica.set, branchWriteId(write))) return acknowledge(message);
-      const needs = parseWriteSet(message.body);
+      const needs = writeSetOfBody(message.body);
       if (hasAllWrites(replica.set, needs)) {
         applyRemote({ write, needs, message });
         applyReadyWrites();
@@ -196,7 +196,7 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
     query(message) {
       onReceive(message);
       const serve = () => node.reply(message, buildReply('query', { result: 'read' }));
-      serveOrHold({ kind: 'query', needs: parseWriteSet(message.body), serve }, message);
+      serveOrHold({ kind: 'query', needs: writeSetOfBody(message.body), serve }, message);
     },
     deposit: onChange('deposit'),
     withdraw: onChange('withdraw'),
@@ -219,13 +219,13 @@ export const program: NodeProgram<BranchConfig> = (node, config) => {
   } satisfies Handlers;
 };
 
-/** What is wrong with a deposit or withdrawal, if anything. */
+/** Returns an error message if the deposit or withdrawal is invalid. */
 function validateWrite(change: BranchWriteKind, tx: unknown, amount: unknown): string | undefined {
-  if (typeof tx !== 'string' || tx === '') return `a ${change} needs a tx`;
+  if (typeof tx !== 'string' || tx === '') return `a ${change} request needs a tx`;
   if (!Number.isSafeInteger(amount) || (amount as number) <= 0) return 'the amount must be a positive integer';
   return undefined;
 }
 
 function txReusedError(tx: string): Body {
-  return errorBody('malformedRequest', `transaction ${tx} is another one`);
+  return errorBody('malformedRequest', `transaction ID ${tx} is already used by a different request`);
 }

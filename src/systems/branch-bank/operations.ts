@@ -2,19 +2,19 @@ import type { Body } from '../../node-api/message.js';
 import { integerIn } from '../../node-api/random.js';
 import type { SessionMemory, SingleRequestOperation } from '../../run/workload/operation.js';
 import { createReplyParser } from '../../run/workload/operation-builders.js';
-import { type BranchWriteSet, EMPTY_WRITE_SET, parseWriteSet, unionWriteSets } from './write-set.js';
+import { type BranchWriteSet, EMPTY_WRITE_SET, unionWriteSets, writeSetOfBody } from './write-set.js';
 
-/** What a customer keeps in mind: its clock, and the writes that it has made or seen. */
+/** A customer's session state: its clock, and the writes that it has made or seen. */
 interface SessionState extends SessionMemory {
   clock?: number;
   set?: BranchWriteSet;
 }
 
-/** In phase 2 of the original a request has a number, which everything that comes of it carries. */
-const REQUEST = { type: 'integer', description: "The original's number of this request." };
+/** In phase 2 of the assignment each request has an ID, which every event that it causes carries. */
+const REQUEST = { type: 'integer', description: "The request's ID in the assignment input." };
 
 const query: SingleRequestOperation = {
-  says: 'read the balance at the branch asked',
+  says: 'read the balance at the target branch',
   arguments: { type: 'object', additionalProperties: false, properties: { request: REQUEST } },
   draw: () => ({}),
   request: (args, _tx, memory) => buildRequest('query', args, memory),
@@ -23,8 +23,8 @@ const query: SingleRequestOperation = {
 
 export const BRANCH_OPERATIONS: Record<string, SingleRequestOperation> = {
   query,
-  deposit: writeOperation('deposit', 'pay an amount in at the branch asked'),
-  withdraw: writeOperation('withdraw', 'take an amount out at the branch asked, if the balance there covers it'),
+  deposit: writeOperation('deposit', 'deposit an amount at the target branch'),
+  withdraw: writeOperation('withdraw', "withdraw an amount at the target branch, if that branch's balance covers it"),
 };
 
 function writeOperation(name: 'deposit' | 'withdraw', says: string): SingleRequestOperation {
@@ -42,21 +42,21 @@ function writeOperation(name: 'deposit' | 'withdraw', says: string): SingleReque
   };
 }
 
-/** A customer's clock goes up before it sends; it does not take in those of others, as replies carry none. */
+/** A customer increments its clock before each request. It never merges other clocks, because replies carry none. */
 function buildRequest(type: string, args: Record<string, unknown>, memory: SessionMemory): Body {
   const session = memory as SessionState;
   session.clock = (session.clock ?? 0) + 1;
   return { type, ...args, clock: session.clock, ...(session.set ?? EMPTY_WRITE_SET) };
 }
 
-/** A customer keeps in mind the writes that an answer tells of. */
+/** Returns a reply parser that also adds the reply's write set to the session's. */
 function trackObservedWrites(name: string, ...results: string[]): SingleRequestOperation['outcome'] {
   const read = createReplyParser(name, ...results);
   return (reply, memory) => {
     const outcome = read(reply, memory);
     const session = memory as SessionState;
     if (outcome !== undefined)
-      session.set = unionWriteSets(session.set ?? EMPTY_WRITE_SET, parseWriteSet(outcome.result));
+      session.set = unionWriteSets(session.set ?? EMPTY_WRITE_SET, writeSetOfBody(outcome.result));
     return outcome;
   };
 }

@@ -2,23 +2,25 @@ import type { Body } from '../../node-api/message.js';
 import type { NodeContext } from '../../node-api/program.js';
 import { type BranchWrite, branchWriteId } from './replica.js';
 
-/** How many writes a branch sends again to one other branch at a time, the oldest first. */
+/** Maximum number of writes retransmitted to one peer at a time, oldest first. */
 const MAX_RETRANSMIT_BATCH = 4;
 
-/** What a branch has passed on and not been thanked for. */
+/** The writes that a branch has propagated and that are not acknowledged yet. */
 export interface BranchOutbox {
-  /** Sends a write, and sends it again until it is acknowledged. */
+  /** Sends a write and retransmits it until it is acknowledged. */
   send(peer: string, write: Pick<BranchWrite, 'by' | 'seq'>, body: Body): void;
   onAck(peer: string, write: Pick<BranchWrite, 'by' | 'seq'>): void;
 }
 
 interface Entry {
   body: Body;
-  /** Whether it has been out for one whole wait. */
+  /**
+   * Whether the timer has fired since the write was sent. At the next firing it has waited at least a full interval.
+   */
   isDue: boolean;
 }
 
-/** One timer for all, which runs as long as anything is unacknowledged. */
+/** All writes share one timer, which runs while any write is unacknowledged. */
 export function createBranchOutbox(
   node: NodeContext,
   retransmitMs: number,

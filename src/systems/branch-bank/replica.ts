@@ -9,13 +9,13 @@ export interface BranchWrite {
   change: BranchWriteKind;
   amount: number;
   tx: string;
-  /** What the account held at the branch that accepted it, right after it. */
+  /** The balance at the accepting branch immediately after the write. */
   balance: number;
-  /** The original's number of the customer's request, if there is one. */
+  /** The ID of the customer's request in the assignment input, if any. */
   request?: number | undefined;
 }
 
-/** A branch's copy of the account: its balance, and the writes that made it what it is. */
+/** A branch's replica of the account: the balance and the writes that it reflects. */
 export interface BranchReplica {
   balance: number;
   set: BranchWriteSet;
@@ -36,7 +36,7 @@ export function branchWriteId({ by, seq }: Pick<BranchWrite, 'by' | 'seq'>): Bra
   return [by, seq];
 }
 
-/** What a write adds to the account. */
+/** Returns the write's change to the balance, which is negative for a withdrawal. */
 export function signedAmountOf({ change, amount }: Pick<BranchWrite, 'change' | 'amount'>): number {
   return change === 'deposit' ? amount : -amount;
 }

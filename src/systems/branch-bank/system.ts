@@ -9,10 +9,10 @@ import { BRANCH_MUTANTS } from './mutants.js';
 import { program } from './node.js';
 import { BRANCH_OPERATIONS } from './operations.js';
 
-/** Branches that replicate deposits and withdrawals of one account, each customer finding what it has written and read. */
+/** Branches replicate the deposits and withdrawals of one account and provide session guarantees. */
 export const branchBank: System<BranchConfig> = {
   name: 'branch-bank',
-  says: 'branches replicate deposits and withdrawals; a customer finds its own writes at every branch',
+  says: 'branches replicate the deposits and withdrawals of one account; a customer sees its own writes at every branch',
   spec: readSystemSpec('branch-bank'),
   configSchema: BRANCH_CONFIG_SCHEMA,
   configure: resolveBranchConfig,

@@ -5,9 +5,9 @@ import {
   EMPTY_WRITE_SET,
   hasAllWrites,
   hasWrite,
-  parseWriteSet,
   unionWriteSets,
   withWrite,
+  writeSetOfBody,
 } from './write-set.js';
 
 const set = (...ids: BranchWriteId[]) => ids.reduce(withWrite, EMPTY_WRITE_SET);
@@ -26,12 +26,12 @@ test('writes without a gap are one number, the others stand by themselves until 
 });
 
 test('what a message tells of a set is all of it and no more', () => {
-  expect(parseWriteSet({ type: 'query_ok', balance: 4, seen: { n1: 2 }, also: [['n2', 3]] })).toEqual({
+  expect(writeSetOfBody({ type: 'query_ok', balance: 4, seen: { n1: 2 }, also: [['n2', 3]] })).toEqual({
     seen: { n1: 2 },
     also: [['n2', 3]],
   });
-  expect(parseWriteSet({ type: 'query' })).toEqual(EMPTY_WRITE_SET);
-  expect(parseWriteSet({ type: 'query', seen: null, also: 'all' })).toEqual(EMPTY_WRITE_SET);
+  expect(writeSetOfBody({ type: 'query' })).toEqual(EMPTY_WRITE_SET);
+  expect(writeSetOfBody({ type: 'query', seen: null, also: 'all' })).toEqual(EMPTY_WRITE_SET);
 });
 
 /** Sets of writes are sets, whatever their notation: the slow twin keeps texts. */

@@ -1,6 +1,6 @@
 /**
- * A set of writes, as it stands in messages: of each branch all up to a number, and beyond a gap the single ones in
- * `also`. Write (by, seq) is the seq-th that branch `by` has accepted, from 1. Sets are never changed in place.
+ * An immutable set of writes in its wire format. `seen` stands for all writes of each branch up to a sequence number, and
+ * `also` lists individual writes beyond a gap. Write (by, seq) is the seq-th write that branch `by` accepted, from 1.
  */
 export interface BranchWriteSet {
   readonly seen: Readonly<Record<string, number>>;
@@ -15,7 +15,7 @@ export function hasWrite(set: BranchWriteSet, [by, seq]: BranchWriteId): boolean
   return seq <= (set.seen[by] ?? 0) || (set.also?.some((other) => other[0] === by && other[1] === seq) ?? false);
 }
 
-/** Whether every write of `part` is in `set`. */
+/** Whether every write of `subset` is in `set`. */
 export function hasAllWrites(set: BranchWriteSet, subset: BranchWriteSet): boolean {
   for (const [by, seq] of Object.entries(subset.seen)) {
     for (let n = (set.seen[by] ?? 0) + 1; n <= seq; n++) if (!hasWrite(set, [by, n])) return false;
@@ -35,18 +35,17 @@ export function unionWriteSets(a: BranchWriteSet, b: BranchWriteSet): BranchWrit
   return normalize(seen, [...(a.also ?? []), ...(b.also ?? [])]);
 }
 
-/** How many writes are in it. */
 export function countWritesInSet({ seen, also = [] }: BranchWriteSet): number {
   return Object.values(seen).reduce((sum, seq) => sum + seq, also.length);
 }
 
-/** What a message says of a set, without its other fields; nothing, or no such thing, is the empty set. */
-export function parseWriteSet({ seen, also }: Readonly<Record<string, unknown>>): BranchWriteSet {
+/** Extracts the write set from a message body. Missing or malformed fields count as empty. */
+export function writeSetOfBody({ seen, also }: Readonly<Record<string, unknown>>): BranchWriteSet {
   const upTo = typeof seen === 'object' && seen !== null ? (seen as BranchWriteSet['seen']) : {};
   return Array.isArray(also) ? { seen: upTo, also: also as BranchWriteId[] } : { seen: upTo };
 }
 
-/** Moves writes for which there is no gap any more from `also` to `seen`. */
+/** Moves writes that no longer follow a gap from `also` to `seen`. */
 function normalize(prefix: BranchWriteSet['seen'], ids: readonly BranchWriteId[]): BranchWriteSet {
   const seen = { ...prefix };
   const also: BranchWriteId[] = [];

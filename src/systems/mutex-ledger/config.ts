@@ -1,15 +1,15 @@
 import { HASH_PROFILES } from '../../history/block-hash.js';
 import { initialBalanceSchema, resolveInitialBalances } from '../per-node-config.js';
 
-/** What every node receives in `init`. */
+/** The configuration that every node receives in `init`. */
 export interface LedgerConfig {
-  /** Money of each node's account at the start, in minor units. */
+  /** The initial balance of each node's account, in minor units. */
   balances: Record<string, number>;
   /** How long a node stays in its critical section, in milliseconds. */
   holdMs: number;
-  /** How a block's bytes are laid out for hashing. */
+  /** How a block is serialized for hashing. */
   hashProfile: string;
-  /** Digits of a printed amount behind the point: 2 means that the minor unit is a cent. */
+  /** Decimal places of printed amounts. 2 means that the minor unit is a cent. */
   decimals: number;
 }
 
@@ -29,12 +29,12 @@ export const LEDGER_CONFIG_SCHEMA = {
       default: 0,
     },
     hashProfile: {
-      description: "How a block's bytes are laid out for hashing; the check hash-chain must be given the same one.",
+      description: 'How a block is serialized for hashing. The hash-chain checker must use the same profile.',
       enum: Object.keys(HASH_PROFILES),
       default: 'netstring',
     },
     decimals: {
-      description: 'Digits behind the point when money is printed as the original prints it.',
+      description: 'Decimal places of amounts in assignment output.',
       type: 'integer',
       minimum: 0,
       maximum: 4,
@@ -43,7 +43,9 @@ export const LEDGER_CONFIG_SCHEMA = {
   },
 };
 
-/** Fills in defaults and gives every node's account its balance. Throws ConfigError where it speaks of other nodes. */
+/**
+ * Fills in defaults and resolves each node's balance. Throws ConfigError if the configuration does not match `nodes`.
+ */
 export function resolveLedgerConfig(config: Record<string, unknown>, nodes: readonly string[]): LedgerConfig {
   return {
     balances: resolveInitialBalances(

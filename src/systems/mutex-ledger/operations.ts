@@ -4,11 +4,11 @@ import { noArgumentOperation, nodeTransferOperation } from '../../run/workload/o
 export const LEDGER_OPERATIONS: Record<string, ClientOperation> = {
   transfer: nodeTransferOperation(
     'transfer',
-    'pay an amount from the account of the node asked to the account of another',
+    "transfer an amount from the target node's account to another node's account",
   ),
   balance: noArgumentOperation(
     'balance',
     'read',
-    'read the balance of the account of the node asked, from its own table',
+    "read the balance of the target node's account from its local balance table",
   ),
 };

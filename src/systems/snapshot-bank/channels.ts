@@ -1,22 +1,25 @@
 import type { Message } from '../../node-api/message.js';
 import type { NodeContext } from '../../node-api/program.js';
 
-/** What has arrived at one node and is not consumed, by sender, where nodes consume only when they are told to. */
+/** A node's unconsumed messages, by sender. Used in manual mode, where clients decide when a node consumes them. */
 export interface InboundChannels {
-  /** Keeps a message that has just arrived. */
+  /** Buffers a message that has just arrived. */
   put(message: Message): void;
-  /** Consumes the next message from that node, or from a random one of those from whom something has come. */
+  /** Consumes the next message from `from`, or from a random nonempty channel. */
   take(from?: string): Message | undefined;
-  /** Consumes everything, in random order, and from then on whatever comes. `done` is called when nothing is left. */
+  /**
+   * Consumes all buffered messages in random order, and later ones as they arrive. Calls `done` when all channels are
+   * empty.
+   */
   drain(done: () => void): void;
-  /** Keeps again what comes. `done` is called when nothing is left. */
+  /** Resumes buffering once all channels are empty, and then calls `done`. */
   stopDraining(done: () => void): void;
 }
 
 /** Longest pause before the next message is consumed, in milliseconds. */
 const MAX_PAUSE_MS = 1;
 
-/** `consume` deals with a message: false for one that was only a repetition of another. */
+/** `consume` processes a message and returns false if it was a duplicate. */
 export function createInboundChannels(node: NodeContext, consume: (message: Message) => boolean): InboundChannels {
   const channels = new Map<string, Message[]>(node.peers.map((peer) => [peer, []]));
   let isDraining = false;
@@ -30,7 +33,7 @@ export function createInboundChannels(node: NodeContext, consume: (message: Mess
       const chosen = from ?? pickRandom(nonEmptyChannels());
       if (chosen === undefined) return undefined;
       const message = channels.get(chosen)!.shift();
-      // A repetition of another message is nothing that could be received: the next one is.
+      // A duplicate does not count as a receipt, so continue with the next message.
       if (message === undefined || consume(message)) return message;
     }
   }
@@ -39,7 +42,7 @@ export function createInboundChannels(node: NodeContext, consume: (message: Mess
     return choices[Math.floor(node.random() * choices.length)];
   }
 
-  /** Consumes one message after the other, if that is what there is to do, until nothing is left. */
+  /** While draining, consumes one message at a time until all channels are empty. */
   function continueDraining(): void {
     if (nonEmptyChannels().length === 0) return finish();
     if (isTimerSet || !isDraining) return;

@@ -1,14 +1,14 @@
 import { initialBalanceSchema, requireKnownNode, resolveInitialBalances, resolvePerNode } from '../per-node-config.js';
 
-/** What every node receives in `init`. */
+/** The configuration that every node receives in `init`. */
 export interface SnapshotBankConfig {
-  /** Money of each node's account at the start, in minor units. */
+  /** The initial balance of each node's account, in minor units. */
   balances: Record<string, number>;
-  /** Nodes consume what other nodes send them only when a client tells them to. */
+  /** Whether a node consumes messages from other nodes only when a client requests it. */
   manual: boolean;
-  /** Nodes that take part only from when a client creates them. */
+  /** Nodes that join only when a client sends them `create`. */
   late: string[];
-  /** What the original calls each node. */
+  /** Each node's number in assignment output. */
   labels: Record<string, number>;
 }
 
@@ -21,26 +21,29 @@ export const SNAPSHOT_CONFIG_SCHEMA = {
   properties: {
     initialBalance: initialBalanceSchema(DEFAULT_BALANCE),
     manual: {
-      description: 'Whether nodes consume what other nodes send them only when a client tells them to.',
+      description: 'Whether a node consumes messages from other nodes only when a client requests it.',
       type: 'boolean',
       default: false,
     },
     late: {
-      description: 'Nodes that take part only from when a client asks them to (create); all others from the start.',
+      description: 'Nodes that join only when a client sends them create. All other nodes are members from the start.',
       type: 'array',
       items: { type: 'string' },
       uniqueItems: true,
       default: [],
     },
     labels: {
-      description: 'What each node is called in prints: whole numbers. Those of n1, n2, ... unless given.',
+      description:
+        'The integer that identifies each node in assignment output. Defaults to 1 for n1, 2 for n2, and so on.',
       type: 'object',
       additionalProperties: { type: 'integer', minimum: 0 },
     },
   },
 };
 
-/** Fills in defaults and gives every node's account its balance. Throws ConfigError where it speaks of other nodes. */
+/**
+ * Fills in defaults and resolves each node's balance. Throws ConfigError if the configuration does not match `nodes`.
+ */
 export function resolveSnapshotConfig(config: Record<string, unknown>, nodes: readonly string[]): SnapshotBankConfig {
   const balances = resolveInitialBalances(
     (config.initialBalance ?? DEFAULT_BALANCE) as number | Record<string, number>,

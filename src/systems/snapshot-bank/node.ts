@@ -6,22 +6,22 @@ import type { SnapshotBankConfig } from './config.js';
 import { createSnapshotRecorder } from './snapshots.js';
 import { createNodeVectorClock } from './vector-clock.js';
 
-/** What travels by channels, and waits in them where nodes consume only when they are told to. */
+/** The message types that travel through channels. In manual mode they wait there until a client requests a receive. */
 const CHANNEL_MESSAGE_TYPES = ['Transfer', 'SnapshotToken'];
 
-/** A node of the bank. */
+/** The reference implementation of a bank node. See specs/snapshot-bank/README.md. */
 export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
   let balance = config.balances[node.id]!;
   let version = 0;
   const clock = createNodeVectorClock(node);
   const markConsumed = config.manual ? node.keep(CHANNEL_MESSAGE_TYPES) : () => {};
   const seenMsgIds = new Map<string, Set<number>>(node.peers.map((peer) => [peer, new Set()]));
-  /** Answers to transfers, by transaction. */
+  /** Replies to `send`, by transaction ID. */
   const replies = new Map<string, { to: unknown; amount: unknown; reply: Body }>();
   const lateNodes = new Set(config.late);
   let isMember = false;
   let members = node.peers.filter((peer) => !lateNodes.has(peer));
-  /** Requests to be created, and how many others do not know of it yet. */
+  /** Unanswered `create` requests, and the number of peers that have not yet acknowledged this node's `Hello`. */
   let pendingCreates: Message[] = [];
   let pendingHellos = node.peers.length;
 
@@ -35,7 +35,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
   });
   const channels = createInboundChannels(node, consume);
 
-  /** A message to another node, with the clock. */
+  /** Advances the vector clock and adds it to an outgoing message. */
   function stamped(body: Body): Body {
     return { ...body, vclock: clock.tick() };
   }
@@ -49,7 +49,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
     record('join', { account: node.id, version, balance });
   }
 
-  /** Moves the account on by one version. */
+  /** Changes the balance, increments the version, and reports the event. */
   function changeBalance(kind: string, tx: string, amount: number, delta: number): void {
     const previous = version;
     version += 1;
@@ -57,7 +57,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
     record(kind, { tx, account: node.id, amount, previous, version, balance });
   }
 
-  /** Takes in a message of another node: false for one that was heard before. */
+  /** Processes a message from another node. Returns false for a duplicate. */
   function consume(message: Message): boolean {
     markConsumed(message);
     if (!isNew(message)) return false;
@@ -94,7 +94,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
     return { type: 'send_ok', result: 'applied', tx, account: node.id, previous: version - 1, version, balance };
   }
 
-  /** Requests to a node that does not take part yet, or that only makes sense where nodes are told what to consume. */
+  /** Wraps a handler so that it rejects requests until this node has joined. */
   function whenMember(handler: (message: Message) => void): (message: Message) => void {
     return (message) => {
       if (isMember) handler(message);
@@ -105,8 +105,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
   function whenManual(handler: (message: Message) => void): (message: Message) => void {
     return whenMember((message) => {
       if (config.manual) handler(message);
-      else
-        node.reply(message, errorBody('notSupported', 'nodes consume by themselves here: the configuration says so'));
+      else node.reply(message, errorBody('notSupported', 'this request requires manual: true in the configuration'));
     });
   }
 
@@ -140,14 +139,17 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
         return node.reply(message, errorBody('malformedRequest', 'a transfer needs a tx'));
       }
       if (!Number.isSafeInteger(amount) || amount <= 0) {
-        return node.reply(message, errorBody('malformedRequest', 'the amount must be a positive whole number'));
+        return node.reply(message, errorBody('malformedRequest', 'the amount must be a positive integer'));
       }
       if (!members.includes(to)) {
         return node.reply(message, errorBody('nodeNotFound', `${node.id} has no channel to ${to}`));
       }
       const entry = replies.get(tx) ?? { to, amount, reply: transfer(to, amount, tx) };
       if (entry.to !== to || entry.amount !== amount) {
-        return node.reply(message, errorBody('malformedRequest', `transaction ${tx} is of another transfer`));
+        return node.reply(
+          message,
+          errorBody('malformedRequest', `transaction ID ${tx} is already used by a different transfer`),
+        );
       }
       replies.set(tx, entry);
       node.reply(message, entry.reply);
@@ -160,7 +162,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
       }
       const taken = channels.take(from);
       if (taken === undefined) {
-        const text = from === undefined ? 'nothing has come' : `nothing has come from ${from}`;
+        const text = from === undefined ? 'no message is waiting' : `no message from ${from} is waiting`;
         return node.reply(message, errorBody('preconditionFailed', text));
       }
       const { type, vclock: _vclock, msg_id: _msgId, ...content } = taken.body;
@@ -182,12 +184,12 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
     snapshot: whenMember((message) => {
       const snapshot = message.body.snapshot as string;
       if (snapshots.begin(snapshot)) node.reply(message, { type: 'snapshot_ok', result: 'begun', snapshot });
-      else node.reply(message, errorBody('keyAlreadyExists', `there is a snapshot ${snapshot} already`));
+      else node.reply(message, errorBody('keyAlreadyExists', `snapshot ${snapshot} already exists`));
     }),
     collect: whenMember((message) => {
       const part = snapshots.localSnapshot(message.body.snapshot as string | undefined);
       if (part === undefined)
-        node.reply(message, errorBody('temporarilyUnavailable', 'the snapshot is not complete here'));
+        node.reply(message, errorBody('temporarilyUnavailable', 'the snapshot is not complete at this node'));
       else node.reply(message, { type: 'collect_ok', result: 'collected', account: node.id, ...part });
     }),
     dump(message) {

@@ -7,18 +7,18 @@ import {
 
 const NAME = { type: 'string', minLength: 1 };
 
-/** Begins a snapshot; unless it is given a name, it bears that of the operation, which no other one has. */
+/** The name defaults to the operation's transaction ID, which is unique. */
 const snapshot: ClientOperation = {
-  says: 'begin a snapshot at the node asked',
+  says: 'start a snapshot at the target node',
   arguments: { type: 'object', additionalProperties: false, properties: { snapshot: NAME } },
   draw: () => ({}),
   request: ({ snapshot }, tx) => ({ type: 'snapshot', snapshot: snapshot ?? tx }),
   outcome: createReplyParser('snapshot', 'begun'),
 };
 
-/** A workload asks for the last one that is complete, for it knows no names. */
+/** A random workload knows no snapshot names, so it collects the latest complete snapshot. */
 const collect: ClientOperation = {
-  says: 'read what the node asked has recorded of a snapshot: of the last that is complete there unless one is named',
+  says: 'read what the target node recorded for the named snapshot, or for its latest complete one',
   arguments: { type: 'object', additionalProperties: false, properties: { snapshot: NAME } },
   draw: () => ({}),
   request: ({ snapshot }) => ({ type: 'collect', ...(snapshot === undefined ? {} : { snapshot }) }),
@@ -26,7 +26,7 @@ const collect: ClientOperation = {
 };
 
 const receive: ClientOperation = {
-  says: 'let the node asked take in the next message from another, or from a random one, where it does so only when told to',
+  says: 'in manual mode, make the target node consume the next message from a given node or a random channel',
   arguments: { type: 'object', additionalProperties: false, properties: { from: { type: 'string' } } },
   draw: () => ({}),
   request: ({ from }) => ({ type: 'receive', ...(from === undefined ? {} : { from }) }),
@@ -34,24 +34,20 @@ const receive: ClientOperation = {
 };
 
 export const SNAPSHOT_OPERATIONS: Record<string, ClientOperation> = {
-  send: nodeTransferOperation('send', 'send an amount from the account of the node asked to another node'),
-  balance: noArgumentOperation('balance', 'read', 'read the balance of the account of the node asked'),
+  send: nodeTransferOperation('send', "send an amount from the target node's account to another node"),
+  balance: noArgumentOperation('balance', 'read', "read the balance of the target node's account"),
   snapshot,
   collect,
-  create: noArgumentOperation(
-    'create',
-    'created',
-    'let the node asked take part from now on, where it did not from the start',
-  ),
+  create: noArgumentOperation('create', 'created', 'make the target node join the bank, if it is not a member yet'),
   receive,
   receiveAll: noArgumentOperation(
     'receiveAll',
     'received',
-    'let the node asked take in all that has come, in random order, and from then on whatever comes',
+    'make the target node consume all waiting messages in random order, and later messages as they arrive',
   ),
   keep: noArgumentOperation(
     'keep',
     'kept',
-    'let the node asked keep again what comes, when it has taken in what is there',
+    'make the target node resume buffering messages once its channels are empty',
   ),
 };

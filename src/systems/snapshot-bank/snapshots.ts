@@ -1,11 +1,14 @@
-/** A node's part of all snapshots. */
+/** Records one node's part of every snapshot. */
 export interface SnapshotRecorder {
-  /** Begins one here; false: its name is taken. */
+  /** Starts a snapshot at this node. Returns false if another node started one with that name. */
   begin(snapshot: string): boolean;
   onMarker(snapshot: string, from: string): void;
-  /** A transfer has been consumed. */
+  /** Must be called for every transfer that the node consumes. */
   onTransfer(from: string, amount: number, tx: string): void;
-  /** The own part of the snapshot; without a name, of the last that is complete here. Undefined: not complete. */
+  /**
+   * Returns this node's part of the named snapshot, or of its latest complete one. Returns undefined if it is not
+   * complete.
+   */
   localSnapshot(snapshot?: string): LocalSnapshot | undefined;
 }
 
@@ -15,16 +18,16 @@ export interface LocalSnapshot {
   channels: { from: string; amount: number }[];
 }
 
-/** What a snapshot needs of its node. */
+/** What the recorder needs from its node. */
 export interface SnapshotPorts {
   balance(): number;
-  /** All other nodes that take part. */
+  /** All other members. */
   members(): readonly string[];
   record(kind: string, fields: Record<string, unknown>): void;
   sendMarkers(to: readonly string[], snapshot: string): void;
 }
 
-/** What was on its way in a channel: the sum, and the transfers in the order of their arrival. */
+/** The recorded contents of a channel: the total amount, and the transfers in order of arrival. */
 interface Channel {
   amount: number;
   transfers: string[];
@@ -32,7 +35,7 @@ interface Channel {
 
 interface Recording {
   snapshot: string;
-  /** A client has asked this node for it. */
+  /** A client requested the snapshot at this node. */
   isInitiator: boolean;
   balance: number;
   channels: Map<string, Channel>;
@@ -41,17 +44,17 @@ interface Recording {
 }
 
 /**
- * K. M. Chandy and L. Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems" (1985), over
- * channels that keep order and lose nothing. Several snapshots may be under way at once: each has a name, which its
- * markers carry, and a state of its own.
+ * The algorithm of K. M. Chandy and L. Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems"
+ * (1985). It requires reliable FIFO channels. Several snapshots can be in progress at once: each has its own state and a
+ * name, which its markers carry.
  */
 export function createSnapshotRecorder(ports: SnapshotPorts): SnapshotRecorder {
   const recordings = new Map<string, Recording>();
-  /** Those that are not complete here, the oldest first. */
+  /** Snapshots that are not complete at this node, oldest first. */
   let inProgress: Recording[] = [];
   let lastComplete: Recording | undefined;
 
-  /** Records the own state, sends a marker by each channel, and begins to record what comes by the others. */
+  /** Records the local state, sends a marker on every outgoing channel, and starts recording the incoming ones. */
   function start(snapshot: string, isInitiator: boolean): Recording {
     const members = ports.members();
     const recording: Recording = {
@@ -69,7 +72,10 @@ export function createSnapshotRecorder(ports: SnapshotPorts): SnapshotRecorder {
     return recording;
   }
 
-  /** What came by a channel between the own state and the channel's marker was on its way when the snapshot was taken. */
+  /**
+   * Stops recording a channel. Transfers that arrived between the local recording and the marker were in flight at the
+   * cut.
+   */
   function close(recording: Recording, from: string): void {
     recording.open = recording.open.filter((other) => other !== from);
     ports.record('channel', { snapshot: recording.snapshot, from, ...recording.channels.get(from)! });

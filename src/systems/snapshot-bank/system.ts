@@ -11,10 +11,10 @@ import { SNAPSHOT_RECORDING_MUTANTS } from './mutants/snapshots.js';
 import { program } from './node.js';
 import { SNAPSHOT_OPERATIONS } from './operations.js';
 
-/** Nodes that send money to each other while snapshots of the whole bank are taken. */
+/** Nodes send money to each other while clients take snapshots of the whole bank. */
 export const snapshotBank: System<SnapshotBankConfig> = {
   name: 'snapshot-bank',
-  says: 'nodes send each other money, and observers take snapshots of all accounts and channels, as of Chandy and Lamport',
+  says: 'nodes send each other money while observers take Chandy-Lamport snapshots of all accounts and channels',
   spec: readSystemSpec('snapshot-bank'),
   configSchema: SNAPSHOT_CONFIG_SCHEMA,
   configure: resolveSnapshotConfig,

@@ -1,14 +1,14 @@
 import type { Message } from '../../node-api/message.js';
 import type { NodeContext } from '../../node-api/program.js';
 
-/** Of each node the number of its last event that is known; one that is absent is 0. */
+/** Maps each node to the number of its latest known event. A missing entry means 0. */
 export type VectorTimestamp = Readonly<Record<string, number>>;
 
-/** The vector clock of one node (Fidge 1988, Mattern 1989): it moves at each own event and at each message sent. */
+/** One node's vector clock (Fidge 1988, Mattern 1989). It advances on every local event and every send. */
 export interface NodeVectorClock {
-  /** Moves on, and gives the stamp of the event or message. */
+  /** Advances the clock and returns the timestamp for the event or message. */
   tick(): VectorTimestamp;
-  /** Takes in what the sender of a message knew. */
+  /** Merges the timestamp of a received message. */
   merge(message: Message): void;
 }
 
@@ -27,7 +27,7 @@ export function createNodeVectorClock(node: NodeContext): NodeVectorClock {
   };
 }
 
-/** A node may do without clocks. */
+/** Clocks are optional, so a missing or malformed timestamp counts as empty. */
 function parseTimestamp(vclock: unknown): VectorTimestamp {
   const entries = typeof vclock === 'object' && vclock !== null ? Object.entries(vclock) : [];
   return Object.fromEntries(entries.filter(([, count]) => Number.isSafeInteger(count)));

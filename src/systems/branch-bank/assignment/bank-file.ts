@@ -9,18 +9,20 @@ import {
   type TolerantValue,
 } from './tolerant-json.js';
 
-/** The phases of the original: replication; logical clocks; read your writes. Each has its own keys. */
+/**
+ * The assignment's phases: 1 is replication, 2 is logical clocks, and 3 is read-your-writes. Each uses different keys.
+ */
 export type BranchPhase = 1 | 2 | 3;
 
 const INTERFACES = ['query', 'deposit', 'withdraw'] as const;
 type Interface = (typeof INTERFACES)[number];
 
-/** What an original input file says. Lines are its lines, from 1; ids are as they stand there. */
+/** A parsed assignment input. Line numbers start at 1, and IDs are those in the file. */
 export interface BankFile {
   phase: BranchPhase;
-  /** Digits of the minor unit: as many as the longest fraction in the file has. */
+  /** Decimal places of the minor unit: the length of the longest fraction in the file. */
   decimals: number;
-  /** In the order of the file. */
+  /** In file order. */
   customers: BankFileCustomer[];
   branches: BankFileBranch[];
 }
@@ -28,25 +30,25 @@ export interface BankFile {
 export interface BankFileCustomer {
   id: number;
   line: number;
-  /** In the order in which they are done. */
+  /** In execution order. */
   events: BankFileEvent[];
 }
 
 export interface BankFileEvent {
   line: number;
-  /** `id`, or in phase 2 `customer-request-id`. In phases 1 and 3 it may be missing, or be another's too. */
+  /** `id`, or `customer-request-id` in phase 2. In phases 1 and 3 it may be missing or not unique. */
   id: number | undefined;
   interface: Interface;
-  /** Minor units, above 0; undefined for a query. */
+  /** A positive amount in minor units, or undefined for a query. */
   amount: number | undefined;
-  /** Id of the branch it goes to. */
+  /** ID of the branch that receives the request. */
   branch: number;
 }
 
 export interface BankFileBranch {
   id: number;
   line: number;
-  /** Minor units; the same for all. */
+  /** In minor units. All branches have the same balance. */
   balance: number;
 }
 
@@ -56,21 +58,26 @@ const BALANCE_KEYS = ['balance', 'money'];
 const AMOUNT_KEYS = ['money', 'amount'];
 
 /**
- * Reads an input of the original, whichever its phase and dialect. Throws InputError, with the line, for everything that
- * cannot be run. Events of a customer are done in the order of their ids, where each has one of its own, else as they
- * stand.
+ * Parses an assignment input of any phase and format variant. Throws AssignmentInputError, with the line number, if the
+ * input cannot be run. A customer's events are sorted by ID if each has a unique ID, and otherwise stay in file order.
  */
 export function readBankFile(input: AssignmentFile): BankFile {
   const inputError = (line: number, reason: string) => new AssignmentInputError(input.file, line, reason);
   const members = parseTolerantJson(input).flatMap((value) => (value.kind === 'array' ? value.items : [value]));
-  if (members.length === 0) throw inputError(1, 'nothing in it: expected a list of customers and branches');
+  if (members.length === 0) throw inputError(1, 'the file is empty: expected a list of customers and branches');
   const entries = members.map((member) => parseEntry(member, inputError));
   const branches = entries.filter(({ type }) => type === 'branch');
   const customers = entries.filter(({ type }) => type === 'customer');
   if (branches.length === 0)
-    throw inputError(1, 'no branch in it: expected {"id": 1, "type": "branch", "balance": 400}');
+    throw inputError(
+      1,
+      'the file has no branch: expected an entry such as {"id": 1, "type": "branch", "balance": 400}',
+    );
   if (customers.length === 0)
-    throw inputError(1, 'no customer in it: expected {"id": 1, "type": "customer", "events": [...]}');
+    throw inputError(
+      1,
+      'the file has no customer: expected an entry such as {"id": 1, "type": "customer", "events": [...]}',
+    );
   rejectDuplicateIds(branches, inputError);
   const context = { inputError, phase: detectPhase(customers), decimals: detectDecimals(entries), branches };
   const parsed = customers.map((entry) => parseCustomer(entry, context));
@@ -106,11 +113,11 @@ function parseEntry(value: TolerantValue, inputError: CreateError): RawEntry {
   const written = type?.kind === 'string' ? type.text.trim().toLowerCase() : '';
   const word = written === 'client' ? 'customer' : written;
   if (word !== 'customer' && word !== 'branch' && word !== 'bank') {
-    const found = type === undefined ? 'there is none' : `found ${describeTolerantValue(type)}`;
-    throw inputError(type?.line ?? value.line, `the "type" must be "customer" or "branch": ${found}`);
+    const found = type === undefined ? 'but it is missing' : `found ${describeTolerantValue(type)}`;
+    throw inputError(type?.line ?? value.line, `"type" must be "customer" or "branch", ${found}`);
   }
   const id = parseInteger(lookupValue(value, 'id'));
-  if (id === undefined) throw inputError(value.line, `a ${word} needs an "id" that is a whole number`);
+  if (id === undefined) throw inputError(value.line, `a ${word} needs an integer "id"`);
   if (word !== 'customer') return { type: 'branch', id, value, events: [] };
   const list = lookupField(value, 'events', 'customer-requests', 'customer-request', 'requests');
   if (list === undefined)
@@ -124,23 +131,23 @@ function rejectDuplicateIds(entries: readonly RawEntry[], inputError: CreateErro
   const lines = new Map<number, number>();
   for (const { type, id, value } of entries) {
     const first = lines.get(id);
-    if (first !== undefined) throw inputError(value.line, `${type} ${id} stands on line ${first} already`);
+    if (first !== undefined) throw inputError(value.line, `${type} ${id} is already defined on line ${first}`);
     lines.set(id, value.line);
   }
 }
 
-/** The number of a request goes into every event that it causes, and must name it alone. */
+/** A request's ID appears in every event that the request causes, so it must be unique. */
 function rejectDuplicateRequestIds(customers: readonly BankFileCustomer[], inputError: CreateError): void {
   const lines = new Map<number, number>();
   for (const { id, line } of customers.flatMap(({ events }) => events)) {
     const first = lines.get(id!);
     if (first !== undefined)
-      throw inputError(line, `request ${id} stands on line ${first} already: expected a number of its own`);
+      throw inputError(line, `request ID ${id} is already used on line ${first}: request IDs must be unique`);
     lines.set(id!, line);
   }
 }
 
-/** Each phase has its keys: requests have a number in phase 2, events a branch in phase 3. */
+/** Detects the phase from the keys: requests have a request ID in phase 2, and events name a branch in phase 3. */
 function detectPhase(customers: readonly RawEntry[]): BranchPhase {
   const requests = customers.some(
     ({ value }) => lookupField(value, 'customer-requests', 'customer-request') !== undefined,
@@ -150,7 +157,7 @@ function detectPhase(customers: readonly RawEntry[]): BranchPhase {
   return events.some((event) => lookupField(event, ...TARGET_KEYS) !== undefined) ? 3 : 1;
 }
 
-/** The longest fraction of an amount that counts. */
+/** Returns the largest number of significant decimal places in any amount or balance. */
 function detectDecimals(entries: readonly RawEntry[]): number {
   const amounts = entries.flatMap(({ value, events }) => [
     lookupValue(value, ...BALANCE_KEYS),
@@ -167,7 +174,7 @@ function parseBranches({ branches, decimals, inputError }: ParseContext): BankFi
     if (units < 0)
       throw inputError(
         balance.line,
-        `branch ${id} begins with ${describeTolerantValue(balance.value)}: expected 0 or more`,
+        `branch ${id} has the initial balance ${describeTolerantValue(balance.value)}: expected 0 or more`,
       );
     return { id, line: value.line, balance: units, written: balance };
   });
@@ -177,7 +184,7 @@ function parseBranches({ branches, decimals, inputError }: ParseContext): BankFi
     const [expected, actual] = [describeTolerantValue(first!.written.value), describeTolerantValue(written.value)];
     throw inputError(
       written.line,
-      `branch ${id} begins with ${actual}, branch ${first!.id} with ${expected}: all branches hold the same account, so they must begin alike`,
+      `branch ${id} starts with ${actual}, but branch ${first!.id} starts with ${expected}: all branches replicate the same account, so their initial balances must be equal`,
     );
   }
   return parsed.map(({ id, line, balance }) => ({ id, line, balance }));
@@ -197,40 +204,42 @@ function parseEvent(value: TolerantValue, customer: number, context: ParseContex
   if (value.kind !== 'object')
     throw inputError(line, `expected an event of customer ${customer}, found ${describeTolerantValue(value)}`);
   const id = parseInteger(phase === 2 ? lookupValue(value, ...REQUEST_ID_KEYS, 'id') : lookupValue(value, 'id'));
-  if (phase === 2 && id === undefined)
-    throw inputError(line, 'a request needs a "customer-request-id" that is a whole number');
+  if (phase === 2 && id === undefined) throw inputError(line, 'a request needs an integer "customer-request-id"');
   const name = lookupValue(value, 'interface');
   const kind = INTERFACES.find((candidate) => name?.kind === 'string' && candidate === name.text.trim().toLowerCase());
   if (kind === undefined) {
-    const found = name === undefined ? 'there is none' : `found ${describeTolerantValue(name)}`;
-    throw inputError(name?.line ?? line, `the "interface" must be one of ${INTERFACES.join(', ')}: ${found}`);
+    const found = name === undefined ? 'but it is missing' : `found ${describeTolerantValue(name)}`;
+    throw inputError(name?.line ?? line, `"interface" must be one of ${INTERFACES.join(', ')}, ${found}`);
   }
   const branch = parseTarget(value, customer, context);
   if (kind === 'query') return { line, id, interface: kind, amount: undefined, branch };
   const money = lookupField(value, ...AMOUNT_KEYS);
-  if (money === undefined) throw inputError(line, `a ${kind} needs "money"`);
+  if (money === undefined) throw inputError(line, `a ${kind} event needs "money"`);
   const amount = parseMoney(money, decimals, inputError);
   if (amount <= 0)
-    throw inputError(money.line, `a ${kind} of ${describeTolerantValue(money.value)}: expected more than 0`);
+    throw inputError(
+      money.line,
+      `the amount of a ${kind} event must be positive, found ${describeTolerantValue(money.value)}`,
+    );
   return { line, id, interface: kind, amount, branch };
 }
 
 function parseTarget(value: TolerantValue, customer: number, { branches, phase, inputError }: ParseContext): number {
   const target = lookupField(value, ...TARGET_KEYS);
   if (target === undefined && phase === 3)
-    throw inputError(value.line, 'this event says no "branch", and others of this file do');
+    throw inputError(value.line, 'this event has no "branch", although other events in the file have one');
   const id = target === undefined ? customer : parseInteger(target.value);
   if (branches.some((branch) => branch.id === id)) return id!;
-  const available = `there are ${branches.map((branch) => branch.id).join(', ')}`;
+  const available = `the branches are ${branches.map((branch) => branch.id).join(', ')}`;
   if (target !== undefined)
     throw inputError(target.line, `there is no branch ${describeTolerantValue(target.value)}: ${available}`);
   throw inputError(
     value.line,
-    `customer ${customer} asks the branch of the same number, and there is none: ${available}`,
+    `customer ${customer} uses the branch with the same ID, but there is no branch ${customer}: ${available}`,
   );
 }
 
-/** Some put their numbers in quotes. */
+/** Also accepts a quoted number, which some inputs use. */
 function amountText(value: TolerantValue | undefined): string | undefined {
   return value?.kind === 'number' || value?.kind === 'string' ? normalizeAmount(value.text) : undefined;
 }
@@ -240,7 +249,7 @@ function parseMoney({ key, line, value }: TolerantField, decimals: number, input
   if (units !== undefined) return units;
   throw inputError(
     line,
-    `"${key}" is ${describeTolerantValue(value)}: expected a number that can be kept exactly, such as 400 or 12.5`,
+    `"${key}" is ${describeTolerantValue(value)}: expected a number that can be represented exactly, such as 400 or 12.5`,
   );
 }
 

@@ -1,9 +1,9 @@
 import type { EventLine } from '../../../history/event.js';
 import type { BranchConfig } from '../config.js';
 
-/** An event of phase 2, as the original lists it. */
+/** An event in the output format of phase 2. */
 interface LoggedEvent {
-  /** Number of the customer's request that it comes of. */
+  /** ID of the customer request that caused the event. */
   'customer-request-id': number;
   logical_clock: number;
   interface: string;
@@ -16,18 +16,18 @@ interface Participant {
   events: LoggedEvent[];
 }
 
-/** Every event that the original gives a clock: customers' requests, and what branches receive and pass on. */
+/** Collects the events that phase 2 prints: customers' requests, and what branches receive and propagate. */
 export interface BranchEventLog {
   onEvent(event: EventLine): void;
   customers(): Participant[];
   branches(): Participant[];
-  /** All events with whose they are, in the order of (request, clock). */
+  /** All events with their owners, sorted by (request, clock). */
   all(): object[];
 }
 
 /**
- * What a branch sends again, and receives again, is listed once: the original's links lose nothing. The original spells
- * it `propogate`.
+ * Retransmissions and duplicate receipts are listed only once, because the assignment assumes reliable links. The
+ * spelling `propogate` is the assignment's.
  */
 export function createBranchEventLog(
   { customers, branches }: NonNullable<BranchConfig['original']>,

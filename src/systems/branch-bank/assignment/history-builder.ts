@@ -4,47 +4,49 @@ import { createOutputHeader } from '../../assignments/output-header.js';
 import { readSystemSpec } from '../../spec-file.js';
 import { JOINT_ACCOUNT } from '../config.js';
 
-/** What a history made of somebody's output is about. Participants are called by the input's own numbers. */
+/** Describes a history that is built from an assignment output. Participants have the IDs of the input file. */
 export interface BranchHistoryOptions {
   branches: readonly number[];
   customers: readonly number[];
-  /** The opening balance of every branch, in minor units. */
+  /** The initial balance of every branch, in minor units. */
   initialBalance: number;
   checks: Header['checks'];
-  /** What differs from the spec of our own nodes. */
+  /** Returns the parts of the system's spec that differ for this output format. */
   specOverrides?: (spec: SystemSpec) => Partial<SystemSpec>;
 }
 
-/** A message by the coordinates of its sending. */
+/** Identifies a message by its send event. */
 export type BranchMessageRef = Required<Pick<EventLine, 'from' | 'fromLife' | 'fromSeq'>>;
 
-/** The lines of an unsealed history, in the order in which things are told. */
+/** Builds the lines of an unsealed history. Events appear in the order of the calls, unless noted otherwise. */
 export interface BranchHistoryBuilder {
-  /** A customer asks. */
+  /** Records a customer's request. */
   invoke(customer: string, body: Record<string, unknown>): void;
-  /** A customer is answered. */
+  /** Records the reply to a customer's request. */
   complete(customer: string, body: Record<string, unknown>): void;
-  /** A customer goes on without an answer, as a session of its own from here on. */
+  /** Records that a request got no reply. The customer continues in a new session. */
   abandon(customer: string, why: string): void;
-  /** A message leaves. */
   send(
     from: string,
     to: string,
     message: { type: string; clock?: number; body: Record<string, unknown> },
   ): BranchMessageRef;
-  /** It is consumed: the receiver tells so with its clock. */
+  /** Records the delivery of a message and the receiver's local event, with its clock. */
   receive(sent: BranchMessageRef, to: string, event: { kind: string; clock: number; body: object }): void;
-  /** The output has a list of this branch: what is not in it did not happen there. */
+  /** Records that the output has this branch's event list, so that an unlisted event counts as not having happened. */
   markListed(branch: string): void;
-  /** Something else happens there, with a clock of its own. */
+  /** Records any other local event that has its own clock. */
   localEvent(branch: string, kind: string, clock: number): void;
-  /** A branch has taken a write into its books. */
+  /** Records that a branch applied a write. */
   apply(branch: string, body: Record<string, unknown>): void;
-  formatError(why: string, line?: number): void;
-  /** An event that cannot be taken for what it should be is left out: what is missing then follows from that, and is told behind it. */
-  unreadableEvent(why: string, line?: number): void;
-  /** What is only called by another name, and says what it should: it is told last, behind what is wrong. */
-  namingError(why: string, line?: number): void;
+  reportError(why: string, line?: number): void;
+  /**
+   * Reports an event that had to be skipped. It comes first in the history, because it explains later errors about
+   * missing events.
+   */
+  reportUnreadable(why: string, line?: number): void;
+  /** Reports an entry that is only named wrongly. It comes last in the history, after the more serious errors. */
+  reportMisnamed(why: string, line?: number): void;
   settle(): void;
   build(): string[];
 }
@@ -116,9 +118,9 @@ export function createBranchHistoryBuilder(options: BranchHistoryOptions): Branc
         ...txOf(body),
         body: JSON.stringify({ kind: applyKind, ...body }),
       }),
-    formatError: (why, line) => void events.push(formatErrorEvent(why, line)),
-    unreadableEvent: (why, line) => void unreadableErrors.push(formatErrorEvent(why, line)),
-    namingError: (why, line) => void namingErrors.push(formatErrorEvent(why, line)),
+    reportError: (why, line) => void events.push(createMisprintEvent(why, line)),
+    reportUnreadable: (why, line) => void unreadableErrors.push(createMisprintEvent(why, line)),
+    reportMisnamed: (why, line) => void namingErrors.push(createMisprintEvent(why, line)),
     settle: () => void events.push({ v: 'run', k: 'settled' }),
     build() {
       const checks = unreadableErrors.length === 0 ? options.checks : options.checks.toSorted(protocolFirst);
@@ -127,16 +129,16 @@ export function createBranchHistoryBuilder(options: BranchHistoryOptions): Branc
   };
 }
 
-/** The check of an output's form first. */
+/** Sorts the `protocol` check, which reports format errors, first. */
 function protocolFirst(a: CheckRequest, b: CheckRequest): number {
   return Number(b.name === 'protocol') - Number(a.name === 'protocol');
 }
 
-function formatErrorEvent(why: string, line?: number): EventLine {
+function createMisprintEvent(why: string, line?: number): EventLine {
   return { v: 'run', k: 'misprint', why, ...(line !== undefined && { body: JSON.stringify({ line }) }) };
 }
 
-/** A body goes into its line as it is. */
+/** The body is already JSON and is inserted verbatim. */
 function serializeEvent({ body, ...event }: EventLine): string {
   const line = JSON.stringify(event);
   return body === undefined ? line : `${line.slice(0, -1)},"body":${body as string}}`;
@@ -147,8 +149,8 @@ function txOf({ tx }: Record<string, unknown>): { tx?: string } {
 }
 
 /**
- * What an output tells is less than what our own nodes tell: balances without the writes they reflect, events without
- * all their fields.
+ * Returns the system's spec without required fields. An assignment output has less information than the reference nodes
+ * report: balances come without their write sets, and events lack some fields.
  */
 function relaxedSpec(): SystemSpec {
   const spec = readSystemSpec('branch-bank');
@@ -164,7 +166,7 @@ function relaxedSpec(): SystemSpec {
     ...spec,
     observation: 'balance-only',
     messages: Object.fromEntries(messages),
-    events: { ...Object.fromEntries(events), [LISTED]: { says: 'its events are listed', fields: {} } },
+    events: { ...Object.fromEntries(events), [LISTED]: { says: "the output lists this branch's events", fields: {} } },
   };
 }
 

@@ -6,13 +6,14 @@ import {
 } from '../../system.js';
 import { type BankFile, readBankFile } from './bank-file.js';
 
-/** As many nodes as a run can have. */
+/** The maximum number of nodes in a run. */
 const MAX_BRANCHES = 100;
 
 /**
- * An original input as a run of ours: branches are n1, n2, ... and customers c1, c2, ... in the order of the file. Phase
- * 1: one customer after the other, everything passed on in between. Phase 2: all at once. Phase 3: as in phase 1, from
- * branch to branch without waiting. All is printed at the end. Throws InputError.
+ * Converts an assignment input to commands. Branches become n1, n2, ... and customers c1, c2, ... in file order. In phases
+ * 1 and 3, customers run one after another, and all writes propagate before the next customer starts. In phase 3 a
+ * customer also moves between branches without waiting. In phase 2 all customers run concurrently. The output is printed
+ * at the end. Throws AssignmentInputError.
  */
 export function readBranchInput(text: string, file: string): AssignmentInput {
   const bank = readBankFile({ file, text });
@@ -35,7 +36,7 @@ export function readBranchInput(text: string, file: string): AssignmentInput {
 function checkLimits({ customers, branches }: BankFile, file: string): void {
   const firstExcess = branches[MAX_BRANCHES];
   if (firstExcess !== undefined)
-    throw new AssignmentInputError(file, firstExcess.line, `at most ${MAX_BRANCHES} branches can be run`);
+    throw new AssignmentInputError(file, firstExcess.line, `too many branches: the limit is ${MAX_BRANCHES}`);
   let maxBalance = branches[0]!.balance;
   for (const event of customers.flatMap(({ events }) => events)) {
     if (event.interface === 'deposit') maxBalance += event.amount!;
@@ -43,7 +44,7 @@ function checkLimits({ customers, branches }: BankFile, file: string): void {
     throw new AssignmentInputError(
       file,
       event.line,
-      'with this deposit there is more money than can be counted exactly',
+      'this deposit makes the total too large to represent exactly: keep it below 2^53 minor units',
     );
   }
 }

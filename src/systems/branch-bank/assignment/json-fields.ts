@@ -1,6 +1,6 @@
 import { lookupValue, type TolerantValue } from './tolerant-json.js';
 
-/** The number under one of these keys; programs put some in quotes. Undefined where there is none. */
+/** Returns the number under any of the keys, even if it is quoted, or undefined if there is none. */
 export function lookupNumber(value: TolerantValue, ...keys: readonly string[]): number | undefined {
   const found = lookupValue(value, ...keys);
   if (found?.kind !== 'number' && found?.kind !== 'string') return undefined;
@@ -21,8 +21,8 @@ export function lookupList(value: TolerantValue, ...keys: readonly string[]): re
 const ID_KEYS = ['id', 'pid', 'eventid'];
 
 /**
- * The objects of an output: of its lists, or one behind the other; and of those that some put around it, `{"customers": [...]}` or
- * `{"1": [...]}` with the answers to customer 1.
+ * Returns the entries of an output as a flat list. They may be in lists, at the top level, or inside a wrapper object:
+ * either `{"customers": [...]}`, or `{"1": [...]}` with the replies to customer 1.
  */
 export function flattenOutputObjects(values: readonly TolerantValue[]): TolerantValue[] {
   return values.flatMap((value) => {

@@ -1,11 +1,11 @@
 import type { AssignmentFile } from '../../system.js';
 
-/** How a list or an object opens, and not a time or a level in brackets, as logs have them. */
+/** Matches a line that opens a JSON list or object, but not a log line that starts with a time or level in brackets. */
 const OPENS_JSON = /^\s*(?:\{|\[\s*(?:$|[\]{["']))/;
 
 /**
- * What a program printed without what its servers wrote between the lists: lines that stand in no list and open none. Every line stays
- * on its line. `remark` is told how many there were.
+ * Blanks the log lines that a program printed between its JSON values: lines that neither open a value nor are inside
+ * one. Line numbers are preserved. Calls `warn` with the number of lines removed.
  */
 export function stripBranchLogLines({ file, text }: AssignmentFile, warn: (text: string) => void): AssignmentFile {
   let depth = 0;
@@ -22,18 +22,18 @@ export function stripBranchLogLines({ file, text }: AssignmentFile, warn: (text:
   if (depth === 0 && skipped.length > 0 && lines.every((line) => line.trim() === ''))
     return stripLabels({ file, text }, warn);
   if (depth !== 0 || skipped.length === 0) return { file, text };
-  warn(`left out ${skipped.length} lines of ${file} that are no part of a list, from line ${skipped[0]} on`);
+  warn(`ignored ${skipped.length} lines of ${file} that are not part of a JSON value, starting at line ${skipped[0]}`);
   return { file, text: lines.join('\n') };
 }
 
-/** Where nothing stands by itself, what stands behind a few words on its line: `Customer 1: {...}`. */
+/** Removes labels in front of values, as in `Customer 1: {...}`. Used if no line starts with a value. */
 function stripLabels({ file, text }: AssignmentFile, warn: (text: string) => void): AssignmentFile {
   const bare = text.replace(/^[^\n[{"]*[:=>]\s*(?=[[{])/gm, '');
-  if (bare !== text) warn(`left out the words before the lists of ${file}`);
+  if (bare !== text) warn(`ignored the labels in front of the JSON values in ${file}`);
   return { file, text: bare };
 }
 
-/** Brackets that a line opens without closing them; those in texts do not count. */
+/** Returns the number of opening minus closing brackets in a line, ignoring those in strings. */
 function depthChange(line: string): number {
   const bare = line.replace(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g, '');
   return (bare.match(/[[{]/g)?.length ?? 0) - (bare.match(/[\]}]/g)?.length ?? 0);

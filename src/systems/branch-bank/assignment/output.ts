@@ -9,8 +9,8 @@ import { historyFromBranchReplies } from './replies/history.js';
 import { lookupValue, parseTolerantJson, type TolerantValue } from './tolerant-json.js';
 
 /**
- * Turns what somebody's program printed for an input of any phase into the lines of an unsealed history. Throws
- * InputError where a file cannot be read at all; what has not the form of the original becomes a misprint.
+ * Converts a program's output for an input of any phase to the lines of an unsealed history. Deviations from the
+ * assignment's format become `misprint` events. Throws AssignmentInputError if a file cannot be parsed at all.
  */
 export function readBranchOutput(
   input: AssignmentFile,
@@ -22,7 +22,7 @@ export function readBranchOutput(
     const objects = flattenOutputObjects(parseTolerantJson(stripBranchLogLines(output, warn)));
     const entries = objects.filter((object) => !isLogEntry(object));
     if (entries.length < objects.length)
-      warn(`left out ${objects.length - entries.length} entries of ${output.file} that are of a log`);
+      warn(`ignored ${objects.length - entries.length} log entries in ${output.file}`);
     return entries;
   });
   rejectOverlappingOutputs(
@@ -32,14 +32,20 @@ export function readBranchOutput(
   const values = parts.flat();
   const name = outputs.map(({ file }) => file).join(', ');
   if (values.length === 0)
-    throw new AssignmentInputError(name, 1, 'the output is empty: expected the lists that the original prints');
+    throw new AssignmentInputError(
+      name,
+      1,
+      'the output is empty: expected the JSON lists that the assignment specifies',
+    );
   if (is2021Format(values)) return historyFrom2021Format(bank, input.file, values);
   return bank.phase === 2
     ? historyFromClockLists(bank, input.file, values, name)
     : historyFromBranchReplies(bank, values, warn);
 }
 
-/** What a part of an output has a list of: a customer, a branch. The list of all events may tell of anybody. */
+/**
+ * Returns the customer, branch or event that an entry describes. Entries of the combined event list have no subject.
+ */
 function subjectsOf(value: TolerantValue): string[] {
   const key = ['pid', 'eventid', 'id'].find((name) => lookupValue(value, name) !== undefined);
   if (key === undefined || lookupValue(value, 'customer-request-id') !== undefined) return [];
@@ -48,7 +54,7 @@ function subjectsOf(value: TolerantValue): string[] {
   ];
 }
 
-/** Servers may log in JSON, too. */
+/** Recognizes server log entries in JSON format. */
 function isLogEntry(value: TolerantValue): boolean {
   return (
     lookupValue(value, 'id', 'pid', 'eventid') === undefined &&

@@ -6,15 +6,15 @@ import { createBranchEventLog } from './event-log.js';
 type Reply = { result: Record<string, unknown> } | { why: string };
 
 /**
- * The prints of the original: JSON, all at the end, each entry of the outermost list on a line of its own. Phase 1 has an
- * object a customer, phase 3 one an event, phase 2 three lists: the customers' events, the branches', and all together.
+ * Prints the assignment's output: JSON at the end of the run, with one line per entry of the outermost list. Phase 1 has
+ * one object per customer, and phase 3 one per event. Phase 2 has three lists: customer events, branch events, and both.
  */
 export function createBranchPrinter(config: BranchConfig, nodes: readonly string[]): AssignmentPrinter {
   const assignment = config.original ?? { phase: 1 as const, customers: [], branches: nodes.map((_node, i) => i + 1) };
   const log = createBranchEventLog(assignment, nodes);
-  /** After the last write that each branch has reported. */
+  /** Each branch's balance after the last write that it reported. */
   const balances = new Map<string, number>();
-  /** What each customer received, and all of it in the order of the file, as JSON. */
+  /** Replies as JSON: `received` groups them by customer, and `perEvent` has them in file order. */
   const received = assignment.customers.map((): string[] => []);
   const perEvent: string[] = [];
 
@@ -66,7 +66,7 @@ function formatRecv(customer: number, responses: readonly string[]): string {
   return `{"id":${customer},"recv":[${responses.join(',')}]}`;
 }
 
-/** A JSON list with a line for each entry. */
+/** Formats a JSON list with one line per entry. */
 function formatList(entries: readonly string[]): string[] {
   const last = entries.length - 1;
   if (last < 0) return ['[]'];

@@ -1,6 +1,6 @@
 import { type AssignmentFile, AssignmentInputError } from '../../system.js';
 
-/** A value as it stands in a text, with the line on which it begins. Numbers and words are kept as they were written. */
+/** A parsed value and the line on which it starts. Numbers are kept as text. */
 export type TolerantValue =
   | { kind: 'object'; line: number; fields: TolerantField[] }
   | { kind: 'array'; line: number; items: TolerantValue[] }
@@ -8,7 +8,7 @@ export type TolerantValue =
   | { kind: 'number'; line: number; text: string }
   | { kind: 'word'; line: number; text: 'true' | 'false' | 'null' };
 
-/** A field of an object; its key without the spaces around it. */
+/** A field of an object. The key is trimmed. */
 export interface TolerantField {
   key: string;
   line: number;
@@ -20,7 +20,7 @@ type Container = Extract<TolerantValue, { kind: 'object' | 'array' }>;
 const MAX_DEPTH = 64;
 const TOKEN =
   /\s*(?:([[\]{},:])|("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[“”„][^“”„\n]*[“”])|(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.])|([A-Za-z_]\w*))/y;
-/** For people: `// so`, `# so`, and so between stars. */
+/** Line comments that start with `//` or `#`, and C-style block comments. */
 const COMMENTS = /(?:\s*(?:\/\/[^\n]*|#[^\n]*|\/\*[\s\S]*?\*\/))*/y;
 const WORDS: Readonly<Record<string, 'true' | 'false' | 'null'>> = {
   true: 'true',
@@ -39,17 +39,17 @@ interface Token {
 }
 
 /**
- * Reads all values of a text, one behind the other: JSON as it should be, and as programs print it: several values in
- * one file, a line for each, texts in single quotes, Python's True, False and None, a comma too many behind the last
- * item, none between two objects, comments, and the quotes of a word processor. Throws InputError with the line where it is none of that. One pass, no recursion.
+ * Parses all values in a text, in one pass and without recursion. Besides standard JSON it accepts what programs and
+ * editors commonly produce: several top-level values, single or curly quotes, Python's True, False and None, trailing
+ * commas, a missing comma before an object, and comments. Throws AssignmentInputError, with the line, for anything else.
  */
 export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue[] {
   const next = createTokenizer(file, text);
   const values: TolerantValue[] = [];
   const open: Container[] = [];
-  /** The key that waits for its value, in the innermost object. */
+  /** The key in the innermost object whose value has not been read yet. */
   let key: { text: string; line: number } | undefined;
-  /** Whether a comma, or a first item, may come: not right behind a value without one. */
+  /** Whether a new item may start here: after a comma or an opening bracket. */
   let separated = true;
 
   function addValue(value: TolerantValue): void {
@@ -75,14 +75,15 @@ export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue
     }
     separated = false;
     if (value.kind !== 'object' && value.kind !== 'array') return;
-    if (open.length === MAX_DEPTH) throw new AssignmentInputError(file, value.line, `nested deeper than ${MAX_DEPTH}`);
+    if (open.length === MAX_DEPTH)
+      throw new AssignmentInputError(file, value.line, `values are nested more than ${MAX_DEPTH} levels deep`);
     open.push(value);
     separated = true;
   }
 
   function close(mark: string, line: number): void {
     const last = open.at(-1);
-    if (last === undefined) throw new AssignmentInputError(file, line, `"${mark}" closes nothing: no bracket is open`);
+    if (last === undefined) throw new AssignmentInputError(file, line, `unexpected "${mark}": no bracket is open`);
     const expected = last.kind === 'array' ? ']' : '}';
     if (key !== undefined)
       throw new AssignmentInputError(file, line, `expected a value for "${key.text}", found "${mark}"`);
@@ -91,7 +92,7 @@ export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue
       throw new AssignmentInputError(
         file,
         line,
-        `expected "${expected}" for the "${opened}" of line ${last.line}, found "${mark}"`,
+        `expected "${expected}" to close the "${opened}" on line ${last.line}, found "${mark}"`,
       );
     }
     open.pop();
@@ -106,7 +107,7 @@ export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue
       throw new AssignmentInputError(
         file,
         colon.line,
-        `expected a colon behind the key "${token.text}", found ${quoteToken(colon)}`,
+        `expected a colon after the key "${token.text}", found ${quoteToken(colon)}`,
       );
     key = { text: token.text, line: token.line };
   }
@@ -130,23 +131,23 @@ export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue
   const unclosed = open.at(-1);
   if (unclosed !== undefined) {
     const what = unclosed.kind === 'array' ? '"["' : '"{"';
-    throw new AssignmentInputError(file, unclosed.line, `the ${what} of this line is never closed`);
+    throw new AssignmentInputError(file, unclosed.line, `the ${what} on this line is never closed`);
   }
   return values;
 }
 
-/** The value of a field; of several with the same key the last one, as in JSON. */
+/** Returns the value under any of the keys. If several fields match, the last one wins, as in JSON. */
 export function lookupValue(value: TolerantValue, ...keys: readonly string[]): TolerantValue | undefined {
   return lookupField(value, ...keys)?.value;
 }
 
-/** The same with its key and line. Keys count without regard to case. */
+/** Like `lookupValue`, but returns the whole field. Keys are case-insensitive. */
 export function lookupField(value: TolerantValue, ...keys: readonly string[]): TolerantField | undefined {
   if (value.kind !== 'object') return undefined;
   return value.fields.filter((field) => keys.includes(field.key.toLowerCase())).at(-1);
 }
 
-/** A value in a few words, for messages. */
+/** Describes a value briefly, for error messages. */
 export function describeTolerantValue(value: TolerantValue): string {
   if (value.kind === 'object') return 'an object';
   if (value.kind === 'array') return 'a list';
@@ -193,7 +194,7 @@ function unescapeString(string: string): string {
 }
 
 function describeSyntaxError(rest: string): string {
-  if (/^["']/.test(rest)) return `the text ${truncate(rest.split('\n')[0]!)} has no closing quote on its line`;
+  if (/^["']/.test(rest)) return `the string ${truncate(rest.split('\n')[0]!)} has no closing quote on its line`;
   const [found] = /^\S+/.exec(rest) ?? [''];
   return `expected JSON, found "${truncate(found)}"`;
 }

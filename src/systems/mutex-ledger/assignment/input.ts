@@ -3,7 +3,7 @@ import { type AssignmentCommand, type AssignmentInput, AssignmentInputError } fr
 import { parseDollars } from './dollars.js';
 import { LEDGER_PRINT_TARGETS } from './printer.js';
 
-/** Amounts in scripts are decimals: the minor unit is a cent. */
+/** Scripts use dollars, and the minor unit is a cent. */
 const DECIMALS = 2;
 const MAX_CLIENTS = 100;
 
@@ -17,7 +17,7 @@ const GRAMMAR = [
   'exit',
 ];
 
-/** Short commands of the original's interactive menu. */
+/** Abbreviations from the assignment's interactive menu. */
 const ABBREVIATIONS: Record<string, string> = {
   t: 'transfer',
   b: 'balance',
@@ -32,9 +32,9 @@ interface Line {
 }
 
 /**
- * Reads a batch script: one command a line, `#` or `//` opens a comment, case and spacing are free. A line may open with
- * the client whose terminal it is for: `1: transfer 2 4` is `transfer 1 2 4`. Client 1 is node n1. There are three
- * clients with $10 each unless `clients` and `initial balance` say otherwise, before the first command. `exit` ends it.
+ * Parses a script with one command per line. Case and spacing are ignored, and `#` or `//` starts a comment. A line may
+ * start with its client: `1: transfer 2 4` means `transfer 1 2 4`. Client 1 is node n1. The default is three clients with
+ * $10 each; `clients` and `initial balance` change that before the first command. `exit` ends the script.
  */
 export function readLedgerInput(text: string, file: string): AssignmentInput {
   let count = 3;
@@ -43,18 +43,18 @@ export function readLedgerInput(text: string, file: string): AssignmentInput {
   for (const line of splitLines(text, file)) {
     const [command, ...rest] = line.words;
     if (command === 'exit' || command === 'quit') {
-      // Each client has a terminal of its own: the others go on.
+      // "2: exit" closes only that client's terminal, so the script continues.
       if (rest.length > 0) continue;
       break;
     }
     if (command === 'clients' || command === 'initial') {
-      if (commands.length > 0) throw inputError(line, `"${command}" must stand before the first command`);
+      if (commands.length > 0) throw inputError(line, `"${command}" must come before the first command`);
       if (command === 'clients') count = parseClientCount(line, rest);
       else initial = parseInitialBalance(line, rest);
     } else commands.push(parseCommand(line, count));
   }
   if (commands.length === 0)
-    throw new AssignmentInputError(file, 1, `no command in it: expected lines such as "transfer 1 2 4"`);
+    throw new AssignmentInputError(file, 1, `the script has no commands: expected lines such as "transfer 1 2 4"`);
   const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`);
   return { nodes, config: { initialBalance: initial, decimals: DECIMALS }, commands };
 }
@@ -66,7 +66,7 @@ function splitLines(text: string, file: string): Line[] {
     .filter((line) => line.words.length > 0);
 }
 
-/** The words of a line, with the short commands spelt out and a leading client moved to where it belongs. */
+/** Splits a line into words, expands abbreviations, and moves a leading client number to its argument position. */
 function splitWords(raw: string): string[] {
   const bare = raw
     .replace(/(#|\/\/).*$/, '')
@@ -103,28 +103,31 @@ function parseCommand(line: Line, count: number): AssignmentCommand {
       const node = /^\d+$/.test(last) ? parseClient(line, last, count) : undefined;
       const what = (node === undefined ? args : args.slice(0, -1)).join(' ');
       if (!(LEDGER_PRINT_TARGETS as readonly string[]).includes(what)) {
-        throw inputError(line, `nothing to print is called "${what}": expected ${LEDGER_PRINT_TARGETS.join(', ')}`);
+        throw inputError(line, `cannot print "${what}": expected one of ${LEDGER_PRINT_TARGETS.join(', ')}`);
       }
       return { print: what, ...(node === undefined ? {} : { node }), line: lineNumber };
     }
     case 'wait': {
       const [seconds] = requireArgs(line, args, 1, 'wait SECONDS');
       const ms = parseMinorUnits(seconds!.replace(/s$/, ''), 3);
-      if (ms === undefined || ms < 0) throw inputError(line, `"${seconds}" is no number of seconds`);
+      if (ms === undefined || ms < 0) throw inputError(line, `"${seconds}" is not a valid number of seconds`);
       return { wait: ms * 1_000_000, line: lineNumber };
     }
     default:
-      throw inputError(line, `"${command}" is no command: expected ${GRAMMAR.map((form) => `"${form}"`).join(', ')}`);
+      throw inputError(
+        line,
+        `unknown command "${command}": expected one of ${GRAMMAR.map((form) => `"${form}"`).join(', ')}`,
+      );
   }
 }
 
-/** At the only terminal that there is nobody says who he is. */
+/** Checks the number of arguments. A script for a single terminal may omit the client, which then defaults to 1. */
 function requireArgs(line: Line, args: string[], count: number, form: string): string[] {
   if (args.length === count) return args;
   if (args.length === count - 1 && /^(transfer|balance) /.test(form)) return ['1', ...args];
   throw inputError(
     line,
-    `expected "${form}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the word`,
+    `expected "${form}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the command name`,
   );
 }
 
@@ -134,22 +137,22 @@ function parseClient(line: Line, text: string, count: number): string {
   throw inputError(line, `there is no client ${text}: expected a number from 1 to ${count}`);
 }
 
-/** Whom to pay may be nobody: that is for the node to refuse. */
+/** The recipient does not have to exist: rejecting such a transfer is the node's job. */
 function parseReceiver(line: Line, text: string): string {
   if (/^\d+$/.test(text)) return `n${Number(text)}`;
-  throw inputError(line, `"${text}" is no client: expected a number`);
+  throw inputError(line, `invalid client "${text}": expected a number`);
 }
 
 function parseAmount(line: Line, text: string): number {
   const amount = parseDollars(text, DECIMALS);
   if (amount !== undefined) return amount;
-  throw inputError(line, `"${text}" is no amount: expected dollars, with at most two digits behind the point`);
+  throw inputError(line, `invalid amount "${text}": expected dollars with at most two decimal places`);
 }
 
 function parseClientCount(line: Line, args: string[]): number {
   const count = Number(requireArgs(line, args, 1, 'clients COUNT')[0]);
   if (Number.isInteger(count) && count >= 1 && count <= MAX_CLIENTS) return count;
-  throw inputError(line, `"${args[0]}" is no number of clients: expected 1 to ${MAX_CLIENTS}`);
+  throw inputError(line, `invalid number of clients "${args[0]}": expected 1 to ${MAX_CLIENTS}`);
 }
 
 function parseInitialBalance(line: Line, args: string[]): number {

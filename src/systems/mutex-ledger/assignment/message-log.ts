@@ -1,9 +1,9 @@
 import type { EventLine } from '../../../history/event.js';
 
-/** The message log that the original's clients show: every message sent and received, with the clock it left them at. */
+/** The assignment's message log: every message that a client sent or received, with the client's clock after it. */
 export interface MessageLog {
   onEvent(event: EventLine): void;
-  /** The lines of one node so far. */
+  /** Returns a node's log lines so far. */
   lines(node: string): string[];
 }
 
@@ -16,20 +16,20 @@ interface SentMessage {
 interface NodeLog {
   clock: number;
   lines: string[];
-  /** All that was delivered, in order. */
+  /** All delivered messages, in order. */
   inbox: SentMessage[];
-  /** Number of the first one that is not known to have been consumed. */
+  /** The 1-based number of the first delivery that is not known to be consumed. */
   nextToConsume: number;
-  /** Type and copies of the broadcast that is going out. */
+  /** The broadcast in progress: its type and the number of copies sent so far. */
   broadcast?: { type: string; copies: number };
 }
 
-/** Message types that go to every other node at once, and show as one line. */
+/** Message types that are sent to all other nodes and logged as a single line. */
 const BROADCAST_TYPES = ['REQUEST', 'BLOCK', 'RELEASE'];
 
 /**
- * A message is logged as received before the first event of its receiver that says (by Ts-Seen) that it had consumed
- * it. Receiving moves the clock to max + 1, as the protocol has it; sending shows the clock that the message claims.
+ * A receipt is logged just before the receiver's first event whose Ts-Seen header covers that delivery. A receipt advances
+ * the clock to max + 1, as the protocol requires. A send shows the clock in the message.
  */
 export function createMessageLog(nodes: readonly string[]): MessageLog {
   const logs = new Map<string, NodeLog>(

@@ -1,13 +1,13 @@
 import { normalizeAmount, parseMinorUnits } from '../../assignments/decimal.js';
 
-/** One transfer, by the numbers of its clients. */
+/** A transfer between two clients, identified by their numbers. */
 export interface PrintedTransfer {
   from: number;
   to: number;
   amount: number;
 }
 
-/** What a line of somebody's output says. Menus, questions and the log of messages say nothing of money. */
+/** A result parsed from a line of program output. Menus, prompts and the message log produce no entries. */
 export type LedgerOutputEntry = { line: number } & (
   | { kind: 'balance'; when: 'now' | 'before' | 'after'; amount: number }
   | { kind: 'result'; succeeded: boolean }
@@ -22,7 +22,7 @@ const BALANCE = new RegExp(String.raw`\bbalance\b(?:\s+(before|after)\b)?[^\d$â‚
 const SUCCEEDED = /\bsucce(?:ss|eded|ssful(?:ly)?)\b/i;
 const FAILED = /\b(?:fail(?:ed|ure)?|reject(?:ed)?|denied|insufficient|unsuccessful)\b/i;
 
-/** What an output says, in its order. Amounts are in minor units. */
+/** Parses the entries of an output in order. Amounts are in minor units. */
 export function parseLedgerOutput(text: string, decimals: number): LedgerOutputEntry[] {
   const entries: LedgerOutputEntry[] = [];
   const toMinorUnits = (amountText: string) =>
@@ -50,7 +50,7 @@ export function parseLedgerOutput(text: string, decimals: number): LedgerOutputE
       entries.push({ kind: 'balance', when: (when?.toLowerCase() as 'before') ?? 'now', amount: balance, line });
     else if (SUCCEEDED.test(raw) !== FAILED.test(raw)) {
       const succeeded = SUCCEEDED.test(raw);
-      // Some say why, and then that it failed.
+      // Some programs print the reason for a failure on one line and the failure itself on the next.
       const repeatsFailure = last?.kind === 'result' && !last.succeeded && !succeeded && last.line === line - 1;
       if (!repeatsFailure) entries.push({ kind: 'result', succeeded, line });
     }

@@ -4,7 +4,7 @@ import { type AssignmentCommand, type AssignmentFile, AssignmentInputError } fro
 import { readLedgerInput } from './input.js';
 import { type LedgerOutputEntry, type PrintedTransfer, parseLedgerOutput } from './output-lines.js';
 
-/** Amounts in scripts have cents. */
+/** Scripts use dollars, and the minor unit is a cent. */
 const DECIMALS = 2;
 const DOLLAR = 10 ** DECIMALS;
 
@@ -18,8 +18,8 @@ type ScriptRequest = { line: number } & (
 );
 
 /**
- * Turns what somebody's program printed for a script into a history: its commands are carried out one after the other, so that every
- * result, balance and table has one right value. What is printed less often than it was asked for is a misprint.
+ * Converts a program's output for a script to a history. The commands run sequentially, so every result, balance and table
+ * has exactly one correct value. Missing output becomes a `misprint` event.
  */
 export function readLedgerOutput(
   input: AssignmentFile,
@@ -32,20 +32,20 @@ export function readLedgerOutput(
     throw new AssignmentInputError(
       extraOutputs[0]?.file ?? input.file,
       1,
-      'a script has one output: give one file after --output',
+      'a script has exactly one output: pass one file after --output',
     );
   const printed = parseLedgerOutput(output.text, DECIMALS);
   if (printed.length === 0) {
     const why =
-      'nothing in it is a balance or a result: expected lines such as "Balance: $6.0" or "Transaction SUCCESS!"';
+      'the output has no balance and no transfer result: expected lines such as "Balance: $6.0" or "Transaction SUCCESS!"';
     throw new AssignmentInputError(output.file, 1, why);
   }
   const initial = config.initialBalance as number;
   const requests = commands.flatMap(toRequests);
-  // Where it is all about whole dollars, what is said of it has the numbers of the output.
+  // If all amounts are whole dollars, use dollars as the unit, so that messages show the same numbers as the output.
   const amounts = [initial, ...[...requests, ...printed].flatMap(amountsIn)];
   const unit = amounts.every((amount) => Number.isNaN(amount) || amount % DOLLAR === 0) ? DOLLAR : 1;
-  if (unit === 1) warn('amounts are told in cents');
+  if (unit === 1) warn('amounts in this report are in cents');
   const events = buildEvents(requests, printed, nodes.length, unit);
   const spec = { ...readSystemSpec('mutex-ledger'), promises: [] };
   const clients = nodes.map((_, i) => clientName(i + 1));
@@ -80,9 +80,9 @@ function amountsIn(entry: ScriptRequest | LedgerOutputEntry): number[] {
 
 type EntryOf<T extends LedgerOutputEntry['kind']> = Extract<LedgerOutputEntry, { kind: T }>;
 
-/** What was printed in answer to the commands, kind by kind and in their order; undefined: there is not one for each. */
+/** The output entries, grouped by kind and in order. A group is undefined if its size does not match the script. */
 interface Responses {
-  /** The balances that the original begins with, one for each client. */
+  /** The balances that the assignment prints at startup, one per client. */
   initialBalances: EntryOf<'balance'>[];
   results: EntryOf<'result'>[] | undefined;
   balances: EntryOf<'balance'>[] | undefined;
@@ -107,13 +107,13 @@ function groupResponses(
     const expected = count(kind);
     if (found.length === expected) return found;
     return void reportFormatError(
-      `the output has ${found.length} ${what} for ${expected} in the script`,
+      `the output has ${found.length} ${what}, but the script requires ${expected}`,
       found.at(-1)?.line,
     );
   };
   const now = entriesOf('balance').filter(({ when }) => when === 'now');
   const initialBalances = now.length === count('balance') + clients ? now.splice(0, clients) : [];
-  const results = requireCount(entriesOf('result'), 'transfer', 'results of transfers');
+  const results = requireCount(entriesOf('result'), 'transfer', 'transfer results');
   const balances = requireCount(now, 'balance', 'balances');
   return {
     initialBalances,
@@ -126,7 +126,7 @@ function groupResponses(
 
 type ReportFormatError = (why: string, line?: number) => void;
 
-/** The events of the history, each command done before the next. Amounts in it are in `unit`. */
+/** Builds the history's events, with each command completing before the next starts. Amounts are divided by `unit`. */
 function buildEvents(
   requests: readonly ScriptRequest[],
   printed: readonly LedgerOutputEntry[],
@@ -153,7 +153,7 @@ function buildEvents(
     const why = whyInvalid(from, to, amount, clients);
     if (why !== undefined) {
       if (succeeded)
-        reportFormatError(`a transfer from client ${from} to client ${to} is told as done, and ${why}`, line);
+        reportFormatError(`a transfer from client ${from} to client ${to} is printed as successful, but ${why}`, line);
       return;
     }
     const at = printed.findIndex((entry) => entry.line === line);
@@ -168,13 +168,13 @@ function buildEvents(
   function emitTable({ balances, line }: EntryOf<'table'>): void {
     const known = [...balances].filter(([client]) => client >= 1 && client <= clients);
     if (known.length !== clients)
-      reportFormatError(`the balance table tells of ${known.length} of ${clients} clients`, line);
+      reportFormatError(`the balance table lists ${known.length} of ${clients} clients`, line);
     const observed = Object.fromEntries(known.map(([client, amount]) => [clientName(client), amount / unit]));
     emitOperation(1, { do: 'balance' }, { result: 'read', balances: observed, line });
   }
 
   for (const [i, balance] of responses.initialBalances.entries()) emitRead(i + 1, balance);
-  // Without all results nobody knows what the rest should be.
+  // If transfer results are missing, the correct values of the remaining output are unknown.
   for (const request of responses.results === undefined ? [] : requests) {
     if (request.kind === 'transfer') emitTransfer(request, responses.results!.shift()!);
     else if (request.kind === 'balance' && responses.balances !== undefined)
@@ -188,22 +188,22 @@ function buildEvents(
 
 function whyInvalid(from: number, to: number, amount: number, clients: number): string | undefined {
   if (to < 1 || to > clients) return `there is no client ${to}`;
-  if (from === to) return 'nobody can pay himself';
-  return amount <= 0 ? 'its amount is not above 0' : undefined;
+  if (from === to) return 'a client cannot transfer money to itself';
+  return amount <= 0 ? 'its amount is not positive' : undefined;
 }
 
-/** The chain has what was told as done, in that order. */
+/** The printed chain must consist of the successful transfers, in order. */
 function checkChain(
   found: EntryOf<'chain'> | undefined,
   acknowledged: readonly PrintedTransfer[],
   reportFormatError: ReportFormatError,
 ): void {
   const format = (all: readonly PrintedTransfer[]) =>
-    all.map(({ from, to, amount }) => `${from} pays ${to} ${amount / DOLLAR}`).join(', ');
-  if (found === undefined) return reportFormatError('the output has fewer blockchains than the script asks for');
+    all.map(({ from, to, amount }) => `${from} → ${to} ($${amount / DOLLAR})`).join(', ');
+  if (found === undefined) return reportFormatError('the output has fewer blockchains than the script prints');
   if (format(found.transfers) === format(acknowledged)) return;
   reportFormatError(
-    `the blockchain has ${format(found.transfers)}; told as done were ${format(acknowledged)}`,
+    `the printed blockchain has ${format(found.transfers)}, but the successful transfers were ${format(acknowledged)}`,
     found.line,
   );
 }

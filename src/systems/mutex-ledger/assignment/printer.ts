@@ -5,18 +5,19 @@ import type { LedgerLeg } from '../ledger.js';
 import { formatDollars, formatShortDollars } from './dollars.js';
 import { createMessageLog } from './message-log.js';
 
-/** What a script may print, and what it is called there. */
+/** The arguments of a script's `print` command. */
 export const LEDGER_PRINT_TARGETS = ['blockchain', 'balance table', 'message log'] as const;
 
 /**
- * The prints of the original, one line a string. Each client had a terminal of its own; here they come one after the
- * other. Without a client, the chain and the table are those of the longest copy that any node has reported. Nodes need not
- * report their blocks: then a table made of them would show the money where it was at first.
+ * Prints the assignment's output, one string per line. In the assignment each client has its own terminal; here all output
+ * goes to one stream. If no client is named, the chain and the table come from the longest chain that any node has
+ * reported. Reporting blocks is optional. If no node does, they are printed as unknown, because a table computed from an
+ * empty chain would show the initial balances.
  */
 export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string[]): AssignmentPrinter {
   const chains = new Map<string, LedgerBlock[]>(nodes.map((node) => [node, []]));
   const log = createMessageLog(nodes);
-  /** Whether a transfer has been carried out. */
+  /** Whether any transfer has been applied. */
   let hasChanged = false;
   const money = (minor: number) => formatDollars(minor, config.decimals);
   const clientNumber = (node: string) => nodes.indexOf(node) + 1;
@@ -45,7 +46,10 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
     return nodes.map((node) => ` Client ${clientNumber(node)}: ${money(balance(node))}`).join(',');
   }
 
-  /** The table of the node that knows of the most changes; of what was reported where none tells its balances. */
+  /**
+   * Formats the final balances of the most up-to-date node. If no node returned them, computes them from the reported
+   * blocks.
+   */
   function finalTable(finalBalances: FinalBalancesByNode): string[] {
     const changes = (accounts: ReportedAccounts) => nodes.reduce((sum, node) => sum + accounts.get(node)!.version, 0);
     const complete = [...finalBalances.values()].filter((accounts) => nodes.every((node) => accounts.has(node)));

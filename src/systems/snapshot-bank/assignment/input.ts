@@ -2,8 +2,8 @@ import type { AssignmentCommand, AssignmentInput } from '../../system.js';
 import { parseSnapshotScript, type SnapshotCommand } from './script.js';
 
 /**
- * Reads an original script. Its nodes become n1, n2, ... in the order of their numbers; all of them run from the start, and
- * take part when they are created. Snapshots are called s1, s2, ...
+ * Converts an assignment script to commands. Its nodes become n1, n2, ... in ascending order of their numbers. All of them
+ * run from the start, and each joins at its CreateNode. Snapshots are named s1, s2, ...
  */
 export function readSnapshotInput(text: string, file: string): AssignmentInput {
   const commands = parseSnapshotScript(text, file);
@@ -31,7 +31,7 @@ function translate(commands: readonly SnapshotCommand[], ids: ReadonlyMap<number
     return { client, at: ids.get(at)!, operation, arguments: args };
   }
 
-  /** Everybody at once, each by the client that sits at it. */
+  /** Sends the operation to all members concurrently, each from that node's own client. */
   function onAllNodes(operation: string, line: number): AssignmentCommand[] {
     const together = [...members].map((at) => ({ at, operation, arguments: {} }));
     return together.length === 0 ? [] : [{ together, line }];
@@ -52,7 +52,7 @@ function translate(commands: readonly SnapshotCommand[], ids: ReadonlyMap<number
         return [{ do: request('master', step.at, 'receive', args), line }];
       }
       case 'ReceiveAll':
-        // What one takes in may be answered with tokens to another: nobody stops before all are done.
+        // Consuming a marker can send markers to other nodes, so no node may stop until all channels are empty.
         return [...onAllNodes('receiveAll', line), { settle: true, line }, ...onAllNodes('keep', line)];
       case 'BeginSnapshot':
         return [{ do: request('observer', step.at, 'snapshot', { snapshot: `s${++snapshots}` }), line }];

@@ -1,4 +1,4 @@
-/** One line that is not blank, without the spaces around it. */
+/** A trimmed, nonblank line. */
 export interface SnapshotOutputLine {
   text: string;
   line: number;
@@ -12,7 +12,7 @@ export function splitSnapshotOutput(text: string): SnapshotOutputLine[] {
     .filter((line) => line.text !== '');
 }
 
-/** What a line says of a receipt: from whom, and how much; a token says -1. */
+/** Parses the output of Receive: the sender and the amount, which is -1 for a marker. */
 export function parseReceiptLine({
   text,
 }: SnapshotOutputLine): { from: number; isToken: boolean; amount: number } | undefined {
@@ -21,7 +21,7 @@ export function parseReceiptLine({
   return { from: Number(match[1]), isToken: match[2]!.toLowerCase() === 'snapshottoken', amount: Number(match[3]) };
 }
 
-/** The node that a line says has started a snapshot. */
+/** Parses the output of BeginSnapshot and returns the node that started the snapshot. */
 export function parseInitiatorLine({ text }: SnapshotOutputLine): number | undefined {
   const match = /^Started by Node\s+(\d+)$/i.exec(text);
   return match === null ? undefined : Number(match[1]);
@@ -31,7 +31,7 @@ export function isSendErrorLine({ text }: SnapshotOutputLine): boolean {
   return text.toUpperCase() === 'ERR_SEND';
 }
 
-/** Whether no command prints such a line. */
+/** Whether the line matches the output of no command. */
 export function isUnrecognizedLine(line: SnapshotOutputLine): boolean {
   const isOther =
     parseReceiptLine(line) === undefined && parseInitiatorLine(line) === undefined && !isSendErrorLine(line);
@@ -40,12 +40,12 @@ export function isUnrecognizedLine(line: SnapshotOutputLine): boolean {
 
 const SNAPSHOT_LINE = /^(-+\s*(node|channel) states$|node\s+\d+\s*=|channel\s*\()/i;
 
-/** What servers write of themselves: a time or a level in front, or where they listen. */
+/** Matches server log lines: those that start with a date or log level, or that mention a connection or port. */
 const LOG_LINE = /^\W*\d{4}-\d\d-\d\d|^\W*(info|debug|warn(ing)?|error|trace)\b\W|\b(listening|connected|port \d+)\b/i;
 
 /**
- * The lines that commands print: some write each command before that, with or without a prompt, and what their servers say around
- * it or in between. `remark` is told of what was left out.
+ * Returns only the lines that commands print. Removes echoed commands, with or without a prompt, and server messages
+ * before, after and between the results. Calls `warn` with the number of lines removed.
  */
 export function stripEchoesAndLogs(
   all: readonly SnapshotOutputLine[],
@@ -56,13 +56,14 @@ export function stripEchoesAndLogs(
     text.toLowerCase().replace(/^(?:\w*\s*[>$]|\d+[:.)]|command:)\s*/, '');
   const commands = new Set(script.map(withoutPrompt));
   const lines = all.filter((line) => !commands.has(withoutPrompt(line)));
-  if (lines.length < all.length) warn(`left out ${all.length - lines.length} lines that repeat commands of the script`);
+  if (lines.length < all.length) warn(`ignored ${all.length - lines.length} lines that echo commands of the script`);
   const first = lines.findIndex((line) => !isUnrecognizedLine(line));
   const last = lines.findLastIndex((line) => !isUnrecognizedLine(line));
   if (first < 0) return lines;
   const kept = lines.filter(
     (line, i) => i >= first && i <= last && !(isUnrecognizedLine(line) && LOG_LINE.test(line.text)),
   );
-  if (kept.length < lines.length) warn(`left out ${lines.length - kept.length} lines that no command prints`);
+  if (kept.length < lines.length)
+    warn(`ignored ${lines.length - kept.length} lines that are not the output of any command`);
   return kept;
 }

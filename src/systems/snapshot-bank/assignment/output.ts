@@ -16,14 +16,14 @@ import { parseSnapshotScript, type SnapshotCommand } from './script.js';
 import { applySilentCommand, createSnapshotScriptModel } from './script-model.js';
 
 const nodeName = (number: number) => `node-${number}`;
-/** The client that does all commands. */
+/** The client that issues all commands. */
 const MASTER = 'master';
 const SCRIPT_OPERATIONS = { create: 'create', send: 'send', receive: 'receive', drain: 'receiveAll' };
 
 /**
- * Turns what somebody's program printed for a script into a history of the script's commands and what was told of each.
- * Which message a receipt took is printed; in which order ReceiveAll took them is not, and is for the checker to think
- * of. What has not the form of the original becomes a misprint.
+ * Converts a program's output for a script to a history of the commands and their results. The output shows which message
+ * each Receive consumed. It does not show the order in which ReceiveAll consumed messages, so the checker must consider all
+ * orders. Deviations from the assignment's format become `misprint` events.
  */
 export function readSnapshotOutput(
   input: AssignmentFile,
@@ -36,13 +36,17 @@ export function readSnapshotOutput(
     throw new AssignmentInputError(
       extraOutputs[0]?.file ?? input.file,
       1,
-      'a script has one output: give one file after --output, or several without it, and each is judged by itself',
+      'a script has exactly one output: pass one file after --output, or omit --output to check several files separately',
     );
   }
   const lines = stripEchoesAndLogs(splitSnapshotOutput(output.text), splitSnapshotOutput(input.text), warn);
   const mustPrint = commands.some(({ command }) => command === 'BeginSnapshot' || command === 'PrintSnapshot');
   if (lines.length === 0 && mustPrint)
-    throw new AssignmentInputError(output.file, 1, 'the output is empty: expected what the commands print');
+    throw new AssignmentInputError(
+      output.file,
+      1,
+      "the output is empty: expected the results of the script's commands",
+    );
   return buildHistory(commands, lines);
 }
 
@@ -51,9 +55,9 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   const events: string[] = [];
   const model = createSnapshotScriptModel();
   let snapshots = 0;
-  /** Who took part when the last snapshot began. */
+  /** The members when the last snapshot started. */
   let members: number[] = [];
-  /** Whether it had come to its end when it was collected; else nobody can say what is printed of it. */
+  /** Whether the snapshot was complete when it was collected. If not, its printed form is unspecified. */
   let wasComplete = true;
   const reportError = (why: string, line?: number) =>
     void events.push(JSON.stringify({ v: 'run', k: 'misprint', why, ...(line !== undefined && { body: { line } }) }));
@@ -64,7 +68,7 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     events.push(JSON.stringify({ v: 'client', k: 'ok', node: MASTER, body }));
   }
 
-  /** Commands since the last print, each with whether it must be refused. */
+  /** Silent commands since the last one that prints, each with whether it must be refused. */
   const pendingSilent: { command: SnapshotCommand; mustFail: boolean }[] = [];
   for (const command of commands) {
     if (printsOutput(command)) {
@@ -74,25 +78,25 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     else pendingSilent.push({ command, mustFail: applySilentCommand(command, model) });
   }
   flushSilent();
-  for (const { text, line } of lines) reportError(`"${text}" is printed by no command`, line);
+  for (const { text, line } of lines) reportError(`unexpected line "${text}": no command prints it`, line);
   return [JSON.stringify(headerOf(spec, commands)), ...events];
 
-  /** A receipt prints nothing where nothing can have come. */
+  /** Receive prints nothing if no message can be waiting. */
   function printsOutput(command: SnapshotCommand): boolean {
     if (command.command === 'Receive') return !model.isEmpty(command.at, command.from);
     return command.command === 'BeginSnapshot' || command.command === 'PrintSnapshot';
   }
 
   /**
-   * Commands that print nothing, but for sends that are refused. A refusal does not say which send it is of: those that
-   * must be; where more or fewer were printed than that, the first others as well, or not all.
+   * Emits the pending silent commands. Among them only refused sends print anything, and ERR_SEND does not identify its send.
+   * The ERR_SEND lines are assigned first to the sends that must be refused, and then to the other sends in order.
    */
   function flushSilent(): void {
     const silent = pendingSilent.splice(0);
     const sends = silent.filter(({ command }) => command.command === 'Send');
     const errorLines: SnapshotOutputLine[] = [];
     for (; sends.length > 0 && lines[0] !== undefined && isUnrecognizedLine(lines[0]); lines.shift()) {
-      reportError(`"${lines[0].text}" is printed by no command`, lines[0].line);
+      reportError(`unexpected line "${lines[0].text}": no command prints it`, lines[0].line);
     }
     while (errorLines.length < sends.length && lines[0] !== undefined && isSendErrorLine(lines[0]))
       errorLines.push(lines.shift()!);
@@ -127,12 +131,13 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   function readReceipt(node: number, from: number | undefined): void {
     const request = receiveRequest(node, from);
     const line = takeExpectedLine(
-      'what was received, such as "1 Transfer 300"',
+      'a received message such as "1 Transfer 300"',
       (candidate) => parseReceiptLine(candidate) !== undefined,
     );
     const receipt = line === undefined ? undefined : parseReceiptLine(line)!;
     if (receipt === undefined) return emitOperation(request, {});
-    if (receipt.isToken && receipt.amount !== -1) reportError('a token is printed as SnapshotToken -1', line!.line);
+    if (receipt.isToken && receipt.amount !== -1)
+      reportError('a marker must be printed as SnapshotToken -1', line!.line);
     model.receive(node, receipt.from, receipt.isToken ? 'token' : receipt.amount);
     const message = receipt.isToken ? spec.snapshots!.marker : spec.transit!.message;
     const fields = receipt.isToken ? { message } : { message, amount: receipt.amount };
@@ -146,7 +151,7 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
     );
     const initiator = line === undefined ? node : parseInitiatorLine(line);
     if (initiator !== node)
-      reportError(`node ${node} was told to begin; the output says node ${initiator}`, line!.line);
+      reportError(`the script starts a snapshot at node ${node}, but the output names node ${initiator}`, line!.line);
     model.begin(node);
     members = [...model.members];
     const snapshot = `snapshot-${++snapshots}`;
@@ -176,8 +181,8 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
   }
 
   /**
-   * The next line, if it is what a command prints. Lines before it that no command can have printed are complained of;
-   * one that a later command prints stays.
+   * Consumes and returns the next line that matches. Reports and skips unexpected lines before it, but stops at a line that
+   * belongs to a later command.
    */
   function takeExpectedLine(
     expected: string,
@@ -188,12 +193,12 @@ function buildHistory(commands: readonly SnapshotCommand[], lines: SnapshotOutpu
       const belongsToLaterCommand = parseInitiatorLine(next) !== undefined || isSnapshotHeading(next);
       const isExtra = parseReceiptLine(next) !== undefined || isSendErrorLine(next);
       if (belongsToLaterCommand) break;
-      const hint = isExtra ? ': ReceiveAll, CollectState and sends that succeed are silent' : '';
+      const hint = isExtra ? ': ReceiveAll, CollectState and successful sends print nothing' : '';
       reportError(`expected ${expected}, found "${next.text}"${hint}`, next.line);
       lines.shift();
     }
     reportError(
-      `expected ${expected}, found ${lines[0] === undefined ? 'the end' : `"${lines[0].text}"`}`,
+      `expected ${expected}, found ${lines[0] === undefined ? 'the end of the output' : `"${lines[0].text}"`}`,
       lines[0]?.line,
     );
     return undefined;

@@ -1,9 +1,9 @@
 import { isSendErrorLine, parseInitiatorLine, parseReceiptLine, type SnapshotOutputLine } from './output-lines.js';
 
-/** A snapshot as it was printed, by the original's numbers of nodes. */
+/** A printed snapshot, with the script's node numbers. */
 export interface PrintedSnapshot {
   states: Map<number, number>;
-  /** By source and destination, `1 2`. */
+  /** Keyed by source and destination, as in `1 2`. */
   channels: Map<string, number>;
 }
 
@@ -18,12 +18,12 @@ export function isSnapshotHeading({ text }: SnapshotOutputLine): boolean {
   return STATES_HEADING.test(text);
 }
 
-/** Missing entries that are named one by one. */
+/** Maximum number of missing entries that are reported individually. */
 const MAX_MISSING_REPORTED = 3;
 
 /**
- * Reads the lines of one printed snapshot from the front of `lines`, which opens with its first heading. The form is
- * fixed: nodes by ascending number, then every ordered pair of nodes by source and destination, each once.
+ * Consumes one printed snapshot from the front of `lines`, which must start with its first heading. The format is fixed:
+ * all nodes in ascending order, then every ordered pair of nodes once, sorted by source and then destination.
  */
 export function parsePrintedSnapshot(
   lines: SnapshotOutputLine[],
@@ -42,10 +42,10 @@ export function parsePrintedSnapshot(
     (line) => CHANNELS_HEADING.test(line.text) || CHANNEL.test(line.text),
     (match, line) => {
       const node = Number(match[1]);
-      if (!nodes.includes(node)) reportError(`node ${node} is listed, and there is no such node`, line);
+      if (!nodes.includes(node)) reportError(`node ${node} is listed, but there is no such node`, line);
       else if (states.has(node)) reportError(`node ${node} is listed twice`, line);
       else if (node < last)
-        reportError(`node ${last} is listed before node ${node}: nodes go by ascending number`, line);
+        reportError(`node ${last} is listed before node ${node}: nodes must be in ascending order`, line);
       last = Math.max(last, node);
       states.set(node, Number(match[2]));
     },
@@ -62,11 +62,11 @@ export function parsePrintedSnapshot(
       const [from, to] = [Number(match[1]), Number(match[2])];
       const name = `channel (${from} -> ${to})`;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) {
-        reportError(`${name} is listed, and there is no such channel`, line);
+        reportError(`${name} is listed, but there is no such channel`, line);
       } else if (channels.has(`${from} ${to}`)) reportError(`${name} is listed twice`, line);
       else if (from < before[0] || (from === before[0] && to < before[1])) {
         reportError(
-          `channel (${before.join(' -> ')}) is listed before ${name}: channels go by source, then destination`,
+          `channel (${before.join(' -> ')}) is listed before ${name}: channels must be sorted by source, then destination`,
           line,
         );
       } else before = [from, to];
@@ -80,7 +80,7 @@ export function parsePrintedSnapshot(
       nodes.filter((to) => to !== from && !channels.has(`${from} ${to}`)).map((to) => `channel (${from} -> ${to})`),
     ),
   ];
-  // What could not be read has been complained of.
+  // Unreadable lines have already been reported, and they may account for the missing entries.
   if (missing.length <= unreadable) return { states, channels };
   for (const entry of missing.slice(0, MAX_MISSING_REPORTED))
     reportError(`${entry} is missing from the printed snapshot`, lines[0]?.line);
@@ -88,7 +88,7 @@ export function parsePrintedSnapshot(
   if (more > 0) reportError(`${more} more entries are missing from the printed snapshot`, lines[0]?.line);
   return { states, channels };
 
-  /** The lines of a block, up to whatever another command prints. */
+  /** Consumes the lines of one section, up to its end or the output of another command. */
   function parseBlock(
     pattern: RegExp,
     expectedFormat: string,
@@ -101,7 +101,7 @@ export function parsePrintedSnapshot(
       if (match !== null) onMatch(match, next.line);
       else {
         unreadable++;
-        reportError(`"${next.text}" is no "${expectedFormat}"`, next.line);
+        reportError(`expected "${expectedFormat}", found "${next.text}"`, next.line);
       }
     }
   }

@@ -6,7 +6,10 @@ interface Collected {
   channels: readonly ({ from: string; amount: number } | null)[] | undefined;
 }
 
-/** The prints of the original, one line a string. It prints nothing for what goes well, but receiving and snapshots. */
+/**
+ * Prints the assignment's output, one string per line. Successful commands print nothing, except for receives and
+ * snapshots.
+ */
 export function createSnapshotPrinter({ labels }: SnapshotBankConfig, nodes: readonly string[]): AssignmentPrinter {
   const collected = new Map<string, Map<string, Collected>>();
   let last: Map<string, Collected> | undefined;
@@ -40,7 +43,7 @@ export function createSnapshotPrinter({ labels }: SnapshotBankConfig, nodes: rea
     }
   }
 
-  /** Of a node that had nothing to collect yet there is nothing to print. */
+  /** Nodes whose snapshot was not complete are omitted. */
   function formatSnapshot(): string[] {
     const states: string[] = [];
     const channels: string[] = [];

@@ -1,8 +1,8 @@
 import type { SnapshotCommand } from './script.js';
 
-/** What is certain of a bank from its script and from what was printed so far, whatever order was left open. */
+/** The bank state that follows from the script and the output so far, regardless of any order that they leave open. */
 export interface SnapshotScriptModel {
-  /** Who takes part, by ascending number. */
+  /** The members, in ascending order. */
   members: readonly number[];
   create(node: number, balance: number): void;
   hasFunds(node: number, amount: number): boolean;
@@ -10,16 +10,16 @@ export interface SnapshotScriptModel {
   begin(node: number): void;
   receive(node: number, from: number, amount: number | 'token'): void;
   receiveAll(): void;
-  /** Whether the snapshot has come to its end: everybody has recorded, and no token is under way. */
+  /** Whether the snapshot is complete: every node has recorded its state, and no marker is in flight. */
   isComplete(): boolean;
-  /** Whether nothing has come to the node: from one sender, or from any. */
+  /** Whether no message is waiting for the node from `from`, or from any node if `from` is undefined. */
   isEmpty(node: number, from: number | undefined): boolean;
 }
 
 export function createSnapshotScriptModel(): SnapshotScriptModel {
   const members: number[] = [];
   const balances = new Map<number, number>();
-  /** By receiver and sender: how many messages are under way, and how much money. */
+  /** The number of messages and the amount of money in flight, by receiver and sender. */
   const inFlight = new Map<string, { count: number; amount: number }>();
   const recorded = new Set<number>();
   let tokens = 0;
@@ -66,7 +66,7 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
       for (const [channel, { amount }] of inFlight) add(Number(channel.split(' ')[0]), amount);
       inFlight.clear();
       tokens = 0;
-      // While a snapshot is under way its tokens reach everybody.
+      // The markers of a snapshot in progress reach every node.
       if (recorded.size > 0) for (const node of members) recorded.add(node);
     },
     isComplete: () => tokens === 0 && members.every((node) => recorded.has(node)),
@@ -74,7 +74,10 @@ export function createSnapshotScriptModel(): SnapshotScriptModel {
   };
 }
 
-/** What a command that prints nothing does; whether it is a send that must be refused. A receipt of nothing does nothing. */
+/**
+ * Applies a silent command to the model. Returns true for a send that must be refused. A Receive on an empty channel
+ * has no effect.
+ */
 export function applySilentCommand(command: SnapshotCommand, model: SnapshotScriptModel): boolean {
   if (command.command === 'CreateNode') model.create(command.node, command.balance);
   if (command.command === 'ReceiveAll') model.receiveAll();

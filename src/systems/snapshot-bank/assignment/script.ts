@@ -1,11 +1,11 @@
 import { AssignmentInputError } from '../../system.js';
 
-/** One command of an original script. Nodes are called by the numbers that the script gives them. */
+/** One command of an assignment script, with the script's node numbers. */
 export type SnapshotCommand = { line: number } & (
   | { command: 'StartMaster' | 'ReceiveAll' | 'CollectState' | 'PrintSnapshot' | 'KillAll' }
   | { command: 'CreateNode'; node: number; balance: number }
   | { command: 'Send'; from: number; to: number; amount: number }
-  /** Without `from`: from a random one of those from whom something has come. */
+  /** Without `from`, receives from a random nonempty channel. */
   | { command: 'Receive'; at: number; from?: number }
   | { command: 'BeginSnapshot'; at: number }
 );
@@ -25,8 +25,8 @@ const USAGE: Record<SnapshotCommand['command'], string> = {
 const MAX_NODES = 100;
 
 /**
- * Reads an original script: one command a line, `#` or `//` opens a comment. `KillAll` ends it. Throws InputError where a
- * line is no command, or makes no sense where it stands.
+ * Parses an assignment script with one command per line. `#` or `//` starts a comment, and `KillAll` ends the script. Throws
+ * AssignmentInputError if a line is not a command or is not valid at that point.
  */
 export function parseSnapshotScript(text: string, file: string): SnapshotCommand[] {
   const commands: SnapshotCommand[] = [];
@@ -47,7 +47,11 @@ export function parseSnapshotScript(text: string, file: string): SnapshotCommand
     if (command.command === 'KillAll') break;
   }
   if (state.nodes.size === 0)
-    throw new AssignmentInputError(file, 1, 'no node is created in it: expected "StartMaster", "CreateNode 1 1000"');
+    throw new AssignmentInputError(
+      file,
+      1,
+      'the script creates no node: expected lines such as "StartMaster" and "CreateNode 1 1000"',
+    );
   return commands;
 }
 
@@ -55,18 +59,20 @@ type Fail = (reason: string) => never;
 
 function parseCommand([word, ...args]: string[], fail: Fail): WithoutLine {
   if (!Object.hasOwn(USAGE, word!)) {
-    return fail(`"${word}" is no command: expected ${Object.keys(USAGE).join(', ')}`);
+    return fail(`unknown command "${word}": expected one of ${Object.keys(USAGE).join(', ')}`);
   }
   const command = word as SnapshotCommand['command'];
   const usage = USAGE[command];
   const maxArgs = usage.split(' ').length - 1;
   const minArgs = usage.includes('[') ? maxArgs - 1 : maxArgs;
   if (args.length < minArgs || args.length > maxArgs) {
-    return fail(`expected "${usage}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the word`);
+    return fail(
+      `expected "${usage}", found ${args.length === 0 ? 'nothing' : `"${args.join(' ')}"`} after the command name`,
+    );
   }
   const [a, b, c] = args.map((text) => parseInteger(text, fail)) as [number, number, number];
   for (const id of command === 'CreateNode' ? [a] : command === 'Send' ? [a, b] : [a, b].slice(0, args.length)) {
-    if (id < 0) fail(`${id} is no node: nodes have numbers from 0 on`);
+    if (id < 0) fail(`invalid node ${id}: node numbers must be 0 or greater`);
   }
   switch (command) {
     case 'CreateNode':
@@ -82,42 +88,42 @@ function parseCommand([word, ...args]: string[], fail: Fail): WithoutLine {
   }
 }
 
-// Omit does not go into the members of a union by itself.
+// The conditional type distributes Omit over the members of the union.
 type WithoutLine = SnapshotCommand extends infer One
   ? One extends SnapshotCommand
     ? Omit<One, 'line'>
     : never
   : never;
 
-/** What the lines before have done. */
+/** The state after the preceding lines. */
 interface ScriptState {
   isStarted: boolean;
   nodes: Set<number>;
-  /** All money. */
+  /** The sum of all balances. */
   total: number;
   snapshot: 'none' | 'begun' | 'collected';
 }
 
-/** Whether a command makes sense after those before it; takes it in. */
+/** Checks that a command is valid in the current state, and updates the state. */
 function validateAndApply(command: WithoutLine, state: ScriptState, fail: Fail): void {
   const isSnapshotRunning = state.snapshot === 'begun';
   if (command.command === 'StartMaster') {
-    if (state.isStarted) fail('the master has been started already');
+    if (state.isStarted) fail('the master is already started');
     state.isStarted = true;
     return;
   }
-  // Some leave the master to be started by whoever reads the script.
+  // StartMaster is optional, because some scripts omit it.
   state.isStarted = true;
   switch (command.command) {
     case 'CreateNode': {
       const { node, balance } = command;
-      if (state.nodes.has(node)) fail(`node ${node} has been created already`);
+      if (state.nodes.has(node)) fail(`node ${node} already exists`);
       if (isSnapshotRunning)
-        fail('CreateNode during a snapshot: a node may come only before BeginSnapshot or after CollectState');
-      if (state.nodes.size === MAX_NODES) fail(`there are ${MAX_NODES} nodes already, which is the most`);
+        fail('CreateNode during a snapshot: create nodes before BeginSnapshot or after CollectState');
+      if (state.nodes.size === MAX_NODES) fail(`too many nodes: the limit is ${MAX_NODES}`);
       state.total += balance;
       if (!Number.isSafeInteger(state.total))
-        fail('all money together is too much to be counted exactly: keep it below 2^53');
+        fail('the total of all balances is too large to represent exactly: keep it below 2^53');
       state.nodes.add(node);
       return;
     }
@@ -133,7 +139,7 @@ function validateAndApply(command: WithoutLine, state: ScriptState, fail: Fail):
       return;
     case 'BeginSnapshot':
       requireNode(command.at, state, fail);
-      if (isSnapshotRunning) fail('BeginSnapshot during a snapshot: the one before has not been collected');
+      if (isSnapshotRunning) fail('BeginSnapshot during a snapshot: the previous one has not been collected');
       state.snapshot = 'begun';
       return;
     case 'CollectState':
@@ -151,16 +157,16 @@ function validateAndApply(command: WithoutLine, state: ScriptState, fail: Fail):
 function requireNode(node: number, { nodes }: ScriptState, fail: Fail): void {
   if (nodes.has(node)) return;
   fail(
-    `there is no node ${node}: ${nodes.size === 0 ? 'none has been created' : `created are ${[...nodes].join(', ')}`}`,
+    `there is no node ${node}: ${nodes.size === 0 ? 'no node has been created yet' : `the nodes are ${[...nodes].join(', ')}`}`,
   );
 }
 
 function parseInteger(text: string, fail: Fail): number {
   const value = Number(text);
   if (/^-?\d+$/.test(text) && Number.isSafeInteger(value)) return value;
-  return fail(`"${text}" is no whole number`);
+  return fail(`"${text}" is not a valid integer`);
 }
 
 function requireAtLeast(min: number, what: string, value: number, fail: Fail): number {
-  return value < min ? fail(`${what} must be at least ${min}, and not ${value}`) : value;
+  return value < min ? fail(`${what} must be at least ${min}, found ${value}`) : value;
 }

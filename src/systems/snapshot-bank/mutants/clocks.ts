@@ -1,6 +1,6 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What goes wrong with vector clocks. */
+/** Mutants with bugs in their vector clocks. */
 export const SNAPSHOT_CLOCK_MUTANTS: Record<string, MutantDefinition> = {
   'merge-omitted': {
     bug: "the vector clock of a message is not merged into the node's clock",

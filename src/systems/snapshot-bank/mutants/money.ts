@@ -1,6 +1,6 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What goes wrong with transfers, and with the channels by which they travel. */
+/** Mutants with bugs in transfers and in the channels that carry them. */
 export const SNAPSHOT_TRANSFER_MUTANTS: Record<string, MutantDefinition> = {
   'drained-once': {
     bug: 'receiveAll stops as soon as the channels are empty, so messages that arrive later are never consumed',

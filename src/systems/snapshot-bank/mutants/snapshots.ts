@@ -1,6 +1,6 @@
 import type { MutantDefinition } from '../../mutant.js';
 
-/** What goes wrong when a snapshot is taken or told: most of these were seen in real implementations of the protocol. */
+/** Mutants with bugs in recording or returning snapshots. Most were seen in real implementations of the protocol. */
 export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
   'last-snapshot-kept': {
     bug: "channel recordings are not cleared between snapshots, so they include the previous snapshot's contents",

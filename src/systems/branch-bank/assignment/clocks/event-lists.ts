@@ -4,22 +4,22 @@ import type { TolerantValue } from '../tolerant-json.js';
 import type { BranchInputRequest, ProcessEventLists } from './interleave.js';
 import { type ListedClockEvent, parseListedEvent } from './listed-event.js';
 
-/** The three lists of a phase-2 output. */
+/** The three lists of a phase 2 output. */
 export interface ClockEventLists extends ProcessEventLists {
-  /** The list of all events, each with whose it is; undefined where there is none. */
+  /** The combined list of all events, each with its owner. Undefined if the output does not have this list. */
   all: { owner: string; event: ListedClockEvent }[] | undefined;
 }
 
-/** Reads the lists, in whichever files and order they come. What is no event of this input is complained of. */
+/**
+ * Reads the lists, regardless of their order and of how they are split into files. Reports entries that do not match
+ * the input.
+ */
 export function readClockEventLists(
   values: readonly TolerantValue[],
   branchIds: ReadonlySet<number>,
   customerIds: ReadonlySet<number>,
   requests: ReadonlyMap<number, BranchInputRequest>,
-  {
-    unreadableEvent: reportError,
-    namingError: misspelt,
-  }: Pick<BranchHistoryBuilder, 'unreadableEvent' | 'namingError'>,
+  { reportUnreadable: reportError, reportMisnamed }: Pick<BranchHistoryBuilder, 'reportUnreadable' | 'reportMisnamed'>,
 ): ClockEventLists {
   const customers = new Map<number, ListedClockEvent[]>();
   const branches = new Map<number, ListedClockEvent[]>();
@@ -29,25 +29,25 @@ export function readClockEventLists(
     const id = lookupNumber(value, 'id');
     const type = lookupText(value, 'type')?.toLowerCase();
     if (id === undefined || (type !== 'customer' && type !== 'branch' && type !== 'bank')) {
-      reportError('an entry of the output has no id, or its type is neither customer nor branch', value.line);
+      reportError('an output entry has no id, or its type is neither customer nor branch', value.line);
       continue;
     }
     const owner = type === 'customer' ? outputCustomerName(id) : outputBranchName(id);
     const events = lookupList(value, 'events');
     if (events === undefined) {
-      const event = parseListedEvent(value, owner, reportError, misspelt);
+      const event = parseListedEvent(value, owner, reportError, reportMisnamed);
       all ??= [];
       if (event !== undefined) all.push({ owner, event });
       continue;
     }
     const list = type === 'customer' ? customers : branches;
     if (!(type === 'customer' ? customerIds : branchIds).has(id)) {
-      reportError(`the output tells of ${owner}, who is not in the input`, value.line);
+      reportError(`the output lists ${owner}, which is not in the input`, value.line);
       continue;
     }
     if (list.has(id)) reportError(`${owner} is listed twice`, value.line);
     const valid = events
-      .flatMap((event) => parseListedEvent(event, owner, reportError, misspelt) ?? [])
+      .flatMap((event) => parseListedEvent(event, owner, reportError, reportMisnamed) ?? [])
       .filter((event) => matchesInput(event, owner));
     list.set(id, [...(list.get(id) ?? []), ...valid]);
   }
@@ -59,17 +59,17 @@ export function readClockEventLists(
       reportError(`${owner} lists request ${event.request}, which is not in the input`, event.line);
       return false;
     }
-    const partners = event.role === 'asks' || event.role === 'hears customer' ? customerIds : branchIds;
+    const partners = event.role === 'request-send' || event.role === 'request-receive' ? customerIds : branchIds;
     if (!partners.has(event.partner)) {
       reportError(
-        `${owner} lists an event of request ${event.request} with number ${event.partner}, who is not in the input`,
+        `${owner} lists an event of request ${event.request} whose peer ${event.partner} is not in the input`,
         event.line,
       );
       return false;
     }
     if (request.interface !== event.interface) {
       reportError(
-        `${owner} lists request ${event.request} as a ${event.interface}; the input says ${request.interface}`,
+        `${owner} lists request ${event.request} as "${event.interface}", but the input has "${request.interface}"`,
         event.line,
       );
     }

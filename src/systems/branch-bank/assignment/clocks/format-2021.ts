@@ -12,7 +12,10 @@ import { lookupValue, type TolerantValue } from '../tolerant-json.js';
 import { checksForClockOutput, indexInputRequests, reportMissingBranches } from './history.js';
 import { type BranchInputRequest, branchRequestTx } from './interleave.js';
 
-/** One stage of a request at one branch: its own branch hears, does and answers it; others hear it from there. */
+/**
+ * One stage of a request at one branch. The origin branch receives, executes and answers the request. The others
+ * receive it from the origin.
+ */
 interface Stage {
   branch: number;
   request: number;
@@ -24,15 +27,18 @@ interface Stage {
 
 const NAME = /^(query|deposit|withdraw)_(?:(prop[ao]gate|broadcast)_)?(request|execute|response)$/;
 
-/** Whether these are entries of the form of 2021: events by process, and by event, with the stage in their names. */
+/**
+ * Whether the output uses the 2021 format, which lists events by process and by event ID, with the stage in each name.
+ */
 export function is2021Format(values: readonly TolerantValue[]): boolean {
   return values.some((value) => lookupValue(value, 'pid', 'eventid') !== undefined);
 }
 
 /**
- * An output of clocks in the form of 2021 as a history. It does not say who sent what to whom, and need not: a request
- * goes from the branch that executes it to all others, and each answers. Which answer a `propagate_response` is of is not
- * told either; the k-th to come is taken for that of the k-th smallest clock, which succeeds if anything does.
+ * Builds a history from a clock output in the 2021 format. That format does not name senders and receivers, but they can
+ * be inferred: the branch that executes a request sends it to all others, and each acknowledges it. The format also does
+ * not say which branch a `propagate_response` came from. The k-th response is matched with the acknowledgment that has
+ * the k-th smallest clock. If any matching satisfies the clock rules, this one does.
  */
 export function historyFrom2021Format(input: BankFile, inputName: string, values: readonly TolerantValue[]): string[] {
   const requests = indexInputRequests(input, inputName);
@@ -43,7 +49,10 @@ export function historyFrom2021Format(input: BankFile, inputName: string, values
     initialBalance: input.branches[0]!.balance,
     checks: checksForClockOutput(requests),
     specOverrides: ({ messages, events }) => ({
-      messages: { ...messages, answer: { says: 'has done it, too', from: 'node', to: 'node', body: {} } },
+      messages: {
+        ...messages,
+        answer: { says: 'confirms that the sender has executed the request', from: 'node', to: 'node', body: {} },
+      },
       events: { ...events, ...Object.fromEntries(EXTRA_EVENT_KINDS.map((kind) => [kind, { says: kind, fields: {} }])) },
       lamportClock: { ticks: ['receive', 'perform', 'response'], restart: 'fresh', receives: ['receive'] },
     }),
@@ -58,20 +67,23 @@ export function historyFrom2021Format(input: BankFile, inputName: string, values
   return history.build();
 }
 
-/** `execute` bears the clock of the messages that it causes; `perform` causes none. */
+/**
+ * An `execute` event has the same clock as the messages that it sends. A `perform` event is an execution that sends
+ * none.
+ */
 const EXTRA_EVENT_KINDS = ['execute', 'perform', 'response'];
 
 function readStages(
   values: readonly TolerantValue[],
   requests: ReadonlyMap<number, BranchInputRequest>,
   branches: ReadonlySet<number>,
-  { unreadableEvent: unread }: BranchHistoryBuilder,
+  { reportUnreadable }: BranchHistoryBuilder,
 ): Stage[] {
   return values.flatMap((value) => {
     const branch = lookupNumber(value, 'pid');
     if (branch === undefined) return [];
     if (!branches.has(branch)) {
-      unread(`the output tells of process ${branch}, who is no branch`, value.line);
+      reportUnreadable(`the output lists process ${branch}, which is not a branch`, value.line);
       return [];
     }
     return (lookupList(value, 'data') ?? []).flatMap((entry) => {
@@ -89,24 +101,24 @@ function readStages(
           name === null
             ? 'a name such as deposit_execute'
             : inputRequest === undefined
-              ? 'the id of an event of the input'
-              : 'a clock that is a whole number';
-        unread(`an event of ${outputBranchName(branch)} lacks ${what}`, entry.line);
+              ? 'the id of an event in the input'
+              : 'a nonnegative integer clock';
+        reportUnreadable(`an event of ${outputBranchName(branch)} lacks ${what}`, entry.line);
         return [];
       }
       const [, interface_, propagated, stage] = name;
       const belongsToOrigin = stage === 'response' || propagated === undefined;
       if (belongsToOrigin && branch !== inputRequest.branch) {
         const what = `${outputBranchName(branch)} lists ${name[0]} of event ${request}`;
-        unread(
-          `${what}, which belongs to ${outputBranchName(inputRequest.branch)}: that one was asked, and is answered`,
+        reportUnreadable(
+          `${what}, but only ${outputBranchName(inputRequest.branch)}, which received the customer's request, can have that stage`,
           entry.line,
         );
         return [];
       }
       if (interface_ !== inputRequest.interface)
-        unread(
-          `${outputBranchName(branch)} lists event ${request} as a ${interface_}; the input says ${inputRequest.interface}`,
+        reportUnreadable(
+          `${outputBranchName(branch)} lists event ${request} as "${interface_}", but the input has "${inputRequest.interface}"`,
           entry.line,
         );
       return [
@@ -123,12 +135,15 @@ function readStages(
   });
 }
 
-/** At its own branch a request is heard, done, passed on, confirmed by all others, and answered, each once and in this order. */
+/**
+ * The origin branch must list a request's stages in order: one request, one execute, one propagate_response per other
+ * branch, and one response.
+ */
 function checkStages(
   stages: readonly Stage[],
   requests: ReadonlyMap<number, BranchInputRequest>,
   others: number,
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   const byRequest = stagesByRequest(stages);
   for (const [request, { branch, interface: name, change }] of requests) {
@@ -150,24 +165,24 @@ function checkStages(
     for (const [what, count, matches] of expected) {
       const found = atOrigin.filter(matches);
       if (found.length !== count) {
-        misprint(
+        reportError(
           `${outputBranchName(branch)} lists ${what} of event ${request} ${found.length} times: expected ${count}`,
           found[0]?.line,
         );
       }
       const positions = found.map((entry) => atOrigin.indexOf(entry));
       if (positions.some((position) => position < last))
-        misprint(`${outputBranchName(branch)} lists ${what} of event ${request} too early`, found[0]!.line);
+        reportError(`${outputBranchName(branch)} lists ${what} of event ${request} too early`, found[0]!.line);
       last = Math.max(last, ...positions);
     }
   }
 }
 
-/** The lists by event hold what the lists by process hold. */
+/** The lists by event ID must have the same entries as the lists by process. */
 function checkListsByEvent(
   values: readonly TolerantValue[],
   stages: readonly Stage[],
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   const lists = values.filter((value) => lookupNumber(value, 'eventid') !== undefined);
   if (lists.length === 0) return;
@@ -180,8 +195,8 @@ function checkListsByEvent(
     }
   }
   for (const [what, difference] of differences) {
-    if (difference > 0) misprint(`the lists by event lack one of ${what}`);
-    if (difference < 0) misprint(`the lists by event have one that no process lists, ${what}`);
+    if (difference > 0) reportError(`the lists by event ID are missing an entry for ${what}`);
+    if (difference < 0) reportError(`the lists by event ID have an entry for ${what} that no process lists`);
   }
 }
 
@@ -193,7 +208,7 @@ function interleaveStages(
 ): void {
   const lists = branches.map((branch) => stages.filter((stage) => stage.branch === branch));
   const next = lists.map(() => 0);
-  /** What is on its way: by request and branch that it goes to; answers by request and branch that they come from. */
+  /** Messages in flight. Propagations are keyed by request and receiver, acknowledgments by request and sender. */
   const inFlight = new Map<string, BranchMessageRef>();
   const ackSenders = ackSendersByClock(stages);
   const writeIds = new Map<number, [by: number, seq: number]>();
@@ -210,8 +225,8 @@ function interleaveStages(
     const stage = lists[chosen]![next[chosen]!++]!;
     if (ready >= 0) emitStage(stage);
     else
-      history.formatError(
-        `the lists cannot have happened in their order: ${outputBranchName(stage.branch)} hears of event ${stage.request} before it can have been sent`,
+      history.reportError(
+        `the listed order is impossible: ${outputBranchName(stage.branch)} receives event ${stage.request} before it can have been sent`,
         stage.line,
       );
   }
@@ -271,7 +286,7 @@ function interleaveStages(
     const sent = inFlight.get(key);
     inFlight.delete(key);
     if (sent === undefined)
-      return history.formatError(`${name} hears of event ${request}, which nobody has sent it`, line);
+      return history.reportError(`${name} receives a message for event ${request} that no branch sent to it`, line);
     history.receive(sent, name, {
       kind: 'receive',
       clock,
@@ -295,7 +310,7 @@ function interleaveStages(
     });
   }
 
-  /** A deposit always succeeds; a withdrawal has if it was passed on. */
+  /** A deposit always succeeds. A withdrawal succeeded if it was propagated, or if there is no other branch. */
   function isApplied(request: number): boolean {
     const { change } = requests.get(request)!;
     return change > 0 || (change < 0 && (branches.length === 1 || propagated.has(request)));
@@ -317,14 +332,14 @@ function stagesByRequest(stages: readonly Stage[]): Map<number, Stage[]> {
   return byRequest;
 }
 
-/** A stage apart from its clock and line, as a key. */
+/** Identifies a stage regardless of its clock and line. */
 function stageKey({ branch, request, isPropagated, stage }: Omit<Stage, 'clock' | 'line'>): string {
   return `${branch} ${request} ${isPropagated} ${stage}`;
 }
 
 /**
- * By request: from which branch each answer comes, in their order. Where there are more answers than branches that can have
- * given them, the first ones come from nowhere (undefined).
+ * Returns, for each request, the senders of its acknowledgments in order. If there are more acknowledgments than
+ * branches that executed the request, the first ones have no sender (undefined).
  */
 function ackSendersByClock(stages: readonly Stage[]): Map<number, (number | undefined)[]> {
   const ackSenders = new Map<number, (number | undefined)[]>();

@@ -13,8 +13,8 @@ import { type BranchInputRequest, interleaveEventLists } from './interleave.js';
 import type { ListedClockEvent } from './listed-event.js';
 
 /**
- * Nothing in an output of clocks tells a balance; whether a withdrawal can have been done follows all the same. Of an
- * input without writes nothing can be done twice.
+ * Returns the checks for a clock output. It has no balances, but it still shows whether a withdrawal could have been
+ * covered. `exactly-once` is required to reach a verdict only if the input has writes.
  */
 export function checksForClockOutput(requests: ReadonlyMap<number, BranchInputRequest>): CheckRequest[] {
   const hasWrites = [...requests.values()].some(({ change }) => change !== 0);
@@ -27,8 +27,8 @@ export function checksForClockOutput(requests: ReadonlyMap<number, BranchInputRe
 }
 
 /**
- * A phase-2 output, which lists the events of customers and branches with their Lamport clocks, as a history: messages,
- * receipts with their clocks, and the writes that each branch must have applied by then.
+ * Builds a history from a phase 2 output, which lists the events of customers and branches with their Lamport clocks.
+ * The history has the messages, the receipts with their clocks, and the writes that each branch must have applied.
  */
 export function historyFromClockLists(
   input: BankFile,
@@ -48,7 +48,7 @@ export function historyFromClockLists(
   const lists = readClockEventLists(values, new Set(branches), new Set(customers), requests, history);
   if (lists.customers.size === 0 || lists.branches.size === 0) {
     const missing = lists.branches.size === 0 ? 'branches' : 'customers';
-    const why = `the events of ${missing} are not there: give all files of the output, --output customers.json branches.json events.json`;
+    const why = `the events of the ${missing} are missing: pass all output files, as in --output customers.json branches.json events.json`;
     throw new AssignmentInputError(outputName, 1, why);
   }
   for (const [branch, events] of lists.branches)
@@ -62,7 +62,7 @@ export function historyFromClockLists(
   return history.build();
 }
 
-/** By number, what the input asks for. */
+/** Indexes the input's requests by ID. */
 export function indexInputRequests(input: BankFile, inputName: string): Map<number, BranchInputRequest> {
   const requests = new Map<number, BranchInputRequest>();
   for (const { id: customer, events } of input.customers) {
@@ -71,7 +71,7 @@ export function indexInputRequests(input: BankFile, inputName: string): Map<numb
         throw new AssignmentInputError(
           inputName,
           line,
-          `request ${id} stands in this file twice: expected numbers of their own`,
+          `request ID ${id} is used twice in this file: request IDs must be unique`,
         );
       const change = name === 'deposit' ? amount : -amount;
       requests.set(id!, { customer, branch, interface: name, change: name === 'query' ? 0 : change });
@@ -80,38 +80,43 @@ export function indexInputRequests(input: BankFile, inputName: string): Map<numb
   return requests;
 }
 
-/** A deposit reaches every branch: one without any event has been left out. */
+/**
+ * A deposit reaches every branch. So if the input has a deposit, a branch without events is missing from the output.
+ */
 export function reportMissingBranches(
   branches: readonly number[],
   listed: ReadonlySet<number>,
   requests: ReadonlyMap<number, BranchInputRequest>,
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   if (![...requests.values()].some(({ change }) => change > 0)) return;
   for (const branch of branches)
-    if (!listed.has(branch)) misprint(`the output has no events of ${outputBranchName(branch)}`);
+    if (!listed.has(branch)) reportError(`the output has no events for ${outputBranchName(branch)}`);
 }
 
-/** Every request is asked once by its customer and heard once by its branch; labels tell the truth. Queries may be left out. */
+/**
+ * Each request must be sent once by its customer and received once by its branch, with the right peers. Queries may be
+ * omitted.
+ */
 function checkCompleteness(
   { customers, branches }: ClockEventLists,
   requests: ReadonlyMap<number, BranchInputRequest>,
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   for (const [request, { customer, branch, interface: name }] of requests) {
     const sent = (customers.get(customer) ?? []).filter((event) => event.request === request);
     const received = (branches.get(branch) ?? []).filter(
-      (event) => event.request === request && event.role === 'hears customer',
+      (event) => event.request === request && event.role === 'request-receive',
     );
     if (name === 'query' && sent.length === 0 && received.length === 0) continue;
     if (sent.length !== 1)
-      misprint(
-        `${outputCustomerName(customer)} lists request ${request} ${formatCount(sent.length)}: expected once`,
+      reportError(
+        `${outputCustomerName(customer)} lists request ${request} ${sent.length} times: expected once`,
         sent[1]?.line,
       );
     if (received.length !== 1) {
-      misprint(
-        `${outputBranchName(branch)} lists the receipt of request ${request} ${formatCount(received.length)}: expected once`,
+      reportError(
+        `${outputBranchName(branch)} lists the receipt of request ${request} ${received.length} times: expected once`,
         received[1]?.line,
       );
     }
@@ -119,7 +124,7 @@ function checkCompleteness(
   for (const [customer, events] of customers) {
     for (const { request, line, partner } of events) {
       if (requests.get(request)!.customer !== customer || partner !== customer) {
-        misprint(
+        reportError(
           `${outputCustomerName(customer)} lists request ${request} of ${outputCustomerName(requests.get(request)!.customer)} as sent by ${outputCustomerName(partner)}`,
           line,
         );
@@ -127,58 +132,61 @@ function checkCompleteness(
     }
   }
   for (const [branch, events] of branches) {
-    checkOrder(branch, events, misprint);
-    for (const event of events) checkLabel(branch, event, requests.get(event.request)!, misprint);
+    checkOrder(branch, events, reportError);
+    for (const event of events) checkLabel(branch, event, requests.get(event.request)!, reportError);
   }
 }
 
 /**
- * A withdrawal that was passed on has been covered at some moment between its receipt and its first sending: by the
- * money at the start and all that the branch had heard of by then. Others of its own that were not passed on yet may come
- * after it, so they are left out: what is refused cannot be explained at all.
+ * A propagated withdrawal must have been covered at some point between its receipt and its first send, by the initial
+ * balance plus all writes that the branch had received by then. The branch's other withdrawals that are not propagated
+ * yet may have been applied later, so they are not subtracted. An error therefore means that no order explains the output.
  */
 function checkFunds(
   branch: number,
   events: readonly ListedClockEvent[],
   requests: ReadonlyMap<number, BranchInputRequest>,
   initialBalance: number,
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   let balance = initialBalance;
-  /** What each withdrawal that is not passed on yet found at most. */
+  /** For each withdrawal that is not propagated yet, the highest balance since its receipt. */
   const maxBalances = new Map<number, number>();
   const updateMaxBalances = () => {
     for (const [request, before] of maxBalances) maxBalances.set(request, Math.max(before, balance));
   };
   for (const { role, request, line } of events) {
     const { branch: origin, change } = requests.get(request)!;
-    if (role === 'hears customer' && change > 0) balance += change;
-    if (role === 'hears branch' && origin !== branch) balance += change;
-    if (role === 'hears customer' && change < 0) maxBalances.set(request, balance);
+    if (role === 'request-receive' && change > 0) balance += change;
+    if (role === 'peer-receive' && origin !== branch) balance += change;
+    if (role === 'request-receive' && change < 0) maxBalances.set(request, balance);
     updateMaxBalances();
-    if (role !== 'sends' || !maxBalances.has(request)) continue;
+    if (role !== 'peer-send' || !maxBalances.has(request)) continue;
     if (maxBalances.get(request)! + change < 0) {
-      const why = `although it held ${maxBalances.get(request)} at most by what it lists before that`;
-      misprint(`${outputBranchName(branch)} passes on the withdrawal of request ${request} (${-change}), ${why}`, line);
+      const why = `but according to its earlier events its balance was at most ${maxBalances.get(request)}`;
+      reportError(
+        `${outputBranchName(branch)} propagates a withdrawal of ${-change} (request ${request}), ${why}`,
+        line,
+      );
     }
     maxBalances.delete(request);
     balance += change;
   }
 }
 
-/** A branch hears a request before it sends it on. */
+/** A branch must receive a request before it propagates it. */
 function checkOrder(
   branch: number,
   events: readonly ListedClockEvent[],
-  misprint: BranchHistoryBuilder['formatError'],
+  reportError: BranchHistoryBuilder['reportError'],
 ): void {
   const received = new Set<number>();
   const reported = new Set<number>();
   for (const { role, request, line } of events) {
-    if (role === 'hears customer') received.add(request);
-    if (role !== 'sends' || received.has(request) || reported.has(request)) continue;
+    if (role === 'request-receive') received.add(request);
+    if (role !== 'peer-send' || received.has(request) || reported.has(request)) continue;
     reported.add(request);
-    misprint(`${outputBranchName(branch)} propagates request ${request} before it has received it`, line);
+    reportError(`${outputBranchName(branch)} propagates request ${request} before it has received it`, line);
   }
 }
 
@@ -186,34 +194,35 @@ function checkLabel(
   branch: number,
   { role, request, partner, line }: ListedClockEvent,
   { customer, branch: origin }: BranchInputRequest,
-  misprint: BranchHistoryBuilder['formatError'],
+  reportError: BranchHistoryBuilder['reportError'],
 ): void {
   const name = outputBranchName(branch);
-  if (role === 'hears customer' && (partner !== customer || branch !== origin)) {
-    misprint(
-      `${name} lists request ${request} as received from ${outputCustomerName(partner)}; ${outputCustomerName(customer)} sends it, to ${outputBranchName(origin)}`,
+  if (role === 'request-receive' && (partner !== customer || branch !== origin)) {
+    reportError(
+      `${name} lists request ${request} as received from ${outputCustomerName(partner)}, but in the input ${outputCustomerName(customer)} sends it to ${outputBranchName(origin)}`,
       line,
     );
-  } else if (role === 'sends' && partner === branch) {
-    misprint(`${name} sends the propagation of request ${request} to itself`, line);
-  } else if (role === 'sends' && branch !== origin) {
-    misprint(`${name} propagates request ${request}, which is ${outputBranchName(origin)}'s to propagate`, line);
-  } else if (role === 'hears branch' && partner === branch) {
-    const correction = branch === origin ? 'it is its own sender' : `${outputBranchName(origin)} is its sender`;
-    misprint(`${name} lists the propagation of request ${request} as received from itself: ${correction}`, line);
-  } else if (role === 'hears branch' && partner !== origin) {
-    misprint(
-      `${name} lists the propagation of request ${request} as received from ${outputBranchName(partner)}: ${outputBranchName(origin)} is its sender`,
+  } else if (role === 'peer-send' && partner === branch) {
+    reportError(`${name} propagates request ${request} to itself`, line);
+  } else if (role === 'peer-send' && branch !== origin) {
+    reportError(`${name} propagates request ${request}, which only ${outputBranchName(origin)} should propagate`, line);
+  } else if (role === 'peer-receive' && partner === branch) {
+    const correction =
+      branch === origin ? 'a branch does not propagate to itself' : `the sender is ${outputBranchName(origin)}`;
+    reportError(`${name} lists the propagation of request ${request} as received from itself, but ${correction}`, line);
+  } else if (role === 'peer-receive' && partner !== origin) {
+    reportError(
+      `${name} lists the propagation of request ${request} as received from ${outputBranchName(partner)}, but the sender is ${outputBranchName(origin)}`,
       line,
     );
   }
 }
 
-/** The list of all events holds exactly those of the other two. */
+/** The combined list must have exactly the events of the customers' and the branches' lists. */
 function checkCombinedList(
   { customers, branches }: ClockEventLists,
   all: NonNullable<ClockEventLists['all']>,
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
 ): void {
   const differences = new Map<string, { line: number | undefined; count: number }>();
   const count = (owner: string, event: ListedClockEvent, delta: number) => {
@@ -225,17 +234,17 @@ function checkCombinedList(
   for (const [id, events] of branches) for (const event of events) count(outputBranchName(id), event, 1);
   for (const { owner, event } of all) count(owner, event, -1);
   for (const [event, { line, count: difference }] of differences) {
-    if (difference > 0) misprint(`the list of all events lacks one of ${event}`, line);
-    if (difference < 0) misprint(`the list of all events has one that its owner does not list, ${event}`, line);
+    if (difference > 0) reportError(`the combined event list is missing an event of ${event}`, line);
+    if (difference < 0) reportError(`the combined event list has an extra event of ${event}`, line);
   }
 }
 
 function formatEvent({ request, clock, interface: name, role, partner }: ListedClockEvent): string {
-  const side =
-    role === 'asks' ? '' : ` ${role === 'hears customer' ? outputCustomerName(partner) : outputBranchName(partner)}`;
-  return `request ${request} (${name}) with clock ${clock}, ${role}${side}`;
-}
-
-function formatCount(count: number): string {
-  return count === 0 ? 'nowhere' : `${count} times`;
+  const action = {
+    'request-send': 'sent',
+    'request-receive': `received from ${outputCustomerName(partner)}`,
+    'peer-send': `sent to ${outputBranchName(partner)}`,
+    'peer-receive': `received from ${outputBranchName(partner)}`,
+  }[role];
+  return `request ${request} (${name}) with clock ${clock}, ${action}`;
 }

@@ -7,54 +7,54 @@ import {
 } from '../history-builder.js';
 import type { ListedClockEvent, ReportBranchOutputError } from './listed-event.js';
 
-/** What the input says of a request, by its number. */
+/** A request as the input defines it. */
 export interface BranchInputRequest {
   customer: number;
   branch: number;
   interface: string;
-  /** What it changes the account by, in minor units; 0: it reads. */
+  /** The change to the balance in minor units, or 0 for a query. */
   change: number;
 }
 
-/** The lists of all processes, each in its own order. */
+/** The event list of each process, in program order. */
 export interface ProcessEventLists {
   customers: ReadonlyMap<number, readonly ListedClockEvent[]>;
   branches: ReadonlyMap<number, readonly ListedClockEvent[]>;
 }
 
-/** A process on its way through its list. */
+/** A position in the event list of one process. */
 interface Cursor {
   name: string;
-  /** Its branch number; undefined: a customer. */
+  /** The branch ID, or undefined for a customer. */
   branch: number | undefined;
   events: readonly ListedClockEvent[];
   next: number;
 }
 
 /**
- * Tells what was listed in an order that it can have happened in: each process in the order of its list, and no receipt
- * before its sending. A receipt is matched with a sending by request and the two sides.
+ * Merges the event lists into one possible global order: each process follows its own list, and no message is received
+ * before it is sent. A receipt is matched to a send by request ID, sender and receiver.
  */
 export function interleaveEventLists(
   listed: ProcessEventLists,
   requests: ReadonlyMap<number, BranchInputRequest>,
   history: BranchHistoryBuilder,
 ): void {
-  const reportError: ReportBranchOutputError = history.formatError;
+  const reportError: ReportBranchOutputError = history.reportError;
   const inFlight = new Map<string, BranchMessageRef[]>();
   const pendingSends = countSends(listed, requests);
   const applied = inferAppliedRequests(listed, requests);
   const writeIds = new Map<number, [branch: number, seq: number]>();
   const lastSeqs = new Map<number, number>();
-  /** By customer: the request that it waits for. */
+  /** The request that each customer is waiting for. */
   const pendingRequests = new Map<string, number>();
-  /** What its branch has heard and decided upon. */
+  /** Requests that their origin branch has received and decided. */
   const decided = new Set<number>();
-  /** Requests that their own branches send on. */
+  /** Requests that their origin branch propagates. */
   const propagated = new Set(
     [...listed.branches].flatMap(([branch, events]) =>
       events
-        .filter((event) => event.role === 'sends' && requests.get(event.request)!.branch === branch)
+        .filter((event) => event.role === 'peer-send' && requests.get(event.request)!.branch === branch)
         .map((event) => event.request),
     ),
   );
@@ -76,7 +76,7 @@ export function interleaveEventLists(
         isStuck = false;
       }
     }
-    // A customer need not wait: it may ask for several things at once.
+    // A customer does not have to wait for a reply: it may have several requests outstanding.
     const pipelining = isStuck ? rest.find(({ branch }) => branch === undefined) : undefined;
     if (pipelining !== undefined) emit(pipelining, pipelining.events[pipelining.next++]!);
     else if (isStuck) reportCycle(rest[0]!);
@@ -84,15 +84,17 @@ export function interleaveEventLists(
   for (const [key, left] of inFlight) reportMissingReceipts(key, left.length);
   for (const [customer, request] of pendingRequests) if (decided.has(request)) emitReply(customer, request);
 
-  /** What a customer has sent is somebody else's to miss. */
+  /** Reports only lost propagations. `checkCompleteness` reports customer requests that were never received. */
   function reportMissingReceipts(key: string, count: number): void {
     const [request, from, to] = key.split(' ');
     if (count === 0 || from!.startsWith('customer')) return;
-    const what = `the propagation of request ${request} that ${outputBranchName(Number(from))} sends it`;
-    reportError(`${outputBranchName(Number(to))} lists no receipt of ${what}${count > 1 ? `, ${count} times` : ''}`);
+    const what = `the propagation of request ${request} from ${outputBranchName(Number(from))}`;
+    reportError(
+      `${outputBranchName(Number(to))} does not list a receipt of ${what}${count > 1 ? ` (${count} missing)` : ''}`,
+    );
   }
 
-  /** Whether what comes next has all come that must come before it. */
+  /** Whether everything that must precede the cursor's next event has been emitted. */
   function canEmit({ name, branch, events, next }: Cursor): boolean {
     const event = events[next]!;
     const waitsFor = branch === undefined ? pendingRequests.get(name) : undefined;
@@ -101,16 +103,16 @@ export function interleaveEventLists(
     return key === undefined || !((pendingSends.get(key) ?? 0) > 0 && !inFlight.get(key)?.length);
   }
 
-  /** A circle: somebody hears what is only sent after somebody else has heard it. */
+  /** Reports a causal cycle: every remaining process waits for a message that another one sends only later. */
   function reportCycle(cursor: Cursor): void {
     const event = cursor.events[cursor.next++]!;
-    const why = `the lists cannot have happened in their order: ${cursor.name} hears of request ${event.request} before it can have been sent`;
+    const why = `the listed order is impossible: ${cursor.name} receives request ${event.request} before it can have been sent`;
     reportError(why, event.line);
   }
 
   function emit({ name, branch }: Cursor, event: ListedClockEvent): void {
-    if (event.role === 'asks') return emitRequest(name, event);
-    if (event.role === 'sends') return emitSend(name, branch!, event);
+    if (event.role === 'request-send') return emitRequest(name, event);
+    if (event.role === 'peer-send') return emitSend(name, branch!, event);
     emitReceipt(name, branch!, event);
   }
 
@@ -118,7 +120,7 @@ export function interleaveEventLists(
     const { branch, interface: name, change } = requests.get(request)!;
     const before = pendingRequests.get(customer);
     if (before !== undefined && decided.has(before)) emitReply(customer, before);
-    else if (before !== undefined) history.abandon(customer, 'its next request was heard before this one');
+    else if (before !== undefined) history.abandon(customer, 'its next request was received before this one');
     pendingRequests.set(customer, request);
     const at = outputBranchName(branch);
     const tx = branchRequestTx(request);
@@ -149,16 +151,16 @@ export function interleaveEventLists(
   function emitReceipt(name: string, branch: number, event: ListedClockEvent): void {
     const { request, clock, role, partner } = event;
     const message = inFlight.get(keyOfReceipt(event, branch)!)?.shift();
-    const isFromCustomer = role === 'hears customer';
-    // A withdrawal may have been decided upon as late as when it was sent on.
+    const isFromCustomer = role === 'request-receive';
+    // A withdrawal may have been decided as late as its first propagation.
     const isDecidedLater = isFromCustomer && requests.get(request)!.change < 0 && propagated.has(request);
     if (isFromCustomer && !isDecidedLater) decided.add(request);
     if (message !== undefined) {
       history.receive(message, name, { kind: 'receive', clock, body: { request, interface: event.interface } });
     } else {
-      const side = role === 'hears branch' ? outputBranchName(partner) : outputCustomerName(partner);
+      const side = role === 'peer-receive' ? outputBranchName(partner) : outputCustomerName(partner);
       reportError(
-        `${name} lists a receipt of request ${request} from ${side}, which lists no such sending`,
+        `${name} lists a receipt of request ${request} from ${side}, which lists no matching send`,
         event.line,
       );
     }
@@ -183,10 +185,13 @@ export function interleaveEventLists(
     });
   }
 
-  /** The sending that a receipt answers to: by its label, or, where a branch names itself, by where it must come from. */
+  /**
+   * Returns the key of the send that matches a receipt. If a branch names itself as the sender, uses the request's
+   * origin instead.
+   */
   function keyOfReceipt({ role, request, partner }: ListedClockEvent, branch: number | undefined): string | undefined {
-    if (role === 'hears customer') return `${request} ${outputCustomerName(partner)} ${branch}`;
-    if (role !== 'hears branch') return undefined;
+    if (role === 'request-receive') return `${request} ${outputCustomerName(partner)} ${branch}`;
+    if (role !== 'peer-receive') return undefined;
     const labeled = `${request} ${partner} ${branch}`;
     const isOwnLabel = partner === branch && !pendingSends.has(labeled);
     return isOwnLabel ? `${request} ${requests.get(request)!.branch} ${branch}` : labeled;
@@ -205,7 +210,7 @@ function hasMore({ events, next }: Cursor): boolean {
   return next < events.length;
 }
 
-/** By request and the two sides, how many sendings the lists hold that have not been told. */
+/** Counts the listed sends by request, sender and receiver. */
 function countSends(
   { customers, branches }: ProcessEventLists,
   requests: ReadonlyMap<number, BranchInputRequest>,
@@ -217,14 +222,14 @@ function countSends(
       count(`${request} ${outputCustomerName(customer)} ${requests.get(request)!.branch}`);
   }
   for (const [branch, events] of branches) {
-    for (const { role, request, partner } of events) if (role === 'sends') count(`${request} ${branch} ${partner}`);
+    for (const { role, request, partner } of events) if (role === 'peer-send') count(`${request} ${branch} ${partner}`);
   }
   return counts;
 }
 
 /**
- * The output does not say how a request ended. A deposit always succeeds; a withdrawal has if its branch passed it on,
- * for one that failed is nobody else's business.
+ * The output does not show the result of a request. A deposit always succeeds. A withdrawal succeeded if its branch
+ * propagated it, because refused withdrawals are not propagated.
  */
 function inferAppliedRequests(
   { branches }: ProcessEventLists,
@@ -235,7 +240,7 @@ function inferAppliedRequests(
   for (const [branch, events] of branches) {
     for (const { role, request } of events) {
       const { branch: origin, change } = requests.get(request)!;
-      if (origin === branch && change !== 0 && (role === 'sends' || branches.size === 1)) applied.add(request);
+      if (origin === branch && change !== 0 && (role === 'peer-send' || branches.size === 1)) applied.add(request);
     }
   }
   return applied;

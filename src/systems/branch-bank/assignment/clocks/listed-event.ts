@@ -1,35 +1,37 @@
 import { lookupNumber, lookupText } from '../json-fields.js';
 import type { TolerantValue } from '../tolerant-json.js';
 
-/** One event of a customer or a branch, as a phase-2 output lists it. */
+/** One event of a customer or a branch in a phase 2 output. */
 export interface ListedClockEvent {
   request: number;
   clock: number;
-  /** `deposit`, `withdraw` or `query`, with what marks a propagation taken off. */
+  /** `deposit`, `withdraw` or `query`, without the `propagate_` prefix. */
   interface: string;
   isPropagation: boolean;
   role: ListedEventRole;
-  /** The other side, as its number; of `asks` the customer itself. */
+  /** The ID of the other process. For a customer's send, the customer's own ID. */
   partner: number;
   line: number | undefined;
 }
 
-/** Whose event: a customer asks; a branch hears a customer, sends to a branch, hears a branch. */
-export type ListedEventRole = 'asks' | 'hears customer' | 'sends' | 'hears branch';
+/**
+ * A customer sends a request, and a branch receives it; a branch sends it to a peer branch, and the peer receives it.
+ */
+export type ListedEventRole = 'request-send' | 'request-receive' | 'peer-send' | 'peer-receive';
 
 export type ReportBranchOutputError = (why: string, line?: number) => void;
 
 const COMMENT = /^event_(sent|recv)\s+(from|to)\s+(customer|branch)\s+(\d+)$/;
 const ROLES: Record<string, ListedEventRole> = {
-  'sent from customer': 'asks',
-  'recv from customer': 'hears customer',
-  'sent to branch': 'sends',
-  'recv from branch': 'hears branch',
+  'sent from customer': 'request-send',
+  'recv from customer': 'request-receive',
+  'sent to branch': 'peer-send',
+  'recv from branch': 'peer-receive',
 };
 
 /**
- * Reads one listed event; what it lacks is complained of, and it is left out. Both spellings of "propagate" are right,
- * and so is the clock by any of the names under which it goes round.
+ * Parses one listed event. Reports an incomplete event and returns undefined for it. Accepts both "propagate" and
+ * "propogate", and all common keys for the clock.
  */
 export function parseListedEvent(
   value: TolerantValue,
@@ -46,21 +48,24 @@ export function parseListedEvent(
   const missing = Object.entries(fields).find(([, found]) => found === undefined)?.[0];
   if (missing !== undefined) return void reportError(`an event of ${owner} has no ${missing}`, line);
   if (!Number.isSafeInteger(clock) || clock! < 0) {
-    return void reportError(`an event of ${owner} has clock ${clock}: expected a whole number from 0 on`, line);
+    return void reportError(`an event of ${owner} has clock ${clock}: expected a nonnegative integer`, line);
   }
   const match = COMMENT.exec(comment!.toLowerCase());
   const role = match === null ? undefined : ROLES[`${match[1]} ${match[2]} ${match[3]}`];
   if (role === undefined) {
     const forms = Object.keys(ROLES).map((form) => `event_${form} N`);
-    return void reportError(`the comment "${comment}" of ${owner} is none of: ${forms.join(', ')}`, line);
+    return void reportError(
+      `an event of ${owner} has the comment "${comment}": expected one of ${forms.join(', ')}`,
+      line,
+    );
   }
   const [, prefix, operation] = /^(prop[oa]gate[_ ])?(.*)$/.exec(name!.toLowerCase().replaceAll(/\s+/g, ' '))!;
   const isPropagation = prefix !== undefined;
-  if (isPropagation !== (role === 'sends' || role === 'hears branch')) {
+  if (isPropagation !== (role === 'peer-send' || role === 'peer-receive')) {
     const expected = isPropagation
       ? 'only messages between branches are propagations'
       : `expected propogate_${operation}`;
-    reportNamingError(`"${comment}" of ${owner} is listed as ${name}: ${expected}`, line);
+    reportNamingError(`the event "${comment}" of ${owner} has the interface ${name}: ${expected}`, line);
   }
   return {
     request: request!,

@@ -1,25 +1,25 @@
-/** What a customer asks of a branch, and what the output tells of the answer. */
+/** A customer's request, together with the reply that the output shows for it. */
 export interface CustomerRequest {
   customer: string;
-  /** Place of the branch among all, from 0, and its name. */
+  /** The zero-based index of the branch. `at` is its name. */
   branch: number;
   at: string;
   interface: 'query' | 'deposit' | 'withdraw';
-  /** By how much it changes the account if it is applied; 0: a query. */
+  /** The change to the balance if the request is applied, or 0 for a query. */
   change: number;
   tx: string;
-  /** Whether it was carried out for certain; else nobody knows. */
+  /** Whether the request is known to have completed. Otherwise it may or may not have been applied. */
   hasReply: boolean;
-  /** As told; undefined: it is not. */
+  /** The printed result, or undefined if the output has none. */
   result: 'applied' | 'refused' | undefined;
   balance: number | undefined;
   line: number | undefined;
 }
 
-/** All that customers ask, each in his own order. */
+/** The requests of all customers, each session in program order. */
 export interface CustomerSessions {
   initialBalance: number;
-  /** How many there are. */
+  /** The number of branches. */
   branches: number;
   sessions: readonly (readonly CustomerRequest[])[];
 }

@@ -9,8 +9,9 @@ import {
 import { findImpossibleAcrossSessions, findImpossibleInSession, type ImpossibleReply } from './impossible-reply.js';
 
 /**
- * Tells of several customers, who may have come one after the other or at the same time. If an execution explains all answers, it is
- * told; else what leads to the first answer that cannot be, so that it is found wrong.
+ * Emits the sessions of several customers, which may have run sequentially or concurrently. If some execution explains
+ * all replies, emits that execution. Otherwise emits the events that lead to the first impossible reply, so that the
+ * checkers report it.
  */
 export function emitConcurrentSessions(input: CustomerSessions, history: BranchHistoryBuilder): void {
   const inSession = findImpossibleInSession(input);
@@ -21,24 +22,24 @@ export function emitConcurrentSessions(input: CustomerSessions, history: BranchH
   else emitImpossibleReply(impossible, history);
 }
 
-/** A request as it was answered; one of which no answer is told may have been carried out or not. */
+/** Emits a request and its reply. A request without a reply may or may not have been applied. */
 export function emitCustomerRequest(
   request: CustomerRequest,
   result: ServedRequest['result'] | undefined,
   history: BranchHistoryBuilder,
   extra: { possible?: readonly number[] } = {},
 ): void {
-  const { customer, interface: name, at, change, tx, balance, hasReply: isAnswered, line } = request;
+  const { customer, interface: name, at, change, tx, balance, hasReply, line } = request;
   const isQuery = name === 'query';
   const lineField = line === undefined ? {} : { line };
   history.invoke(customer, { do: name, at, ...(!isQuery && { amount: Math.abs(change), change, tx }), ...lineField });
-  if (!isAnswered || result === undefined) history.abandon(customer, 'no answer to it is told');
+  if (!hasReply || result === undefined) history.abandon(customer, 'the output has no reply to it');
   else if (!isQuery) history.complete(customer, { result, tx, ...lineField });
   else
     history.complete(customer, { result: 'read', ...(balance !== undefined && { balance }), ...extra, ...lineField });
 }
 
-/** The bank comes to rest wherever all that follows knows all that came before. */
+/** Emits an execution. Marks the system as settled wherever every later request sees all earlier writes. */
 function emitExecution(served: readonly ServedRequest[], history: BranchHistoryBuilder): void {
   const visibleToAllLater: BranchVersionVector[] = [];
   for (const { visible } of served.toReversed()) {
@@ -89,8 +90,7 @@ function resultOf({ interface: name, result }: CustomerRequest): ServedRequest['
 
 function emitUndecided({ sessions }: CustomerSessions, history: BranchHistoryBuilder): void {
   const { customer, at } = sessions.flat()[0]!;
-  const why =
-    'there are too many orders in which the customers may have been served to say whether one explains the output';
+  const why = 'there are too many possible orders of the requests to decide whether one explains the output';
   history.invoke(customer, { do: 'query', at });
   history.complete(customer, { result: 'read', undecided: why });
 }

@@ -1,46 +1,46 @@
 import type { CustomerRequest, CustomerSessions } from './customer-request.js';
 
 /**
- * What a branch or a customer knows: of each branch how many of its writes, from the first on. Branches apply in causal order, so
- * nobody ever knows a later one without those before it.
+ * The writes that a branch or customer has seen, as a count per branch. Counts are enough because branches apply writes
+ * in causal order, so a write is never seen without the earlier writes of its branch.
  */
 export type BranchVersionVector = readonly number[];
 
-/** One request as it may have been served. */
+/** One step of an execution: a request and how it was served. */
 export interface ServedRequest {
   request: CustomerRequest;
-  /** What the branch knew then, without this one. */
+  /** The writes that the branch had applied at that point, excluding this request. */
   visible: BranchVersionVector;
   result: 'applied' | 'refused' | 'read';
 }
 
 interface Write {
-  /** All that it comes after. */
   dependencies: BranchVersionVector;
-  /** What the writes of its branch come to, up to this one. */
+  /** The total change of this write and all earlier writes of its branch. */
   sum: number;
 }
 
 interface State {
-  /** By session: how many of its requests have been served, and what its customer knows. */
+  /** For each session, the number of requests served so far and the writes that it has seen. */
   next: readonly number[];
   sessionVectors: readonly BranchVersionVector[];
-  /** By branch: what it knows, and its own writes. */
+  /** For each branch, the writes that it has applied and the writes that it accepted itself. */
   branchVectors: readonly BranchVersionVector[];
   writes: readonly (readonly Write[])[];
   balance: number;
 }
 
-/** How a request may end, and what the branch must hold for that. */
-type Expectation = [result: ServedRequest['result'], least: number, most: number];
+/** A possible result of a request, and the range that the branch's balance must be in for that result. */
+type Expectation = [result: ServedRequest['result'], minBalance: number, maxBalance: number];
 
-/** So many numbers are looked at before nobody can say; and before executions in which all is known are given up. */
+/** Work limits, in numbers examined, for the full search and for the faster search over synchronous executions. */
 const MAX_WORK = 20_000_000;
 const MAX_SYNCHRONOUS_WORK = MAX_WORK / 10;
 
 /**
- * An execution of the protocol in which every customer is told what he was told; `none` if there is none. Customers come in any
- * order or all at once, and a branch hears of the others' writes whenever it does.
+ * Searches for an execution of the protocol in which every customer gets the printed replies. Customers may interleave in
+ * any way, and writes may propagate with any delay. Returns `none` if there is no such execution, and `too many` if the
+ * search reaches its work limit.
  */
 export function findBranchExecution(input: CustomerSessions): ServedRequest[] | 'none' | 'too many' {
   const synchronous = search(input, true);
@@ -48,20 +48,24 @@ export function findBranchExecution(input: CustomerSessions): ServedRequest[] | 
 }
 
 /**
- * `isInformed`: only those in which every branch knows all that has been written, which are few. What a branch hears it may as well
- * hear when a request is served that needs it, and no more than that one needs: whoever knows less can still do all that others can.
+ * Depth-first search. With `isSynchronous`, it considers only the few executions in which every write propagates
+ * instantly. Otherwise it propagates lazily: a branch receives writes only when a request needs them, and only those.
+ * No execution is lost that way, because a branch that has seen fewer writes can still receive the rest later.
  */
 function search(
   { initialBalance, branches, sessions }: CustomerSessions,
   isSynchronous: boolean,
 ): ServedRequest[] | 'none' | 'too many' {
-  const requiredCounts = sessions.map((session) => session.findLastIndex(({ hasReply: isAnswered }) => isAnswered) + 1);
+  const requiredCounts = sessions.map((session) => session.findLastIndex(({ hasReply }) => hasReply) + 1);
   const maxWork = isSynchronous ? MAX_SYNCHRONOUS_WORK : MAX_WORK;
   const served: ServedRequest[] = [];
   const failed = new Set<string>();
   let work = 0;
 
-  /** `asleep`: what all branches knew when a session's next request had been tried in vain: later it needs to know more. */
+  /**
+   * `sleepSet` maps a session to the writes that existed when its next request was tried without success. Trying it
+   * again is useful only with a newer write visible.
+   */
   function extend(state: State, last: number, sleepSet: ReadonlyMap<number, BranchVersionVector>): boolean {
     if (state.next.every((next, session) => next >= requiredCounts[session]!)) return true;
     const key = isSynchronous ? `${state.next} ${state.balance}` : JSON.stringify(state);
@@ -95,7 +99,10 @@ function search(
     return false;
   }
 
-  /** What a branch may know that knows `least` and holds a balance between these: all there is, and what contains no other choice. */
+  /**
+   * Yields version vectors that include `lowerBound` and give a balance from `low` to `high`: the vector of all writes,
+   * and the minimal ones.
+   */
   function* visibleSetChoices(
     lowerBound: BranchVersionVector,
     state: State,
@@ -176,12 +183,12 @@ function expectationsOf({ interface: name, change, result, balance }: CustomerRe
   return outcomes.filter(([expected]) => result === undefined || result === expected);
 }
 
-/** What writes come to. */
+/** Returns the total change of the visible writes. */
 function sumOf(visible: BranchVersionVector, { writes }: State): number {
   return visible.reduce((sum, count, branch) => sum + (writes[branch]![count - 1]?.sum ?? 0), 0);
 }
 
-/** Whether all that these writes come after is among them. */
+/** Whether the visible writes include all of their dependencies. */
 function isCausal(visible: BranchVersionVector, { writes }: State): boolean {
   return visible.every(
     (count, branch) => count === 0 || isCoveredByVector(writes[branch]![count - 1]!.dependencies, visible),
@@ -190,7 +197,7 @@ function isCausal(visible: BranchVersionVector, { writes }: State): boolean {
 
 type Sums = readonly (readonly (number | undefined)[])[];
 
-/** From each branch on: the least and the most that one sum of each may come to. */
+/** For each index i, the minimum and maximum total from choosing one sum per branch, from branch i on. */
 function suffixBounds(sums: Sums): [number, number][] {
   const bounds: [number, number][] = [[0, 0]];
   for (const branchSums of sums.toReversed()) {
@@ -201,10 +208,10 @@ function suffixBounds(sums: Sums): [number, number][] {
   return bounds;
 }
 
-/** So many sums are kept for a branch. */
+/** Maximum size of one set in `suffixSums`. */
 const MAX_SUMS = 5000;
 
-/** From each branch on: all that one sum of each may come to; undefined where that is too much. */
+/** For each index i, all totals from choosing one sum per branch, from branch i on. Undefined if there are too many. */
 function suffixSums(sums: Sums): (ReadonlySet<number> | undefined)[] {
   const reachable: (ReadonlySet<number> | undefined)[] = [new Set([0])];
   for (const branchSums of sums.toReversed()) {

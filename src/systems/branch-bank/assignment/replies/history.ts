@@ -11,21 +11,21 @@ import { describeTolerantValue, lookupValue, type TolerantValue } from '../toler
 import type { CustomerRequest } from './customer-request.js';
 import { emitConcurrentSessions, emitCustomerRequest } from './emit-sessions.js';
 
-/** One answer as the output tells it. */
+/** One reply in the output. */
 interface PrintedReply {
   line: number;
   interface: string | undefined;
-  /** The branch that it says answered. */
+  /** The branch that replied, according to the output. */
   branch: number | undefined;
   result: 'applied' | 'refused' | undefined;
   balance: number | undefined;
-  /** What stands where the balance should, if it is none. */
+  /** The printed balance, if it is not a valid amount. */
   invalidBalance: string | undefined;
 }
 
 /**
- * An output of phase 1 or 3, which tells each customer's answers in their order, as a history of operations, each done
- * before the next. In phase 1 customers come one after the other, and the bank comes to rest in between.
+ * Builds a history of sequential operations from a phase 1 or phase 3 output, which lists each customer's replies in
+ * order. In phase 1 customers run one after another, and the system settles in between.
  */
 export function historyFromBranchReplies(
   input: BankFile,
@@ -33,13 +33,13 @@ export function historyFromBranchReplies(
   warn: (text: string) => void = () => {},
 ): string[] {
   const { phase, customers } = input;
-  const opening = input.branches[0]!.balance;
+  const initialBalance = input.branches[0]!.balance;
   const ids = [...new Set(customers.map(({ id }) => id))];
   const isSingleRoamingCustomer = phase === 3 && ids.length === 1;
   const history = createBranchHistoryBuilder({
     branches: input.branches.map(({ id }) => id),
     customers: ids,
-    initialBalance: opening,
+    initialBalance,
     checks: [
       { name: 'money-conservation', options: {}, named: true },
       { name: 'read-your-writes', options: {}, named: false },
@@ -59,15 +59,19 @@ export function historyFromBranchReplies(
       .map((request, i): CustomerRequest => ({ ...request, tx: `${request.customer}-${i + 1}` })),
   );
   if (sessions.length > 1)
-    emitConcurrentSessions({ initialBalance: opening, branches: input.branches.length, sessions }, history);
-  else emitSingleSession(sessions[0]!, opening, history);
+    emitConcurrentSessions({ initialBalance, branches: input.branches.length, sessions }, history);
+  else emitSingleSession(sessions[0]!, initialBalance, history);
   if (!isSingleRoamingCustomer) history.settle();
   return history.build();
 }
 
-/** One customer finds all that he has written, and nobody else writes. */
-function emitSingleSession(session: readonly CustomerRequest[], opening: number, history: BranchHistoryBuilder): void {
-  let balance = opening;
+/** With a single customer there are no other writers, and every request sees all earlier writes. */
+function emitSingleSession(
+  session: readonly CustomerRequest[],
+  initialBalance: number,
+  history: BranchHistoryBuilder,
+): void {
+  let balance = initialBalance;
   for (const request of session) {
     const resultByFunds = balance + request.change >= 0 ? 'applied' : 'refused';
     const result = request.interface === 'deposit' ? 'applied' : (request.result ?? resultByFunds);
@@ -76,7 +80,7 @@ function emitSingleSession(session: readonly CustomerRequest[], opening: number,
   }
 }
 
-/** Of a customer who is listed several times, the answers to this part of his events. */
+/** If the input lists a customer several times, returns the replies that belong to this entry's events. */
 function repliesFor(
   customer: BankFileCustomer,
   customers: readonly BankFileCustomer[],
@@ -87,11 +91,11 @@ function repliesFor(
   return parts.length === 1 ? replies : replies.slice(from, from + customer.events.length);
 }
 
-/** The answers of each customer, over all entries of the output. */
+/** Collects each customer's replies from all entries of the output. */
 function collectReplies(
   input: BankFile,
   values: readonly TolerantValue[],
-  { formatError: misprint }: BranchHistoryBuilder,
+  { reportError }: BranchHistoryBuilder,
   warnings: Set<string>,
 ): Map<number, PrintedReply[]> {
   const replies = new Map<number, PrintedReply[]>(input.customers.map(({ id }) => [id, []]));
@@ -99,21 +103,19 @@ function collectReplies(
     const id = lookupNumber(value, 'id');
     const list = lookupList(value, 'recv') === undefined ? findReplyList(value) : undefined;
     const received = lookupList(value, 'recv') ?? list?.items;
-    if (list !== undefined) warnings.add(`the answers stand under "${list.key}", where "recv" is expected`);
+    if (list !== undefined) warnings.add(`read the replies from "${list.key}"; the expected key is "recv"`);
     const entry = lookupValue(value, 'recv');
     const customerReplies = id === undefined ? undefined : replies.get(id);
     if (customerReplies === undefined) {
-      misprint(
-        id === undefined
-          ? 'an entry of the output has no id'
-          : `the output tells of customer ${id}, who is not in the input`,
+      reportError(
+        id === undefined ? 'an output entry has no id' : `the output lists customer ${id}, which is not in the input`,
         value.line,
       );
     } else if (received !== undefined) {
       const parsed = received.map((item) => parseReply(item, input.decimals));
-      // Some print the whole list again with each answer.
+      // Some programs print the whole list again after each reply.
       if (repeatsEarlierReplies(customerReplies, parsed, expectedReplyCount(id!, input))) {
-        warnings.add('answers are told again with those that follow them: the last list of each customer counts');
+        warnings.add("the output repeats earlier replies with each new one; only each customer's last list is used");
         customerReplies.length = 0;
       }
       customerReplies.push(...parsed);
@@ -122,7 +124,7 @@ function collectReplies(
   return replies;
 }
 
-/** Under whatever name it stands. */
+/** Finds a list of replies under any key. */
 function findReplyList(value: TolerantValue): { key: string; items: readonly TolerantValue[] } | undefined {
   if (value.kind !== 'object') return undefined;
   const lists = value.fields.flatMap(({ key, value: field }) =>
@@ -133,12 +135,14 @@ function findReplyList(value: TolerantValue): { key: string; items: readonly Tol
   );
 }
 
-/** How many answers a customer gets. */
 function expectedReplyCount(id: number, { customers }: BankFile): number {
   return customers.reduce((sum, customer) => sum + (customer.id === id ? customer.events.length : 0), 0);
 }
 
-/** Whether these answers are those before them and more, or the same again, though all have come. */
+/**
+ * Whether `current` repeats `previous`: it extends that list, or it is equal and both together would be too many
+ * replies.
+ */
 function repeatsEarlierReplies(
   previous: readonly PrintedReply[],
   current: readonly PrintedReply[],
@@ -174,7 +178,10 @@ function parseReply(value: TolerantValue, decimals: number): PrintedReply {
   };
 }
 
-/** One answer for each event, in their order; where there are only as many as queries, they are theirs. */
+/**
+ * Matches replies to events in order. If no reply has an `interface`, the output lists only balances, which belong to
+ * the queries.
+ */
 function matchReplies(
   { id, events }: BankFileCustomer,
   replies: readonly PrintedReply[],
@@ -186,8 +193,8 @@ function matchReplies(
   const repliedEvents = isBalancesOnly ? events.filter((event) => event.interface === 'query') : events;
   if (repliedEvents.length !== replies.length) {
     const noun = isBalancesOnly ? 'queries' : 'events';
-    history.formatError(
-      `the output has ${replies.length} answers for the ${repliedEvents.length} ${noun} of ${customer}`,
+    history.reportError(
+      `the output has ${replies.length} replies for the ${repliedEvents.length} ${noun} of ${customer}`,
       replies.at(-1)?.line,
     );
   }
@@ -216,27 +223,30 @@ function checkReplyFormat(
   { interface: name, branch }: BankFileEvent,
   reply: PrintedReply,
   isBalancesOnly: boolean,
-  { formatError: misprint, namingError: misspelt }: BranchHistoryBuilder,
+  { reportError, reportMisnamed }: BranchHistoryBuilder,
 ): void {
   const { line } = reply;
   if (reply.branch !== undefined && reply.branch !== branch) {
-    misprint(
-      `${label} went to ${outputBranchName(branch)}; the output says that ${outputBranchName(reply.branch)} answered`,
+    reportError(
+      `${label} was sent to ${outputBranchName(branch)}, but the output shows a reply from ${outputBranchName(reply.branch)}`,
       line,
     );
   }
   if (!isBalancesOnly && reply.interface !== name) {
-    misspelt(`${label} is told as a ${reply.interface ?? 'nothing in particular'}`, line);
+    reportMisnamed(
+      `${label} is listed with ${reply.interface === undefined ? 'no interface' : `the interface "${reply.interface}"`}`,
+      line,
+    );
   }
   if (name === 'query' && reply.balance === undefined) {
-    misprint(
-      `${label} has no balance${reply.invalidBalance === undefined ? '' : `: found ${reply.invalidBalance}`}`,
+    reportError(
+      `${label} has no valid balance${reply.invalidBalance === undefined ? '' : `: found ${reply.invalidBalance}`}`,
       line,
     );
   }
   if (name === 'deposit' && reply.result === 'refused') {
-    misprint(`${label} is told to have failed: a deposit always succeeds`, line);
+    reportError(`${label} is listed as failed, but a deposit always succeeds`, line);
   }
   if (name !== 'query' && reply.result === undefined)
-    misspelt(`${label} has no result: expected success or fail`, line);
+    reportMisnamed(`${label} has no result: expected success or fail`, line);
 }

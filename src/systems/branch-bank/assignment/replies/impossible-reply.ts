@@ -2,20 +2,22 @@ import { hasSubsetSum, subsetSums } from '../../../../support/subset-sum.js';
 import type { CustomerRequest, CustomerSessions } from './customer-request.js';
 import { findBranchExecution, type ServedRequest } from './execution-search.js';
 
-/** The first answer that cannot be, and what makes it so. */
+/** The first impossible reply, with the context that makes it impossible. */
 export type ImpossibleReply =
-  /** Whatever the others had done by then. */
+  /** Impossible after the customer's own earlier requests, whichever writes of other customers were visible. */
   | { request: CustomerRequest; before: readonly CustomerRequest[]; others: readonly CustomerRequest[] }
   /**
-   * After what the answers before it tell: an execution that explains those, up to the request, and all balances that could have been
-   * told instead; none where there are too many to try.
+   * Impossible given the earlier replies. `served` is an execution that explains those replies and ends with the request.
+   * `possible` lists the balances that would have been valid, and is empty if there are too many to try.
    */
   | { request: CustomerRequest; served: readonly ServedRequest[]; possible: readonly number[] };
 
-/** Balances that are tried. */
 const MAX_CANDIDATE_BALANCES = 16;
 
-/** The first answer that cannot be whatever the others did: each customer finds all that he has written, and any of theirs. */
+/**
+ * Finds the first reply that is impossible regardless of the other customers. A customer sees all of its own writes and
+ * any subset of theirs.
+ */
 export function findImpossibleInSession({ initialBalance, sessions }: CustomerSessions): ImpossibleReply | undefined {
   for (const session of sessions) {
     const others = sessions.filter((other) => other !== session).flatMap((other) => other.filter(mayBeWrite));
@@ -23,7 +25,7 @@ export function findImpossibleInSession({ initialBalance, sessions }: CustomerSe
     let ownBalance = initialBalance;
     for (const [index, request] of session.entries()) {
       if (!isPossible(request, ownBalance, optionalChanges))
-        return { request: request, before: session.slice(0, index), others };
+        return { request, before: session.slice(0, index), others };
       if (request.interface === 'deposit' || request.result === 'applied') ownBalance += request.change;
       else if (mayBeWrite(request)) optionalChanges.push(request.change);
     }
@@ -48,12 +50,15 @@ function isPossible(
 }
 
 /**
- * Where no execution explains all answers: the first that none explains together with those before it, in the order of the
- * customers. Undefined: there are too many executions to say.
+ * Given that no execution explains all replies, finds the first reply, in customer order, that no execution explains
+ * together with the earlier ones. Returns undefined if there are too many executions to decide.
  */
 export function findImpossibleAcrossSessions(input: CustomerSessions): ImpossibleReply | undefined {
   const all = input.sessions.flat();
-  /** What remains if only so many answers are known, and that the next request has been answered, with this balance if one is given. */
+  /**
+   * Keeps the first `count` replies and hides the rest. The next request counts as completed, with `balance` if that is
+   * given.
+   */
   const withFirstReplies = (count: number, balance?: number): CustomerSessions => {
     const hidden = new Set(all.slice(count + 1));
     const mask = (request: CustomerRequest): CustomerRequest => {
