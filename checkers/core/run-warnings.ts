@@ -82,7 +82,7 @@ function findIneffectiveFaults(history: History): { never: string[]; idle: strin
   for (const [index, fault] of faults.entries()) {
     const kind = Object.keys(fault ?? {}).find((key) => !TIMING_KEYS.includes(key)) ?? 'random';
     const isOwn = (row: number) => history.seq[row] === index + 1;
-    const name = `fault ${index + 1} (${kind}${misses.some(isOwn) ? ', aimed at a role that no node had reported' : ''})`;
+    const name = `fault ${index + 1} (${kind}${misses.some(isOwn) ? ' aimed at a role that no node reported' : ''})`;
     // A message in flight when the partition begins is held without a `hold` event, and is delivered after the end.
     const affectedMessage = (begin: number) => {
       const end = ends.find((row) => row > begin && isOwn(row)) ?? history.length;

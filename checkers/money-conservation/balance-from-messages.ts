@@ -4,22 +4,24 @@ import type { BalanceChange, ExpectedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { transferTracesOf } from './transfer-traces.js';
 
-/** Money that a node has sent, or been handed, in this row; and the row by which it had taken it, or -1. */
+/** Money that a node sent, or that was delivered to it, at event `row`. */
 interface MessageChange extends BalanceChange {
   node: string;
   isDebit: boolean;
+  /** The event by which the node had consumed the message, or -1. */
   consumedAt: number;
 }
 
-/** So many messages are gone through for each balance that is told before the end. */
+/** Before the final read, a balance that lags behind its messages is checked only if the node has at most this many. */
 const MAX_MESSAGES = 30;
 
-/** Of so many changes that a version may count or not, every choice is tried. */
+/** If at most this many changes are undetermined, every subset that fits the version is tried. */
 const MAX_EXHAUSTIVE = 10;
 
 /**
- * What the account of a node that reports nothing holds by its messages. Money that travels has left with its message, and has
- * come if that was taken: versions say whether all has. Balances are asked for in the order of the history.
+ * Derives the expected balance of a node that reports no postings from its messages. Money leaves when the message is
+ * sent and arrives once it is consumed. The account's version shows how many of these changes a balance includes.
+ * The returned function must be called in history order.
  */
 export function createExpectedFromMessages({
   history,
@@ -46,20 +48,20 @@ export function createExpectedFromMessages({
   };
 }
 
-/** `whole`: what all of them make. */
+/** `total` is the balance after all the changes. */
 function expectedFrom(
   all: readonly MessageChange[],
   total: number,
   { version, balance, tx, requestedAt, source }: ObservedBalance,
 ): ExpectedBalance | undefined {
-  // Its own message may follow the answer.
+  // A node may reply to the client before it sends the transfer's message.
   if (source === 'made' && all.findLast((one) => one.tx === tx) === undefined) return undefined;
-  const expected = { balance: total, basis: 'its messages', changes: () => all };
-  // Where the balance is wrong, too, that is what is told.
+  const expected = { balance: total, basis: 'the messages it sent and received', changes: () => all };
+  // Report a wrong version only if the balance is right.
   const byAll = balance === total && version !== all.length ? { ...expected, version: all.length } : expected;
   if (version >= all.length) return byAll;
   if (all.length > MAX_MESSAGES && source !== 'dump') return undefined;
-  // A node may take a while to add what it has taken.
+  // A node may credit a message some time after consuming it.
   const undetermined = all.filter((one) =>
     one.isDebit
       ? one.row >= requestedAt && one.tx !== tx
@@ -71,11 +73,11 @@ function expectedFrom(
   if (counted < 0) return { ...expected, balance: min, version: all.length - undetermined.length };
   if (undetermined.length > MAX_EXHAUSTIVE) return { ...expected, balance: min, uncertain };
   const possible = [...new Set(subsetSums(uncertain, counted))].map((sum) => min + sum);
-  const candidates = () => (counted > 0 ? [] : all.map((one) => ({ ...one, isForeign: undetermined.includes(one) })));
+  const candidates = () => (counted > 0 ? [] : all.map((one) => ({ ...one, isExcluded: undetermined.includes(one) })));
   return { ...expected, balance: possible.includes(balance) ? balance : possible[0], possible, changes: candidates };
 }
 
-/** What exactly so many of these changes can come to. */
+/** Returns the sums of all subsets with exactly `count` elements. */
 function subsetSums([first, ...others]: readonly number[], count: number): number[] {
   if (count === 0) return [0];
   if (first === undefined) return [];

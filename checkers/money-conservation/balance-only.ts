@@ -13,41 +13,44 @@ import { checkRefusal } from './refusal.js';
 import { createExpectedFromRequests } from './silent-nodes.js';
 import { checkFinalTotals } from './total.js';
 
-/** One operation of a bank as its client knows it. */
+/** A bank operation as its client sees it. */
 interface BankOperation {
-  /** The node asked. */
+  /** The node that the request went to. */
   node: string;
   account: string;
-  /** Who is paid, where it is a transfer; else ''. */
+  /** The destination account of a transfer, otherwise ''. */
   to: string;
   tx: string;
-  /** What it was to change the account by; 0: it reads. */
+  /** The requested change to the account, or 0 for a read. */
   change: number;
-  /** Row of the invoke, and of the completion; Infinity: it never ended. */
+  /** The invocation event and the completion event. `row` is Infinity if the outcome is unknown. */
   begin: number;
   row: number;
-  /** As it ended; '' where nobody knows. */
+  /** '' if the outcome is unknown. */
   result: 'applied' | 'refused' | 'read' | 'failed' | '';
   response: Record<string, unknown>;
 }
 
-/** What is known of an account while operations begin and end. */
+/** What is known about an account at one point of the history. */
 interface AccountState {
-  /** What it holds by all that is known everywhere, since the system has come to rest after it, and the last of that. */
+  /**
+   * The balance when the system last settled, which every replica must reflect, and the latest writes that it includes.
+   */
   settledBalance: number;
   settledWrites: BankOperation[];
-  /** Further writes that are or may be carried out. */
+  /** Later writes that were applied or may have been. */
   recent: BankOperation[];
 }
 
-/** Transfers that are looked at for an explanation. */
+/** At most this many settled writes are considered as the cause of a wrong balance. */
 const MAX_CANDIDATE_CAUSES = 1000;
 
 /**
- * Replicas of accounts of which a client learns nothing but balances. What a balance must contain is what had
- * been written at that very replica, and what had been written anywhere before the system last came to rest; it may
- * contain whatever else was asked for by then. Whether some such choice gives the number is SUBSET-SUM: exact while the
- * choice is small, by bounds beyond that, and honestly ambiguous in between.
+ * Checks a replicated bank whose replies contain only balances, without versions or write sets.
+ *
+ * A balance must include the writes completed at the same replica, and all writes completed before the system last
+ * settled. It may include any other write requested so far. Deciding whether some choice gives the balance is the
+ * subset-sum problem. Small cases are solved exactly. Larger ones are tested against bounds, and are ambiguous within them.
  */
 export function checkBalanceOnlyBank(bank: MoneyContext): void {
   const { history, counts } = bank;
@@ -60,7 +63,7 @@ export function checkBalanceOnlyBank(bank: MoneyContext): void {
     }));
   const operations = readOperations(history);
   const ended = operations.filter(({ row }) => row < history.length);
-  // No replica is known to have a credit before the system has come to rest.
+  // A transfer's credit is not certain to be at any replica until the system settles.
   const credits = operations
     .filter(({ to }) => to !== '')
     .map((one) => ({ ...one, node: '', account: one.to, change: -one.change }));
@@ -73,12 +76,12 @@ export function checkBalanceOnlyBank(bank: MoneyContext): void {
   const changes = operations.filter(({ change }) => change !== 0);
   if (changes.length > 0 && changes.every(({ tx, to }) => to !== '' && bank.requests.has(tx))) checkFinalBalances(bank);
   if (counts.transfers === 0 && counts.balances > 0)
-    bank.unjudged('balance', 'vacuous', 'no money was moved: the balances are those of the start');
+    bank.unjudged('balance', 'vacuous', 'no money was moved, so only initial balances were checked');
   if (counts.balances === 0 && counts.transfers > 0)
-    bank.unjudged('balance', 'vacuous', 'no balance was told: that money was moved does not show');
+    bank.unjudged('balance', 'vacuous', 'money was moved, but no operation returned a balance');
 }
 
-/** Where all money goes from account to account, all of it is in the dumps. */
+/** If every write is a transfer between accounts, the final balances must contain all the money. */
 function checkFinalBalances(bank: MoneyContext): void {
   const { history, settledAt } = bank;
   const expectedFor = createExpectedFromRequests(bank);
@@ -95,7 +98,7 @@ function begin({ recent }: AccountState, operation: BankOperation): void {
   if (change !== 0 && (result === 'applied' || result === '')) recent.push(operation);
 }
 
-/** Everything that has ended is now known everywhere. */
+/** Once the system has settled, every replica must reflect all completed writes. */
 function settle(accounts: ReadonlyMap<string, AccountState>, now: number): void {
   for (const account of accounts.values()) {
     const done = account.recent.filter(({ row }) => row < now);
@@ -114,7 +117,7 @@ function checkOperation(bank: MoneyContext, account: AccountState, operation: Ba
   const expected = expectedDuring(account, operation);
   if (typeof balance === 'number') {
     bank.count('balances');
-    // What a write tells of the account is told after the write.
+    // The balance in a write's result includes that write.
     const own = result === 'applied' ? change : 0;
     const observed = {
       node,
@@ -135,7 +138,9 @@ function checkOperation(bank: MoneyContext, account: AccountState, operation: Ba
   else checkRefusal(bank, decision);
 }
 
-/** What an account can hold at a replica while an operation is carried out there, without its own change. */
+/**
+ * Returns the balances that the replica may hold while it executes the operation, excluding the operation's own change.
+ */
 function expectedDuring(
   { settledBalance, settledWrites, recent }: AccountState,
   operation: BankOperation,
@@ -148,12 +153,12 @@ function expectedDuring(
     balance: settledBalance + sum(certain.map(({ change }) => change)),
     uncertain: others.filter((write) => !isCertain(write)).map(({ change }) => change),
     possible,
-    basis: 'the transfers',
+    basis: 'the requested transfers',
     changes: () => (possible !== undefined && possible.length > 1 ? [] : [...settledWrites, ...certain]),
   };
 }
 
-/** Operations that name the node asked. */
+/** Returns the operations that name the node they were sent to. */
 function readOperations(history: History): BankOperation[] {
   const operations = clientOperationsOf(history);
   const [only = ''] = Object.keys(history.header.accounts);
@@ -167,7 +172,7 @@ function readOperations(history: History): BankOperation[] {
       node: typeof at === 'string' ? at : '',
       account: terms?.account || (typeof account === 'string' ? account : only),
       to: terms?.to ?? '',
-      tx: typeof tx === 'string' ? tx : `of event ${begin}`,
+      tx: typeof tx === 'string' ? tx : `at event ${begin}`,
       change: terms?.change ?? 0,
       begin,
       row: ending === ENDED_OK || ending === ENDED_FAIL ? operations.end[i] : Number.POSITIVE_INFINITY,

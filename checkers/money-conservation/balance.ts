@@ -3,46 +3,50 @@ import { addIfAbsent } from '../analysis/collections.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { type Explanation, step } from '../core/findings.js';
 import { firstUntoleratedRestart } from '../core/preconditions.js';
+import type { ViolationStep } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferDecision } from './decision.js';
 
-/** What an account must hold, whatever says so: events of its node, sets of writes, answers, or all orders together. */
+/** What an account should hold, derived from local events, write sets, client results or the requested transfers. */
 export interface ExpectedBalance {
-  /** What all that is certain makes of it. */
+  /** The balance after all changes that it certainly includes. */
   balance: number;
-  /** Of the account; undefined where versions say nothing. */
+  /** The expected version, or undefined if the version is not checked. */
   version?: number;
-  /** The least and the most that its version can be, where the balance does not hang on it. */
+  /** The lowest and highest valid version, if the balance does not depend on the version. */
   versions?: readonly [number, number];
-  /** Further changes, of which nobody can say whether the balance reflects them. */
+  /** Further changes that the balance may or may not include. */
   uncertain?: readonly number[];
-  /** All that it can hold, where somebody knows better than that. */
+  /** The possible balances to list in a message, if the caller knows them more precisely than `uncertain` implies. */
   possible?: readonly number[];
-  /** Who makes it that: `its transfers`. */
+  /** What the expectation is derived from, as a noun phrase that completes "based on ...". */
   basis: string;
-  /** What may have gone wrong. */
+  /** Returns the changes to consider as the cause of a wrong balance. */
   changes: () => readonly BalanceChange[];
-  /** Where so much that it lacks may have gone, as the end of a sentence. */
+  /** Looks for a missing amount in another account. Returns a sentence that says where it is. */
   surplus?: (amount: number) => Explanation | undefined;
 }
 
-/** A change of an account that may explain why its balance is wrong. */
+/** A change to an account that may explain a wrong balance. */
 export interface BalanceChange {
   change: number;
   tx: string;
-  /** Where it shows. */
+  /** The event that shows the change. */
   row: number;
-  /** It does not belong into the balance. */
+  /** True if the balance should not include this change. */
   isExcluded?: boolean;
 }
 
-/** Balances, and transfers, that a sentence names. */
+/** A message lists at most this many possible balances or likely causes. */
 const MAX_NAMED = 4;
 
-/** A balance as somebody is told it. */
+/** The fields of an observed balance that `checkObservedBalance` needs. */
 export type CheckedBalance = Omit<ObservedBalance, 'requestedAt' | 'seen' | 'also'>;
 
-/** Compares a balance with what it must be; by one that is not wrong the node's decision is judged. Whether it is right. */
+/**
+ * Compares an observed balance with the expected one, and returns true if it is provably right. Unless the balance is
+ * wrong, also checks the node's decision to apply or refuse the transfer on that balance.
+ */
 export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalance, expected: ExpectedBalance): boolean {
   const { source, node, tx, account, balance, version, row } = observed;
   const { uncertain = [] } = expected;
@@ -60,32 +64,37 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
   if (isRight !== false) {
     if (isRight) bank.told.delete(`balance ${node} ${account}`);
     else {
-      const why = `too many transfers were under way when ${node} told ${balance} in event ${row} to say which it reflects`;
+      const why = `too many transfers were in flight to determine which of them ${node}'s balance of ${balance} includes (event ${row})`;
       bank.unjudged('balance', 'ambiguous', why);
     }
     checkTransferDecision(bank, observed.source, observed);
     return isRight === true;
   }
   reportWrongBalance(bank, observed, () => {
-    const [explained, ...steps] =
+    const [cause, ...causeSteps] =
       uncertain.length > 0 ? [''] : guessCause(bank, balance - expected.balance, expected.changes(), tx);
-    const [surplusText = '', ...surplusSteps] = expected.surplus?.(expected.balance - balance) ?? [];
+    const [surplus = '', ...surplusSteps] = expected.surplus?.(expected.balance - balance) ?? [];
     const possible = expected.possible ?? subsetSums(uncertain, MAX_NAMED)?.map((sum) => expected.balance + sum);
     const after = (source === 'made' || source === 'event') && tx !== '' ? ` after ${bank.formatTransfer(tx)}` : '';
     const at = (number: number | undefined, isShown: boolean) => (isShown ? ` at version ${number}` : '');
+    const observation = `${formatBalanceSource(bank, observed)} balance ${balance} for account ${account}${at(version, hasVersion)}${after}.`;
+    const expectation =
+      possible === undefined
+        ? `No combination of ${expected.basis} gives that balance${at(version, !isRightVersion)}.`
+        : `Expected ${possible.join(' or ')}${at(expected.version, !isRightVersion)}, based on ${expected.basis}.`;
     const restart = firstUntoleratedRestart(bank.history, node);
     return [
-      `${formatBalanceSource(bank, observed)} that account ${account} holds ${balance}${at(version, hasVersion)}${after}; ${expected.basis} make that ${possible?.join(' or ') ?? 'impossible'}${at(expected.version, !isRightVersion)}${explained}${surplusText}`,
-      ...steps,
+      [observation, expectation, cause, surplus].filter((sentence) => sentence !== '').join(' '),
+      ...causeSteps,
       ...surplusSteps,
-      step(`${node} began again, which its system does not promise to withstand`, restart < row ? restart : -1),
-      step(`what ${node} tells`, row),
+      step(`${node} restarts, although the system does not tolerate crashes`, restart < row ? restart : -1),
+      balanceStep(observed),
     ];
   });
   return false;
 }
 
-/** Tells of a wrong balance, once for each node and account until they agree again. */
+/** Reports a wrong balance once per node and account, until that node shows a correct balance for it again. */
 export function reportWrongBalance(
   bank: MoneyContext,
   { node, account }: Pick<ObservedBalance, 'node' | 'account'>,
@@ -95,19 +104,24 @@ export function reportWrongBalance(
   if (addIfAbsent(bank.told, `balance ${node} ${account}`)) bank.report('balance', [], buildExplanation);
 }
 
-/** What may have been made of a change, and how many times it is then too much; what is likely comes first. */
-const LIKELY_ERRORS: readonly (readonly [isForeign: boolean, times: number, how: (verb: string) => string][])[] = [
+/**
+ * Common ways to mishandle a change, in tiers from more to less likely. Each leaves the balance off by `times` the change.
+ */
+const LIKELY_ERRORS: readonly (readonly [isExcluded: boolean, times: number, how: (verb: string) => string][])[] = [
   [
-    [false, -1, (verb) => `never been ${verb}`],
-    [false, 1, (verb) => `been ${verb} twice`],
+    [false, -1, (verb) => `was never ${verb}`],
+    [false, 1, (verb) => `was ${verb} twice`],
   ],
   [
-    [true, 1, (verb) => `been ${verb} as well`],
-    [false, -2, (verb) => `been ${verb === 'credited' ? 'debited' : 'credited'} instead`],
+    [true, 1, (verb) => `was ${verb} although the balance should not include it`],
+    [false, -2, (verb) => `was ${verb === 'credited' ? 'debited' : 'credited'} instead of ${verb}`],
   ],
 ];
 
-/** Names the change, or the few of which it must be one, that explains why a balance is off by `difference`; first of all its own. */
+/**
+ * Names the few changes whose mishandling would leave the balance off by `difference`, preferring transaction `tx`.
+ * The summary is empty if there are none or too many.
+ */
 function guessCause(
   bank: MoneyContext,
   difference: number,
@@ -129,17 +143,32 @@ function guessCause(
     const found = own.length > 0 ? own : all;
     if (found.length > MAX_NAMED) break;
     if (found.length === 0) continue;
-    const guesses = found.map(({ name, how }) => `${name} had ${how}`);
-    return [`, as if ${guesses.join(', or ')}`, ...found.map(({ name, row }) => step(name, row))];
+    const guesses = found.map(({ name, how }) => `${name} ${how}`);
+    return [
+      `Likely cause: ${guesses.join(', or ')}.`,
+      ...found.map(({ name, change, row }) =>
+        step(`${name} is a ${change > 0 ? 'credit' : 'debit'} of ${Math.abs(change)}`, row),
+      ),
+    ];
   }
   return [''];
 }
 
-/** Where there are groups, any of their nodes may have answered a client: what it was told is known, and not by whom. */
+/**
+ * Formats who returned or reported a balance, as a subject and verb. In a cluster any node may have answered the
+ * client, so the message names the client instead.
+ */
 export function formatBalanceSource({ history }: MoneyContext, { node, source, row }: CheckedBalance): string {
   const { participant, role } = history.processes[history.process[row]];
   const { groups, spec } = history.header;
-  if (source === 'dump' || (groups === undefined && spec.observation !== 'balance-only')) return `${node} says`;
-  if (role !== 'client') return `${participant} says`;
-  return groups === undefined ? `${participant} was told at ${node}` : `${participant} was told`;
+  const verb = source === 'event' ? 'reported' : 'returned';
+  if (source === 'dump') return `the final read of ${node} returned`;
+  if (groups === undefined && spec.observation !== 'balance-only') return `${node} ${verb}`;
+  if (role !== 'client') return `${participant} ${verb}`;
+  return groups === undefined ? `${participant}'s request to ${node} returned` : `${participant}'s request returned`;
+}
+
+/** Returns the step in which a node returns or reports the balance. */
+export function balanceStep({ node, source, account, balance, row }: CheckedBalance): ViolationStep {
+  return step(`${node} ${source === 'event' ? 'reports' : 'returns'} balance ${balance} for account ${account}`, row);
 }

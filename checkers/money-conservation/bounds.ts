@@ -5,8 +5,9 @@ import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
 import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
 
 /**
- * What an account can hold by orders alone, whatever nodes tell of it. Answers what its credits (`sign` 1) or debits (-1) come to
- * that may have been carried out and count by a row, and the last of them; `from` says when an order begins to count, if ever.
+ * Bounds account balances using only client requests. Returns a function that sums an account's credits (`sign` 1) or
+ * debits (`sign` -1) up to an event, and also returns the last request included. Transfers that were definitely not
+ * applied are excluded. `countsFrom` returns the event from which a request counts, or undefined if it never does.
  */
 export function createRunningTotals(
   history: History,
@@ -18,7 +19,7 @@ export function createRunningTotals(
     if (row === undefined) return [];
     const legs = [request.account, request.to].map((account) => ({
       account,
-      order: request,
+      request,
       row,
       sum: balanceChangeOf(request, account) ?? 0,
     }));

@@ -8,34 +8,37 @@ import { checkReadTotals } from './read-total.js';
 import { checkVersionedBank } from './versions.js';
 import { checkWriteSetBank } from './write-sets.js';
 
-/** No money appears or vanishes, in whichever way the system keeps it. */
+/** Checks that no money is created or lost. The method depends on how the system stores and reports its balances. */
 export const moneyConservation: Checker = {
   name: 'money-conservation',
-  says: 'every balance is what the transfers make of the money at the start',
+  says: 'no money is created or lost: every balance follows from the initial balances and the transfers',
   rules: safetyRules({
-    'read-total': 'every read of all accounts adds up to the same money',
-    'negative-balance': 'no account is read to be below zero, unless that is allowed',
-    'unknown-account': 'a read tells a balance of every account that it names, and names no others',
-    'impossible-transfer': 'a transfer moves a positive whole amount between accounts that exist',
-    overdraft: 'no transfer takes more than its account holds',
-    balance: 'a balance that is told is what the known transfers make of the account',
-    refusal: 'a transfer is refused only if its account does not hold the amount',
-    total: 'all balances of a node together are the money that there was at the start',
-    debit: 'a transfer that leaves is taken from its account once, and what is taken leaves once',
-    credit: 'a transfer that arrives is added to its account once, and nothing else is added',
-    'changed-amount': 'a transfer has one amount, from the request to the credit',
-    'grand-total': 'all balances and all money in flight are together the money that there was at the start',
+    'read-total': 'every read of all accounts returns the same total',
+    'negative-balance': 'no read returns a negative balance, unless the configuration allows it',
+    'unknown-account': 'a read lists only existing accounts, and has a balance for each one that it lists',
+    'impossible-transfer': 'an applied transfer moves a positive integer amount between existing accounts',
+    overdraft: 'no transfer takes more than its source account holds',
+    balance: 'every returned or reported balance follows from the known transfers',
+    refusal: 'a transfer is refused only if its source account holds less than the amount',
+    total: "each node's final balances add up to the initial total",
+    debit:
+      'every applied transfer is debited from its source account exactly once, and every debit is sent exactly once',
+    credit:
+      'every transfer that arrives is credited to its destination account exactly once, and nothing else is credited',
+    'changed-amount': 'a transfer keeps the same amount from its request to its credit',
+    'grand-total': 'the final balances of all nodes plus the money in flight add up to the initial total',
     'overdrawn-replica':
-      'with `strict`: no replica is below zero, though each withdrawal was covered where it was accepted',
+      'with `strict`: no replica goes below zero, even if each withdrawal had enough funds at the node that accepted it',
   }),
-  needs: { transfers: 'a transfer', balances: 'a balance that somebody is told' },
-  evidence: 'every node reports its local events, and answers dump with all its accounts',
+  needs: { transfers: 'a transfer', balances: 'a returned or reported balance' },
+  evidence: 'every node reports its local events and replies to dump with all its accounts',
   options: {
     type: 'object',
     additionalProperties: false,
     properties: {
       strict: {
-        description: 'whether a replica that withdrawals elsewhere take below zero is a violation, and not a remark',
+        description:
+          'report a violation instead of a warning when withdrawals at different nodes together overdraw a replica',
         type: 'boolean',
       },
     },
@@ -43,11 +46,11 @@ export const moneyConservation: Checker = {
   check,
 };
 
-/** What is counted, who judges, and which banks: the first that fits. */
+/** How to check each kind of bank, and which counters to report. The first entry that applies is used. */
 const STRATEGIES: readonly [
   counters: string[],
-  judge: (bank: MoneyContext, isStrict: boolean) => void,
-  isMeant: (spec: SystemSpec) => boolean,
+  check: (bank: MoneyContext, isStrict: boolean) => void,
+  appliesTo: (spec: SystemSpec) => boolean,
 ][] = [
   [['transfers', 'balances', 'accounts'], checkReadTotals, ({ totals }) => totals !== undefined],
   [['transfers', 'balances', 'refusals'], checkBalanceOnlyBank, ({ observation }) => observation === 'balance-only'],
@@ -67,7 +70,7 @@ const STRATEGIES: readonly [
 function check(history: History, { strict }: Record<string, unknown>): Findings {
   const { spec } = history.header;
   if (spec.observation === 'set' && spec.writeSets === undefined && spec.totals === undefined)
-    return unsupportedFindings(moneyConservation, `the spec of ${spec.name} says nothing of how it keeps its money`);
+    return unsupportedFindings(moneyConservation, `the spec of ${spec.name} does not describe how it records balances`);
   const [counters, checkBank] = STRATEGIES.find(([, , appliesTo]) => appliesTo(spec))!;
   const bank = createMoneyContext(history, counters);
   checkBank(bank, strict === true);

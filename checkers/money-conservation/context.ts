@@ -5,33 +5,33 @@ import { formatTransfer, transferRequestsOf } from '../analysis/transfer-request
 import { createFindings, type Explanation } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
-/** What the rules share while they judge a history. */
+/** The state that the rules of money-conservation share while they check one history. */
 export type MoneyContext = ReturnType<typeof createMoneyContext>;
 
 export function createMoneyContext(history: History, counters: readonly string[]) {
   const findings = createFindings(history);
-  /** Row from which on money on its way may be forgotten, since a node was started again; -1: there is none. */
+  /** The first crash that may have lost money in flight, or -1. */
   const crashedAt = history.header.spec.transit === undefined ? -1 : firstUntoleratedCrash(history);
-  /** Nodes of which something is wrong that makes their balances and totals wrong as well. */
+  /** Nodes with a reported violation that also makes their balances and totals wrong. Those are not reported again. */
   const suspects = new Set<string>();
   const counts: Record<string, number> = Object.fromEntries(counters.map((counter) => [counter, 0]));
   return {
     ...findings,
     requests: transferRequestsOf(history),
     ownership: ownershipTimelineOf(history),
-    /** Row at which the system had come to rest, or -1. */
+    /** The event at which the system settled, or -1. */
     settledAt: runMilestonesOf(history).settled,
     crashedAt,
     suspects,
     counts,
-    /** Counts one more, if that is counted of such a bank. */
+    /** Increments a counter, if this kind of bank has it. */
     count(what: string): void {
       if (counts[what] !== undefined) counts[what]++;
     },
     formatTransfer: (tx: string) => formatTransfer(history, tx),
     /**
-     * Tells of a violation that makes the balances of these nodes wrong, unless it showed after a node was started again that
-     * may have forgotten money.
+     * Reports a violation and marks `nodes` as suspects. If the witness extends past a crash that may have lost money,
+     * marks the rule as not checked instead.
      */
     report(rule: string, nodes: readonly string[], explain: () => Explanation): void {
       for (const node of nodes) suspects.add(node);
@@ -43,21 +43,21 @@ export function createMoneyContext(history: History, counters: readonly string[]
   };
 }
 
-/** A transfer that a node has carried out or refused, when its account held so much. */
+/** A node's decision to apply or refuse a transfer, and the source account's balance at that moment. */
 export interface TransferDecision {
   node: string;
   tx: string;
   account: string;
   amount: number;
-  /** What it held at least and at most; the same where that is known. */
+  /** Bounds on the balance. They are equal if it is known exactly. */
   min: number;
   max: number;
   row: number;
-  /** Of the last change before. */
+  /** The event of the account's previous change. */
   before?: number;
 }
 
-/** Where each node has a balance of its own, it matters which one decided. */
+/** Returns ` at NODE` if replicas may legitimately hold different balances, so that it matters which node decided. */
 export function formatDecidingNode({ history }: MoneyContext, node: string): string {
   return history.header.spec.observation === 'chain' ? '' : ` at ${node}`;
 }

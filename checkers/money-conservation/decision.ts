@@ -5,10 +5,9 @@ import type { MoneyContext, TransferDecision } from './context.js';
 import { checkSufficientFunds } from './overdraft.js';
 import { checkRefusal } from './refusal.js';
 
-/** A balance that a node tells. */
 type DecisionBalance = Pick<ObservedBalance, 'node' | 'tx' | 'account' | 'balance' | 'row'>;
 
-/** What a node decided about a transfer on a balance that it tells with its answer. */
+/** Checks a node's decision to apply or refuse a transfer against the balance that it gave with the result. */
 export function checkTransferDecision(
   bank: MoneyContext,
   source: ObservedBalance['source'],
@@ -23,7 +22,7 @@ export function checkTransferDecision(
   else if (checkTransferIsValid(bank, decision) && change < 0) checkSufficientFunds(bank, decision);
 }
 
-/** Whether a transfer that was carried out could be carried out at all; else it is told. */
+/** Checks that an applied transfer has a valid amount and existing accounts. Otherwise reports it and returns false. */
 export function checkTransferIsValid(
   bank: MoneyContext,
   { node, tx, account, amount, row }: Omit<TransferDecision, 'min' | 'max'>,
@@ -32,11 +31,11 @@ export function checkTransferIsValid(
   const unknown = [account, to].find((name) => name !== '' && !Object.hasOwn(bank.history.header.accounts, name));
   if (unknown === undefined && Number.isSafeInteger(amount) && amount > 0) return true;
   bank.suspects.add(node);
-  const why = unknown === undefined ? `${amount} is no positive whole number` : `there is no account ${unknown}`;
+  const why = unknown === undefined ? `${amount} is not a positive integer` : `account ${unknown} does not exist`;
   if (addIfAbsent(bank.told, `impossible ${tx}`))
     bank.report('impossible-transfer', [], () => [
-      `${node} carried out ${bank.formatTransfer(tx)}, although ${why}`,
-      step('it was carried out', row),
+      `${node} applied ${bank.formatTransfer(tx)}, but ${why}.`,
+      step(`${node} applies ${tx}`, row),
     ]);
   return false;
 }

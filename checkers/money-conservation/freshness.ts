@@ -8,10 +8,10 @@ import type { TransferRequest } from '../analysis/transfer-requests.js';
 import { parseWriteSet, unpackWriteId } from '../analysis/write-set.js';
 import { commitActionStep, crossClusterTransactionsOf, firstCommitAction } from '../atomic-commit/two-phase-commit.js';
 import { step } from '../core/findings.js';
-import { formatBalanceSource, reportWrongBalance } from './balance.js';
+import { balanceStep, formatBalanceSource, reportWrongBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 
-/** Whatever is told of an account is as new as whoever tells it had shown to know, and no newer than what had been asked for. */
+/** Checks that no balance reflects a change too early, and that no node goes back to an older balance. */
 export function checkFreshness(bank: MoneyContext): void {
   const changes = indexChanges(bank);
   checkNotBeforeRequest(bank, changes);
@@ -20,30 +20,30 @@ export function checkFreshness(bank: MoneyContext): void {
 }
 
 /**
- * Nobody knows of a change before a client has asked for it, whatever a read promises. Where several are told to have made
- * one version, the one that was asked for first counts. O(postings + tellings).
+ * No read, whatever its consistency level, may reflect a transfer before a client requests it. If several transfers claim
+ * the same version, the earliest request counts. O(postings + observed balances).
  */
 function checkNotBeforeRequest(bank: MoneyContext, changes: ChangeIndex): void {
   const { history, ownership, suspects } = bank;
   for (const observed of observedBalancesOf(history)) {
-    // Of whom something else is wrong already, that explains it.
+    // Skip nodes whose earlier violation already explains this one.
     if (suspects.has(observed.node) || suspects.has(ownership.names[ownership.ofAccount(observed.account)])) continue;
     for (const { stream, upTo } of reflectedPrefixes(history, observed)) {
       const known = changes.get(stream);
       const request = known?.latest[firstAbove(known.seqs, upTo) - 1];
       if (request === undefined || request.row < observed.row) continue;
       reportWrongBalance(bank, observed, () => [
-        `${formatBalanceSource(bank, observed)} that account ${observed.account} holds ${observed.balance}, which reflects ${bank.formatTransfer(request.tx)} before anybody had asked for that`,
-        step('what was told', observed.row),
-        step(`only then ${request.client} asks for it`, request.row),
+        `${formatBalanceSource(bank, observed)} balance ${observed.balance} for account ${observed.account}. That balance includes ${bank.formatTransfer(request.tx)}, which had not been requested yet.`,
+        balanceStep(observed),
+        step(`${request.client} requests ${request.tx} only afterward`, request.row),
       ]);
     }
   }
 }
 
 /**
- * Nor does anybody know of a change between groups while it may still be aborted: who coordinates, not before the vote of the
- * other group, and who does not, not before somebody has said that it is committed.
+ * No read may reflect a transfer between clusters while it can still abort. The coordinator may expose it after the
+ * participant's vote, and the participant after some node has announced the commit.
  */
 function checkNotBeforeDecision(bank: MoneyContext, changes: ChangeIndex): void {
   const { history, ownership, suspects } = bank;
@@ -57,16 +57,19 @@ function checkNotBeforeDecision(bank: MoneyContext, changes: ChangeIndex): void 
     const decision = firstCommitAction(transaction, isCoordinator ? 'vote' : 'commit');
     if (decision === undefined || decision.row < row) continue;
     reportWrongBalance(bank, observed, () => [
-      `${node} says that account ${account} holds ${balance}, which reflects ${bank.formatTransfer(transaction.tx)} while that could still be aborted`,
-      step(`what ${node} tells`, row),
-      commitActionStep(decision, 'only later '),
+      `${node} returned balance ${balance} for account ${account}. That balance includes ${bank.formatTransfer(transaction.tx)}, which could still be aborted.`,
+      balanceStep(observed),
+      commitActionStep(decision, 'only afterward, '),
     ]);
   }
 }
 
 type ChangeIndex = ReturnType<typeof indexChanges>;
 
-/** By stream: the numbers of its changes, ascending, and which order was asked for last of all that made those up to there. */
+/**
+ * For each stream: the sequence numbers of its changes, ascending, and for each prefix the most recently requested
+ * transfer.
+ */
 function indexChanges({ history, requests }: MoneyContext) {
   const changes = new Map<string, Map<number, TransferRequest>>();
   const add = (stream: unknown, seq: unknown, request: TransferRequest | undefined) => {
@@ -93,22 +96,25 @@ function indexChanges({ history, requests }: MoneyContext) {
   );
 }
 
-/** How far what is told reaches: in the versions of its account, or in the writes that each node accepted. */
+/**
+ * Returns how far a balance reaches in each stream. A stream is an account's versions, or the writes that one node
+ * accepted.
+ */
 function reflectedPrefixes(history: History, observed: ObservedBalance): { stream: string; upTo: number }[] {
   if (!Number.isNaN(observed.version) && observed.seen === undefined)
     return [{ stream: observed.account, upTo: observed.version }];
-  const { upTo = [], extra: beyond = [] } = parseWriteSet(history, observed) ?? {};
+  const { upTo = [], extra = [] } = parseWriteSet(history, observed) ?? {};
   const { nodes } = history.header;
   return [
     ...upTo.map((seq, stream) => ({ stream: nodes[stream], upTo: seq })),
-    ...beyond.map(unpackWriteId).map(({ stream, seq }) => ({ stream: nodes[stream], upTo: seq })),
+    ...extra.map(unpackWriteId).map(({ stream, seq }) => ({ stream: nodes[stream], upTo: seq })),
   ];
 }
 
 /**
- * A node's own copy never goes back: whoever asks it is told nothing older than what it had told before he asked, be it as
- * a balance or as the reason for a refusal. Nodes may be behind each other. Where there are groups, an operation does not
- * say which of their nodes answered, and messages do. O(postings + tellings).
+ * A node's own replica never goes back. A read or refusal must not be older than a balance that the same node exposed
+ * before the request. Different nodes may lag behind each other. In a cluster, only the reply messages show which node
+ * answered, so they are used instead of the operations. O(postings + observed balances).
  */
 function checkNotStale(bank: MoneyContext): void {
   const { history } = bank;
@@ -119,7 +125,9 @@ function checkNotStale(bank: MoneyContext): void {
     );
   const format = ({ balance, version }: ExposedBalance) =>
     Number.isNaN(version) ? `${balance}` : `${balance} at version ${version}`;
-  /** By node (by its life, where that is known), account and stream of writes to it: how many of them the node had shown to know, ever more. */
+  /**
+   * For each node (or incarnation, if known), account and stream: the observations that raised its highest known write.
+   */
   const newestExposed = new Map<string, { observed: ExposedBalance; level: number }[]>();
   for (const observed of isGrouped ? exposedBalancesInGroups(history) : observedBalancesOf(history)) {
     const { node, account, version, seen, requestedAt, row } = observed;
@@ -133,9 +141,9 @@ function checkNotStale(bank: MoneyContext): void {
       const before = known.findLast((one) => one.observed.row < requestedAt);
       if (before !== undefined && before.level > level && !restartedBetween(node, before.observed.row, row))
         reportWrongBalance(bank, observed, () => [
-          `${node} says that ${account} held ${format(observed)}, although it had told a newer balance before it was asked: ${format(before.observed)}`,
-          step('the newer one', before.observed.row),
-          step('the older one, to a later question', row),
+          `${node} returned the stale balance ${format(observed)} for account ${account}. Before the request, it had already exposed the newer balance ${format(before.observed)}.`,
+          step(`${node} exposes the newer balance ${format(before.observed)}`, before.observed.row),
+          step(`${node} answers a later request with the older balance ${format(observed)}`, row),
         ]);
       if (level > (known.at(-1)?.level ?? 0)) known.push({ observed, level });
     }
@@ -144,7 +152,7 @@ function checkNotStale(bank: MoneyContext): void {
 
 type ExposedBalance = Omit<ObservedBalance, 'source' | 'tx'>;
 
-/** What nodes answered from their own copies, and what they reported of them, which nobody had asked for. */
+/** Returns the balances that nodes returned from their own replicas or reported in postings, in history order. */
 function exposedBalancesInGroups(history: History): ExposedBalance[] {
   const reported = reportedPostingsOf(history).all.map(({ row, node, account, balance, version }): ExposedBalance => {
     return { row, requestedAt: -1, node, account, balance, version, seen: undefined, also: undefined };

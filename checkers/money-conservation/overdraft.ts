@@ -6,24 +6,27 @@ import { step } from '../core/findings.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 
-/** No transfer takes more than its account holds. */
+/** Checks that an applied transfer did not take more than its source account held. */
 export function checkSufficientFunds(
   bank: MoneyContext,
   { node, tx, account, amount, min, max, row, before }: TransferDecision,
 ): void {
   if (max >= amount || !addIfAbsent(bank.told, `overdraft ${tx}`)) return;
-  const held = min === max ? `held only ${max}` : `could hold no more than ${max}`;
+  const amountHeld = min === max ? `only ${max}` : `at most ${max}`;
   bank.report('overdraft', [], () => [
-    `${bank.formatTransfer(tx)} was carried out, although ${account} ${held}${formatDecidingNode(bank, node)}`,
-    step(`before, ${account} ${held}`, before),
-    step(`it takes ${amount}`, row),
+    `${bank.formatTransfer(tx)} was applied, but account ${account} held ${amountHeld}${formatDecidingNode(bank, node)}.`,
+    step(`account ${account} holds ${amountHeld}`, before),
+    step(`${node} applies ${tx}, which takes ${amount}`, row),
   ]);
 }
 
-/** A replica that holds less than nothing. */
+/** A replica whose balance is below zero. */
 export type NegativeBalance = Pick<ObservedBalance, 'node' | 'account' | 'balance' | 'row'>;
 
-/** Tells of the first time that each account of a node was below zero, though each withdrawal was covered where it was accepted. */
+/**
+ * Reports the first time that each replica went below zero although every withdrawal had enough funds at the node that
+ * accepted it. This is a violation if `isStrict` is set, and a warning otherwise.
+ */
 export function reportOverdrawnReplicas(
   bank: MoneyContext,
   negative: readonly NegativeBalance[],
@@ -32,14 +35,20 @@ export function reportOverdrawnReplicas(
   const firsts = new Map<string, NegativeBalance>();
   for (const one of negative.toSorted((a, b) => a.row - b.row))
     getOrCreate(firsts, `${one.node} ${one.account}`, () => one);
-  // Where a balance is wrong or a withdrawal was not covered, that is the finding.
+  // An overdraft or a wrong balance already explains the negative balance.
   if (hasReportedOverdraft(bank)) return;
   for (const { node, account, balance, row } of firsts.values()) {
     if (bank.suspects.has(node)) continue;
     bank.count('overdrawn');
-    const message = `${node} holds ${balance} in ${account}: withdrawals that were each covered where they were accepted took it below zero together`;
-    if (isStrict) bank.violation('overdrawn-replica', message, step(`${node} tells ${balance}`, row));
-    else bank.warn(`${message} (event ${row})`);
+    const message = `${node}'s replica of account ${account} fell to ${balance}`;
+    const cause = 'withdrawals at different nodes each had enough funds, but together they overdrew the account';
+    if (isStrict)
+      bank.violation(
+        'overdrawn-replica',
+        `${message}. Cause: ${cause}.`,
+        step(`${node} shows balance ${balance}`, row),
+      );
+    else bank.warn(`${message} (event ${row}): ${cause}`);
   }
 }
 
@@ -47,20 +56,25 @@ function hasReportedOverdraft({ told }: MoneyContext): boolean {
   return [...told].some((key) => key.startsWith('overdraft '));
 }
 
-/** Where an account has one line of versions, less than nothing proves an overdraft, though nobody has told of its transfer. */
+/**
+ * If an account has a single sequence of versions, a negative balance proves an overdraft, even by an unknown transfer.
+ */
 export function checkNotNegative(bank: MoneyContext, observations: readonly ObservedBalance[]): void {
   if (bank.suspects.size > 0 || hasReportedOverdraft(bank)) return;
   for (const { node, account, balance, row } of observations) {
     if (!(balance < 0 && bank.history.header.accounts[account] >= 0) || !addIfAbsent(bank.told, `below ${account}`))
       continue;
     bank.report('overdraft', [], () => [
-      `${node} says that account ${account} holds ${balance}: a transfer took more than it held`,
-      step(`what ${node} tells`, row),
+      `${node} returned the negative balance ${balance} for account ${account}, so a transfer took more than the account held.`,
+      step(`${node} returns balance ${balance} for account ${account}`, row),
     ]);
   }
 }
 
-/** Of what turns out only at the end to have been carried out, nobody knows when: all that was ever paid in has to cover it. */
+/**
+ * Checks transfers that only the final read shows as applied. Their timing is unknown, so each is compared with the
+ * initial balance plus every credit that the account may ever have received.
+ */
 export function checkUnansweredTransfers(bank: MoneyContext): void {
   const { history, requests } = bank;
   const done = finalReadsOf(history).outcomes.filter(

@@ -4,8 +4,8 @@ import { step } from '../core/findings.js';
 import type { MoneyContext } from './context.js';
 
 /**
- * Banks of which clients see nothing but all balances at once: the property of Jepsen's bank test. Whoever reads inside of
- * a transaction finds the same money in all, wherever the transfers have put it.
+ * Checks the invariant of Jepsen's bank test, in which clients read all balances in one transaction: every such read
+ * must return the same total, however the transfers have distributed it.
  */
 export function checkReadTotals(bank: MoneyContext): void {
   const { config, spec } = bank.history.header;
@@ -31,7 +31,7 @@ export function checkReadTotals(bank: MoneyContext): void {
   Object.assign(bank.counts, { balances: all.length, accounts: accounts.size });
 }
 
-/** One `ok` read. */
+/** A successful read of all accounts. */
 type Read = ReturnType<typeof readOf>;
 
 function readOf(operations: ReturnType<typeof clientOperationsOf>, i: number) {
@@ -47,26 +47,26 @@ function checkAccounts(
   allowNegative: boolean,
 ) {
   const checks: [rule: string, why: string, isWrong: (account: string, balance: number | null) => boolean][] = [
-    ['unknown-account', 'and nobody else knows that account', (account) => !accounts.has(account)],
-    ['unknown-account', 'which is no balance', (_, balance) => balance === null],
-    ['negative-balance', 'and nobody may owe the bank anything', (_, balance) => !allowNegative && Number(balance) < 0],
+    ['unknown-account', 'No such account exists.', (account) => !accounts.has(account)],
+    ['unknown-account', 'Expected a number.', (_, balance) => balance === null],
+    ['negative-balance', 'Negative balances are not allowed.', (_, balance) => !allowNegative && Number(balance) < 0],
   ];
   for (const [rule, why, isWrong] of checks) {
     const [account, balance] = balances.find((one) => isWrong(...one)) ?? [];
     if (account === undefined) continue;
-    const summary = `${client} was told that account ${account} holds ${balance ?? 'nil'}, ${why}`;
-    violation(rule, summary, step('it was told so', row));
+    const observation = `balance ${balance ?? 'nil'} for account ${account}`;
+    violation(rule, `${client} read ${observation}. ${why}`, step(`${client} reads ${observation}`, row));
   }
 }
 
 function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read | undefined): void {
   if (read.total === total) return;
   const difference = read.total > total ? `${read.total - total} too much` : `${total - read.total} too little`;
-  const against = first === undefined ? `there are ${total} in all` : `${first.client} found ${total} in all before`;
+  const basis = first === undefined ? 'the configured total' : `the total that ${first.client} read first`;
   const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
   bank.tell('read-total', () => [
-    `${read.client} found ${read.total} in all accounts together, ${difference}: ${against}`,
-    step(`the accounts hold ${total} in all`, first?.row),
-    step(`${read.client} reads ${listed}, which makes ${read.total}`, read.row),
+    `${read.client} read a total of ${read.total} across all accounts, ${difference}. Expected ${total}, ${basis}.`,
+    step(`${first?.client} reads a total of ${total}`, first?.row),
+    step(`${read.client} reads ${listed}, a total of ${read.total}`, read.row),
   ]);
 }

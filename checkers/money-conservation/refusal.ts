@@ -7,7 +7,7 @@ import { explainStaleRead } from '../diagnosis/stale-read.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 
-/** No transfer is refused that its account covers. */
+/** Checks that a refused transfer was for more than its source account held. */
 export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, min, max, row }: TransferDecision): void {
   if (!(amount > 0) || !addIfAbsent(bank.told, `refusal ${tx}`)) return;
   bank.count('refusals');
@@ -15,16 +15,17 @@ export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, mi
   const held = min === max ? `held ${min}` : `held at least ${min}`;
   const reply = lastRepliesOf(bank.history).get(row);
   bank.report('refusal', [], () => [
-    `${bank.formatTransfer(tx)} was refused, although ${account} ${held}${formatDecidingNode(bank, node)}`,
-    step('a client had asked for it', bank.requests.get(tx)?.row),
-    step(`${reply?.node} answered`, reply?.row),
-    step('it was refused', row),
+    `${bank.formatTransfer(tx)} was refused, but account ${account} ${held}${formatDecidingNode(bank, node)}, which is enough.`,
+    step(`${bank.requests.get(tx)?.client} requests ${tx}`, bank.requests.get(tx)?.row),
+    step(`${reply?.node} replies`, reply?.row),
+    step(`${tx} is refused`, row),
   ]);
 }
 
 /**
- * Where a transfer is done in both accounts when its client is told so, an old balance is no reason: an account holds at least
- * all that it was known to have been paid before the question, less all that was asked of it before the answer.
+ * Checks that no transfer is refused on a stale balance. This applies if an acknowledged transfer is visible in both
+ * accounts. An account then holds at least its initial balance, plus the credits acknowledged before the request, minus
+ * the debits requested before the reply.
  */
 export function checkStaleRefusals(bank: MoneyContext): void {
   const { history, requests } = bank;
@@ -42,13 +43,10 @@ export function checkStaleRefusals(bank: MoneyContext): void {
     bank.tell('refusal', () =>
       withCause(
         explainStaleRead(history, row),
-        `${bank.formatTransfer(tx)} was refused for a balance of ${balance}, although ${account} held at least ${min} from the question to the answer`,
-        step(
-          `a client was told that ${bank.formatTransfer(credited.request?.tx ?? '')} was done`,
-          credited.request?.applied,
-        ),
-        step(`${request.client} asked`, requestedAt),
-        step('it was refused', row),
+        `${bank.formatTransfer(tx)} was refused on a stale balance of ${balance}. Account ${account} held at least ${min} from the request until the reply.`,
+        step(`${bank.formatTransfer(credited.request?.tx ?? '')} is acknowledged`, credited.request?.applied),
+        step(`${request.client} requests ${tx}`, requestedAt),
+        step(`${tx} is refused`, row),
       ),
     );
   }

@@ -13,10 +13,15 @@ import { checkTransferDecision } from './decision.js';
 import { checkNotNegative, checkUnansweredTransfers } from './overdraft.js';
 
 /**
- * What nodes tell that report no changes of accounts. Money that travels shows in their messages. Else all orders together
- * say what an account holds at rest, and before that what clients were told: a result names the version that it made, so
- * that each balance follows from the one before. A version that no client was told of leaves a hole, across which nothing is
- * judged, unless no copy has come further by the end. `results`: those of all nodes.
+ * Checks the balances returned by silent nodes, which report no postings. `silent` holds those balances, and `results`
+ * the balances returned by all nodes. The expected balance comes from the first source that applies:
+ *
+ * 1. The node's messages, if the system sends money in messages.
+ * 2. For the final read: all requested transfers.
+ * 3. Client results. Each names the version that it created, so each balance follows from the previous one.
+ * 4. The final balances, if no replica ends at a later version.
+ *
+ * If none applies, because no client result covers a version, the balance is not checked.
  */
 export function checkSilentNodes(
   bank: MoneyContext,
@@ -30,7 +35,7 @@ export function checkSilentNodes(
   const fromRequests = createExpectedFromRequests(bank);
   const fromFinalReads =
     isFinal && !whyNoQuorum(history) && !firstStateLoss(history) ? createExpectedFromFinalReads(bank) : undefined;
-  // Where the log tells of no messages, money has travelled unseen.
+  // A history without message events does not show the money in flight.
   const fromMessages = transit && history.kindOf('relay', 'send') >= 0 ? createExpectedFromMessages(bank) : undefined;
   if (transit === undefined)
     counts.transfers += [...requests.values()].filter((request) => request.applied !== undefined).length;
@@ -44,19 +49,22 @@ export function checkSilentNodes(
       (isFinalRead ? fromRequests(observed) : (fromResults(observed) ?? fromFinalReads?.(observed)));
     if (expected !== undefined) checkObservedBalance(bank, observed, expected);
     else {
-      const why = `no client was told what made version ${version} of account ${account}, or the one before`;
+      const why = `no client result shows which transfer created version ${version} of account ${account}, or the version before it`;
       bank.unjudged('balance', 'ambiguous', why);
       checkTransferDecision(bank, source, observed);
     }
   }
-  // A network that repeats a message may bring money that nobody has asked for.
+  // This bound needs a final state: duplicated messages, for example, could add money that no client requested.
   if (isFinal) checkUnansweredTransfers(bank);
   checkNotNegative(bank, silent);
 }
 
 type ExpectedBalanceSource = (observed: ObservedBalance) => ExpectedBalance | undefined;
 
-/** By what clients were told that transfers made of accounts. */
+/**
+ * Derives expected balances from the results of applied transfers. Also reports two transfers that claim the same
+ * version.
+ */
 function createExpectedFromResults(bank: MoneyContext, results: readonly ObservedBalance[]): ExpectedBalanceSource {
   const { accounts } = bank.history.header;
   const byVersion = new Map<string, ObservedBalance & { change: number }>();
@@ -68,9 +76,9 @@ function createExpectedFromResults(bank: MoneyContext, results: readonly Observe
     const known = getOrCreate(byVersion, `${account} ${version}`, () => ({ ...observed, change }));
     if (known.tx === tx) continue;
     bank.report('balance', [], () => [
-      `transfers ${known.tx} and ${tx} both claim to have made version ${version} of account ${account}`,
-      step(`${known.tx} left ${known.balance}`, known.row),
-      step(`${tx} left ${balance}`, row),
+      `transfers ${known.tx} and ${tx} both claim to have created version ${version} of account ${account}.`,
+      step(`${known.tx} returns balance ${known.balance} at version ${version}`, known.row),
+      step(`${tx} returns balance ${balance} at version ${version}`, row),
     ]);
   }
   return ({ account, version, source }) => {
@@ -79,11 +87,14 @@ function createExpectedFromResults(bank: MoneyContext, results: readonly Observe
     const before = known && at(version - 1);
     const balance = source !== 'made' ? at(version) : before === undefined ? undefined : before + known!.change;
     if (balance === undefined) return undefined;
-    return { balance, basis: 'the answers to clients', changes: () => (known === undefined ? [] : [known]) };
+    return { balance, basis: 'the results returned to clients', changes: () => (known === undefined ? [] : [known]) };
   };
 }
 
-/** By the newest copy at rest: no account has had a later version than that, nor another balance with it. */
+/**
+ * Uses the newest replica in the final read. No earlier read can return a later version, or another balance at that
+ * version.
+ */
 function createExpectedFromFinalReads({ history, settledAt }: MoneyContext): ExpectedBalanceSource {
   const newest = new Map<string, FinalBalance & { dump: FinalDump }>();
   for (const dump of finalReadsOf(history).dumps)
@@ -98,7 +109,7 @@ function createExpectedFromFinalReads({ history, settledAt }: MoneyContext): Exp
   };
 }
 
-/** At rest: by all that was carried out, and perhaps some of that of which nobody learnt the end. */
+/** Derives expected final balances: they include every applied transfer, and possibly those with an unknown outcome. */
 export function createExpectedFromRequests({
   history,
   requests,
@@ -122,13 +133,16 @@ export function createExpectedFromRequests({
     }
   }
   const { dumps } = finalReadsOf(history);
-  /** The first account that holds exactly so much too much. */
+  /** Finds the first account whose final balance is too high by exactly `amount`. */
   function surplus(amount: number): Explanation | undefined {
     for (const { node, accounts } of amount > 0 ? dumps : []) {
       for (const [account, { balance, row }] of accounts) {
         const expected = expectedFor({ node, account });
         if (expected.uncertain!.length === 0 && balance - expected.balance === amount)
-          return [`; account ${account} holds ${amount} too much`, step(`${node} tells ${balance} of ${account}`, row)];
+          return [
+            `Account ${account} holds ${amount} too much.`,
+            step(`${node} returns balance ${balance} for account ${account}`, row),
+          ];
       }
     }
     return undefined;
@@ -140,10 +154,10 @@ export function createExpectedFromRequests({
     const start = (history.header.accounts[account] ?? 0) - held;
     const balance = start + sum(done.map(({ change }) => change));
     const changes = () => [...done, ...rejected];
-    // Each change makes a version; how one counts that changes nothing is the bank's affair.
+    // Each change creates a version, but a system may or may not create one for a change of zero.
     const isCounted = held === 0 && done.every(({ change }) => change !== 0) && !uncertain.includes(0);
     const versions = isCounted ? ([done.length, done.length + uncertain.length] as const) : undefined;
-    return { balance, versions, uncertain, basis: 'the transfers that were carried out', changes, surplus };
+    return { balance, versions, uncertain, basis: 'the applied transfers', changes, surplus };
   }
   return expectedFor;
 }

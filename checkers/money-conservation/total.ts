@@ -15,49 +15,53 @@ import { formatUntoleratedCrash, NOT_SETTLED, whyNoFinalState, whyNoQuorum } fro
 import type { MoneyContext } from './context.js';
 import { transferTracesOf } from './transfer-traces.js';
 
-/** At the end all money is there: at each node that holds all accounts, or else with all nodes together and on its way. */
+/**
+ * Checks that the final balances contain all the money. If every node holds all accounts, each node is checked on its
+ * own. Otherwise the balances of all nodes and the money in flight are added up.
+ */
 export function checkFinalTotals(bank: MoneyContext): void {
   const { transit, observation } = bank.history.header.spec;
   const { dumps } = finalReadsOf(bank.history);
   if (bank.ownership.firstInvalidMove >= 0)
-    bank.warn(`event ${bank.ownership.firstInvalidMove} moves an account to a group that there is not`);
+    bank.warn(`event ${bank.ownership.firstInvalidMove} moves an account to a cluster that does not exist`);
   if (dumps.length === 0 && hasDumpMessages(bank.history))
     bank.unjudged(
       'total',
       'unsupported',
-      'dumps stand as messages alone, and count as operations of the client "harness"',
+      'the history has dump messages, but dumps count only if they are recorded as operations of the client "harness"',
     );
-  for (const { node, duplicate: torn } of dumps) {
-    if (torn === undefined || bank.suspects.has(node)) continue;
-    const summary = `at the end ${node} lists account ${torn.account} twice, with ${torn.balances.join(' and with ')}`;
-    bank.report('balance', [node], () => [summary, step(`what ${node} tells`, torn.row)]);
+  for (const { node, duplicate } of dumps) {
+    if (duplicate === undefined || bank.suspects.has(node)) continue;
+    const { account, balances, row } = duplicate;
+    const summary = `the final read of ${node} lists account ${account} twice, with balances ${balances.join(' and ')}.`;
+    bank.report('balance', [node], () => [summary, step(`${node} lists account ${account} again`, row)]);
   }
   if (transit !== undefined || bank.ownership.names.length > 1) return checkGrandTotal(bank, dumps);
   const initial = sum(Object.values(bank.history.header.accounts));
-  for (const { node, rows, isComplete: complete, accounts } of dumps) {
-    if (!complete || accounts.size === 0) continue;
+  for (const { node, rows, isComplete, accounts } of dumps) {
+    if (!isComplete || accounts.size === 0) continue;
     bank.count('totals');
     const missing = missingAccounts(bank, accounts);
     const total = sum([...accounts.values()].map(({ balance }) => balance));
-    // Replicas may reflect different transfers: there each balance is judged by its own, and only accounts can be missing.
+    // With write sets, replicas may reflect different writes. Each balance is checked on its own, so only look for missing accounts.
     const isRight = observation === 'set' ? missing.length === 0 : total === initial;
     if (isRight || bank.suspects.has(node)) continue;
     bank.tell('total', () => [
       missing.length > 0
-        ? `at the end ${node} says nothing of ${formatMissing(bank, missing)}`
-        : `at the end ${node} accounts for ${total} in all, but there were ${initial} at the start`,
-      step('its balances', ...rows),
+        ? `the final read of ${node} is missing ${formatMissing(bank, missing)}.`
+        : `the final balances of ${node} add up to ${total}. Expected the initial total, ${initial}.`,
+      step(`${node} returns its final balances`, ...rows),
     ]);
   }
-  // Who answers, and tells nothing, may hide anything.
+  // An empty dump could hide any error, so it must not count as a pass.
   const empty = dumps.filter(({ rows, accounts }) => rows.length > 0 && accounts.size === 0).map(({ node }) => node);
   if (empty.length > 0)
-    bank.unjudged('total', 'unsupported', `at the end ${empty.join(', ')} told no balances when asked for all`);
-  else if (observation === 'chain' && dumps.length > 0 && !dumps.some(({ isComplete: complete }) => complete))
-    bank.unjudged('total', 'unsupported', `no node gave all its balances in the end${formatDumpError(dumps)}`);
+    bank.unjudged('total', 'unsupported', `the final read of ${empty.join(', ')} returned no balances`);
+  else if (observation === 'chain' && dumps.length > 0 && !dumps.some(({ isComplete }) => isComplete))
+    bank.unjudged('total', 'unsupported', `no node returned all its final balances${formatDumpError(dumps)}`);
 }
 
-/** A log that is written by hand may have the messages, and not the operations. */
+/** A handwritten history may contain the `dump_ok` messages without the harness's operations. */
 function hasDumpMessages(history: History): boolean {
   const [type, harness] = [history.typeOf('dump_ok'), history.participantOf(HARNESS)];
   return rowsOfKind(history, 'relay', 'send').some((row) => history.type[row] === type && history.to[row] === harness);
@@ -68,17 +72,21 @@ function missingAccounts({ history }: MoneyContext, listed: ReadonlyMap<string, 
 }
 
 function formatMissing({ history }: MoneyContext, missing: readonly string[]): string {
-  return `${formatAccounts(missing)}, which held ${sum(missing.map((account) => history.header.accounts[account]))} at the start`;
+  return `${formatAccounts(missing)}, which initially held ${sum(missing.map((account) => history.header.accounts[account]))}`;
 }
 
 const MAX_NAMED_RANGES = 12;
 
 function formatAccounts(accounts: readonly string[]): string {
   const ranges = collapseRanges(accounts);
-  return `${ranges.slice(0, MAX_NAMED_RANGES).join(', ')}${ranges.length > MAX_NAMED_RANGES ? ` and others, ${accounts.length} in all` : ''}`;
+  const more = ranges.length > MAX_NAMED_RANGES ? ` and others (${accounts.length} in total)` : '';
+  return `${accounts.length > 1 ? 'accounts' : 'account'} ${ranges.slice(0, MAX_NAMED_RANGES).join(', ')}${more}`;
 }
 
-/** Nodes that are down at the end cannot be asked. */
+/**
+ * Explains why the final balances of these accounts are unknown. If their owners are down, that is not the nodes'
+ * fault.
+ */
 function whyNoFinalBalances(
   { history, ownership }: MoneyContext,
   dumps: readonly FinalDump[],
@@ -90,21 +98,21 @@ function whyNoFinalBalances(
   const isGone =
     history.processes.some(({ participant }) => isOwner(participant)) && !liveNodesOf(history).some(isOwner);
   const isDown = history.header.groups !== undefined && dumpsOfOwners.length === 0 && isGone;
-  const cause = isDown ? ': those that hold them are down' : formatDumpError(dumpsOfOwners);
-  const why = `no node gave ${accounts.length > 1 ? 'all balances' : 'the balance'} of ${formatAccounts(accounts)} in the end${cause}`;
+  const cause = isDown ? ': all owning nodes are down' : formatDumpError(dumpsOfOwners);
+  const why = `no node returned ${accounts.length > 1 ? 'all final balances' : 'the final balance'} of ${formatAccounts(accounts)}${cause}`;
   return [isDown ? 'precondition' : 'unsupported', why] as const;
 }
 
-/** Where a dump cannot be read, or came to no end. */
+/** Returns the first format error of the dumps as a message suffix, or ''. */
 function formatDumpError(dumps: readonly FinalDump[]): string {
   const error = dumps.find((dump) => dump.formatError !== undefined)?.formatError;
   return error === undefined ? '' : `: ${error}`;
 }
 
-/** How the sentence about all the money begins. */
-export const FINAL_TOTAL_PREFIX = 'at the end all accounts hold';
+/** The start of the message about a wrong grand total. The terminal report uses it to find that warning. */
+export const FINAL_TOTAL_PREFIX = 'the final balances add up to';
 
-/** All that the groups tell at the end, and all that left the one and did not reach the other. */
+/** Checks that the final balances of all clusters, plus the money in flight between them, equal the initial total. */
 function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void {
   const { history, counts, settledAt, crashedAt, ownership } = bank;
   const complete = dumps.filter((dump) => dump.isComplete && dump.accounts.size > 0);
@@ -130,33 +138,35 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   const unread = missing.filter(
     (name) => !complete.some(({ node }) => ownership.ofNode(node) === ownership.ofAccount(name)),
   );
-  const summary = `${FINAL_TOTAL_PREFIX} ${held} and ${certain} is in flight, ${held + certain} in all, but there were ${initial} at the start`;
+  const summary = `${FINAL_TOTAL_PREFIX} ${held} and ${certain} is in flight, a total of ${held + certain}, but the initial total was ${initial}`;
   if (unread.length > 0) bank.unjudged('grand-total', ...whyNoFinalBalances(bank, dumps, unread));
   else if (settledAt < 0) bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
   else if (missing.length > 0)
     bank.tell('grand-total', () => [
-      `at the end no node says anything of ${formatMissing(bank, missing)}`,
-      step('what they say that they hold', ...complete.flatMap(({ rows }) => rows)),
+      `the final reads of all nodes are missing ${formatMissing(bank, missing)}.`,
+      step('the nodes return their final balances', ...complete.flatMap(({ rows }) => rows)),
     ]);
   else if (crashedAt >= 0) bank.unjudged('grand-total', 'precondition', formatUntoleratedCrash(history, crashedAt));
   else if (unaccounted !== 0 && isPossible)
     bank.unjudged(
       'grand-total',
       'ambiguous',
-      `at the end ${unaccounted} of ${initial} is in no account, and nobody knows whether it is lost or waits in messages that were not taken`,
+      `${unaccounted} of the initial ${initial} is in no final balance, and may be either lost or waiting in unconsumed messages`,
     );
   else if (unaccounted !== 0 && hasSubsetSum(unaccounted, heldByOneGroup(bank, complete)))
-    bank.warn(`at the end ${Math.abs(unaccounted)} is held by one group for what the other has carried out`);
-  // The mistake has been told where it was made; this is what it comes to.
+    bank.warn(
+      `at the end of the run, one cluster still holds ${Math.abs(unaccounted)} for transfers that another cluster has applied`,
+    );
+  // The cause was already reported as a violation, so its effect on the total is only a warning.
   else if (unaccounted !== 0 && bank.suspects.size > 0) bank.warn(summary);
   else if (unaccounted !== 0)
     bank.tell('grand-total', () => [
-      summary,
-      ...[...listed].map(([account, { balance, row }]) => step(`${account} holds ${balance}`, row)),
+      `${summary}.`,
+      ...[...listed].map(([account, { balance, row }]) => step(`account ${account} ends with balance ${balance}`, row)),
     ]);
 }
 
-/** Of an account in the dump of a group that does not hold it: a dump of the group that does, if it has it, too. */
+/** For an account listed by a node whose cluster does not own it, returns a dump of the owner that lists it too. */
 function findOwnerDump(
   { history, ownership }: MoneyContext,
   complete: readonly FinalDump[],
@@ -168,7 +178,7 @@ function findOwnerDump(
   return complete.find((dump) => ownership.ofNode(dump.node) === group && dump.accounts.has(account));
 }
 
-/** What two groups call their own is there twice, whatever they say that it holds. */
+/** An account that two clusters list is counted twice, whatever balances they give. */
 function checkDuplicatedAccounts(bank: MoneyContext, complete: readonly FinalDump[]): void {
   const { history, ownership } = bank;
   for (const dump of (whyNoFinalState(history) ?? whyNoQuorum(history)) ? [] : complete) {
@@ -177,14 +187,21 @@ function checkDuplicatedAccounts(bank: MoneyContext, complete: readonly FinalDum
     const ownerDump = findOwnerDump(bank, complete, dump, account)!;
     const still = ownership.movesOf(account).length > 0 ? 'still ' : '';
     bank.report('grand-total', [dump.node], () => [
-      `at the end ${dump.node} ${still}tells of account ${account}, which ${ownership.names[ownership.ofAccount(account)]} holds: its money is there twice`,
-      step('it is moved', ownership.movesOf(account).at(-1)?.row),
-      ...[dump, ownerDump].map(({ node, accounts }) => step(`${node} tells of it`, accounts.get(account)!.row)),
+      `the final read of ${dump.node} ${still}lists account ${account}, which ${ownership.names[ownership.ofAccount(account)]} owns. Its money exists twice.`,
+      step(
+        `account ${account} moves to ${ownership.names[ownership.ofAccount(account)]}`,
+        ownership.movesOf(account).at(-1)?.row,
+      ),
+      ...[dump, ownerDump].map(({ node, accounts }) =>
+        step(`${node} lists account ${account}`, accounts.get(account)!.row),
+      ),
     ]);
   }
 }
 
-/** Changes that are held for transfers of unknown end, whose other halves nobody holds: these may have been carried out. */
+/**
+ * Returns held changes of undecided transfers whose other half no node holds. That half may already have been applied.
+ */
 function heldByOneGroup({ history, requests }: MoneyContext, complete: readonly FinalDump[]): number[] {
   const open = complete
     .flatMap(({ held }) => held)
@@ -196,7 +213,10 @@ function heldByOneGroup({ history, requests }: MoneyContext, complete: readonly 
   );
 }
 
-/** Money on its way at the end: what surely is, and what has come to nodes of which nobody knows whether they took it. */
+/**
+ * Returns the money certainly in flight at the end, and the amounts delivered to nodes that may or may not have
+ * consumed them.
+ */
 function inFlight(bank: MoneyContext) {
   const found = { certain: 0, uncertain: [] as number[] };
   for (const { sends, credits } of transferTracesOf(bank.history).values()) {

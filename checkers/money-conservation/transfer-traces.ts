@@ -15,22 +15,24 @@ import {
   type TransferRequest,
   transferRequestsOf,
 } from '../analysis/transfer-requests.js';
+import { formatTimes } from '../core/counted.js';
 import { step } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
+import type { ViolationStep } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';
 
-/** One transfer on its way from account to account, by its name. Rows are in the order of the history. */
+/** Everything that happened to one transfer on its way between accounts. Each list is in history order. */
 export interface TransferTrace {
   tx: string;
-  /** As its client wanted it; undefined where nobody asked. */
+  /** The client's request, or undefined if no client requested the transfer. */
   request: TransferRequest | undefined;
   debits: ReportedPosting[];
-  /** The messages that carried it, each once, however many copies of it there were. */
+  /** The messages that carried it. A message that the network duplicated is listed once. */
   sends: TransferMessage[];
   credits: ReportedPosting[];
 }
 
-/** A message that carries money, and what became of it: rows, -1 where it did not come to that. */
+/** A message that carries money, with its send event (`row`), its deliveries, and the event that consumed it or -1. */
 export interface TransferMessage {
   row: number;
   node: string;
@@ -40,7 +42,7 @@ export interface TransferMessage {
   consumed: number;
 }
 
-/** Every transfer through the postings and messages that tell of it, by transaction. */
+/** Maps each transaction id to its request, postings and messages. */
 export const transferTracesOf: (history: History) => ReadonlyMap<string, TransferTrace> = oncePerHistory((history) => {
   const traces = new Map<string, TransferTrace>();
   const traceOf = (tx: string): TransferTrace =>
@@ -53,7 +55,7 @@ export const transferTracesOf: (history: History) => ReadonlyMap<string, Transfe
   return traces;
 });
 
-/** Of copies that outlive their node's lives a later life may tell again how they have come to be as they are. */
+/** Drops postings that a node repeats in a later incarnation while it restores its replica. */
 function distinctPostings(history: History): readonly ReportedPosting[] {
   const { all } = reportedPostingsOf(history);
   if (history.header.spec.postings === undefined) return all;
@@ -64,7 +66,7 @@ function distinctPostings(history: History): readonly ReportedPosting[] {
   });
 }
 
-/** The messages between nodes that carry money, by the row of the send. */
+/** Returns the messages between nodes that carry money, keyed by their send event. */
 function readTransferMessages(history: History): Map<number, TransferMessage> {
   const messages = new Map<number, TransferMessage>();
   const { transit } = history.header.spec;
@@ -91,9 +93,9 @@ function readTransferMessages(history: History): Map<number, TransferMessage> {
 type Stage = Pick<ReportedPosting, 'row' | 'node' | 'amount'> & { account?: string };
 
 /**
- * Follows each transfer from account to account: it is debited, sent where money travels with messages, and credited, each
- * once, with one amount, as its client wanted. What should have been and is not is only told at rest; what is there and
- * should not be, at once.
+ * Follows each transfer from account to account. It must be debited, sent (if the system sends money in messages) and
+ * credited exactly once each, with the requested amount and accounts. A missing stage is a violation only after the
+ * system has settled. An extra or wrong stage always is.
  */
 export function checkTransferTraces(bank: MoneyContext): void {
   const { counts, history } = bank;
@@ -118,39 +120,50 @@ export function checkTransferTraces(bank: MoneyContext): void {
   checkHeldChanges(bank);
 }
 
-/** What is held at the end is in no balance, and so no sum shows it if it is wrong. */
+/** Changes still held at the end are in no balance, so no total would reveal a wrong amount. Check them directly. */
 function checkHeldChanges(bank: MoneyContext): void {
   for (const { node, rows, held } of finalReadsOf(bank.history).dumps) {
     for (const { tx, account, change } of held) {
       const request = bank.requests.get(tx);
       if (request === undefined || [change, undefined].includes(balanceChangeOf(request, account))) continue;
       bank.report('changed-amount', [node], () => [
-        `at the end ${node} holds a change of ${change} to account ${account} for ${bank.formatTransfer(tx)}`,
-        step('the client asked', request.row),
-        step(`what ${node} holds`, ...rows),
+        `at the end of the run, ${node} holds a pending change of ${change} to account ${account} for ${bank.formatTransfer(tx)}. Expected ${balanceChangeOf(request, account)}.`,
+        step(`${request.client} requests ${tx}`, request.row),
+        step(`${node} lists the pending change in its final read`, ...rows),
       ]);
     }
   }
 }
 
-/** One amount all the way. */
+/** Checks that every stage of the transfer has the same amount. */
 function checkAmounts(bank: MoneyContext, { tx, request, debits, sends, credits }: TransferTrace): void {
   const all = (stages: readonly Stage[], verb: string) =>
-    stages.map(({ row, amount, node }) => ({ row, amount, verb: `${node} ${verb}` }));
+    stages.map(({ row, amount, node }) => ({ row, amount, actor: node, verb }));
   const [first, ...others] = [
-    ...(request === undefined ? [] : [{ row: request.row, amount: request.amount, verb: 'a client asked for' }]),
+    ...(request === undefined
+      ? []
+      : [{ row: request.row, amount: request.amount, actor: request.client, verb: 'requested' }]),
     ...[...all(debits, 'debited'), ...all(sends, 'sent'), ...all(credits, 'credited')],
   ];
   const other = others.find(({ amount }) => amount !== first.amount);
   if (other === undefined) return;
   const wrongAt = [...debits, ...credits].map(({ node }) => node);
   bank.report('changed-amount', wrongAt, () => [
-    `transfer ${tx} changed its amount on the way: ${first.verb} ${first.amount}, ${other.verb} ${other.amount}`,
-    ...[first, other].map(({ verb, amount, row }) => step(`${verb} ${amount}`, row)),
+    `the amount of transfer ${tx} changed: ${first.actor} ${first.verb} ${first.amount}, but ${other.actor} ${other.verb} ${other.amount}.`,
+    ...[first, other].map(({ actor, verb, amount, row }) => step(`${actor} ${PRESENT_TENSE[verb]} ${amount}`, row)),
   ]);
 }
 
-/** The same thing done by one node a second time, or by nodes that do not hold copies of the same account. */
+/** Summaries use the past tense and steps the present. */
+const PRESENT_TENSE: Readonly<Record<string, string>> = {
+  requested: 'requests',
+  debited: 'debits',
+  sent: 'sends',
+  consumed: 'consumes',
+  credited: 'credits',
+};
+
+/** Checks that a stage is not repeated by the same node or by another cluster. Replicas in one cluster each perform it once. */
 function checkNotRepeated(
   bank: MoneyContext,
   verb: 'debited' | 'credited' | 'sent',
@@ -167,22 +180,22 @@ function checkNotRepeated(
   const copies = verb === 'credited' ? sends.flatMap(({ delivered }) => delivered) : [];
   const wasDuplicated = verb === 'credited' && sends.some(({ delivered }) => delivered.length > 1);
   if (wasDuplicated && !history.header.spec.tolerates.duplication) {
-    const why = `the network delivered ${bank.formatTransfer(tx)} twice, which ${history.header.system} does not promise to withstand`;
+    const why = `the network delivered ${bank.formatTransfer(tx)} twice, and ${history.header.system} does not tolerate duplicates`;
     bank.unjudged(rule, 'precondition', why);
     for (const { node } of credits) bank.suspects.add(node);
     return;
   }
-  const resent = verb === 'credited' && sends.length > 1 ? `; ${sends[1].node} had sent it a second time` : '';
+  const cause = verb === 'credited' && sends.length > 1 ? ` Cause: ${sends[1].node} sent it a second time.` : '';
   const where = first.node === second.node ? first.node : `${first.node} and ${second.node}`;
   bank.report(rule, [first.node, second.node], () => [
-    `transfer ${tx} was ${verb} twice, at ${where}: events ${first.row} and ${second.row}${resent}`,
-    ...(copies.length > 1 ? [step(`it was delivered ${copies.length} times`, ...copies)] : []),
-    step('the first time', first.row),
-    step('the second time', second.row),
+    `transfer ${tx} was ${verb} twice, by ${where} (events ${first.row} and ${second.row}).${cause}`,
+    ...(copies.length > 1 ? [step(`the network delivers ${tx} ${formatTimes(copies.length)}`, ...copies)] : []),
+    step(`${first.node} ${PRESENT_TENSE[verb]} ${tx}`, first.row),
+    step(`${second.node} ${PRESENT_TENSE[verb]} ${tx} again`, second.row),
   ]);
 }
 
-/** It leaves the account, and reaches the one, that its client named. */
+/** Checks that the transfer leaves and reaches the accounts that its client named. */
 function checkAccounts(bank: MoneyContext, { tx, request, debits, sends, credits }: TransferTrace): void {
   if (request === undefined || request.to === '') return;
   const sent = sends.map(({ to, ...send }) => ({ ...send, account: to }));
@@ -190,76 +203,84 @@ function checkAccounts(bank: MoneyContext, { tx, request, debits, sends, credits
     debits.find(({ account }) => account !== request.account) ??
     [...sent, ...credits].find(({ account }) => account !== request.to);
   if (misplaced === undefined) return;
-  const [rule, verb] = debits.includes(misplaced as ReportedPosting)
-    ? ['debit', 'debited from']
-    : ['credit', 'credited to'];
-  bank.report(rule, [misplaced.node, misplaced.account], () => [
-    `${bank.formatTransfer(tx)} was ${verb} ${misplaced.account} by ${misplaced.node}`,
-    step('the client asked', request.row),
-    step(`it went to ${misplaced.account}`, misplaced.row),
+  const isDebit = debits.includes(misplaced as ReportedPosting);
+  const [verb, preposition] = isDebit
+    ? ['debited', 'from']
+    : [credits.includes(misplaced as ReportedPosting) ? 'credited' : 'sent', 'to'];
+  const { node, account, row } = misplaced;
+  bank.report(isDebit ? 'debit' : 'credit', [node, account], () => [
+    `${node} ${verb} ${bank.formatTransfer(tx)} ${preposition} account ${account}. Expected account ${isDebit ? request.account : request.to}.`,
+    step(`${request.client} requests ${tx}`, request.row),
+    step(`${node} ${PRESENT_TENSE[verb]} ${tx} ${preposition} account ${account}`, row),
   ]);
 }
 
-/** Only the group that holds an account changes it. */
+/** Checks that only the cluster that owns an account changes it. */
 function checkGroups(bank: MoneyContext, { tx, request, debits, credits }: TransferTrace): void {
   if (request === undefined) return;
   const { names, ofNode } = bank.ownership;
   const ownerOf = ({ account }: ReportedPosting) => owningGroupOf(bank.history, request, account);
   const misplaced = [...debits, ...credits].find((one) => ownerOf(one) >= 0 && ownerOf(one) !== ofNode(one.node));
   if (misplaced === undefined) return;
-  const { node, account, isDebit: pays, row } = misplaced;
-  bank.report(pays ? 'debit' : 'credit', [node], () => [
-    `${bank.formatTransfer(tx)} was ${pays ? 'debited' : 'credited'} at ${node} of ${names[ofNode(node)]}, but ${names[ownerOf(misplaced)]} holds account ${account}`,
-    step('the client asked', request.row),
-    step(`${node} changes ${account}`, row),
+  const { node, account, isDebit, row } = misplaced;
+  bank.report(isDebit ? 'debit' : 'credit', [node], () => [
+    `${node} in cluster ${names[ofNode(node)]} ${isDebit ? 'debited' : 'credited'} ${bank.formatTransfer(tx)}, but cluster ${names[ownerOf(misplaced)]} owns account ${account}.`,
+    step(`${request.client} requests ${tx}`, request.row),
+    step(`${node} changes account ${account}`, row),
   ]);
 }
 
-/** At rest, what has happened to one half of a transfer has happened to the other. */
+/** Checks that, once the system has settled, no transfer is only partly applied. */
 function checkBothHalves(bank: MoneyContext, { tx, request, debits, sends, credits }: TransferTrace): void {
   const { history, ownership, settledAt } = bank;
   const usesMessages = history.header.spec.transit !== undefined;
-  const reportMissing = (one: Stage | undefined, verb: string, missing: string, rule: string, place: string) => {
+  const reportMissing = (one: Stage | undefined, verb: string, missing: string, rule: string) => {
     if (one === undefined) return;
     bank.report(rule, [one.node], () => [
-      `${bank.formatTransfer(tx)} was ${verb} at ${one.node} and never ${missing} ${place}`,
-      step(`it was ${verb}`, one.row),
-      step('the system came to rest', settledAt),
+      `${one.node} ${verb} ${bank.formatTransfer(tx)}, but ${missing}.`,
+      step(`${one.node} ${PRESENT_TENSE[verb]} ${tx}`, one.row),
+      step('the system settles', settledAt),
     ]);
   };
   const reports = (node: string) => reportedPostingsOf(history).reporting.has(node);
   if (settledAt < 0) return;
   if (usesMessages) {
-    if (sends.length === 0) reportMissing(debits[0], 'debited', 'sent', 'debit', 'from there');
+    if (sends.length === 0) reportMissing(debits[0], 'debited', 'never sent it', 'debit');
     const sent = sends.find(({ node }) => reports(node));
-    if (debits.length === 0) reportMissing(sent, 'sent', 'debited', 'debit', 'there');
-    const taken = sends.find(({ consumed, to }) => consumed >= 0 && reports(to));
-    if (credits.length === 0 && taken !== undefined)
-      reportMissing({ ...taken, node: taken.to, row: taken.consumed }, 'taken', 'credited', 'credit', 'there');
+    if (debits.length === 0) reportMissing(sent, 'sent', 'never debited it', 'debit');
+    const received = sends.find(({ consumed, to }) => consumed >= 0 && reports(to));
+    if (credits.length === 0 && received !== undefined)
+      reportMissing(
+        { ...received, node: received.to, row: received.consumed },
+        'consumed',
+        'never credited it',
+        'credit',
+      );
     return;
   }
   if (request === undefined || request.to === '' || request.account === request.to) return;
   if (debits.length * credits.length > 0 || (whyNoFinalState(history) ?? whyNoQuorum(history))) return;
   const isReported = (account: string) => ownership.nodes[owningGroupOf(history, request, account)]?.some(reports);
-  const placeOf = (account: string) => `in ${ownership.names[owningGroupOf(history, request, account)] || 'any node'}`;
+  const noOwner = (account: string) =>
+    `no node in ${ownership.names[owningGroupOf(history, request, account)] || 'the system'}`;
   if (credits.length === 0 && isReported(request.to))
-    reportMissing(debits[0], 'debited', 'credited', 'credit', placeOf(request.to));
+    reportMissing(debits[0], 'debited', `${noOwner(request.to)} credited it`, 'credit');
   if (debits.length === 0 && isReported(request.account))
-    reportMissing(credits[0], 'credited', 'debited', 'debit', placeOf(request.account));
+    reportMissing(credits[0], 'credited', `${noOwner(request.account)} debited it`, 'debit');
 }
 
-/** Nothing is credited before it has come. */
+/** Checks that a transfer is credited only after its message was delivered. */
 function checkCreditAfterDelivery(bank: MoneyContext, { tx, credits: [first], sends }: TransferTrace): void {
   if (first === undefined) return;
   if (sends.some(({ to, delivered }) => to === first.node && (delivered[0] ?? first.row) < first.row)) return;
   bank.report('credit', [first.node], () => [
-    `${first.node} credited ${bank.formatTransfer(tx)} ${sends.length === 0 ? 'and nobody had sent it' : 'before it had come'}`,
-    step('it was credited', first.row),
-    ...sends.map(({ row, to }) => step(`it was sent to ${to}`, row)),
+    `${first.node} credited ${bank.formatTransfer(tx)}${sends.length === 0 ? ', but no node had sent it' : ' before it was delivered'}.`,
+    step(`${first.node} credits ${tx}`, first.row),
+    ...sends.map(({ node, row, to }) => step(`${node} sends ${tx} to ${to}`, row)),
   ]);
 }
 
-/** What the client was told, against what became of the money. */
+/** Checks that the money left its account if the client's result says so, and did not if the transfer was rejected. */
 function checkClientResult(
   bank: MoneyContext,
   { tx, request, debits, sends }: TransferTrace,
@@ -269,30 +290,36 @@ function checkClientResult(
   if (departure === undefined) {
     if (request?.applied === undefined || !hasTraffic) return;
     return bank.report('debit', [], () => [
-      `a client was told that ${bank.formatTransfer(tx)} was done, but it was never ${reportedPostingsOf(bank.history).reporting.has(request.account) ? 'debited or sent' : 'sent'}`,
-      step('asked for', request.row),
-      step('told to be done', request.applied),
+      `${bank.formatTransfer(tx)} was acknowledged, but it was never ${reportedPostingsOf(bank.history).reporting.has(request.account) ? 'debited or sent' : 'sent'}.`,
+      step(`${request.client} requests ${tx}`, request.row),
+      step(`${tx} is acknowledged`, request.applied),
     ]);
   }
   const isRejected = request !== undefined && transferOutcomesOf(bank.history).get(tx) === 'never';
   if (bank.requests.size === 0 || (request !== undefined && !isRejected)) return;
   const refused = request?.refused;
-  const why = !isRejected
-    ? 'no client had asked for it'
-    : `it was said to have ${refused === undefined ? 'failed' : 'been refused'}`;
+  const rejection = refused === undefined ? 'failed' : 'refused';
+  const why = isRejected ? `its outcome was reported as ${rejection}` : 'no client had requested it';
   bank.report(refused === undefined ? 'debit' : 'refusal', [departure.node], () => [
-    `${bank.formatTransfer(tx)} left ${departure.node}, but ${why}`,
-    step('it left', departure.row),
-    step(why, request && (rejectedAt(request) ?? -1)),
+    `${bank.formatTransfer(tx)} left ${departure.node}, but ${why}.`,
+    departureStep(tx, departure),
+    step(
+      isRejected ? `${tx} is reported as ${rejection}` : `no client requests ${tx}`,
+      request && (rejectedAt(request) ?? -1),
+    ),
   ]);
 }
 
-/** What any node says of a transfer at the end, against whether it has left. */
+function departureStep(tx: string, departure: Stage | undefined): ViolationStep {
+  return step(`the money of ${tx} leaves ${departure?.node}`, departure?.row);
+}
+
+/** Checks each node's final `outcome` reply against whether the money left its account. */
 function checkFinalOutcomes(bank: MoneyContext): void {
   for (const { tx, node, outcome, row } of finalReadsOf(bank.history).outcomes) {
     const { request, debits = [], sends = [] } = transferTracesOf(bank.history).get(tx) ?? {};
     const departure: Stage | undefined = debits[0] ?? sends[0];
-    // Where its client was told the same, or all say that it never was, that has been told.
+    // `checkClientResult` has already reported the case in which the client's result, or every node, says the same.
     const isAlreadyReported =
       departure === undefined ? request?.applied !== undefined : transferOutcomesOf(bank.history).get(tx) === 'never';
     if (
@@ -302,11 +329,13 @@ function checkFinalOutcomes(bank: MoneyContext): void {
     )
       continue;
     const [was, but] =
-      departure === undefined ? ['done', 'it never left its account'] : ['never done', `it left ${departure.node}`];
+      departure === undefined
+        ? ['applied', 'the money never left its account']
+        : ['never applied', `the money left ${departure.node}`];
     bank.report('debit', [], () => [
-      `at the end ${node} says that ${bank.formatTransfer(tx)} was ${was}, but ${but}`,
-      step('it left', departure?.row),
-      step(`${node} answers "${outcome}"`, row),
+      `in the final read, ${node} said that ${bank.formatTransfer(tx)} was ${was}, but ${but}.`,
+      departureStep(tx, departure),
+      step(`${node} replies "${outcome}"`, row),
     ]);
   }
 }

@@ -20,18 +20,21 @@ import { checkSilentNodes } from './silent-nodes.js';
 import { checkFinalTotals } from './total.js';
 import { checkTransferTraces } from './transfer-traces.js';
 
-/** Rules that nothing can be said about where what nodes report cannot be read. */
+/** Rules that cannot be checked if a posting is malformed. */
 const RULES_NEEDING_POSTINGS = ['impossible-transfer', 'overdraft', 'balance', 'refusal', 'total'];
 
-/** Banks whose accounts go from version to version, in ledgers, with messages, or from one group of nodes to another. */
+/**
+ * Checks a bank whose accounts have versions: one that keeps a ledger, sends money in messages, or runs in clusters.
+ */
 export function checkVersionedBank(bank: MoneyContext): void {
   const { history } = bank;
   const { transit, postings, hashChain } = history.header.spec;
   const { malformed } = reportedPostingsOf(history);
   if (malformed >= 0) {
-    const fields = postings === undefined ? '' : ': texts "tx" and "account", whole numbers "change" and "version"';
-    const what = hashChain === undefined ? `change${fields}` : 'block';
-    const why = `event ${malformed} of ${nodeAt(history, malformed)} does not have the fields of a ${what}`;
+    const fields =
+      postings === undefined ? '' : ': it needs the strings "tx" and "account" and the integers "change" and "version"';
+    const what = hashChain === undefined ? `account change${fields}` : 'block';
+    const why = `event ${malformed} from ${nodeAt(history, malformed)} is not a valid ${what}`;
     bank.unjudged(RULES_NEEDING_POSTINGS, 'unsupported', why);
   }
   checkVersions(bank);
@@ -44,11 +47,12 @@ export function checkVersionedBank(bank: MoneyContext): void {
 }
 
 /**
- * Each node's copy is followed as its events tell it, in a ledger or one account at a time, and whatever it then says of
- * an account must be what they make of it. Accounting is by transfer, not by totals: two errors that cancel each other in
- * a sum do not cancel here. Where there are groups, an operation may have asked any of their nodes, and may be told of a
- * change that another group is committed to and has not made yet: its result is held to all that the group has reported by
- * the end. O(postings + tellings).
+ * Rebuilds each node's replica from its postings, and checks every balance that the node returns against it. The
+ * accounting is per transfer, so two errors that would cancel out in a total are both found.
+ *
+ * With clusters, any node may have answered a client, and the result may include a change that another cluster has
+ * committed but not yet applied. Results are therefore checked against everything that the owning cluster reports by
+ * the end of the history. O(postings + observed balances).
  */
 function checkVersions(bank: MoneyContext): void {
   const { history, ownership } = bank;
@@ -56,7 +60,7 @@ function checkVersions(bank: MoneyContext): void {
   const { all, reporting } = reportedPostingsOf(history);
   const groups = history.header.groups === undefined ? [] : ownership.names;
   const replicas = createReplicas(history, [...history.header.nodes, ...groups]);
-  // Who never came to rest had all the time that it may take, unless too many of its nodes were down.
+  // A system that timed out without settling had enough time to apply everything, unless too many nodes were down.
   const { unsettled } = runMilestonesOf(history);
   const timedOut = unsettled >= 0 && history.why(unsettled) === '';
   const whyUnchecked = (timedOut ? undefined : whyNoFinalState(history)) ?? whyNoQuorum(history);
@@ -77,7 +81,7 @@ function checkVersions(bank: MoneyContext): void {
     return group === undefined ? observed : { ...observed, node: group };
   });
   const timeOf = ({ node, row }: ObservedBalance) => (groups.includes(node) ? history.length : row);
-  // Of the half that a node tells nobody can say what it then held.
+  // If a node reports only its debits or only its credits, its balances cannot be rebuilt.
   const changes = all.filter(({ node }) => transit === undefined || reporting.has(node));
   const timeline = [
     ...ownership.moves.map((move) => ({ row: move.row, act: () => moveAccount(bank, replicas, move) })),
@@ -85,7 +89,7 @@ function checkVersions(bank: MoneyContext): void {
   ];
   let next = 0;
   for (const { row, act } of timeline.sort((a, b) => a.row - b.row)) {
-    // Of one row: what is done, and then what is said.
+    // If one event holds both a posting and a balance, apply the posting first.
     while (changes[next]?.row <= row) applyPosting(bank, replicas, changes[next++]);
     act();
   }
@@ -93,25 +97,28 @@ function checkVersions(bank: MoneyContext): void {
   if (silent.length > 0) checkSilentNodes(bank, results, silent);
 }
 
-/** Transactions, each with an account that some node has changed for it. */
+/** The keys `TX ACCOUNT` of all postings. */
 const postedKeysOf = oncePerHistory(
   (history) => new Set(reportedPostingsOf(history).all.map(({ tx, account }) => `${tx} ${account}`)),
 );
 
-/** A client was told of a version that no node of the group ever came to. */
+/** Reports a result with a version that no node of the owning cluster ever reached. */
 function reportNeverApplied(bank: MoneyContext, observed: ObservedBalance): void {
   const { node: group, account, balance, tx, row } = observed;
   bank.count('balances');
   reportWrongBalance(bank, observed, () =>
     withCause(
       explainStuckTransaction(bank.history, tx),
-      `${formatBalanceSource(bank, observed)} that ${bank.formatTransfer(tx)} was done and left ${balance} in account ${account}, but ${group} never made that change`,
-      step('what the client was told', row),
+      `${bank.formatTransfer(tx)} was acknowledged with balance ${balance} for account ${account}, but ${group} never applied that change.`,
+      step(`${tx} is acknowledged with balance ${balance} for account ${account}`, row),
     ),
   );
 }
 
-/** Whoever asks for an account is told of that one: the one that he names, or else the account of the node asked. */
+/**
+ * Checks that a result is for the requested account. A request that names none is for the account of the node it went
+ * to.
+ */
 function checkRequestedAccount(bank: MoneyContext): void {
   const { history } = bank;
   const operations = clientOperationsOf(history);
@@ -123,56 +130,56 @@ function checkRequestedAccount(bank: MoneyContext): void {
       continue;
     if (!addIfAbsent(bank.told, `asked ${node} ${expected}`)) continue;
     bank.report('balance', [node], () => [
-      `${operations.client(operation)} asked ${node} for account ${expected}, and was told of ${result.account}`,
-      step('the client asked', operations.invoke[operation]),
-      step(`it was told what ${result.account} held`, row),
+      `${operations.client(operation)} asked ${node} for account ${expected}, but got the balance of account ${result.account}.`,
+      step(`${operations.client(operation)} asks for account ${expected}`, operations.invoke[operation]),
+      step(`${node} returns the balance of account ${result.account}`, row),
     ]);
   }
 }
 
-/** A change makes the next version of the one that it says it found. */
+/** Checks that each result's `version` is one more than its `previous`. */
 function checkPreviousVersions(bank: MoneyContext): void {
   for (const { row, node, result } of clientResultsOf(bank.history)) {
     const request = result.result === 'applied' ? bank.requests.get(String(result.tx)) : undefined;
-    // Whether who pays himself makes a version is the bank's affair.
+    // A system may or may not create a version for a transfer from an account to itself.
     if (request === undefined || request.account === request.to) continue;
     for (const leg of Array.isArray(result.legs) ? result.legs : [result]) {
       const { account, previous, version } = leg ?? {};
       if (!Number.isInteger(previous) || !Number.isInteger(version) || previous === version - 1) continue;
       if (bank.suspects.has(node) || !addIfAbsent(bank.told, `previous ${account}`)) continue;
       bank.report('balance', [], () => [
-        `a client was told that ${bank.formatTransfer(request.tx)} made version ${version} of account ${account} out of version ${previous}`,
-        step('what the client was told', row),
+        `the result of ${bank.formatTransfer(request.tx)} takes account ${account} from version ${previous} to version ${version}. Expected consecutive versions.`,
+        step(`${request.tx} returns version ${version} and previous version ${previous}`, row),
       ]);
     }
   }
 }
 
-/** One version of an account, as a copy of it held it; version 0 is the start. */
+/** One version of an account in a replica. Version 0 is the initial state. */
 interface Version {
   balance: number;
   change: number;
   tx: string;
-  /** Row that tells of it, and the process that did; -1 for the start. */
+  /** The event and the process that reported the version. Both are -1 for version 0. */
   row: number;
   process: number;
-  /** Of the block that made it: its height; else NaN. */
+  /** The height of the block that created the version, or NaN. */
   height: number;
 }
 
-/** One node's copies of accounts, as its own events tell them. */
+/** A node's replica of the accounts, rebuilt from its postings. */
 interface Replica {
   versionsOf(account: string): Version[];
   accounts: Map<string, Version[]>;
-  /** Where the node has a ledger: its blocks, from height 1 on. */
+  /** The node's blocks, starting at height 1. Empty if the system has no ledger. */
   ledger: { tx: string; row: number }[];
-  /** Not all of its changes are known. */
+  /** True if some of the node's changes are unknown. */
   hasGap: boolean;
-  /** By account: the version at which the node last told what its events make of it. */
+  /** For each account: the version of the last correct balance that the node returned. */
   lastCorrect: Map<string, number>;
 }
 
-/** By node and by group, which has what most of its nodes have. */
+/** Replicas by node name and by cluster name. A cluster's replica holds what most of its nodes report. */
 type Replicas = ReadonlyMap<string, Replica>;
 
 function createReplicas({ header }: History, names: readonly string[]): Replicas {
@@ -180,7 +187,7 @@ function createReplicas({ header }: History, names: readonly string[]): Replicas
   return new Map(
     names.map((name) => {
       const accounts = new Map<string, Version[]>();
-      // An account that there is not began with nothing.
+      // An unknown account starts at zero.
       const versionsOf = (account: string) =>
         getOrCreate(accounts, account, () => [{ ...start, balance: header.accounts[account] ?? 0 }]);
       return [name, { versionsOf, accounts, ledger: [], hasGap: false, lastCorrect: new Map() }];
@@ -188,7 +195,7 @@ function createReplicas({ header }: History, names: readonly string[]): Replicas
   );
 }
 
-/** Carries out what a node reports. */
+/** Applies a posting to the node's replica and to its cluster's. */
 function applyPosting(bank: MoneyContext, replicas: Replicas, posting: ReportedPosting): void {
   const { node, account, version, balance, tx } = posting;
   const { groups, spec } = bank.history.header;
@@ -201,7 +208,7 @@ function applyPosting(bank: MoneyContext, replicas: Replicas, posting: ReportedP
     appendVersion(versions, posting, balance);
 }
 
-/** By account and version: the transaction that most nodes report to have made it, for one of them may be wrong. */
+/** Maps each account and version to the transaction that most nodes report for it. A single node may be wrong. */
 const majorityChanges = oncePerHistory((history): ReadonlyMap<string, string> => {
   const reporters = new Map<string, Set<string>>();
   const agreed = new Map<string, string>();
@@ -214,7 +221,7 @@ const majorityChanges = oncePerHistory((history): ReadonlyMap<string, string> =>
   return agreed;
 });
 
-/** One account's part of a block, which tells no balance. */
+/** Applies one account's side of a block. Blocks carry no balance, so it is computed. */
 function applyBlock(bank: MoneyContext, replica: Replica, posting: ReportedPosting): void {
   if (!reserveHeight(bank, replica, posting)) return;
   const versions = replica.versionsOf(posting.account);
@@ -224,8 +231,8 @@ function applyBlock(bank: MoneyContext, replica: Replica, posting: ReportedPosti
 }
 
 /**
- * Makes room for a posting that is part of a block. False where the node has the block already (a later life learns it
- * again), or where blocks before it are missing. A block at a height that is taken replaces what stood there and above.
+ * Records a posting's block in the ledger. Returns false if the node already has the block, as when it learns it again
+ * after a restart, or if earlier blocks are missing. A block at an occupied height replaces that block and all above it.
  */
 function reserveHeight(bank: MoneyContext, replica: Replica, { node, seq: height, tx, row }: ReportedPosting): boolean {
   const { ledger, accounts } = replica;
@@ -234,7 +241,7 @@ function reserveHeight(bank: MoneyContext, replica: Replica, { node, seq: height
   if (known?.tx === tx) return false;
   if (height > ledger.length + 1 || height < 1) {
     replica.hasGap = true;
-    bank.unjudged('balance', 'incomplete-history', `the ledger of ${node} has a gap before event ${row}`);
+    bank.unjudged('balance', 'incomplete-history', `${node}'s ledger has a gap before event ${row}`);
     return false;
   }
   if (known !== undefined)
@@ -244,25 +251,25 @@ function reserveHeight(bank: MoneyContext, replica: Replica, { node, seq: height
   return true;
 }
 
-/** A change of one account, which tells the version that it makes, and the balance. */
+/** Applies a posting that carries the account's new version and balance, and checks both. */
 function applyVersion(bank: MoneyContext, replica: Replica, posting: ReportedPosting): void {
   const { node, process, row, tx, account, change, version, balance } = posting;
   const isOwn = bank.history.header.spec.transit === undefined || account === node;
   if (!isOwn || Number.isNaN(version) || Number.isNaN(balance)) {
-    // What it made of the account nobody knows, and so with all that comes after it.
+    // The resulting state is unknown, and so are all later states of this replica.
     replica.hasGap = true;
-    const why = `event ${row} of ${node} does not tell its account, version and balance`;
+    const why = `event ${row} from ${node} lacks the node's account, version or balance`;
     return bank.unjudged('balance', 'unsupported', why);
   }
   const versions = replica.versionsOf(account);
-  // A later life learns again what it had lost.
+  // After a restart, a node may report again the changes that it restores.
   if (versions[version]?.tx === tx && versions[version].process !== process) return;
   const expected = { balance: versions.at(-1)!.balance + change, version: versions.length };
   if (balance !== expected.balance || version !== expected.version)
     checkObservedBalance(
       bank,
       { ...posting, source: 'event' },
-      { ...expected, basis: 'its transfers', changes: () => [posting] },
+      { ...expected, basis: 'the reported transfers', changes: () => [posting] },
     );
   checkDebit(bank, posting, { balance: balance - change, row: versions.at(-1)!.row });
   if (version >= versions.length) appendVersion(versions, posting, balance);
@@ -273,31 +280,32 @@ function checkDebit(
   posting: ReportedPosting,
   { balance, row }: Pick<Version, 'balance' | 'row'>,
 ): void {
-  const { isDebit: pays, account, counterparty: other, amount } = posting;
-  if (!pays || !checkTransferIsValid(bank, posting, other) || account === other || balance >= amount) return;
+  const { isDebit, account, counterparty, amount } = posting;
+  if (!isDebit || !checkTransferIsValid(bank, posting, counterparty) || account === counterparty || balance >= amount)
+    return;
   checkSufficientFunds(bank, { ...posting, min: balance, max: balance, before: row });
 }
 
-/** A version that was told wrongly is gone on from: one mistake is told once. */
+/** Later versions build on the reported balance even if it was wrong, so that one error is reported only once. */
 function appendVersion(versions: Version[], { change, tx, row, process, seq }: ReportedPosting, balance: number): void {
   versions.push({ balance, change, tx, row, process, height: seq });
 }
 
-/** Who takes an account over has it as the group that held it. */
+/** Copies an account's versions from its old cluster to the new cluster and its nodes. */
 function moveAccount({ ownership }: MoneyContext, replicas: Replicas, { account, from, to }: AccountMove): void {
   const versions = replicas.get(ownership.names[from])!.versionsOf(account);
   for (const name of [ownership.names[to], ...ownership.nodes[to]])
     replicas.get(name)!.accounts.set(account, [...versions]);
 }
 
-/** Compares what a node tells of an account with what it has reported of it. */
+/** Checks a balance that a node returned against the node's postings. */
 function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: ObservedBalance): void {
   const { account, version, source, tx, row } = observed;
   if (replica.hasGap || Number.isNaN(version)) return;
   bank.count('balances');
   const versions = replica.versionsOf(account);
   const newest = versions.length - 1;
-  // What it tells at rest is what it holds just then; before, it tells nothing older than when it was asked.
+  // The final read must return the newest version. An earlier read must be at least as new as the replica at its request.
   const isFinal = source === 'dump' && bank.settledAt >= 0 && row > bank.settledAt;
   const isKnown = (one: Version) =>
     one.process < 0 || (one.row < observed.requestedAt && isAlive(bank.history, one.process, row));
@@ -306,12 +314,12 @@ function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: Obs
   const since = Math.min(replica.lastCorrect.get(account) ?? 0, Math.max(version, 0)) + 1;
   const changes = () => versions.slice(since, at + 1);
   const { balance, tx: createdBy, row: createdAt } = versions[at];
-  if (!checkObservedBalance(bank, observed, { balance, version: at, basis: 'its transfers', changes })) return;
+  if (!checkObservedBalance(bank, observed, { balance, version: at, basis: 'the reported transfers', changes })) return;
   replica.lastCorrect.set(account, version);
   if (source !== 'made' || createdBy === tx || !addIfAbsent(bank.told, `made ${tx} ${account}`)) return;
   bank.report('balance', [], () => [
-    `${formatBalanceSource(bank, observed)} that transfer ${tx} made version ${version} of ${account}, which ${createdBy || 'no transfer'} made`,
-    step(`version ${version} of ${account} was made here`, createdAt),
-    step('what the client was told', row),
+    `${formatBalanceSource(bank, observed)} version ${version} of account ${account} for transfer ${tx}, but ${createdBy || 'no transfer'} created that version.`,
+    step(`${createdBy} creates version ${version} of account ${account}`, createdAt),
+    step(`${tx} returns version ${version}`, row),
   ]);
 }

@@ -26,10 +26,12 @@ import { createExpectedFromRequests } from './silent-nodes.js';
 import { checkFinalTotals } from './total.js';
 
 /**
- * Replicas that tell which writes they reflect: every balance is the money at the start and the changes of exactly those
- * writes. Whether a withdrawal is covered, the branch decides that accepts it, on what it reflects then; that branches who
- * each decide rightly can together take a replica below zero is the protocol's doing, and a violation only if one asks for
- * it (`isStrict`). O(writes x log + tellings x nodes).
+ * Checks a bank whose replicas say which writes they reflect. Each balance must equal the initial balance plus exactly
+ * those writes.
+ *
+ * The branch that accepts a withdrawal checks the funds against its own replica. Several branches that each decide
+ * correctly can therefore overdraw the account together. The protocol allows this, so it is a violation only if
+ * `isStrict` is set. O(writes log writes + observed balances x nodes).
  */
 export function checkWriteSetBank(bank: MoneyContext, isStrict: boolean): void {
   const { history, counts } = bank;
@@ -40,16 +42,16 @@ export function checkWriteSetBank(bank: MoneyContext, isStrict: boolean): void {
     const { node, account, balance, row } = observed;
     const set = parseWriteSet(history, observed);
     if (set === undefined) {
-      bank.unjudged('balance', 'unsupported', `${node} does not tell which writes a balance reflects: event ${row}`);
+      bank.unjudged('balance', 'unsupported', `${node} returned a balance without a valid write set (event ${row})`);
       continue;
     }
     if (observed.source === 'made') checkOwnWrite(bank, observed, set);
-    // At the end a node tells besides how many writes it reflects.
+    // In the final read, the version is the number of writes that the balance reflects.
     const size = sum(set.upTo) + (set.extra?.length ?? 0);
     const version = Number.isNaN(observed.version) || observed.version === size ? undefined : size;
     const expected = writeIndex.balanceOf(set, account) ?? (version === undefined ? undefined : balance);
     if (expected === undefined) {
-      const why = `${node} says that its balance reflects a write of which nobody else tells: event ${row}`;
+      const why = `${node}'s balance includes a write that no result or local event describes (event ${row})`;
       bank.unjudged('balance', 'ambiguous', why);
       checkTransferDecision(bank, observed.source, observed);
     } else {
@@ -58,7 +60,7 @@ export function checkWriteSetBank(bank: MoneyContext, isStrict: boolean): void {
       checkObservedBalance(bank, observed, {
         balance: expected,
         version,
-        basis: 'the writes that it reflects',
+        basis: 'the writes in its write set',
         changes,
       });
       if (balance < 0) negative.push(observed);
@@ -70,21 +72,24 @@ export function checkWriteSetBank(bank: MoneyContext, isStrict: boolean): void {
   reportOverdrawnReplicas(bank, negative, isStrict);
 }
 
-/** A write is in the set that its answer tells. Of a node that reports what it applies, other rules say more. */
+/**
+ * Checks that the write set in a write's result contains that write. Other rules cover nodes that report their
+ * postings.
+ */
 function checkOwnWrite(bank: MoneyContext, { node, tx, row }: ObservedBalance, set: ObservedWriteSet): void {
   const { write, applied } = bank.requests.get(tx) ?? {};
   if (applied !== row || !Array.isArray(write) || reportedPostingsOf(bank.history).reporting.has(node)) return;
   const stream = writeStreamsOf(bank.history).get(write[0]);
   if (stream === undefined || writeSetContains(set, stream, write[1])) return;
   bank.report('balance', [node], () => [
-    `${node} says that ${bank.formatTransfer(tx)} is write ${write.join(' ')}, and does not count that among its writes`,
-    step(`what ${node} tells`, row),
+    `${node} acknowledged ${bank.formatTransfer(tx)} as write ${write[1]} of ${write[0]}, but the write set in the same reply does not contain it.`,
+    step(`${node} acknowledges ${tx} with a write set that lacks it`, row),
   ]);
 }
 
 /**
- * At rest every branch holds the money at the start and what was carried out of all that clients asked for, whichever writes it
- * names. Where all report what they apply, other rules say so write by write.
+ * Checks that every branch's final balance includes all applied requests, whatever write set it claims. If all nodes
+ * report their postings, other rules check this write by write.
  */
 function checkFinalBalances(bank: MoneyContext): void {
   const { history, requests, settledAt } = bank;
@@ -127,8 +132,8 @@ function checkFinalBalances(bank: MoneyContext): void {
   }
   for (const { account, balance, expected, by } of wrong.values())
     bank.tell('balance', () => [
-      `at the end ${by.map(({ node }) => node).join(', ')} ${by.length > 1 ? 'say' : 'says'} that account ${account} holds ${balance}; the transfers that were said to be done make that ${formatExpectedRange(expected)}`,
-      ...by.map(({ node, row }) => step(`${node} says ${balance}`, row)),
+      `the final read of ${by.map(({ node }) => node).join(', ')} returned balance ${balance} for account ${account}. Expected ${formatExpectedRange(expected)}, based on the acknowledged transfers.`,
+      ...by.map(({ node, row }) => step(`${node} returns balance ${balance} for account ${account}`, row)),
     ]);
   if (retries.length === 0) checkUnansweredTransfers(bank);
 }
@@ -136,10 +141,12 @@ function checkFinalBalances(bank: MoneyContext): void {
 function formatExpectedRange({ balance, uncertain = [] }: ExpectedBalance): string {
   const min = balance + sum(uncertain.filter((change) => change < 0));
   const max = balance + sum(uncertain.filter((change) => change > 0));
-  return min === max ? `${balance}` : `something from ${min} to ${max}`;
+  return min === max ? `${balance}` : `a balance between ${min} and ${max}`;
 }
 
-/** Once for each further branch that was asked for the same: it may have carried it out before it heard of the first. */
+/**
+ * Lists a request once for each other branch at which it was retried. That branch may have applied it a second time.
+ */
 function findRetriesAtOtherNodes({ history, requests }: MoneyContext): TransferRequest[] {
   const { count, isRepeated, isHarness, at, args } = clientOperationsOf(history);
   const known = new Set<string>();
@@ -153,7 +160,10 @@ function findRetriesAtOtherNodes({ history, requests }: MoneyContext): TransferR
   return retries;
 }
 
-/** What a node holds right after each write that it applies; of a later life only what changes. Where that is below zero. */
+/**
+ * Checks the balance that a node reports after each write that it applies. After a restart the starting balance is
+ * unknown, so only differences are checked. Returns the balances that another node's write took below zero.
+ */
 function checkApplyEvents(bank: MoneyContext): NegativeBalance[] {
   const { history, requests } = bank;
   const { accounts } = history.header;
@@ -173,7 +183,7 @@ function checkApplyEvents(bank: MoneyContext): NegativeBalance[] {
       checkObservedBalance(
         bank,
         { ...posting, source: 'event' },
-        { balance: before + change, basis: 'its writes', changes: () => [posting] },
+        { balance: before + change, basis: 'the writes it applied', changes: () => [posting] },
       );
     else if (by === node) checkTransferDecision(bank, 'made', posting);
     if (balance < 0 && by !== node) negative.push(posting);
@@ -181,14 +191,14 @@ function checkApplyEvents(bank: MoneyContext): NegativeBalance[] {
   return negative;
 }
 
-/** A write by its name: the node that accepted it, as the header counts them, and its number there. */
+/** A write, identified by the stream of the node that accepted it and its sequence number there. */
 interface Write extends BalanceChange {
   stream: number;
   seq: number;
   account: string;
 }
 
-/** Gathers all writes of a run from what nodes report, and from what clients were told of those that nobody reports. */
+/** Indexes all writes of a run, from client results and from postings. */
 function indexWrites(history: History) {
   const { nodes, accounts } = history.header;
   const requests = transferRequestsOf(history);
@@ -198,13 +208,13 @@ function indexWrites(history: History) {
     if (stream !== undefined && isSequenceNumber(seq))
       getOrCreate(byStream[stream], seq, () => ({ stream, seq, tx, account, change, row }));
   };
-  // What the client asked for counts before what a branch makes of it: a branch that alters it has the wrong balance.
+  // The client's request takes precedence over postings, so a branch that alters the amount gets a wrong balance.
   for (const { tx, account, change, write, applied } of requests.values())
     if (Array.isArray(write) && change !== undefined) add(write[0], write[1], { tx, account, change, row: applied! });
   for (const { by, seq, tx, account, change, row } of reportedPostingsOf(history).all)
     add(by, seq, { tx, account, change: requests.get(tx)?.change ?? change, row });
   const writes = byStream.map((known) => [...known.values()].sort((a, b) => a.seq - b.seq));
-  /** By stream and account: the numbers of its writes, and what they come to from the first one on. */
+  /** For each stream and account: the sequence numbers of its writes, and their prefix sums. */
   const sums = writes.map((stream) => {
     const byAccount = new Map<string, { seqs: number[]; sums: number[] }>();
     for (const { account, seq, change } of stream) {
@@ -217,11 +227,11 @@ function indexWrites(history: History) {
 
   return {
     count: writes.flat().length,
-    /** What a set of writes makes of an account; undefined where some write in it is not known. */
+    /** Returns the account's balance after a set of writes, or undefined if the set contains an unknown write. */
     balanceOf(set: ObservedWriteSet, account: string): number | undefined {
       let balance = accounts[account] ?? 0;
       for (const [stream, upTo] of set.upTo.entries()) {
-        // Writes have numbers without gaps: as many are known as there are numbers.
+        // Sequence numbers have no gaps, so the prefix is fully known exactly if its last write is at this index.
         if (upTo > 0 && writes[stream][upTo - 1]?.seq !== upTo) return undefined;
         const known = sums[stream].get(account);
         if (known !== undefined) balance += known.sums[firstAbove(known.seqs, upTo)];
@@ -233,15 +243,16 @@ function indexWrites(history: History) {
       }
       return balance;
     },
-    /** The last writes in a set, and the next ones that are not. */
+    /** Returns the latest writes in the set and the next ones outside it, as possible causes of a wrong balance. */
     changesNear: (set: ObservedWriteSet, account: string): BalanceChange[] =>
       writes.flatMap((list, stream) =>
         list
           .slice(Math.max(0, set.upTo[stream] - CAUSE_SEARCH_WINDOW), set.upTo[stream] + CAUSE_SEARCH_WINDOW)
           .filter((write) => write.account === account)
-          .map((write) => ({ ...write, isForeign: !writeSetContains(set, stream, write.seq) })),
+          .map((write) => ({ ...write, isExcluded: !writeSetContains(set, stream, write.seq) })),
       ),
   };
 }
 
+/** How many writes on each side of a prefix's end are considered as the cause of a wrong balance. */
 const CAUSE_SEARCH_WINDOW = 1000;

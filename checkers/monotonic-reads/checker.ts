@@ -12,15 +12,16 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
 /**
- * Monotonic reads (Terry et al. 1994): what a read of a session has shown, every later read of it shows, too. The
- * result of a write counts as a read of the state that it was applied to, and is judged by the rules about writes.
+ * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that write.
+ * A write's result counts as an observation of the state that it was applied to. That state itself is checked by
+ * monotonic-writes and writes-follow-reads.
  */
 export const monotonicReads: Checker = {
   name: 'monotonic-reads',
-  says: 'what a client has been shown once is not taken from it later in its session, at whichever node',
-  rules: safetyRules({ 'went-back': 'a read contains every write that an earlier read of its session contained' }),
+  says: 'once a client has observed a write, its later reads in the same session contain that write, at any node',
+  rules: safetyRules({ 'went-back': 'a read contains every write that an earlier read in the same session contained' }),
   needs: { pairs: 'a client that reads twice' },
-  evidence: 'results tell in `seen` which writes they reflect',
+  evidence: 'results list the writes that they reflect in `seen`',
   check,
 };
 
@@ -37,10 +38,10 @@ function check(history: History): Findings {
         (one) => `${formatSessionResult(log, one)} at ${sessionNodeOf(log, one)}`,
       );
       return [
-        `${client} was shown ${earlier}, and then ${later}, which lacks the ${name} that it had been shown`,
-        step(`the ${name} was made`, row),
-        step(`shown to ${client} with ${earlier}`, end[before.operation]),
-        step(`no longer shown with ${later}`, end[read.operation]),
+        `${client} observed ${earlier}, and later ${later}. The later state is missing ${name}, which the earlier one contained.`,
+        step(`${name} is applied`, row),
+        step(`${client} observes ${earlier}, which contains it`, end[before.operation]),
+        step(`${client} observes ${later}, which does not contain it`, end[read.operation]),
       ];
     });
   });

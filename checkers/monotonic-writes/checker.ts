@@ -2,18 +2,17 @@ import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/
 import { type Checker, safetyRules } from '../core/checker.js';
 
 /**
- * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if a write precedes
- * another in a session, any state that contains the second contains the first, on the same account or on any other.
+ * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write precedes
+ * another in a session, every state that contains the second must contain the first, even if their accounts differ.
  */
 export const monotonicWrites: Checker = {
   name: 'monotonic-writes',
-  says: "wherever a session's write is, its earlier writes are, too",
+  says: "every state that contains a session's write also contains that session's earlier writes",
   rules: safetyRules({
-    [ORDER_RULE]: "a session's write is applied only to a state that contains its earlier writes",
-    [ELSEWHERE_RULE]:
-      "no state shown to anybody contains a session's write without its earlier ones, whatever the account",
+    [ORDER_RULE]: 'a write is applied only to a state that contains the earlier writes of its session',
+    [ELSEWHERE_RULE]: 'no observed state contains a write without the earlier writes of its session, on any account',
   }),
   needs: { pairs: 'a client that writes twice' },
-  evidence: 'results tell in `seen` which writes they reflect',
+  evidence: 'results list the writes that they reflect in `seen`',
   check: (history) => checkSessionWriteOrder(history, 'own'),
 };

@@ -7,24 +7,25 @@ import {
   sessionClientOf,
   sessionNodeOf,
 } from '../analysis/sessions/findings.js';
-import { type SessionAnalysis, type SessionStep, sessionAnalysisOf } from '../analysis/sessions/log.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../analysis/sessions/log.js';
 import { followSessions } from '../analysis/sessions/required-writes.js';
+import type { SessionStep } from '../analysis/sessions/steps.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
 /**
- * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if a read follows a
- * write in a session, the state that it meets contains the write. A write without a known end obliges nobody.
+ * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): a read must contain
+ * all earlier writes of its session. A write with an unknown outcome is not required.
  */
 export const readYourWrites: Checker = {
   name: 'read-your-writes',
-  says: 'what a client reads contains all that it wrote before in its session, at whichever node',
+  says: "a client's read contains all its earlier writes in the same session, at any node",
   rules: safetyRules({
     'stale-read': "a read contains the session's own earlier writes",
     'stale-refusal': "a withdrawal is refused only on a state that contains the session's own earlier writes",
   }),
   needs: { pairs: 'a client that reads after it has written' },
-  evidence: 'results tell in `seen` which writes they reflect',
+  evidence: 'results list the writes that they reflect in `seen`',
   check,
 };
 
@@ -32,21 +33,26 @@ function check(history: History): Findings {
   const log = sessionAnalysisOf(history);
   const { end } = log.operations;
   const findings = createSessionFindings(log);
-  const ruleOf = ({ outcome: does }: SessionStep) => (does === 'refused' ? 'stale-refusal' : 'stale-read');
+  const ruleOf = ({ outcome }: SessionStep) => (outcome === 'refused' ? 'stale-refusal' : 'stale-read');
   const replyStep = (read: SessionStep) =>
-    step(`${sessionNodeOf(log, read)} tells ${formatSessionResult(log, read)}`, end[read.operation]);
+    step(
+      read.outcome === 'refused'
+        ? `${sessionNodeOf(log, read)} refuses ${formatSessionRequest(log, read)}`
+        : `${sessionNodeOf(log, read)} returns ${formatSessionResult(log, read)}`,
+      end[read.operation],
+    );
 
   const coverage = followSessions(log, 'own', 'reads', (read, missing) => {
     findings.reportMissing(ruleOf(read), read, missing, () => {
       const { name, node, client, row } = describeSessionWrite(log, missing, read);
       return [
-        `${formatRead(log, read)} without its own ${name}, made at ${node}`,
-        step(`${node} told ${client} that its ${name} was applied`, row),
+        `${formatRead(log, read)}. That state is missing ${client || 'the client'}'s own ${name}${node === '' ? '' : `, which ${node} had acknowledged`}.`,
+        step(`${node} acknowledges ${client}'s ${name}`, row),
         replyStep(read),
       ];
     });
   });
-  // Of balances alone: no choice of writes that contains all its own makes this one.
+  // With balances only, the missing write may be unidentifiable although the balance provably lacks one.
   for (const read of log.steps) {
     if (!read.lacksOwnWrites || read.state !== 'unclear') continue;
     const wrote = ({ session, operation, writes }: SessionStep) =>
@@ -54,12 +60,13 @@ function check(history: History): Findings {
     const last = log.steps.findLast(wrote);
     if (last === undefined) continue;
     findings.report(ruleOf(read), () => {
-      const but = hasBalance(log, read)
-        ? 'which its own writes do not make, whichever of them one leaves out'
-        : 'although what it had paid in and drawn itself before leaves enough for it';
+      const client = sessionClientOf(log, read);
+      const problem = hasBalance(log, read)
+        ? `No combination of ${client}'s own writes gives that balance`
+        : `${client}'s own earlier writes leave enough money for it`;
       return [
-        `${formatRead(log, read)}, ${but}`,
-        step(`the last of them: ${formatSessionRequest(log, last)}`, end[last.operation]),
+        `${formatRead(log, read)}. ${problem}.`,
+        step(`${client} completes its latest write, ${formatSessionRequest(log, last)}`, end[last.operation]),
         replyStep(read),
       ];
     });
@@ -79,6 +86,6 @@ function formatRead(log: SessionAnalysis, read: SessionStep): string {
     formatSessionResult(log, read),
   ];
   if (read.outcome === 'read') return `${client} read ${balance} at ${node}`;
-  const refused = `${client} was refused its ${formatSessionRequest(log, read)} at ${node}`;
-  return hasBalance(log, read) ? `${refused}, which held ${balance}` : refused;
+  const refused = `${node} refused ${client}'s ${formatSessionRequest(log, read)}`;
+  return hasBalance(log, read) ? `${refused} based on ${balance}` : refused;
 }

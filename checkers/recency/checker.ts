@@ -2,53 +2,54 @@ import type { RecencySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../analysis/collections.js';
 import { formatSessionResult, sessionClientOf, sessionNodeOf } from '../analysis/sessions/findings.js';
-import { type SessionAnalysis, type SessionStep, sessionAnalysisOf } from '../analysis/sessions/log.js';
+import { type SessionAnalysis, sessionAnalysisOf } from '../analysis/sessions/log.js';
+import type { SessionStep } from '../analysis/sessions/steps.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCause } from '../core/findings.js';
 import { explainStaleRead } from '../diagnosis/stale-read.js';
 
 /**
- * Some reads promise how new their answer is, each its own: a read that is linearizable tells nothing older than what anybody
- * had been told before it was asked (Herlihy and Wing 1990, of reads alone); one with the client's own writes nothing older
- * than what that client had been told. The version of an account says how new it is. O(operations).
+ * Checks reads that guarantee how recent their result is, by comparing account versions. A linearizable read must not be
+ * older than any version that any client observed before the read began (Herlihy and Wing 1990, restricted to reads). A
+ * session read must not be older than any version that its own client observed. O(operations).
  */
 export const recency: Checker = {
   name: 'recency',
-  says: 'a read that promises how new its answer is keeps that',
+  says: 'linearizable reads and session reads return a version as recent as they guarantee',
   rules: safetyRules({
-    latest: 'a read of the latest balance tells no older version than anybody had been told before it was asked',
-    'own-writes': 'a read of all that its client knows tells no older version than that client had been told',
+    latest: 'a linearizable read returns a version at least as new as any that a client observed before the read began',
+    'own-writes': 'a session read returns a version at least as new as any that the same client observed before',
   }),
-  needs: { promised: 'a read that promises how new it is, of an account of which somebody had been told before' },
-  evidence: 'results tell the `version` of the account',
+  needs: { promised: 'a linearizable or session read of an account that a client observed earlier' },
+  evidence: "results include the account's `version`",
   check,
 };
 
-/** By account: the newest version that was told, and the step that was told so. */
+/** For each account: the newest version observed so far, and the step that observed it. */
 type NewestVersions = Map<number, { version: number; step: SessionStep }>;
 
 function check(history: History): Findings {
   const { recency: spec, name, observation } = history.header.spec;
   if (spec === undefined || observation !== 'chain')
-    return unsupportedFindings(recency, `the spec of ${name} does not say that any read promises how new it is`);
+    return unsupportedFindings(recency, `the spec of ${name} defines no read with a recency guarantee`);
   const findings = createFindings(history);
   const log = sessionAnalysisOf(history);
-  const { invoke, end, args: asked } = log.operations;
+  const { invoke, end, args } = log.operations;
   const global: NewestVersions = new Map();
   const bySession = new Map<number, NewestVersions>();
   let promised = 0;
   let next = 0;
-  // In the order of the questions, each after all answers that came before it.
+  // Visit reads in invocation order. Before each one, record all results that completed earlier.
   for (const read of log.steps.toSorted((a, b) => a.operation - b.operation)) {
     for (; end[log.steps[next].operation] < invoke[read.operation]; next++) {
       const own = getOrCreate(bySession, log.steps[next].session, () => new Map());
       for (const known of [global, own]) recordVersions(known, log.steps[next]);
     }
     const { state } = read;
-    const rule = read.outcome === 'read' && state !== 'silent' ? ruleOf(spec, asked(read.operation).do) : undefined;
+    const rule = read.outcome === 'read' && state !== 'silent' ? ruleOf(spec, args(read.operation).do) : undefined;
     if (rule === undefined || state === 'silent') continue;
     if (state === 'unclear') {
-      findings.unjudged(rule, 'unsupported', 'results do not tell versions');
+      findings.unjudged(rule, 'unsupported', 'results do not include versions');
       continue;
     }
     const before = (rule === 'latest' ? global : bySession.get(read.session))?.get(state.streams[0]);
@@ -59,7 +60,7 @@ function check(history: History): Findings {
   return findings.done({ promised });
 }
 
-/** Takes in the versions that a step was told: of what it read, and of what it made. */
+/** Records the versions that a step read or created. */
 function recordVersions(known: NewestVersions, step: SessionStep): void {
   const { state, writes } = step;
   const read = typeof state === 'string' ? [] : state.streams.map((stream, k) => ({ stream, seq: state.upTo[k] }));
@@ -84,16 +85,15 @@ function reportStaleRead(
 ): void {
   const { invoke, end } = log.operations;
   const [reader, observer] = [sessionClientOf(log, read), sessionClientOf(log, before)];
-  const whom = rule === 'latest' && reader !== observer ? observer : 'it';
-  // Where there are groups, another node may have answered than the one that was asked first.
+  // In a cluster, the reply may come from another node than the one that the client contacted first.
   const where = log.history.header.groups === undefined ? ` at ${sessionNodeOf(log, read)}` : '';
   findings.tell(rule, () =>
     withCause(
       explainStaleRead(log.history, end[read.operation]),
-      `${reader} was told ${formatSessionResult(log, read)}${where}, although ${whom} had been told a newer version before it asked`,
-      step(`${observer} is told a newer version`, end[before.operation]),
-      step(`after that ${reader} asks`, invoke[read.operation]),
-      step('and is told an older one', end[read.operation]),
+      `${reader} read ${formatSessionResult(log, read)}${where}, which is stale. ${observer} had observed a newer version before the read began.`,
+      step(`${observer} observes a newer version`, end[before.operation]),
+      step(`${reader} starts its read`, invoke[read.operation]),
+      step(`${reader} receives ${formatSessionResult(log, read)}`, end[read.operation]),
     ),
   );
 }

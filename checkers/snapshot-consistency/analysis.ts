@@ -6,10 +6,11 @@ import { consumptionOf } from '../analysis/consumption.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { excludeIfPeersReport, nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
+import { formatTransferTerms } from '../analysis/transfer-requests.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 
-/** What a history tells of snapshots and of the transfers that they cut. Rows are -1 and numbers NaN where there was none. */
+/** The snapshots of a history and the transfers that they cut. An absent event is -1, and an unknown number is NaN. */
 export type SnapshotAnalysis = ReturnType<typeof createSnapshotAnalysis>;
 
 export type SnapshotNode = ReturnType<typeof createNodes>[number];
@@ -22,66 +23,75 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
   const omittingJoin = nodesOmittingEvent(history, spec.join, { sent: [spec.marker, transit.message] });
   return nodes.map((name, at) => ({
     name,
+    /** The node's index in the header's list of nodes. */
     at,
-    /** Whether it is known when it consumed what; whether it tells of each message that it takes, and may let them wait. */
+    /** True if the node reports exactly when it consumes each message. */
     isExact: !history.processes.some(({ participant }, p) => participant === name && exact[p] === 0),
+    /** True if the node emits `recv` events, which means that it may leave delivered messages waiting. */
     defersMessages: false,
-    /** Whether nobody knows what it records. */
+    /** True if it is unknown what the node records. */
     isSilent: omittingRecord.has(name) || !reportingNodes(history).has(name),
-    /** Whether it takes part and never reports the end of a channel, or that it has joined. */
+    /** True if the node takes part but never reports its channel recordings, or its joining. */
     omitsChannels: excludeIfPeersReport(history, spec.channel, omittingChannel).has(name),
     omitsJoin: omittingJoin.has(name),
+    /** The event at which the node joined. */
     joined: -1,
-    /** What it holds by its transfers so far, and how many it has sent and consumed. */
+    /** The balance implied by the node's transfers so far, and how many transfers it has sent or consumed. */
     balance: accounts[name] ?? Number.NaN,
-    traffic: 0,
-    /** The snapshots of which it has recorded all, and the rows by which it had, in this order. */
+    transferCount: 0,
+    /** The snapshots that the node has recorded completely, in completion order, and the event that completed each. */
     completed: { snapshots: [] as number[], rows: [] as number[] },
   }));
 }
 
 export type SnapshotChannel = ReturnType<typeof createChannel>;
 
-/** The transfers from one node to another, in the order in which they were sent. */
+/** The transfers from one node to another, in send order. */
 function createChannel(from: SnapshotNode, to: SnapshotNode) {
   return {
     from,
     to,
-    /** Row of each send, its amount, and the row of the own event by which the receiver had consumed it. */
+    /** For each transfer: its send event, its amount, and the receiver's event by which it was consumed. */
     sent: [] as number[],
     amounts: [] as number[],
     consumedAt: [] as number[],
-    /** All before this place are consumed; one more than the last place that was delivered. */
+    /** All transfers before this index are consumed. */
     done: 0,
+    /** One more than the highest index that was delivered. */
     delivered: 0,
-    /** The latest send that was delivered, and the row by which the receiver had consumed anything from there. */
+    /** The latest send event whose message was delivered. */
     latest: -1,
+    /** The event by which the receiver had first consumed any message from the sender. */
     firstConsumed: -1,
-    /** Places by the names of the transfers, read when the first mistake is to be explained. */
+    /** Transfer indices by transaction id. Built when a violation first needs it. */
     indicesByTx: new Map<unknown, number[]>(),
   };
 }
 
-/** When something happened at a node, and how many transfers it had sent and consumed by then. */
+/** An event at a node, and how many transfers the node had sent or consumed by then. */
 export interface SnapshotMoment {
   row: number;
   transferCount: number;
 }
 
+/** One node's part in one snapshot. */
 export interface SnapshotPart {
   node: SnapshotNode;
-  /** When it had consumed a request to begin that it did not refuse, and the first marker. */
+  /** When the node consumed a request to begin that it did not reject, and when it consumed its first marker. */
   requested?: SnapshotMoment;
   firstMarker?: SnapshotMoment;
-  /** What it recorded, and what its transfers up to then make. */
+  /** The balance that the node recorded, and the balance that its transfers up to then imply. */
   record?: SnapshotMoment & { balance: number; expected: number };
-  /** How much it has recorded of its state and its channels, and the row by which it had all. */
+  /**
+   * How many recordings (the state and each channel) the node has made, and the event of the last one once it has all.
+   */
   recorded: number;
   completedAt: number;
-  /** Row of its last answer that it has nothing of the snapshot to tell. */
+  /** The node's last error reply to a request to collect this snapshot. */
   rejectedAt: number;
 }
 
+/** One channel in one snapshot. */
 export type SnapshotLink = ReturnType<typeof createLink>;
 
 function createLink(channel: SnapshotChannel, from: SnapshotPart, to: SnapshotPart) {
@@ -89,14 +99,18 @@ function createLink(channel: SnapshotChannel, from: SnapshotPart, to: SnapshotPa
     channel,
     from,
     to,
-    /** Transfers sent before the sender's record, or -1; consumed and delivered before the receiver's. */
+    /** The number of transfers sent before the sender recorded, or -1 if it did not record. */
     sent: -1,
+    /** The number of transfers consumed, and delivered, before the receiver recorded. */
     consumed: -1,
     delivered: -1,
-    /** Row of the marker, and of the own event by which it had come. */
+    /** The marker's send event, and the receiver's event by which it had arrived. */
     marker: -1,
     markerArrival: -1,
-    /** Row of the end of its recording, the amount recorded, and whether the list of its transfers is empty. */
+    /**
+     * The event that ended the channel's recording, the recorded amount, and whether the recorded list of transfers is
+     * empty.
+     */
     closed: -1,
     amount: 0,
     isEmpty: false,
@@ -115,22 +129,32 @@ function createSnapshot(
   return {
     name,
     number,
-    /** Row of the first request to begin it, of its first event of whatever kind, of its last record or end of a channel. */
+    /** The first request to begin the snapshot. */
     begun: -1,
+    /** The first event that names the snapshot. */
     first: -1,
+    /** The last event that records a state or a channel. */
     last: -1,
     isAccepted: false,
     parts,
     links: channels.map((channel) => createLink(channel, parts[channel.from.at], parts[channel.to.at])),
-    /** What was done a second time: rows of both. */
-    duplicates: [] as { rule: 'once' | 'marker'; what: string; link?: SnapshotLink; first: number; row: number }[],
+    /** Actions that a node performed twice, with both events. `action` is the text of the steps. */
+    duplicates: [] as {
+      rule: 'once' | 'marker';
+      summary: string;
+      action: string;
+      link?: SnapshotLink;
+      first: number;
+      row: number;
+    }[],
+    /** The parts that nodes returned to clients. */
     collected: [] as {
       row: number;
       part: SnapshotPart;
       balance: number;
       channels: { from: string; amount: number }[];
     }[],
-    /** Answers with nothing, or with another snapshot, after it was over at the node. */
+    /** Replies with no snapshot, or the wrong one, from a node that had completed this snapshot. */
     withheld: [] as { part: SnapshotPart; row: number; returned: string | undefined; isNamed: boolean }[],
   };
 }
@@ -145,20 +169,23 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
     history,
     spec,
     nodes,
-    /** By process and by participant. */
+    /** Nodes by process id and by participant id. */
     nodeOf: history.processes.map(({ participant }) => find(participant)),
     nodeOfParticipant: history.participants.map(find),
-    /** By `from * nodes + to`. */
+    /** Indexed by `from.at * nodes.length + to.at`. */
     channels: nodes.flatMap((from) => nodes.map((to) => createChannel(from, to))),
-    /** In order of appearance, as their names in `names`, and by name. */
+    /** Snapshots in order of appearance, which matches their ids in `names`. */
     snapshots: [] as ObservedSnapshot[],
     byName: new Map<unknown, ObservedSnapshot>(),
-    /** By row of a send: the place of a transfer in its channel, or the number of a snapshot; -1: it does not matter. */
+    /**
+     * For each send event: a transfer's index in its channel, the snapshot number of a marker or begin request, or -1.
+     */
     indexOfSend: new Int32Array(history.length).fill(-1),
-    /** By row of a transfer or marker: whether it was delivered. Transfers of which every copy was lost: rows of their sends. */
+    /** For each send event of a transfer or marker: 1 if it was delivered. */
     delivered: new Uint8Array(history.length),
+    /** The send events of transfers that were dropped without being delivered. */
     lost: new Set<number>(),
-    /** The first event by which something was broken that the algorithm takes for granted, or that lacks its fields. */
+    /** The first event that breaks each assumption of the algorithm, and the first malformed event. */
     broken: {
       loss: Infinity,
       duplication: Infinity,
@@ -172,7 +199,7 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
     begin: history.typeOf(spec.begin),
     collect: history.typeOf(spec.collect),
     error: history.typeOf('error'),
-    /** The names of snapshots and of senders, and the fields that hold them: each scanner goes no further than it must. */
+    /** Interned names, and one field scanner per kind of event, so that each scans no more fields than it needs. */
     names: createNameInterner(),
     senders: createNameInterner(),
     senderNodes: [] as (SnapshotNode | undefined)[],
@@ -184,14 +211,15 @@ export function createSnapshotAnalysis(history: History, spec: SnapshotSpec, tra
   };
 }
 
+/** Returns the snapshot that an event names, creating it on first use. Leaves `fields` positioned on that event. */
 export function snapshotNamedAt(
   analysis: SnapshotAnalysis,
   row: number,
   fields: FieldScanner,
 ): ObservedSnapshot | undefined {
   const { snapshots, byName, names, nodes, channels } = analysis;
-  const index = fields.scan(row) ? fields.offsets[0] : -1;
-  const number = index < 0 ? -1 : names.at(fields.bytes(), index);
+  const offset = fields.scan(row) ? fields.offsets[0] : -1;
+  const number = offset < 0 ? -1 : names.at(fields.bytes(), offset);
   if (number < 0) return undefined;
   const snapshot = (snapshots[number] ??= createSnapshot(names.list[number], number, nodes, channels));
   if (snapshot.first < 0) {
@@ -201,12 +229,12 @@ export function snapshotNamedAt(
   return snapshot;
 }
 
-/** Whether nobody knows when a node joined, in a system where nodes do. */
+/** Returns true if nodes join dynamically in this system and this node never reported joining. */
 export function mayNotHaveJoined({ spec }: SnapshotAnalysis, { joined }: SnapshotNode): boolean {
   return spec.join !== undefined && joined < 0;
 }
 
-/** Places of the transfers that cross the cut on a channel of which both ends have recorded. */
+/** Returns the indices of the transfers that cross the cut on a channel. Both ends must have recorded. */
 export function transfersCrossingCut(
   { lost }: SnapshotAnalysis,
   { channel, to, consumed, sent: before }: SnapshotLink,
@@ -220,16 +248,24 @@ export function transfersCrossingCut(
   return crossing;
 }
 
-/** `transfer t17 (n1 pays n2 20)`. */
+/** Formats a transfer on a channel as `transfer t17 (amount 20, account n1 → n2)`. */
 export function formatChannelTransfer(
   { history }: SnapshotAnalysis,
   { sent, amounts, from, to }: SnapshotChannel,
   index: number,
 ): string {
   const tx = history.txName(history.tx[sent[index]]);
-  return `transfer ${tx === '' ? `in event ${sent[index]}` : tx} (${from.name} pays ${to.name} ${amounts[index]})`;
+  const name = tx === '' ? `at event ${sent[index]}` : tx;
+  return formatTransferTerms({
+    operation: 'transfer',
+    tx: name,
+    account: from.name,
+    to: to.name,
+    amount: amounts[index],
+  });
 }
 
+/** The state that the rules share while they check one snapshot. */
 export type SnapshotContext = ReturnType<typeof createSnapshotContext>;
 
 export function createSnapshotContext(
@@ -247,20 +283,24 @@ export function createSnapshotContext(
     analysis,
     snapshot,
     findings,
-    /** The nodes that take part, why that is not clear, and the channels between them; whether all of them have been recorded. */
+    /** The nodes that take part. */
     members,
+    /** If membership is uncertain: the reason. */
     unclear,
+    /** The channels between members. */
     links,
+    /** True if every member's state and every channel was recorded. */
     isComplete: members.every(({ record }) => record !== undefined) && links.every(({ closed }) => closed >= 0),
+    /** Candidate violations. They count only if the run kept the algorithm's assumptions. */
     problems,
     report: (rule: string, summary: string, ...steps: ViolationStep[]) => void problems.push({ rule, summary, steps }),
   };
 }
 
 /**
- * Who takes part in a snapshot, and why that is not clear, if it is not. Nodes that joined before any client asked for
- * anything do. A later one does if all others had heard of it when they recorded, and does not if none had. One that
- * reports nothing is counted among them, so that the others alone are not taken for the whole.
+ * Determines which nodes take part in a snapshot. A node that joined before the first client request does. A node that
+ * joined later does if all others had heard from it when they recorded, and does not if none had; otherwise membership is
+ * unclear. A node that reports nothing counts as a member, so that the remaining nodes are not mistaken for the whole system.
  */
 function membersOf({ history, nodes, spec, channels }: SnapshotAnalysis, { parts, last, name }: ObservedSnapshot) {
   let unclear: string | undefined;
@@ -273,12 +313,12 @@ function membersOf({ history, nodes, spec, channels }: SnapshotAnalysis, { parts
     if (last >= 0 && node.joined > last) return false;
     const others = parts.filter((other) => other.node !== node && other.record !== undefined);
     const aware = others.filter((other) => {
-      const { firstConsumed: heard } = channels[node.at * nodes.length + other.node.at];
-      return heard >= 0 && heard < other.record!.row;
+      const { firstConsumed } = channels[node.at * nodes.length + other.node.at];
+      return firstConsumed >= 0 && firstConsumed < other.record!.row;
     });
     if (aware.length === others.length) return others.length > 0 || record !== undefined;
     if (aware.length === 0 && record === undefined) return false;
-    unclear = `${node.name} joined while snapshot ${name} was under way`;
+    unclear = `${node.name} joined while snapshot ${name} was in progress`;
     return true;
   });
   return { members, unclear };

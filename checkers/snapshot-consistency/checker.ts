@@ -20,46 +20,46 @@ import { checkRecordedStates, checkRecordTiming, checkSnapshotCompletes, checkSn
 import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
 
 /**
- * K. M. Chandy and L. Lamport, "Distributed Snapshots: Determining Global States of Distributed Systems" (1985). The cut
- * of a node is the place of its `record` event among its own events; what it should have recorded is replayed from the
- * transfers that the relay saw and from the evidence of what was consumed when, never from what nodes say of debits
- * and credits. Which messages are white and which red (sent before or after the record: Lai and Yang 1987) follows from
- * where each node's record stands in its channels, so that a message costs nothing for each snapshot that is under way:
- * O(events + snapshots x channels).
+ * Checks snapshots taken with the algorithm of Chandy and Lamport, "Distributed Snapshots: Determining Global States of
+ * Distributed Systems" (1985).
+ *
+ * A node's cut is the position of its `record` event. The expected state is replayed from the transfers that the relay
+ * saw and from when nodes consumed them, never from the debits and credits that nodes report.
+ *
+ * Whether a message was sent before or after the cut (white or red in Lai and Yang 1987) follows from the cut's position
+ * in its channel. Concurrent snapshots therefore add no cost per message: O(events + snapshots x channels).
  */
 export const snapshotConsistency: Checker = {
   name: 'snapshot-consistency',
-  says: 'every snapshot is a consistent cut: true states, the messages in flight, and all the money',
+  says: 'every snapshot is a consistent cut with correct states, exactly the messages in flight, and all the money',
   rules: {
     ...safetyRules({
-      cut: "no transfer is in a receiver's recorded state that was sent after its sender had recorded",
-      state: 'a node records the balance that its transfers up to that moment make',
-      channel: 'a channel is recorded with exactly the transfers that cross the cut, in order',
-      closing: "the recording of a channel ends when its sender's marker comes, not before",
-      marker: 'after recording and before its next transfer a node sends one marker on each channel',
-      once: 'a node records its state once a snapshot, and each of its channels once',
-      initiation: 'a snapshot is not older than the request to begin it',
-      initiator: 'a node that is asked to begin records before it sends or takes another transfer',
-      'first-marker': 'any other node records when its first marker comes, before another transfer',
-      told: 'what a client is told of a snapshot is what was recorded',
-      total: 'the states and channels of a snapshot hold all the money there is',
+      cut: "a receiver's recorded state contains no transfer that was sent after the sender recorded",
+      state: 'a node records the balance that results from its transfers up to that moment',
+      channel: "a channel's recording contains exactly the transfers that cross the cut, in order",
+      closing: "a node stops recording a channel only after the sender's marker arrives",
+      marker: 'after recording its state, a node sends exactly one marker on each channel before any further transfer',
+      once: 'a node records its state and each incoming channel only once per snapshot',
+      initiation: 'no node records its state before a client requests the snapshot',
+      initiator: 'the node that is asked to begin records its state before it sends or consumes another transfer',
+      'first-marker':
+        'every other node records its state when its first marker arrives, before it sends or consumes another transfer',
+      told: 'the snapshot that a node returns to a client matches what the node recorded',
+      total: 'the states and channels of a snapshot add up to the initial total',
     }),
-    ...livenessRules({ complete: 'a snapshot that was begun comes to an end' }),
+    ...livenessRules({ complete: 'every snapshot that begins eventually completes' }),
     ...SCRIPT_RULES,
   },
-  needs: { snapshots: 'a snapshot that came to its end' },
+  needs: { snapshots: 'a completed snapshot' },
   check,
 };
 
 function check(history: History): Findings {
   const { snapshots, transit, name } = history.header.spec;
   if (snapshots === undefined || transit === undefined) {
-    return unsupportedFindings(
-      snapshotConsistency,
-      `the spec of ${name} does not say which of its messages make a snapshot`,
-    );
+    return unsupportedFindings(snapshotConsistency, `the spec of ${name} does not define snapshot messages`);
   }
-  // Where no message between nodes was seen, what clients were told of a script must do.
+  // Without message events, as in an assignment output, only the results of a script's commands can be checked.
   const findings = createFindings(history);
   const counts = history.kindOf('relay', 'send') < 0 ? checkSnapshotScript(history, findings) : undefined;
   return counts === undefined ? checkSnapshots(history, snapshots, transit) : findings.done({ ...counts });
@@ -72,7 +72,7 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
   const findings = createFindings(history);
   for (const snapshot of snapshots) checkSnapshot(analysis, snapshot, findings);
   if (broken.malformed < Infinity) {
-    const why = `event ${broken.malformed} does not have the fields of its part of a snapshot`;
+    const why = `event ${broken.malformed} lacks a valid snapshot name or channel sender`;
     findings.unjudged(RULES_NEEDING_RECORDS, 'unsupported', why);
   }
   const namesOf = (omits: (node: SnapshotNode) => boolean) =>
@@ -82,11 +82,11 @@ function checkSnapshots(history: History, spec: SnapshotSpec, transit: TransitSp
       .join(', ');
   for (const [rules, event, names] of [
     [RULES_NEEDING_RECORDS, spec.record, namesOf(({ isSilent }) => isSilent)],
-    [RULES_NEEDING_CHANNELS, spec.channel, namesOf(({ omitsChannels: hidesChannels }) => hidesChannels)],
+    [RULES_NEEDING_CHANNELS, spec.channel, namesOf(({ omitsChannels }) => omitsChannels)],
   ] as const)
     if (names !== '') findings.unjudged(rules, 'unsupported', `${names} never reported the local event "${event}"`);
   if (counts.snapshots > 0 && counts.crossed === 0)
-    findings.warn('no transfer was in flight across any cut: the recording of channels was not put to the test');
+    findings.warn('no transfer was in flight across any cut, so channel recording was not exercised');
   return findings.done({ ...counts });
 }
 
@@ -125,28 +125,28 @@ function checkSnapshot(analysis: SnapshotAnalysis, snapshot: ObservedSnapshot, f
   }
 }
 
-/** Whether a snapshot may be over at a node, or not be its business, although it does not say so. */
+/** Returns true if the node may have completed the snapshot without reporting it, or may not be a member. */
 function mayHaveEnded(analysis: SnapshotAnalysis, { links }: ObservedSnapshot, part: SnapshotPart): boolean {
-  const { node, record, rejectedAt: denied } = part;
+  const { node, record, rejectedAt } = part;
   if (node.isSilent) return true;
   if (record === undefined) return mayNotHaveJoined(analysis, node);
-  // Who has all markers, is asked, and has nothing to tell, is not done.
-  const isWaiting = ({ from, to, markerArrival: came }: SnapshotLink) =>
-    to === part && from !== part && (came < 0 || came > denied);
+  // A node that rejects a collect request after all its markers have arrived has provably not completed.
+  const isWaiting = ({ from, to, markerArrival }: SnapshotLink) =>
+    to === part && from !== part && (markerArrival < 0 || markerArrival > rejectedAt);
   return node.omitsChannels && links.some(isWaiting);
 }
 
 const CONTENT_RULES = ['cut', 'channel', 'total', 'complete'];
 
 /**
- * What the algorithm takes for granted: links that neither lose nor repeat a message nor let one overtake another, and
- * nodes that live on. `harms`: the rules that may then be broken without any fault of the nodes; absent: all of them.
+ * The algorithm assumes reliable FIFO channels and no crashes. `affects` lists the rules that correct nodes may violate
+ * once the assumption is broken. If it is absent, that applies to all rules.
  */
 const ASSUMPTIONS: readonly { condition: keyof Conditions; what: string; affects?: readonly string[] }[] = [
   { condition: 'loss', what: 'a message between nodes was lost', affects: [...CONTENT_RULES, 'closing'] },
-  { condition: 'duplication', what: 'a message between nodes came twice' },
-  { condition: 'reordering', what: 'a message overtook another one on its link', affects: CONTENT_RULES },
-  { condition: 'crashes', what: 'a node ended its life' },
+  { condition: 'duplication', what: 'a message between nodes was delivered twice' },
+  { condition: 'reordering', what: 'messages on one channel were reordered', affects: CONTENT_RULES },
+  { condition: 'crashes', what: 'a node stopped' },
 ];
 
 function findBrokenAssumption(

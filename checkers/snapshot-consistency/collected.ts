@@ -6,7 +6,7 @@ import { step } from '../core/findings.js';
 import type { SnapshotContext } from './analysis.js';
 import { type ObservedSnapshot, type SnapshotAnalysis, snapshotNamedAt } from './analysis.js';
 
-/** Reads what clients were told by the operation that collects, and what was withheld from them. */
+/** Reads the results of collect operations: the parts that nodes returned, and the snapshots that they withheld. */
 export function readCollected(analysis: SnapshotAnalysis): void {
   const { history, nodes, spec, collectFields: fields, counts } = analysis;
   const { byEnd, end, ending, at, args, result } = clientOperationsOf(history);
@@ -30,8 +30,8 @@ export function readCollected(analysis: SnapshotAnalysis): void {
 }
 
 /**
- * Notes an answer by which a node withheld a snapshot that was over there before the client asked: it had nothing to tell,
- * or told of another one. Who asks for none by name is told of the last.
+ * Notes a reply that returns no snapshot, or a different one, although the node had completed the requested snapshot
+ * before the request. A request without a snapshot name asks for the latest.
  */
 function noteWithheld(
   analysis: SnapshotAnalysis,
@@ -45,12 +45,14 @@ function noteWithheld(
   const isNamed = name !== undefined;
   const wasComplete = ({ parts }: ObservedSnapshot) =>
     parts[nodeIndex].completedAt >= 0 && parts[nodeIndex].completedAt < invoke[operation];
-  const { completed: over } = nodes[nodeIndex];
-  const expected = isNamed ? byName.get(name) : snapshots[over.snapshots[firstAbove(over.rows, invoke[operation]) - 1]];
+  const { completed } = nodes[nodeIndex];
+  const expected = isNamed
+    ? byName.get(name)
+    : snapshots[completed.snapshots[firstAbove(completed.rows, invoke[operation]) - 1]];
   if (expected === undefined || expected === returned || !wasComplete(expected)) return;
   const row = end[operation];
   const [part, other] = [expected.parts[nodeIndex], returned?.parts[nodeIndex]];
-  // Of two that were under way at once, either may be called the last.
+  // If two snapshots overlapped, either may count as the latest.
   const isLast =
     other !== undefined &&
     other.completedAt >= 0 &&
@@ -59,7 +61,7 @@ function noteWithheld(
     expected.withheld.push({ part, row, returned: returned?.name, isNamed });
 }
 
-/** Compares what clients were told with what the nodes had recorded: the state, and each channel once (`told`). */
+/** Rule `told`: a returned part must match the recorded state, and list each recorded channel once. */
 export function checkCollected(context: SnapshotContext): void {
   const { snapshot, findings, report } = context;
   for (const collected of snapshot.collected) {
@@ -67,57 +69,62 @@ export function checkCollected(context: SnapshotContext): void {
     if (node.isSilent) continue;
     const difference = differenceOf(context, collected);
     if (difference !== undefined) {
-      const summary = `of snapshot ${snapshot.name} ${node.name} told a client ${difference.summary}`;
-      report('told', summary, step('what it had recorded', difference.row), step('what it told', collected.row));
+      const summary = `for snapshot ${snapshot.name}, ${node.name} returned ${difference.summary}.`;
+      const recorded = step(`${node.name} records its part of ${snapshot.name}`, difference.row);
+      report('told', summary, recorded, step(`${node.name} returns its part of ${snapshot.name}`, collected.row));
       continue;
     }
-    // A client may ask too early: what is told of a channel that is still being recorded can be compared with nothing.
+    // The client may have asked too early. A channel that is still being recorded has no value to compare with.
     const early = collected.channels.find(({ from }) => recordedOf(context, collected, from) === undefined);
     if (early === undefined || node.omitsChannels) continue;
-    const why = `${node.name} was asked for snapshot ${snapshot.name} before its recording of the channel from ${early.from} was over`;
+    const why = `a client collected snapshot ${snapshot.name} while ${node.name} was still recording the channel from ${early.from}`;
     findings.unjudged('told', 'precondition', why);
   }
   for (const { part, row, returned, isNamed } of snapshot.withheld) {
     const { name } = part.node;
-    const requested = isNamed ? `snapshot ${snapshot.name}` : `its last snapshot, which was ${snapshot.name}`;
-    const answer = returned === undefined ? 'that it has none to tell' : `of ${returned}`;
-    const steps = [step(`${name} had all of ${snapshot.name}`, part.completedAt), step('what it told', row)];
-    report('told', `${name} was asked for ${requested}, and told a client ${answer}`, ...steps);
+    const requested = isNamed
+      ? `snapshot ${snapshot.name}, which it had completed`
+      : `its latest snapshot, which was ${snapshot.name}`;
+    const reply = returned === undefined ? 'no snapshot' : `snapshot ${returned}`;
+    const steps = [step(`${name} completes ${snapshot.name}`, part.completedAt), step(`${name} returns ${reply}`, row)];
+    report('told', `${name} was asked for ${requested}, but returned ${reply}.`, ...steps);
   }
 }
 
 type Collected = ObservedSnapshot['collected'][number];
 
-/** What had been recorded of a channel when the client was told; undefined: not yet all. */
+/** Returns what the node had recorded for a channel when it replied, or undefined if the recording had not ended. */
 function recordedOf({ analysis: { nodes }, snapshot }: SnapshotContext, { part, row }: Collected, from: string) {
   const sender = nodes.find(({ name }) => name === from);
-  if (sender === undefined) return { amount: 'nothing, for there is no such channel', row: part.record!.row };
+  if (sender === undefined) return { amount: 'nothing, because that channel does not exist', row: part.record!.row };
   const { closed, amount } = snapshot.links[sender.at * nodes.length + part.node.at];
   return closed >= 0 && closed < row ? { amount: `${amount}`, row: closed } : undefined;
 }
 
 function differenceOf(context: SnapshotContext, collected: Collected): { summary: string; row?: number } | undefined {
   const { record } = collected.part;
-  const state = `a state of ${collected.balance}, but had recorded`;
-  if (record === undefined || record.row > collected.row) return { summary: `${state} none by then` };
-  if (collected.balance !== record.balance) return { summary: `${state} ${record.balance}`, row: record.row };
+  const state = `balance ${collected.balance}, but it had`;
+  if (record === undefined || record.row > collected.row) return { summary: `${state} not recorded a state yet` };
+  if (collected.balance !== record.balance) return { summary: `${state} recorded ${record.balance}`, row: record.row };
   const sources = [...context.analysis.nodes.map(({ name }) => name), ...collected.channels.map(({ from }) => from)];
   for (const source of sources) {
     const amounts = collected.channels.filter(({ from }) => from === source).map(({ amount }) => amount);
     const [claimed, recorded] = [amounts.join(' and ') || 'nothing', recordedOf(context, collected, source)];
     if (recorded !== undefined && claimed !== recorded.amount)
       return {
-        summary: `${claimed} for the channel from ${source}, but had recorded ${recorded.amount}`,
+        summary: `${claimed} for the channel from ${source}, but it had recorded ${recorded.amount}`,
         row: recorded.row,
       };
   }
   return undefined;
 }
 
-/** Rules whose breach makes the total wrong as well. */
+/** A violation of one of these rules already explains a wrong total. */
 const RULES_AFFECTING_TOTAL = ['cut', 'state', 'channel', 'closing', 'marker', 'once', 'told', 'initiation'];
 
-/** All the money is in a snapshot (`total`), by what the nodes recorded, or else by what clients were told of all of them. */
+/**
+ * Rule `total`: a snapshot must contain all the money. Uses the recorded parts, or else the parts returned to clients.
+ */
 export function checkSnapshotTotal({
   analysis,
   snapshot,
@@ -133,16 +140,15 @@ export function checkSnapshotTotal({
   if (!isComplete && (collected.length === 0 || collected.length < members.length)) return;
   counts.snapshots++;
   const initial = sum(members.map(({ node }) => history.header.accounts[node.name] ?? Number.NaN));
-  if (Number.isNaN(initial))
-    return findings.unjudged('total', 'unsupported', 'what some node held at the start is not known');
+  if (Number.isNaN(initial)) return findings.unjudged('total', 'unsupported', "a node's initial balance is unknown");
   if (problems.some(({ rule }) => RULES_AFFECTING_TOTAL.includes(rule))) return;
   const total = isComplete
     ? sum(members.map(({ record }) => record!.balance)) + sum(links.map(({ amount }) => amount))
     : sum(collected.flatMap(({ balance, channels }) => [balance, ...channels.map(({ amount }) => amount)]));
   if (total === initial) return;
-  const summary = `the states and channels of snapshot ${snapshot.name} hold ${total} in all, but there were ${initial} at the start`;
+  const summary = `the states and channels of snapshot ${snapshot.name} add up to ${total}. Expected the initial total, ${initial}.`;
   const proof = isComplete
-    ? step('what the nodes recorded', ...members.map(({ record }) => record!.row))
-    : step('what clients were told', ...collected.map(({ row }) => row));
+    ? step('the nodes record their states', ...members.map(({ record }) => record!.row))
+    : step('the nodes return their parts to clients', ...collected.map(({ row }) => row));
   report('total', summary, proof);
 }

@@ -15,7 +15,7 @@ import {
   snapshotNamedAt,
 } from './analysis.js';
 
-/** Reads the snapshots of a history and the transfers between its nodes, in one pass. Judges nothing. */
+/** Reads a history's snapshots and the transfers between its nodes in one pass, without checking any rule. */
 export function readSnapshots(history: History, spec: SnapshotSpec, transit: TransitSpec): SnapshotAnalysis {
   const analysis = createSnapshotAnalysis(history, spec, transit);
   const { channels, delivered, lost, nodeOf } = analysis;
@@ -37,7 +37,7 @@ export function readSnapshots(history: History, spec: SnapshotSpec, transit: Tra
     if (kind === recv) nodeOf[history.process[row]]!.defersMessages = true;
     if (kind === join && nodeOf[history.process[row]]!.joined < 0) nodeOf[history.process[row]]!.joined = row;
   }
-  // Transfers that had not come when the history ends, although something came that was sent after them.
+  // A transfer that is still undelivered at the end was reordered if a later message on its channel was delivered.
   for (const { sent, latest } of channels) {
     const waiting = sent.find((row) => row < latest && delivered[row] === 0);
     if (waiting !== undefined && !lost.has(waiting)) noteBroken(analysis, 'reordering', waiting);
@@ -60,15 +60,15 @@ function linkOf({ links, parts }: ObservedSnapshot, { from, to }: SnapshotChanne
 function onSend(analysis: SnapshotAnalysis, row: number): void {
   const {
     history,
-    indexOfSend: meaning,
-    transferFields: paid,
+    indexOfSend,
+    transferFields,
     transfer,
     marker,
     begin,
     collect,
     error,
     nodeOf,
-    nodeOfParticipant: addressee,
+    nodeOfParticipant,
     counts,
   } = analysis;
   const type = history.type[row];
@@ -76,22 +76,22 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
   if (requestType === begin) onBeginReply(analysis, row);
   if (requestType === collect && type === error) onCollectError(analysis, row);
   if (type !== transfer && type !== marker && type !== begin) return;
-  const channel = channelAt(analysis, nodeOf[history.process[row]], addressee[history.to[row]]);
+  const channel = channelAt(analysis, nodeOf[history.process[row]], nodeOfParticipant[history.to[row]]);
   if (type !== begin && channel === undefined) return;
   if (type === transfer) {
-    paid.scan(row);
-    const amount = parseIntegerAt(paid.bytes(), paid.offsets[0]);
+    transferFields.scan(row);
+    const amount = parseIntegerAt(transferFields.bytes(), transferFields.offsets[0]);
     channel!.amounts.push(amount);
     channel!.consumedAt.push(-1);
-    meaning[row] = channel!.sent.push(row) - 1;
+    indexOfSend[row] = channel!.sent.push(row) - 1;
     channel!.from.balance -= amount;
-    channel!.from.traffic++;
+    channel!.from.transferCount++;
     counts.transfers++;
     return;
   }
   const snapshot = snapshotNamedAt(analysis, row, analysis.nameFields);
   if (snapshot === undefined) return;
-  meaning[row] = snapshot.number;
+  indexOfSend[row] = snapshot.number;
   if (type === begin) {
     if (snapshot.begun < 0) snapshot.begun = row;
     return;
@@ -100,17 +100,22 @@ function onSend(analysis: SnapshotAnalysis, row: number): void {
   const link = linkOf(snapshot, channel!);
   if (link.marker < 0) link.marker = row;
   else {
-    const what = `${link.from.node.name} sent its marker of snapshot ${snapshot.name} to ${link.to.node.name} twice`;
-    snapshot.duplicates.push({ rule: 'marker', what, link, first: link.marker, row });
+    const [from, to] = [link.from.node.name, link.to.node.name];
+    const summary = `${from} sent its marker for snapshot ${snapshot.name} to ${to} twice.`;
+    snapshot.duplicates.push({
+      rule: 'marker',
+      summary,
+      action: `${from} sends its marker to ${to}`,
+      link,
+      first: link.marker,
+      row,
+    });
   }
 }
 
-/** A node has answered a request to begin; one that it refuses begins nothing. */
-function onBeginReply(
-  { history, indexOfSend: meaning, snapshots, nodeOf, error }: SnapshotAnalysis,
-  row: number,
-): void {
-  const snapshot = snapshots[meaning[history.ref[row]]];
+/** Handles a node's reply to a request to begin a snapshot. A rejected request begins nothing. */
+function onBeginReply({ history, indexOfSend, snapshots, nodeOf, error }: SnapshotAnalysis, row: number): void {
+  const snapshot = snapshots[indexOfSend[history.ref[row]]];
   const node = nodeOf[history.process[row]];
   if (snapshot === undefined || node === undefined) return;
   const part = snapshot.parts[node.at];
@@ -118,7 +123,7 @@ function onBeginReply(
   else if (part.record === undefined) part.requested = undefined;
 }
 
-/** A node that could tell what it has recorded, if it had, tells nothing of a snapshot. */
+/** Notes that a node that supports collect requests had nothing to return for a snapshot. */
 function onCollectError({ history, byName, nodeOf }: SnapshotAnalysis, row: number): void {
   const snapshot = byName.get(history.body(history.ref[row]).snapshot);
   const node = nodeOf[history.process[row]];
@@ -127,7 +132,7 @@ function onCollectError({ history, byName, nodeOf }: SnapshotAnalysis, row: numb
 }
 
 function onDelivery(analysis: SnapshotAnalysis, row: number): void {
-  const { history, nodeOf, delivered, indexOfSend: meaning, transfer, marker } = analysis;
+  const { history, nodeOf, delivered, indexOfSend, transfer, marker } = analysis;
   const sent = history.ref[row];
   const type = history.type[sent];
   if (type !== transfer && type !== marker) return;
@@ -135,46 +140,46 @@ function onDelivery(analysis: SnapshotAnalysis, row: number): void {
   if (channel === undefined) return;
   if (delivered[sent] === 1) return noteBroken(analysis, 'duplication', row);
   delivered[sent] = 1;
-  // What comes late was overtaken since it was sent.
+  // A later message overtook this one. The assumption counts as broken from this one's send event.
   if (sent < channel.latest) noteBroken(analysis, 'reordering', sent);
   else channel.latest = sent;
-  if (meaning[sent] < 0) return;
-  if (type === transfer) channel.delivered = Math.max(channel.delivered, meaning[sent] + 1);
+  if (indexOfSend[sent] < 0) return;
+  if (type === transfer) channel.delivered = Math.max(channel.delivered, indexOfSend[sent] + 1);
   else if (!channel.to.isExact) onMarkerConsumed(analysis, sent, row, channel);
 }
 
 function onDrop(analysis: SnapshotAnalysis, row: number): void {
-  const { history, nodeOf, nodeOfParticipant: addressee, indexOfSend: meaning, transfer, marker } = analysis;
+  const { history, nodeOf, nodeOfParticipant, indexOfSend, transfer, marker } = analysis;
   const sent = history.ref[row];
   const type = sent < 0 ? -1 : history.type[sent];
   if ((type !== transfer && type !== marker) || analysis.delivered[sent] === 1) return;
   const from = nodeOf[history.process[sent]];
   if (from === undefined) return;
   noteBroken(analysis, 'loss', sent);
-  if (type !== transfer || meaning[sent] < 0) return;
-  consume(channelAt(analysis, from, addressee[history.to[sent]])!, meaning[sent], row);
+  if (type !== transfer || indexOfSend[sent] < 0) return;
+  consume(channelAt(analysis, from, nodeOfParticipant[history.to[sent]])!, indexOfSend[sent], row);
   analysis.lost.add(sent);
 }
 
-/** The receiver had consumed what `delivery` brought, by its event `row`. */
+/** Handles the receiver's event `row`, by which it had consumed the message of event `delivery`. */
 function onConsumed(analysis: SnapshotAnalysis, delivery: number, row: number): void {
-  const { history, nodeOf, indexOfSend: meaning, transfer, marker, begin, snapshots } = analysis;
+  const { history, nodeOf, indexOfSend, transfer, marker, begin, snapshots } = analysis;
   const sent = history.ref[delivery];
   const to = nodeOf[history.process[delivery]];
   if (to === undefined) return;
   const channel = channelAt(analysis, nodeOf[history.process[sent]], to);
   if (channel !== undefined && channel.firstConsumed < 0) channel.firstConsumed = row;
-  const index = meaning[sent];
+  const index = indexOfSend[sent];
   if (index < 0) return;
   const type = history.type[sent];
-  if (type === begin) snapshots[index].parts[to.at].requested ??= { row, transferCount: to.traffic };
+  if (type === begin) snapshots[index].parts[to.at].requested ??= { row, transferCount: to.transferCount };
   else if (type === transfer && consume(channel!, index, row)) {
     to.balance += channel!.amounts[index];
-    to.traffic++;
+    to.transferCount++;
   } else if (type === marker && to.isExact) onMarkerConsumed(analysis, sent, row, channel!);
 }
 
-/** False where the transfer was consumed before: a second copy carries no money. */
+/** Marks a transfer as consumed. Returns false for a duplicate, which carries no money. */
 function consume(channel: SnapshotChannel, index: number, row: number): boolean {
   if (channel.consumedAt[index] >= 0) return false;
   channel.consumedAt[index] = row;
@@ -183,14 +188,14 @@ function consume(channel: SnapshotChannel, index: number, row: number): boolean 
 }
 
 function onMarkerConsumed(
-  { snapshots, indexOfSend: meaning }: SnapshotAnalysis,
+  { snapshots, indexOfSend }: SnapshotAnalysis,
   sent: number,
   row: number,
   channel: SnapshotChannel,
 ): void {
-  const link = linkOf(snapshots[meaning[sent]], channel);
+  const link = linkOf(snapshots[indexOfSend[sent]], channel);
   if (link.markerArrival < 0) link.markerArrival = row;
-  link.to.firstMarker ??= { row, transferCount: channel.to.traffic };
+  link.to.firstMarker ??= { row, transferCount: channel.to.transferCount };
 }
 
 function onRecord(analysis: SnapshotAnalysis, row: number): void {
@@ -202,11 +207,17 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
   snapshot.last = row;
   const part = snapshot.parts[node.at];
   if (part.record !== undefined) {
-    const what = `${node.name} recorded its state twice for snapshot ${snapshot.name}`;
-    return void snapshot.duplicates.push({ rule: 'once', what, first: part.record.row, row });
+    const summary = `${node.name} recorded its state twice for snapshot ${snapshot.name}.`;
+    return void snapshot.duplicates.push({
+      rule: 'once',
+      summary,
+      action: `${node.name} records its state`,
+      first: part.record.row,
+      row,
+    });
   }
   const balance = parseIntegerAt(recorded.bytes(), recorded.offsets[1]);
-  part.record = { row, transferCount: node.traffic, balance, expected: node.balance };
+  part.record = { row, transferCount: node.transferCount, balance, expected: node.balance };
   notePart(snapshot, part, row);
   for (let other = 0; other < nodes.length; other++) {
     if (other === node.at) continue;
@@ -218,6 +229,7 @@ function onRecord(analysis: SnapshotAnalysis, row: number): void {
   }
 }
 
+/** The byte `]`. */
 const END_OF_LIST = 93;
 
 function onChannel(analysis: SnapshotAnalysis, row: number): void {
@@ -230,8 +242,9 @@ function onChannel(analysis: SnapshotAnalysis, row: number): void {
   snapshot.last = row;
   const link = snapshot.links[from.at * nodes.length + node.at];
   if (link.closed >= 0) {
-    const what = `${node.name} recorded the channel from ${from.name} for snapshot ${snapshot.name} twice`;
-    return void snapshot.duplicates.push({ rule: 'once', what, first: link.closed, row });
+    const summary = `${node.name} recorded the channel from ${from.name} twice for snapshot ${snapshot.name}.`;
+    const action = `${node.name} records the channel from ${from.name}`;
+    return void snapshot.duplicates.push({ rule: 'once', summary, action, first: link.closed, row });
   }
   link.closed = row;
   link.amount = parseIntegerAt(closed.bytes(), closed.offsets[2]);
@@ -240,7 +253,7 @@ function onChannel(analysis: SnapshotAnalysis, row: number): void {
   notePart(snapshot, link.to, row);
 }
 
-/** A node has all of a snapshot when it has recorded its state and the channel from every other one. */
+/** Counts one recording. A node has completed a snapshot once it has recorded its state and every incoming channel. */
 function notePart(snapshot: ObservedSnapshot, part: SnapshotPart, row: number): void {
   if (++part.recorded < snapshot.parts.length) return;
   part.completedAt = row;
@@ -248,7 +261,7 @@ function notePart(snapshot: ObservedSnapshot, part: SnapshotPart, row: number): 
   part.node.completed.rows.push(row);
 }
 
-/** A report lacks the name of the snapshot, or of the channel: nobody knows what the node has recorded. */
+/** Handles an event without a valid snapshot name or channel sender. What the node has recorded is then unknown. */
 function noteMalformed(analysis: SnapshotAnalysis, node: SnapshotNode, row: number): void {
   node.isSilent = true;
   noteBroken(analysis, 'malformed', row);

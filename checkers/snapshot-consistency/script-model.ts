@@ -1,16 +1,16 @@
 import { sum } from '../analysis/numbers.js';
 
-/** A bank of nodes with FIFO channels, as a script drives it. */
+/** A model of a bank with FIFO channels, driven by a script's commands. */
 export interface ScriptModel {
-  /** By node that takes part, in order. */
+  /** The balance of each participating node, in creation order. */
   balances: Map<string, number>;
-  /** By receiver and sender. */
+  /** Channels by receiver, then by sender. */
   channels: Map<string, Map<string, ScriptChannel>>;
-  /** The snapshot that is being taken, or was taken last. */
+  /** The current or most recent snapshot. */
   snapshot: ModelSnapshot | undefined;
 }
 
-/** Amounts and markers that were sent, and how many of them have been received. */
+/** The amounts and markers sent on a channel, and how many of them have been received. */
 export interface ScriptChannel {
   sent: number[];
   received: number;
@@ -21,7 +21,10 @@ export const SCRIPT_MARKER = -1;
 interface ModelSnapshot {
   name: string;
   members: readonly string[];
-  /** By node: what it had when it recorded; where nobody was told of the order in which it received, when that began. */
+  /**
+   * Each node's balance and channel positions when it recorded. If the node recorded during a drain, the exact moment is
+   * unknown: `isKnown` is false, and the values are those at the start of the drain.
+   */
   cuts: Map<string, { row: number; balance: number; received: ReadonlyMap<string, number>; isKnown: boolean }>;
 }
 
@@ -52,7 +55,7 @@ export function receiveScriptMessage(model: ScriptModel, node: string, from: str
   channel.received++;
 }
 
-/** Receives everything everywhere. Whoever has not recorded yet does so at a moment that nobody is told of. */
+/** Receives all pending messages. Nodes that have not recorded yet do so at an unknown moment of the drain. */
 export function drainScriptChannels(model: ScriptModel, row: number): void {
   const { members = [], cuts } = model.snapshot ?? {};
   for (const node of members) if (!cuts!.has(node)) record(model, node, row, false);
@@ -69,13 +72,13 @@ export function isScriptSnapshotComplete({ channels }: ScriptModel, { members, c
   return members.every((node) => cuts.has(node) && [...cuts.get(node)!.received].every((one) => hasMarker(node, one)));
 }
 
-/** A node's part of a snapshot as it was told, its channels by source. */
+/** A node's part of a snapshot as returned to the client, with its channel amounts by sender. */
 export interface CollectedPart {
   balance: number;
   channels: ReadonlyMap<string, number>;
 }
 
-/** What is wrong with the told parts of a snapshot; the row is of the command at which it was decided. */
+/** An error in the collected parts. `row` is the command at which the node recorded. */
 interface Mismatch {
   rule: 'script-state' | 'script-channel' | 'script-cut';
   node: string;
@@ -84,11 +87,14 @@ interface Mismatch {
 }
 
 /**
- * Whether some order of the receipts that nobody was told of gives these parts. No search is needed. Until a node
- * records it takes a beginning of each channel, so a channel's told content is an end of what was coming, its state is
- * the sum of the beginnings, and its first marker came by a channel that it had taken whole, from a node that had recorded
- * before: reachability over such channels decides whether one order serves all.
- * K. M. Chandy, L. Lamport, "Distributed Snapshots" (1985), section 3.1, the marker rules.
+ * Checks whether some order of the receipts in a drain yields the collected parts. No search is needed:
+ *
+ * - Before a node records, it consumes a prefix of each channel. So a channel's collected amount must be the sum of a
+ *   suffix, and the node's balance must include exactly the remaining prefixes.
+ * - Its first marker must come through a channel that it had emptied, from a node that had already recorded. So one order
+ *   fits all nodes exactly if every node is reachable through such channels.
+ *
+ * See the marker rules in section 3.1 of Chandy and Lamport, "Distributed Snapshots" (1985).
  */
 export function findSnapshotMismatches(
   model: ScriptModel,
@@ -106,7 +112,7 @@ export function findSnapshotMismatches(
     unreached = unreached.filter(isUnreached);
   }
   if (unreached.length === 0) return [];
-  const why = `no channel can have brought ${unreached.join(' or ')} its first marker: each from a node that had recorded before is told to hold money`;
+  const why = `no channel can have delivered the first marker to ${unreached.join(' or ')}. That channel would be recorded as empty, but every channel from a node that had already recorded holds money.`;
   return [{ rule: 'script-cut', node: unreached[0], why, row: cuts.get(unreached[0])!.row }];
 }
 
@@ -129,11 +135,11 @@ function mismatchesAt(
       continue;
     }
     const expected = [...new Set(possible)].join(' or ');
-    const why = `the channel ${from} -> ${node} is told to hold ${claimed}; between the two cuts ${expected} came that way`;
+    const why = `the snapshot has amount ${claimed} for the channel from ${from} to ${node}. Expected ${expected}, the amount in flight across the cut.`;
     mismatches.push({ rule: 'script-channel', node, why, row });
   }
   if (collected.balance === held || (!isKnown && mismatches.length > 0)) return mismatches;
-  const given = isKnown ? '' : 'with its channels as they are told ';
-  const why = `${node} is told as ${collected.balance}, but ${given}it held ${held} when it recorded`;
+  const given = isKnown ? '' : ', given the amounts in its channels';
+  const why = `the snapshot has balance ${collected.balance} for ${node}. Expected ${held}, its balance when it recorded${given}.`;
   return [...mismatches, { rule: 'script-state', node, why, row }];
 }

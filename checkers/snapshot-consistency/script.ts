@@ -18,11 +18,11 @@ import {
 } from './script-model.js';
 
 export const SCRIPT_RULES = safetyRules({
-  'script-refusal': 'a send is refused exactly when its node does not hold the amount',
-  'script-receipt': 'a receipt tells the message that comes next in its channel',
-  'script-state': 'the told state of a node is what it held when it recorded',
-  'script-channel': 'the told content of a channel is what came between the two cuts',
-  'script-cut': 'some one order of receipts gives all the told states and channels',
+  'script-refusal': 'in a script, a send is refused exactly when the sender holds less than the amount',
+  'script-receipt': 'in a script, a receive returns the next message in its channel',
+  'script-state': "in a script, a node's collected state is its balance when it recorded",
+  'script-channel': "in a script, a channel's collected amount is the money in flight across the cut",
+  'script-cut': 'in a script, a single order of receipts explains all collected states and channels',
 });
 
 type Fields = Record<string, unknown>;
@@ -39,15 +39,15 @@ interface Command {
 interface Replay {
   findings: FindingsBuilder;
   model: ScriptModel;
-  /** By node: its part of the latest snapshot, as it was told. */
+  /** Each node's collected part of the latest snapshot. */
   collected: Map<string, CollectedPart>;
-  /** `crossing`: messages that crossed a told cut. */
+  /** `crossing` counts the collected channels that hold money. */
   counts: Record<'commands' | 'receipts' | 'snapshots' | 'crossing', number>;
 }
 
 /**
- * Judges a script by what its clients were told alone: every command is done again, and what was told must be what can
- * have come of it. O(commands + messages + nodes^2 x snapshots). Undefined: this is no script.
+ * Checks a sequential script of commands using only their results. Replays each command on a model, and checks that its
+ * result is possible. Returns undefined if the history is not such a script. O(commands + messages + nodes^2 x snapshots).
  */
 export function checkSnapshotScript(history: History, findings: FindingsBuilder): Replay['counts'] | undefined {
   const { spec, accounts, nodes } = history.header;
@@ -61,25 +61,27 @@ export function checkSnapshotScript(history: History, findings: FindingsBuilder)
 
   for (const command of commands) {
     if (!isExecutable(model, command)) {
-      const why = `the command of event ${command.row} names a node that does not take part, or is no node's`;
+      const why = `the command at event ${command.row} cannot be replayed, because it has an invalid node or amount`;
       findings.unjudged(Object.keys(SCRIPT_RULES), 'unsupported', why);
       return counts;
     }
-    // From here on nobody knows what is in the channels.
+    // After a wrong receipt the channel contents are unknown, so the replay stops.
     if (ACTIONS[command.action](replay, command) === 'lost') return counts;
   }
   if (counts.snapshots === 0) {
-    const hasComparableResult = ({ result: told }: Command) =>
-      told.result === 'refused' || typeof told.message === 'string';
+    const hasComparableResult = ({ result }: Command) =>
+      result.result === 'refused' || typeof result.message === 'string';
     const why = commands.some(hasComparableResult)
-      ? 'no snapshot was told: only receipts and refusals were compared'
-      : 'nothing that was told can be compared: no snapshot, no receipt, no refusal';
+      ? 'no snapshot was collected, so only receipts and refusals were checked'
+      : 'there is nothing to check: no collected snapshot, no receipt and no refusal';
     findings.unjudged('script-cut', 'vacuous', why);
   }
   return counts;
 }
 
-/** The commands of a script in their order; none where operations overlap or do not make sense as commands. */
+/**
+ * Returns the script's commands in order. Returns none if operations overlap or one of them is not a script command.
+ */
 function commandsOf(history: History, { begin, collect, script }: SnapshotSpec): Command[] {
   if (script === undefined) return [];
   const names = Object.entries({ ...script, begin, collect }) as [keyof typeof ACTIONS, string][];
@@ -116,34 +118,34 @@ const ACTIONS = {
   collect: checkCollect,
 };
 
-function checkSend({ model, findings }: Replay, { node, args, result: told, row, end }: Command): void {
+function checkSend({ model, findings }: Replay, { node, args, result, row, end }: Command): void {
   const [to, amount] = [String(args.to), args.amount as number];
   const held = model.balances.get(node)!;
   const mustRefuse = amount > held;
-  const isRefused = told.result === 'refused';
-  // Where what was told is wrong, the likelier thing is that nothing was sent.
+  const isRefused = result.result === 'refused';
+  // If the result is wrong, assume that nothing was sent, which is the more likely case.
   if (!isRefused && !mustRefuse) {
     model.balances.set(node, held - amount);
     model.channels.get(to)!.get(node)!.sent.push(amount);
   }
   if (mustRefuse === isRefused) return;
-  const [was, but] = isRefused ? ['refused', `it held ${held}`] : ['carried out', `it held only ${held}`];
+  const [outcome, balance] = isRefused ? ['refused', `${held}`] : ['applied', `only ${held}`];
   findings.tell('script-refusal', () => [
-    `the send of ${amount} from ${node} to ${to} was ${was}, although ${but}`,
-    step(`${node} holds ${held} here`, row),
-    step(`it was ${was}`, end),
+    `the send of ${amount} from ${node} to ${to} was ${outcome}, but ${node} held ${balance}.`,
+    step(`${node} holds ${held} when it is asked to send ${amount}`, row),
+    step(`the send is ${outcome}`, end),
   ]);
 }
 
 function checkReceipt({ model, counts, findings }: Replay, command: Command): 'lost' | undefined {
-  const { node, args, result: told, row, end } = command;
+  const { node, args, result, row, end } = command;
   const { transit, snapshots } = findings.history.header.spec;
   counts.receipts++;
   const incoming = model.channels.get(node)!;
-  const isReceipt = typeof told.from === 'string' && typeof told.message === 'string';
-  const source = String(args.from ?? (isReceipt ? told.from : ''));
-  const money = typeof told.amount === 'number' ? ` ${told.amount}` : '';
-  const found = isReceipt ? `${told.message}${money} from ${told.from}` : 'nothing';
+  const isReceipt = typeof result.from === 'string' && typeof result.message === 'string';
+  const source = String(args.from ?? (isReceipt ? result.from : ''));
+  const money = typeof result.amount === 'number' ? ` ${result.amount}` : '';
+  const found = isReceipt ? `${result.message}${money} from ${result.from}` : 'nothing';
   const [next, ...later] = waitingIn(incoming.get(source)).map(
     (message) => `${message === SCRIPT_MARKER ? snapshots!.marker : `${transit?.message} ${message}`} from ${source}`,
   );
@@ -155,26 +157,26 @@ function checkReceipt({ model, counts, findings }: Replay, command: Command): 'l
   if (isEmpty && !isReceipt) return undefined;
   const expected =
     next !== undefined
-      ? `next from there comes ${next}`
+      ? `the next message in the channel was ${next}`
       : isReceipt
-        ? `nothing is under way from ${told.from} to ${node}`
-        : 'something is under way to it';
-  const overtaken = later.includes(found) ? ': it overtook what was sent before it' : '';
+        ? `the channel from ${result.from} to ${node} was empty`
+        : 'a message was waiting for it';
+  const cause = later.includes(found) ? ' Cause: the message overtook an earlier one.' : '';
   findings.tell('script-receipt', () => [
-    `${node} is told to have received ${found}, but ${expected}${overtaken}`,
-    step(`${node} receives`, row),
-    step(`what its client was told: ${found}`, end),
+    `${node} received ${found}, but ${expected}.${cause}`,
+    step(`${node} is asked to receive a message`, row),
+    step(`${node} receives ${found}`, end),
   ]);
   return 'lost';
 }
 
-function waitingIn({ sent, received: taken }: ScriptChannel = { sent: [], received: 0 }): number[] {
-  return sent.slice(taken);
+function waitingIn({ sent, received }: ScriptChannel = { sent: [], received: 0 }): number[] {
+  return sent.slice(received);
 }
 
-/** The told parts are judged when the last one has come. */
+/** Stores a collected part. Once all parts of the snapshot are there, checks them together. */
 function checkCollect(
-  { model, collected: told, counts, findings }: Replay,
+  { model, collected, counts, findings }: Replay,
   { node, args, result: response, row, end }: Command,
 ): void {
   const { snapshot } = model;
@@ -182,23 +184,24 @@ function checkCollect(
   if (snapshot === undefined || snapshot.name !== String(args.snapshot) || part === undefined) return;
   const { name, members } = snapshot;
   if (members.some((from) => from !== node && !part.channels.has(from))) {
-    const why = `of snapshot ${name} the client was not told every channel to ${node}`;
+    const why = `${node}'s collected part of snapshot ${name} does not list all its incoming channels`;
     return findings.unjudged('script-channel', 'unsupported', why);
   }
-  told.set(node, part);
+  collected.set(node, part);
   if (!isScriptSnapshotComplete(model, snapshot)) {
-    if (told.size === 1) counts.snapshots++;
-    const why = `snapshot ${name} was collected while markers were under way`;
+    if (collected.size === 1) counts.snapshots++;
+    const why = `snapshot ${name} was collected while markers were still in flight`;
     return findings.unjudged('script-cut', 'precondition', why);
   }
-  if (told.size < members.length) return;
+  if (collected.size < members.length) return;
   counts.snapshots++;
-  for (const { channels } of told.values()) for (const amount of channels.values()) if (amount > 0) counts.crossing++;
-  for (const mismatch of findSnapshotMismatches(model, snapshot, told)) {
+  for (const { channels } of collected.values())
+    for (const amount of channels.values()) if (amount > 0) counts.crossing++;
+  for (const mismatch of findSnapshotMismatches(model, snapshot, collected)) {
     findings.tell(mismatch.rule, () => [
-      `${mismatch.why}${formatHints(model, told, mismatch)}`,
-      step(`snapshot ${name} begins, and ${mismatch.node} records`, mismatch.row),
-      step('what was told of the snapshot', row, end),
+      `${mismatch.why}${formatHints(model, collected, mismatch)}`,
+      step(`${mismatch.node} records its state for snapshot ${name}`, mismatch.row),
+      step(`the client collects snapshot ${name}`, row, end),
     ]);
   }
 }
@@ -209,16 +212,18 @@ function parsePart({ balance, channels }: Fields): CollectedPart | undefined {
   return isValid ? { balance, channels: new Map(channels.map(({ from, amount }) => [from, amount])) } : undefined;
 }
 
+/** Returns extra sentences for a mismatch: its effect on the total, and a likely cause. */
 function formatHints(
   model: ScriptModel,
-  told: ReadonlyMap<string, CollectedPart>,
+  collected: ReadonlyMap<string, CollectedPart>,
   { node, rule }: { node: string; rule: string },
 ): string {
   const live = model.balances.get(node);
-  const isLive = rule === 'script-state' && told.get(node)!.balance === live;
-  const total = sum([...told.values()].flatMap(({ balance, channels }) => [balance, ...channels.values()]));
+  const isLive = rule === 'script-state' && collected.get(node)!.balance === live;
+  const total = sum([...collected.values()].flatMap(({ balance, channels }) => [balance, ...channels.values()]));
   const incoming = [...model.channels.values()].flatMap((sources) => [...sources.values()].flatMap(waitingIn));
   const all = sum(model.balances.values()) + sum(incoming.filter((message) => message !== SCRIPT_MARKER));
-  const isOff = total === all ? '' : ` (the snapshot holds ${total} in all; there are ${all})`;
-  return `${isLive ? `: ${live} is what it holds at the end, so the state was not recorded but read when it was collected` : ''}${isOff}`;
+  const totalHint = total === all ? '' : ` The snapshot adds up to ${total} instead of ${all}.`;
+  const cause = isLive ? ` Likely cause: ${node} returned its current balance instead of the recorded one.` : '';
+  return `${totalHint}${cause}`;
 }

@@ -3,16 +3,16 @@ import { type Checker, safetyRules } from '../core/checker.js';
 
 /**
  * Writes follow reads (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if a session
- * writes after it has read, any state that contains the write contains what it had read.
+ * writes after a read, every state that contains the write must also contain the writes that the read observed.
  */
 export const writesFollowReads: Checker = {
   name: 'writes-follow-reads',
-  says: "wherever a session's write is, what the session had been shown before is, too",
+  says: "every state that contains a session's write also contains the writes that the session had observed before it",
   rules: safetyRules({
-    [ORDER_RULE]: 'a write is applied only to a state that contains what its session had been shown',
-    [ELSEWHERE_RULE]: 'no state shown to anybody contains a write without what its session had been shown before it',
+    [ORDER_RULE]: 'a write is applied only to a state that contains all writes that its session had observed',
+    [ELSEWHERE_RULE]: 'no observed state contains a write without the writes that its session had observed before it',
   }),
   needs: { pairs: 'a client that writes after it has read' },
-  evidence: 'results tell in `seen` which writes they reflect',
+  evidence: 'results list the writes that they reflect in `seen`',
   check: (history) => checkSessionWriteOrder(history, 'shown'),
 };

@@ -2,15 +2,17 @@ import type { Findings } from '../../core/checker.js';
 import { createFindings } from '../../core/findings.js';
 import { addIfAbsent } from '../collections.js';
 import { formatIncarnation } from '../incarnations.js';
-import { type SessionAnalysis, type SessionStep, type WriteId, writerOf } from './log.js';
+import { type SessionAnalysis, writerOf } from './log.js';
 import type { SessionCoverage } from './required-writes.js';
+import type { SessionStep, WriteId } from './steps.js';
 
+/** Creates the findings collector that the four session guarantee checkers share. */
 export function createSessionFindings({ history, model }: SessionAnalysis) {
   const findings = createFindings(history);
   return {
     unjudged: findings.unjudged,
     report: findings.tell,
-    /** However often a session's step lacks the same write: that is one mistake. */
+    /** Reports a missing write once per rule and session, however many steps lack it. */
     reportMissing(
       rule: string,
       { session }: SessionStep,
@@ -19,16 +21,18 @@ export function createSessionFindings({ history, model }: SessionAnalysis) {
     ): void {
       if (addIfAbsent(findings.told, `${rule} ${session} ${stream} ${seq}`)) findings.tell(rule, explain);
     },
+    /** Marks rules as not checked if the results of some operations do not show which writes they reflect. */
     markUnclear(rules: string | readonly string[], operations: number): void {
       if (operations === 0) return;
-      const what = operations === 1 ? 'one operation' : `${operations} operations`;
+      const what = operations === 1 ? '1 operation' : `${operations} operations`;
       if (model === 'balance-only') {
-        const why = `from the balances that ${what} told it does not follow which writes they reflect`;
+        const why = `the balances returned by ${what} do not determine which writes they include`;
         findings.unjudged(rules, 'ambiguous', why);
-      } else findings.unjudged(rules, 'unsupported', `the results of ${what} do not tell which writes they reflect`);
+      } else findings.unjudged(rules, 'unsupported', `the results of ${what} do not list the writes that they include`);
     },
     done({ pairs, moved, sessions }: SessionCoverage, counts: Record<string, number> = {}): Findings {
-      if (pairs > 0 && moved === 0) findings.warn('no session moved to another node in between');
+      if (pairs > 0 && moved === 0)
+        findings.warn('no session switched nodes between the operations that were compared');
       return findings.done({ pairs, moved, sessions, ...counts });
     },
   };
@@ -42,25 +46,30 @@ export function sessionNodeOf({ history }: SessionAnalysis, { at }: SessionStep)
   return history.participants[at] ?? 'a node';
 }
 
-/** "deposit c3-4 of 50". */
+/** Formats a step's request: `deposit c3-4 (amount 50)`, `transfer c1-1 (amount 4, to account b)`. */
 export function formatSessionRequest({ operations }: SessionAnalysis, { operation }: SessionStep): string {
   const { do: operationName, tx, amount, to } = operations.args(operation);
   const name = typeof operationName === 'string' ? operationName : 'operation';
   const id = typeof tx === 'string' ? ` ${tx}` : '';
-  const money = typeof amount === 'number' ? ` of ${amount}` : '';
-  return `${name}${id}${money}${typeof to === 'string' ? ` to ${to}` : ''}`;
+  const details = [
+    ...(typeof amount === 'number' ? [`amount ${amount}`] : []),
+    ...(typeof to === 'string' ? [`to account ${to}`] : []),
+  ];
+  return `${name}${id}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
 }
 
-/** What a step told of an account: "400", "14 in b (version 3)". */
+/** Formats a step's result: `balance 400`, `balance 14 for account b (version 3)`. */
 export function formatSessionResult({ history, operations }: SessionAnalysis, { operation }: SessionStep): string {
   const { balance, version, account } = operations.result(operation);
   const isOnlyAccount = Object.keys(history.header.accounts).length < 2;
-  const where = typeof account === 'string' && !isOnlyAccount ? ` in ${account}` : '';
-  const observed = typeof balance === 'number' ? `${balance}` : 'a state';
+  const where = typeof account === 'string' && !isOnlyAccount ? ` for account ${account}` : '';
+  const observed = typeof balance === 'number' ? `balance ${balance}` : 'a state';
   return typeof version === 'number' ? `${observed}${where} (version ${version})` : `${observed}${where}`;
 }
 
-/** A write that a step should have found: what the client was told of it, where, and in which row; -1 where nobody was. */
+/**
+ * Describes a missing write: its name, client, node and acknowledgment event. `row` is -1 if it was never acknowledged.
+ */
 export function describeSessionWrite(log: SessionAnalysis, write: WriteId, step: SessionStep) {
   const writer = writerOf(log, write, step);
   if (writer === undefined) {

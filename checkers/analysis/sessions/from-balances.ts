@@ -4,25 +4,27 @@ import { firstAbove } from '../numbers.js';
 import { clientOperationsOf, ENDED_FAIL } from '../operations.js';
 import { parseTransferTerms } from '../transfer-requests.js';
 import { packWriteId } from '../write-set.js';
-import type { ResultDecoder, SessionReadState } from './log.js';
+import type { ResultDecoder, SessionReadState } from './steps.js';
 
 type Fields = Record<string, unknown>;
 
-/** What was written to an account: all that may have had an effect, in its order. */
+/** All writes to an account that may have taken effect, in invocation order. */
 interface AccountWrites {
-  /** Its stream; -1 where it is not of one session, or not known in full: then nothing is told of it. */
+  /**
+   * The account's stream, or -1 if several sessions write to it or a change is unknown. Its balances are then unclear.
+   */
   stream: number;
   session: number;
-  /** Rows of the invoke of each write, ascending. */
+  /** The invocation event of each write, ascending. */
   rows: number[];
   changes: number[];
-  /** What as many of them come to. */
+  /** Prefix sums of `changes`, starting with 0. */
   sums: number[];
 }
 
 /**
- * Results tell nothing but balances. Of an account that one session alone writes, a balance tells which writes it
- * reflects, where only one choice of them makes it; of all others the state stays unclear.
+ * Decodes results that contain only a balance. If a single session writes to an account, and exactly one subset of its
+ * writes gives the balance, that subset is the state. In all other cases the state is unclear.
  */
 export function createBalanceDecoder(history: History, streams: string[]): ResultDecoder {
   const { accounts } = history.header;
@@ -48,7 +50,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
         }))
       : [];
     if (typeof balance !== 'number') {
-      // Of a refusal that tells no balance: whether all writes of its own session leave enough for it.
+      // A refusal without a balance is provably stale if the session's own writes leave enough money.
       const [{ account, change } = { account: '', change: 0 }] = changes;
       const isOwn = outcome === 'refused' && changes.length === 1 && knownStreams[0]?.session === session;
       const lacksOwnWrites =
@@ -60,7 +62,7 @@ export function createBalanceDecoder(history: History, streams: string[]): Resul
     const all = written.get(account) ?? written.get('');
     if (accounts[account] === undefined || all?.stream === -1) return { state: 'unclear', writes };
     if (all === undefined) return { state: { streams: [], upTo: [] }, writes };
-    // A write's own result: the state that it was applied to is without it, and it is the last one.
+    // A write's result includes the write itself. Remove it to get the state that it was applied to.
     const own = isWrite ? changes.find((change) => change.account === account)?.change : undefined;
     const possible = firstAbove(all.rows, end[operation]) - (own === undefined ? 0 : 1);
     const shortfall = accounts[account] + all.sums[possible] - (balance - (own ?? 0));
@@ -81,7 +83,10 @@ function stateWithout(missing: readonly number[], stream: number, possible: numb
   return { streams: [stream], upTo: [upTo], extra: extra.length > 0 ? extra : undefined };
 }
 
-/** What was written to each account, '' where its client does not say. What is of one session, and clear, is a stream. */
+/**
+ * Groups writes by account ('' if unnamed). Assigns a stream to each account with a single writer and fully known
+ * changes.
+ */
 function indexWritesByAccount(history: History, streams: string[]): Map<string, AccountWrites> {
   const operations = clientOperationsOf(history);
   const byAccount = new Map<string, AccountWrites>();
@@ -98,13 +103,13 @@ function indexWritesByAccount(history: History, streams: string[]): Map<string, 
       all.sums.push(all.sums.at(-1)! + change);
     }
   }
-  // What was written to an account without a name may have been written to any.
+  // A write that names no account may have gone to any of them, so no account gets a stream.
   for (const [account, all] of byAccount.has('') ? [] : byAccount)
     if (!unclear.has(all)) all.stream = streams.push(account) - 1;
   return byAccount;
 }
 
-/** Which accounts an operation changes, and by how much; 0: that is not known. */
+/** Returns the accounts that an operation changes and the signed amounts. 0 means that the amount is unknown. */
 function changesIn(history: History, args: Fields): { account: string; change: number }[] {
   const terms = parseTransferTerms(history, args);
   if (terms === undefined || args.change === 0) return [];
@@ -113,7 +118,9 @@ function changesIn(history: History, args: Fields): { account: string; change: n
   return to === '' ? changes : [...changes, { account: to, change: amount || 0 }];
 }
 
-/** The account that an operation concerns: as its result, request or changes say, or the only one; else ''. */
+/**
+ * Returns an operation's account from its result, arguments or changes. Falls back to the only account, or else to ''.
+ */
 function accountOf(history: History, args: Fields, result: Fields, changed: string | undefined): string {
   if (typeof result.account === 'string') return result.account;
   if (typeof args.account === 'string') return args.account;
@@ -121,21 +128,22 @@ function accountOf(history: History, args: Fields, result: Fields, changed: stri
   return changed ?? (names.length === 1 ? names[0] : '');
 }
 
-/** Steps of all searches together for one history, and changes that one may choose from. */
+/** The budget for all subset searches on one history. */
 const MAX_SEARCH_STEPS = 2_000_000;
+/** A single search considers at most this many changes. */
 const MAX_CHANGES = 4096;
 
 /**
- * Which of the first `count` of these changes add up to what a balance lacks? Their places, ascending; undefined where no
- * choice does, or more than one, or there are too many to try. That is SUBSET-SUM: a search that goes no further where what
- * is left cannot make up the difference.
+ * Returns a solver that finds the subset of the first `count` changes that adds up to `shortfall`, as ascending indices.
+ * It returns undefined if there is no such subset, more than one, or too many to try. This is the subset-sum problem;
+ * the search prunes a branch when the remaining changes cannot make up the difference.
  */
 function createSubsetSolver(): (changes: readonly number[], count: number, shortfall: number) => number[] | undefined {
   let budget = MAX_SEARCH_STEPS;
   return (changes, count, shortfall) => {
     budget -= count;
     if (budget < 0 || count > MAX_CHANGES) return undefined;
-    // What the changes from k on can make at least and at most.
+    // Bounds on the sum of any subset of the changes from index k on.
     const [min, max] = [new Float64Array(count + 1), new Float64Array(count + 1)];
     for (let k = count - 1; k >= 0; k--) {
       min[k] = min[k + 1] + Math.min(changes[k], 0);

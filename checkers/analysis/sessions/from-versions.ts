@@ -2,11 +2,12 @@ import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../collections.js';
 import { clientOperationsOf } from '../operations.js';
 import { isSequenceNumber } from '../write-set.js';
-import type { ResultDecoder } from './log.js';
+import type { ResultDecoder } from './steps.js';
 
 /**
- * Results tell the version of the account that they speak of; a write's legs those that it found and made. A version
- * holds all before it, so that a state reaches as far as its version in that account's stream, and tells of no other.
+ * Decodes results that contain an account's version. Each leg of a write has the version that it found and the one that
+ * it created. A version includes all earlier ones, so a state is a prefix of that account's stream, and says nothing
+ * about other accounts.
  */
 export function createVersionDecoder(history: History, streams: string[]): ResultDecoder {
   const { result } = clientOperationsOf(history);

@@ -15,11 +15,11 @@ import {
   withExtraWrite,
   writeStreamsOf,
 } from '../write-set.js';
-import type { AcknowledgedWrite, ResultDecoder, SessionReadState, SessionStep, WriteId } from './log.js';
+import type { AcknowledgedWrite, ResultDecoder, SessionReadState, SessionStep, WriteId } from './steps.js';
 
 /**
- * Results tell the set of writes that they reflect: see WriteSetSpec. A state tells of the writes of every node. Read off
- * the bytes of the results, for they are many.
+ * Decodes results that list the writes they reflect (see `WriteSetSpec`). Each state covers the streams of all nodes.
+ * Scans the bytes without parsing, because there are many results.
  */
 export function createWriteSetDecoder(history: History, streams: string[]): ResultDecoder {
   streams.push(...history.header.nodes);
@@ -27,7 +27,7 @@ export function createWriteSetDecoder(history: History, streams: string[]): Resu
   const seen = createCountReader(streams);
   const names = createNameInterner();
 
-  /** The name of a write, `[by, seq]`. */
+  /** Reads a write id, `[by, seq]`. Returns an empty list if it is missing or invalid. */
   function writeAt(bytes: Uint8Array, offset: number, writer: SessionStep): AcknowledgedWrite[] {
     const by = offset < 0 ? offset : skipJsonSpace(bytes, offset + 1);
     const name = by < 0 ? -1 : names.at(bytes, by);
@@ -37,12 +37,12 @@ export function createWriteSetDecoder(history: History, streams: string[]): Resu
     return isSequenceNumber(seq) && seq > 0 ? [{ stream, seq, writer, index: -1 }] : [];
   }
 
-  return (step, { offsets: places, bytes: bytesOf }) => {
+  return (step, { offsets, bytes: bytesOf }) => {
     const { outcome } = step;
-    // Not destructured, nor spread below: this runs for every result.
-    const written = places[1];
-    const from = places[2];
-    const also = places[3];
+    // This runs for every result, so it avoids array destructuring and spreads.
+    const written = offsets[1];
+    const from = offsets[2];
+    const also = offsets[3];
     const bytes = bytesOf();
     const writes = outcome === 'applied' ? writeAt(bytes, written, step) : [];
     if (from < 0 && writes.length > 0) return { state: 'silent', writes };
@@ -55,10 +55,10 @@ export function createWriteSetDecoder(history: History, streams: string[]): Resu
   };
 }
 
-/** Writes after its own that a result may tell, so that the state before it is known; sound nodes tell few. */
+/** How many later writes of the same stream a write's result may list and still be decoded. Correct nodes list few. */
 const MAX_LATER_WRITES = 1000;
 
-/** The state right after a write, without it, is the one that it was applied to. */
+/** Removes a write from the set in its own result, which gives the state that it was applied to. */
 function removeWrite(set: ObservedWriteSet, { stream, seq }: WriteId): void {
   const after = set.upTo[stream];
   if (seq <= after && after - seq <= MAX_LATER_WRITES) {

@@ -8,55 +8,7 @@ import { hasExtraWrite } from '../write-set.js';
 import { createBalanceDecoder } from './from-balances.js';
 import { createVersionDecoder } from './from-versions.js';
 import { createWriteSetDecoder } from './from-write-sets.js';
-
-/**
- * An operation that ended `ok`, and what it told. Writes stand in streams, numbered from 1: in the model `set` a stream is
- * what one node accepted, in `chain` the versions of one account, in `balance-only` what the only session that writes an
- * account wrote there.
- */
-export interface SessionStep {
-  operation: number;
-  /** The life of its client: it ends with an `info`. */
-  session: number;
-  at: number;
-  /** A refusal is a read. */
-  outcome: 'read' | 'refused' | 'applied';
-  /** Whether it was answered before: then its answer is that of old, and shows no state of now. */
-  isRepeated: boolean;
-  /**
-   * The state that it met: of a write that to which it was applied. `silent`: it showed none, and there is nothing to compare;
-   * `unclear`: it showed something from which the state does not follow.
-   */
-  state: SessionReadState | 'silent' | 'unclear';
-  writes: readonly AcknowledgedWrite[];
-  /** Whether its balance cannot reflect all own writes, whatever else it reflects. */
-  lacksOwnWrites?: boolean;
-}
-
-/** How far a state reaches in each of some streams; and single writes beyond, as `singleOf` numbers them. */
-export interface SessionReadState {
-  streams: readonly number[];
-  upTo: readonly number[];
-  extra?: readonly number[];
-}
-
-export interface WriteId {
-  stream: number;
-  seq: number;
-}
-
-/** A write that a client was told of, and its place among the known ones of its stream, once it has one; else -1. */
-export interface AcknowledgedWrite extends WriteId {
-  writer: SessionStep;
-  index: number;
-}
-
-/** Reads what an operation told; `result` has the places of these fields. */
-export type ResultDecoder = (
-  step: SessionStep,
-  result: FieldScanner,
-) => Pick<SessionStep, 'state' | 'writes' | 'lacksOwnWrites'>;
-const FIELDS = ['result', 'write', 'seen', 'also'];
+import { type AcknowledgedWrite, SESSION_RESULT_FIELDS, type SessionStep, type WriteId } from './steps.js';
 
 const NONE: readonly AcknowledgedWrite[] = [];
 
@@ -64,14 +16,17 @@ const DECODERS = { set: createWriteSetDecoder, chain: createVersionDecoder, 'bal
 
 export type SessionAnalysis = ReturnType<typeof sessionAnalysisOf>;
 
-/** Reads what clients did and were told, once for all checkers of sessions: in the order in which it ended. O(operations). */
+/**
+ * Decodes all successful client operations into steps, in completion order. Shared by the session checkers.
+ * O(operations).
+ */
 export const sessionAnalysisOf = oncePerHistory((history: History) => {
   const operations = clientOperationsOf(history);
   const model = history.header.spec.observation;
   const streams: string[] = [];
   const steps: SessionStep[] = [];
   const decode = DECODERS[model](history, streams);
-  const result = createFieldScanner(history, FIELDS);
+  const result = createFieldScanner(history, SESSION_RESULT_FIELDS);
   const readOutcome = createOutcomeReader(operations, result);
   for (const operation of operations.byEnd) {
     if (operations.ending[operation] !== ENDED_OK || operations.isHarness(operation)) continue;
@@ -101,7 +56,7 @@ export const sessionAnalysisOf = oncePerHistory((history: History) => {
   return { history, operations, model, streams, steps, known };
 });
 
-/** By stream: the numbers of the writes that clients were told of, ascending, and which step made each. */
+/** For each stream: the sequence numbers of its acknowledged writes, ascending, and the step that made each. */
 function knownWrites(history: History, streams: readonly string[], steps: readonly SessionStep[]) {
   const { invoke } = clientOperationsOf(history);
   const txOf = ({ writer }: AcknowledgedWrite) => history.tx[invoke[writer.operation]];
@@ -109,7 +64,7 @@ function knownWrites(history: History, streams: readonly string[], steps: readon
   for (const { writes } of steps) for (const write of writes) known[write.stream].push(write);
   return known.map((all) => {
     all.sort((a, b) => a.seq - b.seq);
-    // In sets a write has a name of its own: of one that several transactions were given nobody can say which a state contains.
+    // In a write set, ids must be unique. If several transactions share one, it is unknown which a state contains, so drop it.
     const clashes = all.filter((one, k) => k > 0 && one.seq === all[k - 1].seq && txOf(one) !== txOf(all[k - 1]));
     const shared = new Set(history.header.spec.observation === 'set' ? clashes.map(({ seq }) => seq) : []);
     const writes = all.filter(({ seq }) => !shared.has(seq));
@@ -132,21 +87,24 @@ function createOutcomeReader(operations: ClientOperations, result: FieldScanner)
   };
 }
 
-/** Whether the state that an operation met contained a write, as far as it told. */
+/** Returns true if the step's state is known to contain the write. */
 function contains({ state }: SessionStep, { stream, seq }: WriteId): boolean {
   if (typeof state === 'string') return false;
   return state.upTo[state.streams.indexOf(stream)] >= seq || hasExtraWrite(state.extra, stream, seq);
 }
 
-/** The last step before this one in its session whose state contained a write; itself where there was none. */
+/**
+ * Returns the latest earlier step of the same session whose state contained the write, or `step` itself if there is
+ * none.
+ */
 export function lastStepObserving({ steps }: SessionAnalysis, step: SessionStep, write: WriteId): SessionStep {
   const before = steps.slice(0, steps.indexOf(step));
   return before.findLast((one) => one.session === step.session && contains(one, write)) ?? step;
 }
 
 /**
- * The step that made a write, if a client was told of it. Versions may fork: of several writes of one name the one is meant
- * that `step` followed, and rather its own session's.
+ * Returns the step that made a write, if it was acknowledged. Versions may fork, so several writes can share an id.
+ * Prefers one that was invoked before `step`, and among those one from the same session.
  */
 export function writerOf(
   { known }: SessionAnalysis,

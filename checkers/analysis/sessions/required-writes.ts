@@ -1,43 +1,55 @@
 import { firstAbove } from '../numbers.js';
 import { hasExtraWrite, unpackWriteId } from '../write-set.js';
-import type { SessionAnalysis, SessionReadState, SessionStep, WriteId } from './log.js';
+import type { SessionAnalysis } from './log.js';
+import type { SessionReadState, SessionStep, WriteId } from './steps.js';
 
-/** What a session may expect of the states it meets: its own writes, or what it was shown before. */
+/**
+ * Which writes a session requires of later states: its `own` writes, or the writes that earlier results have `shown`
+ * it.
+ */
 export type SessionDependency = 'own' | 'shown';
 
-/** What is due of one stream: all writes up to a number, and single ones beyond, ascending. Of versions the newest says it all. */
+/**
+ * The required writes of one stream: a prefix, and extra sequence numbers, ascending. For versions, only the newest is
+ * kept.
+ */
 export interface RequiredWrites {
   upTo: number;
   extra: number[];
 }
 
-/** What has become due in a session so far. */
+/** The writes that a session requires so far. */
 export interface SessionState {
   byStream: RequiredWrites[];
-  /** The node of the last step by which something became due; undefined: nothing has. */
+  /** The node of the last step that added a requirement, or undefined if none has. */
   at: number | undefined;
-  /** The stream of its last own write, or -1. */
+  /** The stream of the session's last write, or -1. */
   last: number;
-  /** Whether something is due that nobody can name. */
+  /** True if the session requires a write that cannot be identified. */
   hasUnknownWrites: boolean;
 }
 
 export interface SessionCoverage {
-  /** Steps of the kind judged before which something had become due in their session. */
+  /** The number of checked steps whose session already required some write. */
   pairs: number;
-  /** Of these, those for which the session had moved to another node. */
+  /** How many of those went to a different node than the step that last added a requirement. */
   moved: number;
-  /** Of these, those about which nothing certain can be said. */
+  /** How many of those could not be decided. */
   unclear: number;
   sessions: number;
 }
 
 /**
- * Follows every session from step to step and compares what is due with the states that its reads meet, or its writes. In
- * the words of D. Terry, A. Demers, K. Petersen, M. Spreitzer, M. Theimer, B. Welch, "Session Guarantees for Weakly
- * Consistent Replicated Data" (1994): read your writes (own, reads), monotonic reads (shown, reads), monotonic writes (own,
- * writes), writes follow reads (shown, writes), as far as the session itself can see them. The result of a write is a read
- * of the state that it was applied to. `onMiss` hears of writes that were due and are not there. O(steps x streams of a state).
+ * Follows each session and compares its required writes with the state that each read or write observed. `onMiss` is
+ * called for a required write that is missing. A write's result counts as a read of the state that it was applied to.
+ * O(steps x streams per state).
+ *
+ * The combinations of `dependency` and `at` are the four guarantees of Terry, Demers, Petersen, Spreitzer, Theimer and
+ * Welch, "Session Guarantees for Weakly Consistent Replicated Data" (1994), as far as the session itself can observe them:
+ *
+ *              reads              writes
+ *     own      read your writes   monotonic writes
+ *     shown    monotonic reads    writes follow reads
  */
 export function followSessions(
   { history, model, steps }: SessionAnalysis,
@@ -51,7 +63,7 @@ export function followSessions(
   for (const step of steps) {
     const { state } = step;
     const session = (sessions[step.session] ??= { byStream: [], at: undefined, last: -1, hasUnknownWrites: false });
-    // What shows no state at all is no read.
+    // A step that exposes no state cannot be compared.
     if ((step.outcome === 'applied') === (at === 'writes') && state !== 'silent') {
       const isUnclear = state === 'unclear' ? session.at !== undefined : session.hasUnknownWrites;
       const isPair = compareState(step, session, onMiss) || isUnclear;
@@ -66,7 +78,10 @@ export function followSessions(
   return { ...coverage, sessions: Object.keys(sessions).length };
 }
 
-/** Compares a state, where it was told, with what is due of it. Answers whether anything was. */
+/**
+ * Compares a step's state, if it is known, with the required writes. Returns true if any of its streams had a
+ * requirement.
+ */
 function compareState(
   step: SessionStep,
   { byStream }: SessionState,
@@ -90,7 +105,10 @@ export function highestRequired({ upTo, extra }: RequiredWrites): number {
   return extra.length > 0 ? extra[extra.length - 1] : upTo;
 }
 
-/** The first of these writes that a state lacks which holds those up to `reach`, and single ones beyond; 0 if none. */
+/**
+ * Returns the first required sequence number that is missing from a state with this prefix and these extra writes, or
+ * 0.
+ */
 export function firstMissingWrite(
   { upTo, extra }: RequiredWrites,
   stream: number,

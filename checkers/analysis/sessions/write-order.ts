@@ -12,14 +12,7 @@ import {
   sessionClientOf,
   sessionNodeOf,
 } from './findings.js';
-import {
-  lastStepObserving,
-  type SessionAnalysis,
-  type SessionReadState,
-  type SessionStep,
-  sessionAnalysisOf,
-  type WriteId,
-} from './log.js';
+import { lastStepObserving, type SessionAnalysis, sessionAnalysisOf } from './log.js';
 import {
   firstMissingWrite,
   followSessions,
@@ -28,13 +21,14 @@ import {
   type SessionDependency,
   type SessionState,
 } from './required-writes.js';
+import type { SessionReadState, SessionStep, WriteId } from './steps.js';
 
 export const ORDER_RULE = 'order';
 export const ELSEWHERE_RULE = 'elsewhere';
 
 /**
- * Judges what every state must hold along with a session's write: at the node that accepts it (`order`), and wherever
- * anybody is told of a state that contains it (`elsewhere`).
+ * Checks that a write never appears without the writes that its session required before it: in the state that it was
+ * applied to (rule `order`), and in every observed state that contains it (rule `elsewhere`).
  */
 export function checkSessionWriteOrder(history: History, dependency: SessionDependency): Findings {
   const log = sessionAnalysisOf(history);
@@ -45,23 +39,27 @@ export function checkSessionWriteOrder(history: History, dependency: SessionDepe
       const { missingText, steps } = describeMissing(log, dependency, writer, missing);
       const [where, write] = [formatState(log, observed), formatOwnWrite(log, writer)];
       return [
-        `${where} contains ${write} but lacks ${missingText}`,
+        `${where} contains ${write}, but is missing ${missingText}.`,
         ...steps,
-        step(`${sessionNodeOf(log, writer)} applied ${write}`, end[writer.operation]),
-        step(`${where} contains that only`, observed.row),
+        step(`${sessionNodeOf(log, writer)} applies ${write}`, end[writer.operation]),
+        step(`${where} contains only the later write`, observed.row),
       ];
     }),
   );
   const onMiss = (writer: SessionStep, missing: WriteId) =>
     findings.reportMissing(ORDER_RULE, writer, missing, () => {
       const { missingText, steps } = describeMissing(log, dependency, writer, missing);
-      const applied = `${sessionNodeOf(log, writer)} applied ${formatOwnWrite(log, writer)} without`;
-      return [`${applied} ${missingText}`, ...steps, step(`${applied} it`, end[writer.operation])];
+      const [node, write] = [sessionNodeOf(log, writer), formatOwnWrite(log, writer)];
+      return [
+        `${node} applied ${write} to a state that was missing ${missingText}.`,
+        ...steps,
+        step(`${node} applies ${write} without the earlier write`, end[writer.operation]),
+      ];
     });
   const coverage = followSessions(log, dependency, 'writes', onMiss, stateChecker.noteWrites);
   const { states, abandoned } = stateChecker.checkAll();
   if (abandoned > 0) {
-    const why = `states lag so far behind that ${abandoned} searches for what they lack were cut short`;
+    const why = `replicas lag so far behind that ${abandoned} searches for missing writes were abandoned`;
     findings.unjudged(ELSEWHERE_RULE, 'budget', why);
   }
   findings.markUnclear(ORDER_RULE, coverage.unclear);
@@ -75,35 +73,38 @@ function formatOwnWrite(log: SessionAnalysis, writer: SessionStep): string {
 }
 
 function formatState(log: SessionAnalysis, { by }: ObservedState): string {
-  if (typeof by === 'string') return `${by}'s state at the end`;
-  return `the state shown to ${sessionClientOf(log, by)}, ${formatSessionResult(log, by)} at ${sessionNodeOf(log, by)},`;
+  if (typeof by === 'string') return `${by}'s final state`;
+  return `the state that ${sessionClientOf(log, by)} observed at ${sessionNodeOf(log, by)}, ${formatSessionResult(log, by)},`;
 }
 
 function describeMissing(log: SessionAnalysis, dependency: SessionDependency, writer: SessionStep, missing: WriteId) {
   const { name, node, row } = describeSessionWrite(log, missing, writer);
   const client = sessionClientOf(log, writer);
-  const made = node === '' ? name : `${name} made at ${node}`;
+  const acceptedBy = node === '' ? '' : ` from ${node}`;
   if (dependency === 'own')
-    return { missingText: `its earlier ${made}`, steps: [step(`${client} was told that it was applied`, row)] };
-  const shown = log.operations.end[lastStepObserving(log, writer, missing).operation];
-  const steps = [step('it was made', row), step(`${client} was shown it`, shown)];
-  return { missingText: `the ${made} that ${client} had seen before`, steps };
+    return {
+      missingText: `${client}'s earlier ${name}${acceptedBy}`,
+      steps: [step(`${node} acknowledges ${client}'s ${name}`, row)],
+    };
+  const observedAt = log.operations.end[lastStepObserving(log, writer, missing).operation];
+  const steps = [step(`${node} applies ${name}`, row), step(`${client} observes ${name}`, observedAt)];
+  return { missingText: `${name}${acceptedBy}, which ${client} had observed before writing`, steps };
 }
 
-/** A state that somebody was told: by a step, with its own writes in it, or by a node at the end. */
+/** A state observed by a session step (including the step's own writes), or returned by a node in the final read. */
 interface ObservedState {
   state: SessionReadState;
   row: number;
   by: SessionStep | string;
 }
 
-/** Looks at so many writes in all for what states with gaps lack; beyond that the search is cut short. */
+/** The budget for searching states with gaps, in writes examined. Searches beyond it are abandoned. */
 const MAX_SEARCH_STEPS = 5_000_000;
 
 /**
- * Judges every state that anybody was told: one that contains a write contains what was due in its session before it. How
- * far that reaches with a whole beginning of a stream is reckoned once, so that a state in order costs O(streams^2). `onTorn`
- * hears of a state that holds a write of `holder`, and not one that was due before it.
+ * Checks every observed state: if it contains a write, it must contain what that write's session required before it.
+ * The requirements of each stream prefix are computed once, so a correct state costs O(streams^2). `onViolation` is called
+ * for a state that contains a write of `writer` but lacks a write that it required.
  */
 function createStateChecker(
   log: SessionAnalysis,
@@ -112,7 +113,10 @@ function createStateChecker(
 ) {
   const { known } = log;
   const relatedStreams = findRelatedStreams(log);
-  /** By stream and partner: how far what was due reaches with each known write; in the end, with it and all before it. */
+  /**
+   * `bounds[stream][other][i]` is the highest sequence number of stream `other` that the i-th known write of `stream`
+   * requires. `checkAll` turns it into a running maximum, which covers that write and all before it.
+   */
   const bounds = known.map(({ seqs }, stream) => {
     const reach: Int32Array[] = [];
     for (const other of relatedStreams[stream]) reach[other] = new Int32Array(seqs.length);
@@ -133,7 +137,7 @@ function createStateChecker(
       for (let other = 0; last >= 0 && other < all.length; other++) {
         const max = reach[all[other]];
         for (let index = last; index >= 0 && max[index] > upTo[other]; index--) {
-          // Where there are no gaps, the first write with which so much is due says it all.
+          // If the state has no gaps, it is enough to check the first write that has this requirement.
           if (extra.length === 0) index = firstAbove(max, max[index] - 1);
           else if (--budget < 0) return void abandoned++;
           checkWrite(observed, writers[index], other);
@@ -166,7 +170,10 @@ function createStateChecker(
           bounds[stream][other][index] = highestRequired(requiredIn(log, dependency, session, other));
       }
     },
-    /** Judges what operations left, and what nodes tell of their sets at the end. Answers how many states, and searches cut short. */
+    /**
+     * Checks the state after each operation and each final write set. Returns the number of states and of abandoned
+     * searches.
+     */
     checkAll() {
       for (const max of bounds.flatMap((reach, stream) => relatedStreams[stream].map((other) => reach[other])))
         for (let index = 1; index < max.length; index++) max[index] = Math.max(max[index], max[index - 1]);
@@ -176,13 +183,19 @@ function createStateChecker(
   };
 }
 
-/** The place of the last known write up to this number, or -1. Mostly clients were told of each. */
+/**
+ * Returns the index of the last known write up to `seq`, or -1. The fast path covers streams whose writes are all
+ * known.
+ */
 function lastUpTo(seqs: readonly number[], seq: number): number {
   const isDense = seq > 0 && seq < seqs.length && seqs[seq - 1] === seq && seqs[seq] > seq;
   return (isDense ? seq : firstAbove(seqs, seq)) - 1;
 }
 
-/** What a state must hold of a stream with a session's next write. Where states tell of all streams, its last own write brings the rest. */
+/**
+ * Returns the writes of a stream that the session's next write requires. With write sets, a state covers all streams, so
+ * the session's last own write is enough: it requires the earlier ones in turn.
+ */
 function requiredIn(
   { model }: SessionAnalysis,
   dependency: SessionDependency,
@@ -192,7 +205,10 @@ function requiredIn(
   return dependency === 'own' && model === 'set' && stream !== last ? NO_WRITES : (byStream[stream] ?? NO_WRITES);
 }
 
-/** By operation that wrote, and stream: what was due before; of own writes the last. Only a state that is not in order asks. */
+/**
+ * Returns the required writes for each write operation and stream; for own writes, only the last one. This takes a second
+ * pass, so it runs only when a state may be in violation.
+ */
 function copyRequired(
   log: SessionAnalysis,
   dependency: SessionDependency,
@@ -210,7 +226,7 @@ function copyRequired(
   return requiredBefore;
 }
 
-/** By stream: those of which some state tells along with it; with sets, at the latest one that a node tells at the end. */
+/** For each stream: the streams that appear with it in some state. With write sets, every state covers all streams. */
 function findRelatedStreams({ steps, streams, model }: SessionAnalysis): number[][] {
   const relatedStreams = streams.map(() => new Set(model === 'set' ? streams.keys() : []));
   let together: readonly number[] = [];
