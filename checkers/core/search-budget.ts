@@ -1,42 +1,42 @@
-/** What a judgement may cost. Steps, not seconds, so that the same history always gets the same answer. */
+/** Limits the work of a check. It counts steps instead of seconds, so the same history always gets the same verdict. */
 export interface SearchBudget {
-  /** Elementary steps left: a look at an edge, an element, a state. */
+  /** Elementary steps left. One step examines an edge, a list element or a state. */
   steps: number;
-  /** Numbers that tables beyond the columns and the edges may hold at a time. */
+  /** The maximum number of integers in auxiliary tables, not counting the history's columns and the graph's edges. */
   readonly cells: number;
-  /** Says when a user will wait no longer; asked now and then. */
+  /** Returns true once the user's time limit has passed. It is polled periodically. */
   readonly isTimeUp?: () => boolean;
-  /** Steps until it is asked again. */
+  /** Steps until `isTimeUp` is polled again. */
   stepsUntilTimeCheck?: number;
 }
 
-/** Thrown inside loops when a budget is used up; whoever began the search answers `unknown (budget)`. */
+/** Thrown when a budget runs out. The caller that started the search catches it and reports `unknown (budget)`. */
 export class BudgetExhaustedError extends Error {
   constructor(activity: string) {
     super(activity);
-    this.name = 'OutOfBudget';
+    this.name = 'BudgetExhaustedError';
   }
 }
 
-/** About a minute of work, and 512 MiB. */
+/** The defaults allow about a minute of work and 512 MiB. */
 export function createSearchBudget(steps = 4e9, cells = 1 << 27, isTimeUp?: () => boolean): SearchBudget {
   return { steps, cells, ...(isTimeUp && { isTimeUp }) };
 }
 
-/** A budget of its own for a part of the work, which ends with the whole at the latest. */
+/** A separate step budget for part of the work. It shares the parent's memory and time limits. */
 export function createSubBudget({ cells, isTimeUp }: SearchBudget, steps: number): SearchBudget {
   return createSearchBudget(steps, cells, isTimeUp);
 }
 
-/** Steps between two looks at the clock: some milliseconds. */
+/** This many steps take a few milliseconds. */
 const STEPS_PER_TIME_CHECK = 1e5;
 
-/** For loops that have paid for all their steps beforehand. Throws OutOfBudget when a user will wait no longer. */
+/** Throws BudgetExhaustedError if the time limit has passed. For loops whose steps were charged in advance. */
 export function checkTimeLimit({ isTimeUp }: SearchBudget, activity: string): void {
   if (isTimeUp?.() === true) throw new BudgetExhaustedError(activity);
 }
 
-/** Takes steps off a budget. Throws OutOfBudget, with what was being done. */
+/** Charges `steps` to the budget. If it runs out, throws BudgetExhaustedError with `activity` as the message. */
 export function spendSteps(budget: SearchBudget, steps: number, activity: string): void {
   budget.steps -= steps;
   if (budget.steps < 0) throw new BudgetExhaustedError(activity);

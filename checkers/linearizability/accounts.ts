@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { groupByOverlap } from '../../src/support/group-by-overlap.js';
+import { nodeAt } from '../analysis/incarnations.js';
 import { type ClientOperations, clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { type Explanation, step, withCause } from '../core/findings.js';
 import { explainStaleRead } from '../diagnosis/stale-read.js';
@@ -7,8 +8,8 @@ import { applyTransferOp, type BalanceVector, type BankOp, createBankModel, type
 import type { LinearizationFailure, ObjectPartition, TimedOp } from './search.js';
 
 /**
- * Payments between accounts, and what somebody was told of balances: each set of accounts that pay each other by itself. Of a run of
- * ours, only the reads that promise the latest balance; others, and refusals, may tell of an earlier time.
+ * Splits the transfers and balance reads into independent groups of accounts. For a Touchstone run, it keeps only applied
+ * transfers and the operations that the spec declares linearizable. Other reads and refusals may observe an older state.
  */
 export function partitionBankOperations(history: History): ObjectPartition<BalanceVector, BankOp>[] {
   const { accounts, config } = history.header;
@@ -20,11 +21,11 @@ export function partitionBankOperations(history: History): ObjectPartition<Balan
     const names = qualifiedNames.map((name) => name.slice(name.indexOf(' ') + 1));
     const isKnown = names.every((name) => accounts[name] !== undefined);
     const initial: InitialBalances = isKnown
-      ? { starts: [names.map((name) => accounts[name])] }
+      ? { candidates: [names.map((name) => accounts[name])] }
       : inferInitialBalances(names, tasks, allowsOverdraft);
     return {
       subject: names.join(', '),
-      model: createBankModel(names, initial.starts, allowsOverdraft),
+      model: createBankModel(names, initial.candidates, allowsOverdraft),
       noInitialState: initial.noInitialState,
       ambiguity: initial.ambiguity,
       tasks,
@@ -34,7 +35,7 @@ export function partitionBankOperations(history: History): ObjectPartition<Balan
   });
 }
 
-/** Questions whose answers could not be read in what somebody's program printed: why. */
+/** Returns one reason for each result that could not be parsed from the output of the program under test. */
 export function findUnparsedResults(history: History): string[] {
   const operations = clientOperationsOf(history);
   const reasons = Array.from({ length: operations.count }, (_, operation) => operations.result(operation).unread);
@@ -42,18 +43,18 @@ export function findUnparsedResults(history: History): string[] {
 }
 
 function accountsIn(op: BankOp): string[] {
-  return op.is === 'pay' ? [op.from, op.to] : op.balances.map(([account]) => account);
+  return op.is === 'transfer' ? [op.from, op.to] : op.balances.map(([account]) => account);
 }
 
 interface BankTask extends TimedOp<BankOp> {
-  /** How often all accounts had been set to what they held at first: they are others from then on. */
+  /** The number of earlier `flush` operations. A flush resets all balances, so it starts a new set of accounts. */
   flushes: number;
 }
 
 function tasksOf(history: History): BankTask[] {
   const { accounts, host, spec } = history.header;
   const operations = clientOperationsOf(history);
-  // Logs of other tools tell no accounts.
+  // Imported logs do not list their accounts.
   const known = Object.keys(accounts).length === 0 ? undefined : accounts;
   const latest = host === 'import' ? undefined : (spec.recency?.latest ?? []);
   const tasks: BankTask[] = [];
@@ -63,7 +64,7 @@ function tasksOf(history: History): BankTask[] {
     if (action === 'flush') flushes++;
     const op = opOf(operations, operation, known);
     const isLinearizableOp =
-      latest === undefined || (op?.is === 'pay' && op.result === 'applied') || latest.includes(action);
+      latest === undefined || (op?.is === 'transfer' && op.result === 'applied') || latest.includes(action);
     if (op === undefined || !isLinearizableOp) continue;
     const end = operations.ending[operation] === ENDED_OK ? { end: operations.end[operation] } : {};
     tasks.push({ operation, op, invoke: operations.invoke[operation], ...end, flushes });
@@ -71,7 +72,7 @@ function tasksOf(history: History): BankTask[] {
   return tasks;
 }
 
-/** What an operation did or found; undefined: nothing that counts here. */
+/** Converts a client operation. Returns undefined if it is irrelevant to the bank model. */
 function opOf(operations: ClientOperations, operation: number, accounts: object | undefined): BankOp | undefined {
   const ending = operations.ending[operation];
   const { from, to, amount, account } = operations.args(operation);
@@ -83,9 +84,9 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
     if (!isAccount(source) || !isAccount(destination)) return undefined;
     const isApplied =
       ending !== ENDED_OK || response.result === 'applied' || response.from !== undefined || accounts === undefined;
-    const result = isApplied ? 'applied' : response.result === 'refused' ? 'refused' : 'untold';
+    const result = isApplied ? 'applied' : response.result === 'refused' ? 'refused' : 'unknown';
     return {
-      is: 'pay',
+      is: 'transfer',
       from: source,
       to: destination,
       amount,
@@ -99,17 +100,17 @@ function opOf(operations: ClientOperations, operation: number, accounts: object 
   return known.length === 0 ? undefined : { is: 'read', balances: known };
 }
 
-type InitialBalances = { starts: readonly BalanceVector[] } & Pick<
+type InitialBalances = { candidates: readonly BalanceVector[] } & Pick<
   ObjectPartition<BalanceVector, BankOp>,
   'noInitialState' | 'ambiguity'
 >;
 
-/** Payments that went on while the first read did, at most: each may have come before it or not. */
+/** Each transfer that is concurrent with the first read doubles the number of possible initial states. */
 const MAX_CONCURRENT_TRANSFERS = 12;
 
 /**
- * What accounts can have held before a log began that does not say so: what the first read of all of them found, without the payments
- * that had been carried out by then.
+ * Infers the possible initial balances for a log that does not state them. It takes the first read of all accounts and
+ * undoes the transfers that may have been applied before that read.
  */
 function inferInitialBalances(
   names: readonly string[],
@@ -122,14 +123,14 @@ function inferInitialBalances(
     if (readsAllAccounts && (first === undefined || task.end! < first.end!)) first = task;
   }
   if (first?.op.is !== 'read') {
-    const why = `nobody was told what ${names.join(', ')} held at one moment, so that no payment can be right or wrong`;
-    return { starts: [], noInitialState: { why, rows: [] } };
+    const why = `no read returned the balances of ${names.join(', ')} together, so the initial balances are unknown`;
+    return { candidates: [], noInitialState: { why, rows: [] } };
   }
   const found = new Map(first.op.balances);
   let initialStates: BalanceVector[] = [names.map((name) => found.get(name)!)];
   let concurrent = 0;
   for (const { op, invoke, end = Number.POSITIVE_INFINITY } of tasks) {
-    if (op.is !== 'pay' || op.result !== 'applied' || invoke > first.end!) continue;
+    if (op.is !== 'transfer' || op.result !== 'applied' || invoke > first.end!) continue;
     const without = initialStates.map((start) => applyTransferOp(names, start, op, -1));
     if (end < first.invoke) initialStates = without;
     else if (++concurrent <= MAX_CONCURRENT_TRANSFERS) initialStates = [...initialStates, ...without];
@@ -137,17 +138,16 @@ function inferInitialBalances(
   const possible = initialStates.filter((start) => allowsOverdraft || start.every((balance) => balance >= 0));
   const ambiguity =
     concurrent > MAX_CONCURRENT_TRANSFERS
-      ? `${concurrent} payments went on beside the first read of all accounts, too many to say what these held at the start`
+      ? `${concurrent} transfers were concurrent with the first read of all accounts, too many to infer the initial balances`
       : undefined;
-  if (possible.length > 0) return { starts: possible, ambiguity };
-  if (ambiguity !== undefined) return { starts: [], noInitialState: { why: ambiguity, rows: [] } };
-  const place = initialStates[0].findIndex((balance) => balance < 0);
-  const start = `${names[place]} would have begun with ${initialStates[0][place]}`;
-  const why = `somebody ${formatOp(first.op)} although, by the payments before, ${start}`;
-  return { starts: [], noInitialState: { why, rows: [first.invoke, first.end!] } };
+  if (possible.length > 0) return { candidates: possible, ambiguity };
+  if (ambiguity !== undefined) return { candidates: [], noInitialState: { why: ambiguity, rows: [] } };
+  const overdrawn = initialStates[0].findIndex((balance) => balance < 0);
+  const why = `a read returned ${formatBalances(first.op.balances)}. Given the earlier transfers, account ${names[overdrawn]} would have started at ${initialStates[0][overdrawn]}.`;
+  return { candidates: [], noInitialState: { why, rows: [first.invoke, first.end!] } };
 }
 
-/** Why an operation fits nowhere, with the payment that would explain it. */
+/** Explains why an operation cannot be linearized, and names the transfer that would account for the difference. */
 function explain(
   { task, states, seen }: LinearizationFailure<BalanceVector, BankOp>,
   names: readonly string[],
@@ -156,13 +156,17 @@ function explain(
 ): Explanation {
   const { op, end } = task;
   const transfersTouching = (account: string) =>
-    tasks.filter((one) => one.op.is === 'pay' && one.invoke < end! && accountsIn(one.op).includes(account));
+    tasks.filter((one) => one.op.is === 'transfer' && one.invoke < end! && accountsIn(one.op).includes(account));
   const balancesIn = (all: readonly BalanceVector[], name: string) => [
     ...new Set(all.map((held) => held[names.indexOf(name)])),
   ];
   const buildExplanation = (account: string, summary: string, last: string) => {
-    const steps = transfersTouching(account).map((one) =>
-      step(formatTransferOp(one.op as TransferOp), one.invoke, one.end),
+    const steps = transfersTouching(account).map((transfer) =>
+      step(
+        `${nodeAt(history, transfer.invoke)} requests ${formatTransferOp(transfer.op as TransferOp)}`,
+        transfer.invoke,
+        transfer.end,
+      ),
     );
     return withCause(
       explainStaleRead(history, end!),
@@ -171,36 +175,37 @@ function explain(
       step(last, task.invoke, end),
     );
   };
-  if (op.is === 'pay') {
-    const outcome = op.result === 'refused' ? 'was refused' : 'was carried out';
-    const held = formatAlternatives(balancesIn(states, op.from));
+  const client = nodeAt(history, task.invoke);
+  if (op.is === 'transfer') {
+    const outcome = op.result === 'refused' ? 'refused' : 'applied';
+    const balances = formatAlternatives(balancesIn(states, op.from));
     return buildExplanation(
       op.from,
-      `${formatTransferOp(op)} ${outcome}, although ${op.from} held ${held} by then`,
-      'and then',
+      `${formatTransferOp(op)} was ${outcome}, but the balance of account ${op.from} was ${balances} at that point.`,
+      `${client} receives the result "${outcome}"`,
     );
   }
-  // Of the states those fit best in which the fewest accounts are told wrongly.
-  const wrongIn = (state: BalanceVector) =>
+  // Explain the read against the states in which the fewest accounts differ from it.
+  const mismatchesIn = (state: BalanceVector) =>
     op.balances.filter(([name, balance]) => state[names.indexOf(name)] !== balance);
-  const fewest = Math.min(...states.map((state) => wrongIn(state).length));
-  const best = states.filter((state) => wrongIn(state).length === fewest);
-  const [account, observed] = wrongIn(best[0])[0];
+  const fewest = Math.min(...states.map((state) => mismatchesIn(state).length));
+  const best = states.filter((state) => mismatchesIn(state).length === fewest);
+  const [account, observed] = mismatchesIn(best[0])[0];
   const { at, read: kind } = clientOperationsOf(history).args(task.operation);
-  const read = `${typeof at === 'string' ? `${at} says that ${account} holds` : `${account} is read as`} ${observed}`;
+  const read = `a read of account ${account}${typeof at === 'string' ? ` at ${at}` : ''} returned ${observed}`;
   const allBalances = balancesIn(seen, account);
   const expectedBalances = balancesIn(best, account).filter((balance) => balance !== observed);
   const summary =
     kind === 'eventual' && !allBalances.includes(observed)
-      ? `${read}, which it never held: it held ${formatAlternatives(allBalances)}`
-      : `${read}, and it held ${formatAlternatives(expectedBalances)}${guessCause(account, observed, expectedBalances, transfersTouching(account))}`;
-  return buildExplanation(account, summary, 'and then it is told otherwise');
+      ? `${read}, but the account never had that balance. Its balance was ${formatAlternatives(allBalances)}.`
+      : `${read}, but the balance was ${formatAlternatives(expectedBalances)}. ${guessCause(account, observed, expectedBalances, transfersTouching(account))}`;
+  return buildExplanation(account, summary, `${client} reads ${observed} from account ${account}`);
 }
 
-/** Payments that are shown of those that concern an account. */
+/** An explanation shows at most this many of the account's most recent transfers. */
 const MAX_TRANSFERS_SHOWN = 4;
 
-/** The payment that would explain a wrong balance, as the rest of a sentence. */
+/** Returns a sentence about the transfer that would account for a wrong balance, or else about the last transfer. */
 function guessCause(
   account: string,
   observed: number,
@@ -214,26 +219,32 @@ function guessCause(
       const change = op.to === account ? op.amount : -op.amount;
       const isRefused = op.result === 'refused';
       if (observed - balance === change)
-        return `: as if ${formatTransferOp(op)}${isRefused ? ', which was refused, had been carried out' : ' had been carried out twice'}`;
-      if (balance - observed === change && !isRefused) return `: as if ${formatTransferOp(op)} had never reached it`;
+        return `The read is consistent with ${formatTransferOp(op)} being applied ${isRefused ? 'although it was refused' : 'twice'}.`;
+      if (balance - observed === change && !isRefused) return `The read appears to miss ${formatTransferOp(op)}.`;
     }
   }
   const [last] = relevant;
-  return last ? ` after ${formatTransferOp(last)}` : ', as nobody had paid it anything or been paid by it';
+  return last
+    ? `The last change to the account was ${formatTransferOp(last)}.`
+    : 'No transfer had involved the account.';
 }
 
 function formatOp(op: BankOp): string {
-  if (op.is === 'pay') return `${op.result === 'refused' ? 'is refused ' : 'makes '}${formatTransferOp(op)}`;
-  return `finds ${op.balances.map(([account, balance]) => `${account}=${balance}`).join(', ')}`;
+  if (op.is === 'read') return `reads ${formatBalances(op.balances)}`;
+  return `requests ${formatTransferOp(op)}${op.result === 'refused' ? ', which is refused' : ''}`;
+}
+
+function formatBalances(balances: readonly (readonly [string, number])[]): string {
+  return balances.map(([account, balance]) => `${account}=${balance}`).join(', ');
 }
 
 function formatTransferOp({ from, to, amount }: TransferOp): string {
-  return `the payment (${from}, ${to}, ${amount})`;
+  return `a transfer (amount ${amount}, account ${from} → ${to})`;
 }
 
 function formatAlternatives(values: readonly number[]): string {
   return values.length > MAX_ALTERNATIVES
-    ? `something from ${Math.min(...values)} to ${Math.max(...values)}`
+    ? `between ${Math.min(...values)} and ${Math.max(...values)}`
     : values.join(' or ');
 }
 

@@ -3,6 +3,7 @@ import { objectLogOf } from '../../src/history/object-log.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../src/history/transactions/model.js';
 import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
+import { nodeAt } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules, type TimeBudget } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 import { BudgetExhaustedError, createSearchBudget, type SearchBudget } from '../core/search-budget.js';
@@ -14,30 +15,32 @@ import { createObjectPartition, groupOperationsByObject } from './objects.js';
 import { type ObjectPartition, searchLinearization } from './search.js';
 import { findZoneConflicts } from './zones.js';
 
-/** What kinds of objects there are. */
+/** The values of the `model` option, with their descriptions. */
 export const OBJECT_MODELS = {
-  bank: 'accounts that pay each other, and what clients are told of them',
-  register: 'values that are read, written, and replaced if they are what somebody expects',
-  map: 'texts by key, which are read, replaced, and made longer',
-  'multi-register': 'registers of which a transaction reads and writes several',
+  bank: 'accounts with transfers and balance reads',
+  register: 'registers with read, write and compare-and-set',
+  map: 'strings by key, with get, put and append',
+  'multi-register': 'transactions that read and write several registers',
   mutex: 'a lock that one client holds at a time',
-  queue: 'first in, first out',
+  queue: 'a first-in, first-out queue',
 };
 
 /**
- * Whether an object that many clients use at the same time behaves as if each operation took effect at one moment between its
- * question and its answer (Herlihy and Wing 1990), judged on what clients asked and were told alone.
+ * Checks that a concurrent object behaves as if each operation took effect at one instant between its invocation and its
+ * response (Herlihy and Wing 1990). It uses only the clients' requests and results.
  */
 export const linearizability: Checker = {
   name: 'linearizability',
-  says: 'operations have an order that explains every answer, and no answer comes before its question',
-  rules: safetyRules({ 'no-order': 'every operation takes effect at one moment between its question and its answer' }),
-  needs: { operations: 'an operation of which somebody was told how it ended' },
-  evidence: 'clients are told how their operations ended',
+  says: 'operations have a sequential order that explains every result and respects real time',
+  rules: safetyRules({
+    'no-order': 'every operation takes effect at one instant between its invocation and its response',
+  }),
+  needs: { operations: 'a completed operation' },
+  evidence: 'the history recorded the results of client operations',
   options: {
     type: 'object',
     additionalProperties: false,
-    properties: { model: { description: 'what kind of object it is', enum: Object.keys(OBJECT_MODELS) } },
+    properties: { model: { description: 'the kind of object under test', enum: Object.keys(OBJECT_MODELS) } },
   },
   check,
 };
@@ -54,23 +57,22 @@ function check(history: History, { model }: Record<string, unknown>, timeLimit?:
     for (const partition of partitions) checkOne(partition);
     const completedTasks = partitions.flatMap(({ tasks }) => tasks.filter(({ end }) => end !== undefined));
     if (!completedTasks.some(({ op }) => op.is === 'read'))
-      findings.warn('no balance was compared, as no read promises the latest one: only payments were put in order');
+      findings.warn('no balance was checked because the history has no linearizable read; only transfers were ordered');
     return findings.done({ operations: completedTasks.length, objects: partitions.length });
   }
   if (log === undefined) {
-    const why =
-      model === undefined ? 'nobody has said what kind of object it is' : `there are no operations on a ${model}`;
-    return unsupportedFindings(linearizability, `${why}; a bank is judged by the model bank`);
+    const why = model === undefined ? 'no model was given' : `the history has no operations on a ${model}`;
+    return unsupportedFindings(linearizability, `${why}; to check a bank, use the model "bank"`);
   }
   if (model !== undefined && model !== log.kind)
-    return unsupportedFindings(linearizability, `its operations are those of a ${log.kind}, and not of a ${model}`);
+    return unsupportedFindings(linearizability, `the history has operations on a ${log.kind}, not on a ${model}`);
 
   const { conflicts, isExact } = log.kind === 'register' ? findZoneConflicts(log) : { conflicts: [], isExact: false };
   const conflictByObject = new Map(conflicts.map((conflict) => [log.object[conflict[0]], conflict]));
   const indexesByObject = isExact && conflicts.length === 0 ? [] : groupOperationsByObject(log);
   for (const [object, indexes] of indexesByObject.entries()) {
     const conflict = conflictByObject.get(object);
-    // Where the start would explain the few that clash, all that went on has to be looked at.
+    // A conflict may be linearizable after all, given a suitable initial value. Then all operations must be searched.
     const needsFullSearch =
       conflict === undefined ? !isExact : checkOne(createObjectPartition(history, log, object, conflict));
     if (needsFullSearch) checkOne(createObjectPartition(history, log, object, indexes));
@@ -79,17 +81,17 @@ function check(history: History, { model }: Record<string, unknown>, timeLimit?:
   return findings.done({ operations, objects: log.keys.length });
 }
 
-/** Transactions on registers are linearizable, each as one operation on all of its registers, if they are strictly serializable. */
+/** Register transactions, each taken as one operation, are linearizable exactly when they are strictly serializable. */
 function checkMultiRegister(findings: FindingsBuilder, budget: SearchBudget): Findings {
   const { history } = findings;
   const log = transactionsOf(history);
-  const why = 'unsupported' in log ? log.unsupported : 'its transactions are those of lists';
+  const why = 'unsupported' in log ? log.unsupported : 'the transactions append to lists';
   if ('unsupported' in log || log.model === 'append')
     return unsupportedFindings(
       linearizability,
-      `${why}; a multi-register takes transactions that read and write values`,
+      `${why}; the model "multi-register" requires transactions that read and write registers`,
     );
-  if (!log.hasRealTime) return unsupportedFindings(linearizability, 'the log does not tell real time');
+  if (!log.hasRealTime) return unsupportedFindings(linearizability, 'the log does not record real time');
   if (log.assumedInitialValue !== undefined)
     findings.unjudged('no-order', 'ambiguous', describeAmbiguousInitialValue(log.assumedInitialValue));
   const { anomalies, unknown } = checkUnknownOrder(log, 'strict-serializable', budget);
@@ -103,13 +105,13 @@ function checkMultiRegister(findings: FindingsBuilder, budget: SearchBudget): Fi
 /** About a minute of work. */
 const DEFAULT_STEPS = 1e8;
 
-/** Most logs that have an order have one of the first ways that come to mind. */
+/** A narrow beam search runs first, because it finds a linearization for most logs that have one. */
 const BEAM_WIDTH = 4;
 
-/** Other operations that are shown of those without which there would be an order. */
+/** A violation shows at most this many other operations of the minimized counterexample. */
 const MAX_RELATED_OPERATIONS = 8;
 
-/** Whether there is an order. */
+/** Reports any violation or undecided result. Returns true if the partition is linearizable. */
 function checkPartition<State, Op>(
   partition: ObjectPartition<State, Op>,
   findings: FindingsBuilder,
@@ -118,7 +120,8 @@ function checkPartition<State, Op>(
   const { subject, model, tasks, noInitialState, ambiguity } = partition;
   if (noInitialState !== undefined) {
     const { why, rows } = noInitialState;
-    if (rows.length > 0) findings.violation('no-order', why, step('this was told', ...rows));
+    if (rows.length > 0)
+      findings.violation('no-order', why, step(`${nodeAt(findings.history, rows[0])} reads these balances`, ...rows));
     else findings.unjudged('no-order', 'ambiguous', why);
     return false;
   }
@@ -134,11 +137,17 @@ function checkPartition<State, Op>(
     const others = minimizeCounterexample(model, tasks, stuck).filter((task) => task.operation !== operation);
     const related = others
       .slice(0, MAX_RELATED_OPERATIONS)
-      .map((task) => step(`beside it: ${partition.format(task)}`, task.invoke, task.end ?? -1));
+      .map((task) =>
+        step(
+          `related operation: ${nodeAt(findings.history, task.invoke)} ${partition.format(task)}`,
+          task.invoke,
+          task.end ?? -1,
+        ),
+      );
     findings.violation('no-order', ...partition.explain(stuck), ...related);
   } catch (error) {
     if (!(error instanceof BudgetExhaustedError)) throw error;
-    findings.unjudged('no-order', 'budget', `of the operations on ${subject}, ${error.message}`);
+    findings.unjudged('no-order', 'budget', `the search gave up on ${subject}: ${error.message}`);
   }
   return false;
 }

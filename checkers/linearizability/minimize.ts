@@ -2,15 +2,14 @@ import { ddmin } from '../../src/support/ddmin.js';
 import { BudgetExhaustedError, createSearchBudget } from '../core/search-budget.js';
 import { type LinearizationFailure, type SequentialModel, searchLinearization, type TimedOp } from './search.js';
 
-/** Steps of one trial, and of all together. */
 const STEPS_PER_TRIAL = 20_000;
 const MAX_TOTAL_STEPS = 5_000_000;
-/** States from which a window is tried. */
+/** Minimization is skipped if the object had more states than this, because each is a possible start of the window. */
 const MAX_STATES = 5_000;
 
 /**
- * Few operations that cannot all be right whatever came before them: no state that the object ever was in lets them pass. Of the
- * other operations nobody asks what they found, or whether they have happened. None where none were found in time.
+ * Finds a small set of operations that cannot be linearized from any state that the object ever had. The other operations
+ * are relaxed: reads are dropped, and writes may or may not happen. Returns an empty list if the steps run out first.
  */
 export function minimizeCounterexample<State, Op>(
   model: SequentialModel<State, Op>,
@@ -34,12 +33,12 @@ export function minimizeCounterexample<State, Op>(
     if (from === 0) return [];
   }
 
-  /** What began earlier may have happened by then, or found what was so by then. */
+  /** Drops a read. Makes any other operation indeterminate, and moves its invocation up to `since`. */
   function relax({ end: _, ...task }: TimedOp<Op>, since = task.invoke): TimedOp<Op>[] {
     return model.isRead(task.op) ? [] : [{ ...task, invoke: Math.max(task.invoke, since) }];
   }
 
-  /** Who runs out of steps has found none that fails. */
+  /** A trial that runs out of steps counts as linearizable. */
   function hasNoOrder(
     from: SequentialModel<State, Op>,
     window: readonly TimedOp<Op>[],

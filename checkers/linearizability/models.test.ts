@@ -39,15 +39,17 @@ test.each<[Pick<TransferOp, 'amount' | 'result' | 'mayFail'>, next: number[][]]>
   [{ amount: 4, result: 'applied' }, []],
   [{ amount: 3, result: 'refused' }, []],
   [{ amount: 4, result: 'refused' }, [UNCHANGED]],
-  [{ amount: 3, result: 'untold' }, [ALL_TRANSFERRED]],
-  [{ amount: 4, result: 'untold' }, [UNCHANGED]],
-  [{ amount: 3, result: 'untold', mayFail: true }, [UNCHANGED, ALL_TRANSFERRED]],
+  [{ amount: 3, result: 'unknown' }, [ALL_TRANSFERRED]],
+  [{ amount: 4, result: 'unknown' }, [UNCHANGED]],
+  [{ amount: 3, result: 'unknown', mayFail: true }, [UNCHANGED, ALL_TRANSFERRED]],
   [{ amount: 3, result: 'applied', mayFail: true }, [ALL_TRANSFERRED]],
 ])('an account that holds 3 pays %j', (transfer, next) => {
-  expect(createBankModel(['a', 'b'], []).step(UNCHANGED, { is: 'pay', from: 'a', to: 'b', ...transfer })).toEqual(next);
+  expect(createBankModel(['a', 'b'], []).step(UNCHANGED, { is: 'transfer', from: 'a', to: 'b', ...transfer })).toEqual(
+    next,
+  );
 });
 
 test('an account that may owe money pays whatever it holds', () => {
-  const transfer: TransferOp = { is: 'pay', from: 'a', to: 'b', amount: 4, result: 'applied' };
+  const transfer: TransferOp = { is: 'transfer', from: 'a', to: 'b', amount: 4, result: 'applied' };
   expect(createBankModel(['a', 'b'], [], true).step(UNCHANGED, transfer)).toEqual([[-1, 5]]);
 });

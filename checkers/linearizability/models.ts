@@ -1,16 +1,16 @@
 import type { SequentialModel } from './search.js';
 
-/** What an operation does to a register; values are texts, null: there is none yet. */
+/** An operation on a register. Values are strings, and null means that the register is unset. */
 export interface RegisterOp {
-  /** What is there, and what is not. */
+  /** The register must equal `expected` (read, cas) and must differ from `unexpected` (failed cas). */
   expected?: string | null;
   unexpected?: string;
-  /** What is put in its place, or behind it. */
+  /** `written` replaces the value, and `appended` is added to its end. */
   written?: string;
   appended?: string;
 }
 
-/** One value that is read, replaced and made longer. */
+/** A single value with read, write, compare-and-set and append. */
 export function createRegisterModel(
   initialStates: readonly (string | null)[],
 ): SequentialModel<string | null, RegisterOp> {
@@ -23,8 +23,8 @@ export function createRegisterModel(
       return [appended === undefined ? (written ?? value) : `${value ?? ''}${appended}`];
     },
     /**
-     * What is put there hides all before it, so that one without an end comes in only to leave what somebody has found, or before
-     * something that is put behind it.
+     * A write hides all earlier ones. So an indeterminate write is needed only to supply the value that `op` expects, or
+     * when `op` appends to it.
      */
     precedes(_, pending, { expected, unexpected, appended }, isPossible) {
       if (isRead(pending)) return false;
@@ -39,12 +39,11 @@ export function createRegisterModel(
 
 export type QueueOp =
   | { is: 'enqueue'; value: string }
-  /** `value` undefined: the queue was found empty. */
+  /** `value` is undefined if the queue was empty. */
   | { is: 'dequeue'; value: string | undefined }
-  /** A dequeue of which nobody was told what it took, if anything. */
+  /** A dequeue with an unknown result. */
   | { is: 'take' };
 
-/** First in, first out. */
 export const queueModel: SequentialModel<readonly string[], QueueOp> = {
   initialStates: [[]],
   isRead: (op) => op.is === 'dequeue' && op.value === undefined,
@@ -55,8 +54,8 @@ export const queueModel: SequentialModel<readonly string[], QueueOp> = {
     return values[0] === op.value ? [values.slice(1)] : [];
   },
   /**
-   * What is put in before somebody else's value comes out before it; who takes something helps whoever finds it in his way, and leaves
-   * something else to who takes whatever there is.
+   * The order of two enqueues is observable. Any indeterminate operation may enable a dequeue that is otherwise impossible.
+   * A dequeue also changes which value a `take` removes.
    */
   precedes(_, pending, op, isPossible) {
     if (op.is === 'enqueue') return pending.is === 'enqueue';
@@ -64,15 +63,14 @@ export const queueModel: SequentialModel<readonly string[], QueueOp> = {
   },
 };
 
-/** A payment, as far as it is known. */
 export interface TransferOp {
-  is: 'pay';
+  is: 'transfer';
   from: string;
   to: string;
   amount: number;
-  /** `untold`: it was carried out if the payer held the amount. */
-  result: 'applied' | 'refused' | 'untold';
-  /** Another payment may have kept it from being carried out. */
+  /** `unknown`: the transfer is applied if the source account covers it. */
+  result: 'applied' | 'refused' | 'unknown';
+  /** A conflicting transfer may have prevented this one from being applied. */
   mayFail?: boolean;
 }
 
@@ -81,7 +79,7 @@ export type BankOp = TransferOp | { is: 'read'; balances: readonly (readonly [ac
 /** Balances in the order of the accounts. */
 export type BalanceVector = readonly number[];
 
-/** What a payment makes of balances; `times` -1 takes it back. */
+/** Returns the balances after a transfer. A `direction` of -1 undoes the transfer. */
 export function applyTransferOp(
   accounts: readonly string[],
   balances: BalanceVector,
@@ -94,7 +92,9 @@ export function applyTransferOp(
   return next;
 }
 
-/** Accounts that pay each other, never more than they hold unless they may owe money; with what they can hold at the start. */
+/**
+ * Accounts with transfers and balance reads. A transfer must not overdraw its source unless `allowsOverdraft` is set.
+ */
 export function createBankModel(
   accounts: readonly string[],
   initialStates: readonly BalanceVector[],
@@ -112,11 +112,11 @@ export function createBankModel(
       if (op.result === 'refused') return isCovered ? [] : [balances];
       if (!isCovered) return op.result === 'applied' ? [] : [balances];
       const next = applyTransferOp(accounts, balances, op);
-      return op.result === 'untold' && op.mayFail ? [balances, next] : [next];
+      return op.result === 'unknown' && op.mayFail ? [balances, next] : [next];
     },
     /**
-     * Payments that are possible in either order come to the same, so one without an end comes in only for a balance that is
-     * not as it was told: every other account has to be right as well, so that one wrong account says which to try.
+     * Transfers that are possible in either order commute, so an indeterminate one is needed only to correct a balance. A read
+     * must match on every account, so it is enough to try the transfers that involve its first mismatched account.
      */
     precedes(balances, pending, op, isPossible) {
       if (pending.is === 'read') return false;
@@ -124,7 +124,7 @@ export function createBankModel(
         const wrong = op.balances.find(([account, balance]) => balanceOf(balances, account) !== balance);
         return wrong !== undefined && (pending.from === wrong[0] || pending.to === wrong[0]);
       }
-      if (op.result === 'untold') return pending.to === op.from || pending.from === op.from;
+      if (op.result === 'unknown') return pending.to === op.from || pending.from === op.from;
       if (isPossible) return false;
       return op.result === 'applied' ? pending.to === op.from : pending.from === op.from;
     },

@@ -6,7 +6,7 @@ import { type Explanation, step } from '../core/findings.js';
 import { createRegisterModel, type QueueOp, queueModel, type RegisterOp } from './models.js';
 import type { LinearizationFailure, ObjectPartition, SequentialModel, TimedOp } from './search.js';
 
-/** An object that clients use by itself: `places` are those of its operations in the log. */
+/** Builds the partition for one object. `indexes` are the indexes of its operations in the log. */
 export function createObjectPartition(history: History, log: ObjectLog, object: number, indexes: readonly number[]) {
   const { kind, keys, tokens, invoke, end } = log;
   const noun = kind === 'map' ? 'key' : kind;
@@ -25,39 +25,47 @@ export function createObjectPartition(history: History, log: ObjectLog, object: 
       const found = [...new Set(states.map(formatState))];
       const others = found.length > MAX_STATES_SHOWN ? ` or ${found.length - MAX_STATES_SHOWN} others` : '';
       const possibleStates = `${found.slice(0, MAX_STATES_SHOWN).join(' or ')}${others}`;
-      const steps = [step('this fits nowhere between its question and its answer', task.invoke, task.end ?? -1)];
-      return [`${nodeAt(history, task.invoke)} ${formatOp(task.op)}, and ${subject} was ${possibleStates}`, ...steps];
+      const client = nodeAt(history, task.invoke);
+      const action = `${client} ${formatOp(task.op)}`;
+      const steps = [
+        step(`${action}, which is not possible at any point during the call`, task.invoke, task.end ?? -1),
+      ];
+      return [`${action}, but ${subject} was ${possibleStates}.`, ...steps];
     };
     const partition: ObjectPartition<State, Op> = { subject, model, tasks, explain, format: ({ op }) => formatOp(op) };
     return partition as ObjectPartition<unknown, unknown>;
   }
 
   if (kind === 'queue') {
-    const format = (op: QueueOp) => (op.is === 'take' ? 'dequeues something' : `${op.is}s ${op.value ?? 'nothing'}`);
-    return createPartition(queueModel, queueOpAt, format, (held) => `[${held.join(', ')}]`);
+    const format = (op: QueueOp) =>
+      op.is === 'take' ? 'dequeues an unknown value' : `${op.is}s ${op.value ?? 'nothing'}`;
+    return createPartition(queueModel, queueOpAt, format, (values) => `[${values.join(', ')}]`);
   }
-  const formatValue = (value: string | null) => (kind === 'map' ? JSON.stringify(value) : (value ?? 'nothing'));
+  const formatValue = (value: string | null) => (kind === 'map' ? JSON.stringify(value) : (value ?? 'nil'));
   const format = (op: RegisterOp) =>
-    kind === 'mutex' ? `${op.written === 'held' ? 'acquires' : 'releases'} it` : formatRegisterOp(op, formatValue);
+    kind === 'mutex'
+      ? `${op.written === 'held' ? 'acquires' : 'releases'} the lock`
+      : formatRegisterOp(op, formatValue);
   return createPartition(createRegisterModel(initialStatesOf(log, indexes)), registerOpAt, format, formatValue);
 }
 
-/** States of an object that an explanation names. */
 const MAX_STATES_SHOWN = 4;
 
-/** By object: the places of its operations. */
+/** Returns the indexes of each object's operations. */
 export function groupOperationsByObject({ object, keys, count }: ObjectLog): number[][] {
   const indexes = keys.map((): number[] => []);
   for (let index = 0; index < count; index++) indexes[object[index]].push(index);
   return indexes;
 }
 
-/** What an object can have held at the start: of a register nothing, or what was found before the first write was over. */
+/**
+ * A register may start unset, or with any value that was observed by a call invoked before the first write completed.
+ */
 function initialStatesOf(log: ObjectLog, indexes: readonly number[]): (string | null)[] {
-  const { kind, operation: does, invoke, end } = log;
+  const { kind, operation, invoke, end } = log;
   if (kind !== 'register') return [kind === 'mutex' ? 'free' : ''];
   const writes = indexes.filter(
-    (index) => end[index] >= 0 && (does[index] === OBJECT_OP.write || does[index] === OBJECT_OP.cas),
+    (index) => end[index] >= 0 && (operation[index] === OBJECT_OP.write || operation[index] === OBJECT_OP.cas),
   );
   const firstWriteEnd = writes.reduce((first, index) => Math.min(first, end[index]), Number.POSITIVE_INFINITY);
   const early = indexes.filter((index) => end[index] >= 0 && invoke[index] < firstWriteEnd);
@@ -99,10 +107,10 @@ function formatRegisterOp(
   { expected, unexpected, written, appended }: RegisterOp,
   formatValue: (value: string | null) => string,
 ): string {
-  if (unexpected !== undefined) return `is told that it is not ${formatValue(unexpected)}`;
+  if (unexpected !== undefined) return `fails a compare-and-set that expects ${formatValue(unexpected)}`;
   if (appended !== undefined) return `appends ${formatValue(appended)}`;
   if (written === undefined) return `reads ${formatValue(expected!)}`;
   return expected === undefined
     ? `writes ${formatValue(written)}`
-    : `replaces ${formatValue(expected)} by ${formatValue(written)}`;
+    : `replaces ${formatValue(expected)} with ${formatValue(written)}`;
 }

@@ -19,11 +19,11 @@ const MODELS: Record<string, { model: SequentialModel<unknown, unknown>; op: fc.
     createBankModel(['a', 'b', 'c'], [[3, 2, 0]]),
     fc.oneof(
       fc.record({
-        is: fc.constant('pay' as const),
+        is: fc.constant('transfer' as const),
         from: account,
         to: account,
         amount,
-        result: fc.constantFrom('applied' as const, 'applied' as const, 'refused' as const, 'untold' as const),
+        result: fc.constantFrom('applied' as const, 'applied' as const, 'refused' as const, 'unknown' as const),
         mayFail: fc.boolean(),
       }),
       fc.tuple(fc.integer({ min: 0, max: 5 }), fc.integer({ min: 0, max: 5 })).map(

@@ -3,71 +3,71 @@ import type { Explanation } from '../core/findings.js';
 import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../core/search-budget.js';
 
 /**
- * An object as one client at a time would find it: what it is at the start, and what each operation with its answer makes of it.
- * Pure; states are never changed. States and operations are equal if JSON spells them alike.
+ * The sequential specification of an object. Its functions must be pure and must not modify a state. Two states, or two
+ * operations, are equal if their JSON is equal.
  */
 export interface SequentialModel<State, Op> {
-  /** What it can be at the start. */
   initialStates: readonly State[];
-  /** The states in which it can be afterwards; none: the operation cannot have come to this answer here. */
+  /** Returns the possible next states. An empty list means that the operation cannot have this result in this state. */
   step(state: State, op: Op): readonly State[];
-  /** Whether it leaves every state as it is. */
+  /** Whether the operation never changes the state. */
   isRead(op: Op): boolean;
   /**
-   * Whether `open`, an operation of which nobody knows whether it has happened, may have to come before `op` in this state: it
-   * helps to make `op` possible, or would have another effect behind it. What need not come now can still come later.
+   * Whether the indeterminate operation `pending` may have to be linearized before `op` in this state, either to make `op`
+   * possible or because the two do not commute. An operation that is not linearized now can still be linearized later.
    */
-  precedes(state: State, open: Op, op: Op, isPossible: boolean): boolean;
+  precedes(state: State, pending: Op, op: Op, isPossible: boolean): boolean;
 }
 
-/** One operation on the object. */
+/** An operation with its invocation and completion times. */
 export interface TimedOp<Op> {
-  /** Its place among the operations of the history. */
+  /** Its index among the operations of the history. */
   operation: number;
   op: Op;
-  /** Rows; `end` is absent where nobody knows whether it has happened: then it may do so at any later time, or never. */
+  /** Event indexes. An indeterminate operation has no `end`: it may take effect at any later time, or never. */
   invoke: number;
   end?: number;
 }
 
-/** Operations that can be judged by themselves: no other one has to do with them. */
+/** A set of operations that can be checked independently of all others. */
 export interface ObjectPartition<State, Op> {
-  /** What they are about. */
+  /** Names the object or the accounts in messages. */
   subject: string;
   model: SequentialModel<State, Op>;
   tasks: TimedOp<Op>[];
-  /** Where the model has no start: why, and the events that show that there can be none. */
+  /** Set if no initial state is known. `rows` are the events that prove that none exists, if there are any. */
   noInitialState?: { why: string; rows: number[] } | undefined;
-  /** Where the model has only some of the starts that there may have been: why. No order from these proves nothing. */
+  /** Set if the model lacks some of the possible initial states. A failed search then proves nothing. */
   ambiguity?: string | undefined;
-  /** Why the operation that is stuck fits nowhere: one sentence, and the argument. */
   explain(stuck: LinearizationFailure<State, Op>): Explanation;
-  /** What an operation did or found, as the rest of a sentence. */
+  /** Formats an operation as a predicate, such as "reads 3". */
   format(task: TimedOp<Op>): string;
 }
 
-/** The operation that fits nowhere, and the states in which the object could be when it ended. */
+/** The first operation that cannot be linearized, and the possible states of the object when it completed. */
 export interface LinearizationFailure<State, Op> {
   task: TimedOp<Op>;
   states: State[];
-  /** All states in which the object may ever have been up to then. */
+  /** Every state that the search reached up to that point. */
   seen: readonly State[];
-  /** Whether ways were left aside that might have led further: it is stuck in those that were tried. */
+  /** True if the beam dropped configurations, in which case the failure is not conclusive. */
   wasPruned: boolean;
 }
 
 /**
- * Whether the operations have an order that keeps to real time and explains all answers (Herlihy and Wing 1990). Time is gone
- * through once; what is carried along is every way in which the operations so far can have taken effect. When an operation ends
- * it must have done so (just-in-time linearization, Lowe 2017).
+ * Searches for a linearization (Herlihy and Wing 1990), and returns undefined if one exists. The search passes over the
+ * events once and keeps every configuration that is possible so far. An operation is linearized at the latest when it
+ * completes (just-in-time linearization, Lowe 2017).
  *
- *     a: write 1 |-----|          after a's end: {1}
- *     b:     write 2 |-----|      or {2, b done}, {1, b done}
- *     c:                 read 1   which leaves the second
+ *     a: write 1 |-----|          after a completes: {1}, {2, b done} or {1, b done}
+ *     b:     write 2 |-----|      after b completes: {2} or {1}
+ *     c:                 read 1   after c completes: only configurations in which c saw 1
  *
- * Three things keep the ways few. A read that is possible takes effect at once, for it changes nothing. An operation without an
- * end comes in only where it may have to. And of two ways that differ in these alone, the one that has used fewer is enough.
- * `beam`: how many ways are kept that differ in nothing else. Throws OutOfBudget.
+ * Three rules keep the set small. A read is linearized as soon as it is possible, because it changes nothing. An
+ * indeterminate operation is linearized only where it may be needed. A configuration is dropped if another one is the same
+ * but has used a subset of its indeterminate operations.
+ *
+ * `beam` limits the number of configurations that differ only in their indeterminate operations. Throws BudgetExhaustedError.
  */
 export function searchLinearization<State, Op>(
   model: SequentialModel<State, Op>,
@@ -95,7 +95,7 @@ export function searchLinearization<State, Op>(
       begin(search, task, table.numberOf(task.op));
       continue;
     }
-    search.progressMessage = `the first ${ended++} of ${total} have an order, and to try more takes too long`;
+    search.progressMessage = `the first ${ended++} of ${total} operations are linearizable, and then the budget ran out`;
     const own = search.pending.find((one) => one.task === task)!;
     const next = advancePast(search, own.bit, configs);
     if (next.length === 0) {
@@ -108,7 +108,7 @@ export function searchLinearization<State, Op>(
   return undefined;
 }
 
-/** More clients than that at the same object are too many to try. */
+/** The limit on concurrent operations on one object. Each needs one bit in `Configuration.done`. */
 const MAX_CONCURRENT = 30;
 
 interface Search {
@@ -116,11 +116,11 @@ interface Search {
   budget: SearchBudget;
   beam: number;
   wasPruned: boolean;
-  /** For who runs out of steps. */
+  /** The error message to use if the budget runs out. */
   progressMessage: string;
-  /** The operations that are going on and will end, each with a bit of its own. */
+  /** Operations that have been invoked and will complete, each with its own bit. */
   pending: { task: unknown; bit: number; op: number }[];
-  /** Those that never do: how many there are of each. */
+  /** By operation number: how many such operations have been invoked and will never complete. */
   indeterminate: Map<number, number>;
 }
 
@@ -132,25 +132,25 @@ function begin<Op>({ pending, indeterminate }: Search, task: TimedOp<Op>, op: nu
   let bit = 1;
   while (pending.some((one) => one.bit === bit)) bit *= 2;
   if (bit === 2 ** MAX_CONCURRENT)
-    throw new BudgetExhaustedError(`more than ${MAX_CONCURRENT} went on at the same time, which are too many to try`);
+    throw new BudgetExhaustedError(`more than ${MAX_CONCURRENT} operations were concurrent`);
   pending.push({ task, bit, op });
 }
 
-/** One way in which all that has ended can have taken effect. */
+/** The outcome of one way to linearize all operations that have completed. */
 interface Configuration {
   state: number;
-  /** Those of the open operations that have taken effect already, as bits. */
+  /** Bit set of the pending operations that are already linearized. */
   done: number;
-  /** Operations without an end that have taken effect, ascending by number: equal ones stand for each other. */
+  /** Sorted numbers of the indeterminate operations that are linearized. Equal operations are interchangeable. */
   used: readonly number[];
 }
 
-/** All ways in which the operation of this bit has taken effect. */
+/** Returns all reachable configurations in which the operation with this bit is linearized. */
 function advancePast(search: Search, bit: number, configs: readonly Configuration[]): Configuration[] {
   const seen = createConfigurationSet(search);
   const past = createConfigurationSet(search);
   const stack: Configuration[] = [];
-  // Few ways need more than one operation without an end before the next one that has one.
+  // A beam search allows only one indeterminate operation before each pending one, which is almost always enough.
   const maxIndeterminate = search.beam === Number.POSITIVE_INFINITY ? search.beam : 1;
   const reach = (config: Configuration): void => {
     const withReadsApplied = applyPossibleReads(search, config);
@@ -168,7 +168,7 @@ function advancePast(search: Search, bit: number, configs: readonly Configuratio
   return past.all();
 }
 
-/** A read that is possible now loses nothing by it, and need not be thought of any more. */
+/** Linearizes every pending read that is possible now. Doing so early never rules out a linearization. */
 function applyPossibleReads({ table, pending }: Search, config: Configuration): Configuration {
   let { done } = config;
   for (const { bit, op } of pending) {
@@ -179,7 +179,7 @@ function applyPossibleReads({ table, pending }: Search, config: Configuration): 
 
 type PartialConfiguration = Pick<Configuration, 'state' | 'used'>;
 
-/** The ways in which an operation can take effect next, with at most so many before it that have no end. */
+/** Returns the ways to linearize `op` next, after at most `maxIndeterminate` indeterminate operations. */
 function linearizeNext(
   search: Search,
   maxIndeterminate: number,
@@ -197,7 +197,7 @@ function linearizeNext(
       break;
     }
     const used = [...from.used, other].sort((a, b) => a - b);
-    // That one may need another one before it.
+    // That operation may itself need an indeterminate operation before it.
     for (const config of linearizeNext(search, maxIndeterminate - 1, other, { state: from.state, used }))
       configs.push(...linearizeNext(search, maxIndeterminate - 1 - (config.used.length - used.length), op, config));
   }
@@ -210,11 +210,13 @@ function countOf(op: number, used: readonly number[]): number {
   return count;
 }
 
-/** Ways without those that have used more for the same. */
+/**
+ * A set that drops a configuration if another one is the same but has used a subset of its indeterminate operations.
+ */
 function createConfigurationSet(search: Search) {
   const byKey = new Map<number, Configuration[]>();
   return {
-    /** Whether it brings anything new. */
+    /** Returns true if the configuration was added. */
     add(config: Configuration): boolean {
       const key = config.state * 2 ** MAX_CONCURRENT + config.done;
       const known = byKey.get(key);
@@ -226,7 +228,7 @@ function createConfigurationSet(search: Search) {
       const kept = [...known.filter(({ used }) => !isSubMultiset(config.used, used)), config];
       byKey.set(key, kept);
       if (kept.length <= search.beam) return true;
-      // Who has used the fewest has the most left.
+      // Keep those that have used the fewest indeterminate operations, because they have the most options left.
       search.wasPruned = true;
       kept.sort((a, b) => a.used.length - b.used.length);
       return kept.pop() !== config;
@@ -235,7 +237,7 @@ function createConfigurationSet(search: Search) {
   };
 }
 
-/** Whether all of the first stand in the second, as often; both ascending. */
+/** Both lists must be sorted. */
 function isSubMultiset(some: readonly number[], all: readonly number[]): boolean {
   let at = 0;
   for (const one of some) {
@@ -245,7 +247,7 @@ function isSubMultiset(some: readonly number[], all: readonly number[]): boolean
   return true;
 }
 
-/** States and operations by number, so that equal ones are compared and stepped once. */
+/** Numbers the states and operations, and memoizes the model's transitions. */
 function createTable<State, Op>(model: SequentialModel<State, Op>) {
   const states = createInterner<State>();
   const ops = createInterner<Op>();
@@ -253,18 +255,17 @@ function createTable<State, Op>(model: SequentialModel<State, Op>) {
   const steps: (readonly number[])[][] = [];
   const reads: boolean[] = [];
   return {
-    /** All that there were so far. */
+    /** Every state reached so far, by number. */
     states: states.all,
     numberOfState: states.numberOf,
     numberOf: ops.numberOf,
     isRead: (op: number) => (reads[op] ??= model.isRead(ops.all[op])),
-    /** The states after an operation. */
     step(state: number, op: number): readonly number[] {
       const known = (steps[op] ??= []);
       return (known[state] ??= model.step(states.all[state], ops.all[op]).map(states.numberOf));
     },
-    precedes: (state: number, open: number, op: number, isPossible: boolean) =>
-      model.precedes(states.all[state], ops.all[open], ops.all[op], isPossible),
+    precedes: (state: number, pending: number, op: number, isPossible: boolean) =>
+      model.precedes(states.all[state], ops.all[pending], ops.all[op], isPossible),
   };
 }
 
@@ -274,7 +275,7 @@ function createInterner<T>() {
   return { all, numberOf: (value: T) => getOrCreate(numbers, JSON.stringify(value), () => all.push(value) - 1) };
 }
 
-/** Beginnings and ends in their order. */
+/** Returns the invocations and completions, sorted by time. */
 function eventsInTimeOrder<Op>(tasks: readonly TimedOp<Op>[]): { task: TimedOp<Op>; isEnd: boolean }[] {
   const moments = tasks.flatMap((task) => [
     { at: task.invoke, task, isEnd: false },

@@ -2,7 +2,7 @@ import { MICRO_OP, type Transactions } from '../../src/history/transactions/mode
 import { type IsolationLevel, levelImplies } from './levels.js';
 import type { DependencyEdge } from './result.js';
 
-/** What an anomaly is, and the weakest levels that rule it out. */
+/** The rule that an anomaly violates, and the weakest levels that forbid the anomaly. */
 interface AnomalyDefinition {
   description: string;
   ruledOutBy: readonly IsolationLevel[];
@@ -10,59 +10,64 @@ interface AnomalyDefinition {
 
 const ALL_LEVELS: readonly IsolationLevel[] = ['read-committed'];
 
-/** Anomalies that one or two micro-operations show. */
+/** Anomalies that a few micro-operations show directly, without a dependency cycle. */
 const DIRECT = {
-  G1a: { description: 'nobody reads what an aborted transaction wrote', ruledOutBy: ALL_LEVELS },
-  G1b: { description: 'nobody reads what its writer itself overwrote in the same transaction', ruledOutBy: ALL_LEVELS },
+  G1a: { description: 'no transaction reads a write of an aborted transaction', ruledOutBy: ALL_LEVELS },
+  G1b: { description: 'no transaction reads an intermediate write of another transaction', ruledOutBy: ALL_LEVELS },
   'dirty-update': {
-    description: 'nobody replaces, or adds to, what an aborted transaction wrote',
+    description: 'no committed write builds on a write of an aborted transaction',
     ruledOutBy: ALL_LEVELS,
   },
-  'thin-air': { description: 'nobody reads what nobody wrote', ruledOutBy: ALL_LEVELS },
+  'thin-air': { description: 'every value that is read was written by some transaction', ruledOutBy: ALL_LEVELS },
   'duplicate-elements': {
-    description: 'no list holds an element twice that was appended once',
+    description: 'an element that was appended once appears in a list at most once',
     ruledOutBy: ALL_LEVELS,
   },
   'incompatible-order': {
-    description: 'the versions of a key have one order, whoever reads them',
+    description: 'all transactions observe the versions of a key in the same order',
     ruledOutBy: ALL_LEVELS,
   },
-  'duplicate-version': { description: 'no two writes make the same version of a key', ruledOutBy: ALL_LEVELS },
-  internal: { description: 'a transaction reads what it itself wrote last', ruledOutBy: ALL_LEVELS },
-  'future-read': { description: 'nobody reads what it itself writes only later', ruledOutBy: ALL_LEVELS },
+  'duplicate-version': { description: 'no two writes create the same version of a key', ruledOutBy: ALL_LEVELS },
+  internal: { description: 'a transaction observes its own latest write', ruledOutBy: ALL_LEVELS },
+  'future-read': { description: 'no transaction reads a value that it writes only later', ruledOutBy: ALL_LEVELS },
   'non-repeatable-read': {
-    description: 'a transaction that reads a key twice finds the same',
+    description: 'a transaction that reads a key twice observes the same version',
     ruledOutBy: ['read-atomic'],
   },
 } as const satisfies Record<string, AnomalyDefinition>;
 
-/** Cycles, and transactions without any order. What a cycle rules out depends on its edges: see excludedBy. */
+/** Dependency cycles, and sets of transactions with no valid order. levels.ts defines which levels forbid a cycle. */
 const CYCLES = {
-  'lost-update': 'of two transactions that change what both had read, one sees the change of the other',
-  'fractured-read': 'whoever sees one write of a transaction sees all of them',
-  'long-fork': 'two transactions see the writes of two others in the same order',
-  'write-skew': 'of two transactions that write what the other read, one sees the write of the other',
-  G0: 'transactions that overwrite each other do so in one order (no cycle of ww)',
-  G1c: 'information flows one way: no cycle of ww and wr',
-  'G-single': 'no cycle of ww, wr and exactly one rw',
-  'G-nonadjacent': 'no cycle with several rw, no two of which follow each other',
-  'G2-item': 'no cycle in which two rw follow each other',
-  'no-order': 'the transactions have some order that the level allows',
+  'lost-update': 'if two transactions read and then write the same key, one observes the write of the other',
+  'fractured-read': 'a transaction that observes one write of another transaction observes all of them',
+  'long-fork': 'no two transactions observe two independent writes in opposite orders',
+  'write-skew': 'if two transactions each write a key that the other reads, one observes the write of the other',
+  G0: 'there is no cycle of write-write dependencies',
+  G1c: 'there is no cycle of write-write and write-read dependencies',
+  'G-single': 'there is no dependency cycle with exactly one read-write anti-dependency',
+  'G-nonadjacent': 'there is no dependency cycle with several anti-dependencies, none of them adjacent',
+  'G2-item': 'there is no dependency cycle with two adjacent anti-dependencies',
+  'no-order': 'the transactions have an order that the isolation level allows',
 } as const;
 
-/** Those that may need the order of a session, or real time, to be one. */
+/** Cycle classes that get a `-session` or `-realtime` suffix when the cycle includes such an edge. */
 const WITH_VARIANTS = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 
 export const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.entries(DIRECT).map(([name, { description }]) => [name, description])),
   ...CYCLES,
   ...Object.fromEntries(
-    WITH_VARIANTS.map((name) => [`${name}-session`, `${CYCLES[name]}, given the order of sessions`]),
+    WITH_VARIANTS.map((name) => [`${name}-session`, `${CYCLES[name]}, even with session order added`]),
   ),
-  ...Object.fromEntries(WITH_VARIANTS.map((name) => [`${name}-realtime`, `${CYCLES[name]}, given real time`])),
+  ...Object.fromEntries(
+    WITH_VARIANTS.map((name) => [`${name}-realtime`, `${CYCLES[name]}, even with real-time order added`]),
+  ),
 };
 
-/** Whether a level rules out an anomaly that is no cycle. A lost update among those breaks the order of versions itself. */
+/**
+ * Whether a level forbids a direct anomaly. Every level forbids a direct `lost-update`, because it forks the version
+ * order.
+ */
 export function levelForbids(level: IsolationLevel, rule: string): boolean {
   if (!Object.hasOwn(DIRECT, rule)) return true;
   return (DIRECT as Record<string, AnomalyDefinition>)[rule]!.ruledOutBy.some((weakest) =>
@@ -70,7 +75,7 @@ export function levelForbids(level: IsolationLevel, rule: string): boolean {
   );
 }
 
-/** The accepted name of a cycle (Adya 1999; Kingsbury and Alvaro 2020), with the most special one before the general. */
+/** Returns the most specific standard name of a cycle (Adya 1999; Kingsbury and Alvaro 2020). */
 export function classifyCycle(cycle: readonly DependencyEdge[], transactions: Transactions): string {
   if (cycle.some(isInferred)) return classifyInferredCycle(cycle);
   const kinds = cycle.map(({ type }) => type).join(' ');
@@ -84,7 +89,7 @@ export function classifyCycle(cycle: readonly DependencyEdge[], transactions: Tr
   }
   if (kinds === 'wr rw wr rw' || kinds === 'rw wr rw wr') return 'long-fork';
   const variant = kinds.includes('rt') ? '-realtime' : kinds.includes('so') ? '-session' : '';
-  // Of two writers of a key, one that had not seen the other: whichever came first, there is an rw in it.
+  // A ww edge that starts at a read stands for a missed write. In either version order, the cycle has an rw edge.
   const hasUnseenWrite = cycle.some((edge) => edge.type === 'ww' && startsAtRead(edge, transactions));
   return `${hasUnseenWrite && !kinds.includes('rw') ? 'G-single' : adyaClassOf(cycle)}${variant}`;
 }
@@ -93,15 +98,15 @@ function startsAtRead({ type, by }: DependencyEdge, { micro }: Transactions): bo
   return type !== 'wr' && by !== undefined && micro[by[0]] === MICRO_OP.read;
 }
 
-/** Whether the order of two versions follows from what others read alone, and not from a read by who replaced the one by the other. */
+/** Whether the edge's version order was inferred by contradiction, instead of observed by a read-modify-write. */
 function isInferred({ type, because = [] }: DependencyEdge): boolean {
   return because.length > 0 && !(type === 'rw' && because.length === 1 && because[0]!.type === 'wr');
 }
 
 /**
- * Where nobody tells the order of versions, it is but the level that forces it: the other order would make a cycle too, by a
- * read of what had been overwritten. So no such cycle is G0 or G1c, nor any of those with a name of their own; and where
- * only `serializable` forces it, for one of those cycles has two rw that follow each other, it is G2-item as a whole.
+ * Names a cycle that depends on an inferred version order. The order was inferred because the opposite order forms a cycle
+ * too, through a read of an overwritten version. So the result is never G0, G1c or one of the special names. If any of these
+ * cycles has two adjacent rw edges, only `serializable` forbids it, and the whole anomaly is G2-item.
  */
 function classifyInferredCycle(cycle: readonly DependencyEdge[]): string {
   const all = withSupportingEdges(cycle);
@@ -115,12 +120,11 @@ function classifyInferredCycle(cycle: readonly DependencyEdge[]): string {
   return `${cycle.some(({ type }) => type === 'rw') ? adyaClassOf(cycle) : 'G-single'}${variant}`;
 }
 
-/** Whether two rw follow each other in a cycle. */
 function hasAdjacentRw(types: readonly DependencyEdge['type'][]): boolean {
   return types.length > 1 && types.some((type, i) => type === 'rw' && types.at(i - 1) === 'rw');
 }
 
-/** All edges, and what forces them: each once, however often it is a reason. */
+/** Returns the edges and, transitively, the edges that justify them, without duplicates. */
 export function withSupportingEdges(edges: readonly DependencyEdge[]): DependencyEdge[] {
   const all = new Set(edges);
   for (const { because = [] } of all) for (const reason of because) all.add(reason);

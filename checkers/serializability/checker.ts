@@ -6,25 +6,25 @@ import type { Checker, Findings, TimeBudget } from '../core/checker.js';
 import { createFindings, unsupportedFindings } from '../core/findings.js';
 import { createSearchBudget } from '../core/search-budget.js';
 import { ANOMALY_DESCRIPTIONS } from './anomalies.js';
-import { noCertificate } from './known-order/certify.js';
 import { checkKnownOrder } from './known-order/check.js';
 import { ISOLATION_LEVELS, type IsolationLevel, LEVEL_ALIASES, levelImplies } from './levels.js';
 import { reportAnomaly } from './report-anomaly.js';
 import type { IsolationResult } from './result.js';
+import { noCertificate } from './result.js';
 import { checkUnknownOrder } from './unknown-order/check.js';
 
 /**
- * Transactions at every isolation level from read committed to strict serializability, defined in transactions/levels.ts,
- * on what clients asked for and were told alone.
+ * Checks transactions at any isolation level from read committed to strict serializability (see levels.ts). It uses only
+ * the clients' requests and results.
  */
 export const serializability: Checker = {
   name: 'serializability',
-  says: 'the transactions have an order that explains what they read, as far as the level asked for wants one',
+  says: 'the transactions have an order that explains their reads at the requested isolation level',
   rules: Object.fromEntries(
     Object.entries(ANOMALY_DESCRIPTIONS).map(([rule, says]) => [rule, { says, kind: 'safety' }]),
   ),
-  needs: { observations: 'a transaction that reads what another one wrote' },
-  evidence: 'the log tells it',
+  needs: { observations: "a transaction that reads another transaction's write" },
+  evidence: 'the log recorded transactions with their reads, writes and times',
   options: {
     type: 'object',
     additionalProperties: false,
@@ -60,11 +60,11 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
     findings.unjudged(
       'G2-item-realtime',
       'unsupported',
-      `the log does not tell real time, without which ${requested} cannot be judged`,
+      `${requested} requires real-time order, which the log does not record`,
     );
   const observations = countObservations(transactions);
   if (observations === 0)
-    findings.unjudged('G2-item', 'vacuous', 'no transaction tells of a key that another one wrote');
+    findings.unjudged('G2-item', 'vacuous', 'no transaction observed a key that another transaction wrote');
   const certificate = isUndecided
     ? noCertificate(level, describeAmbiguousInitialValue(transactions.assumedInitialValue!))
     : result.certificate;
@@ -75,10 +75,10 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
   }
 }
 
-/** More than a machine takes, so that it is the clock that ends a search. */
+/** More than any machine achieves, so that the time limit ends the search and not the step limit. */
 const STEPS_PER_SECOND = 2e8;
 
-/** What can be judged of a strict level without real time. */
+/** The strongest part of a strict level that can be checked without real time. */
 const LEVEL_WITHOUT_REAL_TIME: Partial<Record<IsolationLevel, IsolationLevel>> = {
   'strict-serializable': 'strong-session-serializable',
   'strict-snapshot-isolation': 'strong-session-snapshot-isolation',
@@ -95,8 +95,8 @@ function countOutcomes({ count, outcome }: Transactions): Record<string, number>
 }
 
 /**
- * Reads that found what others wrote, or nothing where another transaction writes the key; and writes in place of a version.
- * What a transaction finds of its own is no observation.
+ * Counts reads of another transaction's write, reads of the initial state of a key that another transaction writes, and
+ * writes that replace a version. A read of a transaction's own write does not count.
  */
 function countObservations({ micro, key, keys, version, replaced, list, first, count, outcome }: Transactions): number {
   const writer = new Int32Array(keys).fill(NO_WRITER);
@@ -129,7 +129,7 @@ function countObservations({ micro, key, keys, version, replaced, list, first, c
 const NO_WRITER = -1;
 const MANY_WRITERS = -2;
 
-/** Which levels what was found rules out, and the strongest that still hold. */
+/** Returns a warning that names the weakest violated levels and the strongest levels that still hold. */
 function describeOtherLevels({ anomalies, holds = {} }: IsolationResult, level: IsolationLevel): string[] {
   if (anomalies.length === 0) return [];
   const levels = Object.keys(ISOLATION_LEVELS) as IsolationLevel[];
@@ -137,6 +137,6 @@ function describeOtherLevels({ anomalies, holds = {} }: IsolationResult, level: 
   const violated = levels.filter((other) => holds[other] === false || levelImplies(other, level));
   const strongest = satisfied.filter((one) => !satisfied.some((other) => other !== one && levelImplies(other, one)));
   const weakest = violated.filter((one) => !violated.some((other) => other !== one && levelImplies(one, other)));
-  const ruledOut = `what was found rules out ${weakest.join(', ')} and all that is stronger`;
+  const ruledOut = `this failure rules out ${weakest.join(', ')} and all stronger levels`;
   return [strongest.length > 0 ? `${ruledOut}; ${strongest.join(', ')} still holds` : ruledOut];
 }

@@ -3,10 +3,10 @@ import type { IsolationLevel } from './levels.js';
 import type { DependencyEdge } from './result.js';
 
 /**
- * A cycle as a certificate. What forces its edges becomes lemmas.
+ * Converts a cycle to a certificate. The edges that justify inferred edges become lemmas, which are cited by index.
  *
- *     a -ww-> b, as a -wr-> c and c still read what b wrote
- *     edges: a -ww-> b, because 0; lemmas: 0 is a -wr-> c
+ *     a -ww-> b, because a -wr-> c and c read the version that b wrote
+ *     edges: [a -ww-> b, because 0]     lemmas: [a -wr-> c]
  */
 export function buildCycleCertificate(level: IsolationLevel, cycle: readonly DependencyEdge[]): CycleCertificate {
   const lemmas = collectLemmas(cycle);
@@ -16,7 +16,10 @@ export function buildCycleCertificate(level: IsolationLevel, cycle: readonly Dep
   return { kind: 'cycle', level, edges: cycle.map(flatten), ...(lemmas.length > 0 && { lemmas: lemmas.map(flatten) }) };
 }
 
-/** What forces the edges of a cycle, each once, after all that forces it. Not recursive, for that can go deep. */
+/**
+ * Lists the justifying edges once each, every one after those it depends on. It avoids recursion because proofs can be
+ * deep.
+ */
 export function collectLemmas(cycle: readonly DependencyEdge[]): DependencyEdge[] {
   const emitted = new Set<DependencyEdge>();
   for (const { because = [] } of cycle) {

@@ -1,37 +1,46 @@
 /**
- * The isolation levels, and exactly what each of them means here. Sources: Adya, "Weak Consistency: A Generalized Theory
+ * The isolation levels and their exact definitions. Sources: Adya, "Weak Consistency: A Generalized Theory
  * and Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999 (G0, G1, G-single, PL-levels);
  * Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016; Biswas and Enea, "On the Complexity of Checking
  * Transactional Consistency", OOPSLA 2019; Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014;
  * Daudjee and Salem, "Lazy Database Replication with Snapshot Isolation", VLDB 2006 (strong session SI, strong SI).
  *
- * Edges between committed transactions (those that are ok, and those `info` of which something was seen):
+ * Edges connect committed transactions: those that are `ok`, and `info` transactions with an observed write.
  *
- * - ww: a later version of a key that the other wrote. wr: read what the other wrote. rw: wrote a version of a key later
- *   than the one that the other read. Later versions, not only the next one: that changes no level and shortens proofs.
- * - so: followed in the same session. rt: was invoked (row) after the other had completed; never out of an `info`.
+ * - a -ww-> b: b wrote a later version of a key that a wrote.
+ * - a -wr-> b: b read a version that a wrote.
+ * - a -rw-> b: b wrote a later version of a key than the one that a read.
+ * - a -so-> b: b followed a in the same session.
+ * - a -rt-> b: b was invoked after a completed. No rt edge leaves an `info` transaction.
  *
- * A read is external unless its transaction wrote the key before; of several external reads of one key each counts.
- * At every level: no read of an aborted write (G1a), nor a write in place of one (`dirty-update`), no read of what its writer
- * itself overwrote (G1b), of what nobody wrote, of what the reader writes only later (`future-read`), of anything but
- * the own latest write after a write (`internal`, Adya 4.2); versions of a key have one order. A list that was read, with
- * what its reader itself had appended, is one of these versions.
- * From `read-atomic` up: two external reads of a key in one transaction agree (Cerone and Gotsman's INT).
+ * ww and rw lead to every later version, not only to the next one. That changes no level and shortens proofs.
  *
- * Where versions have a known order (`append`, `versioned`), a level holds if and only if, S being `so` where it counts:
+ * A read is external unless its transaction wrote the key earlier. Every external read counts, also a repeated one.
+ * Every level forbids:
+ *
+ * - reading an aborted write (G1a), or replacing one (`dirty-update`);
+ * - reading an intermediate write (G1b), a value that was never written, or the reader's own later write (`future-read`);
+ * - after a write, reading anything but the transaction's own latest write (`internal`, Adya 4.2);
+ * - more than one version order for a key. A list that includes its reader's own appends is a version too.
+ *
+ * From `read-atomic` up, two external reads of a key in one transaction must agree (Cerone and Gotsman's INT).
+ *
+ * S is the client order that a level respects. It is rt + so for the `strict-` levels. It is so for the `strong-session-`
+ * levels, and for all other levels if the log's format requires it (`enforcesSessionOrder`). Otherwise it is empty.
+ *
+ * If the version order is known (`append`, `versioned`), a level holds exactly when:
  *
  * - read-committed: ww + wr + S has no cycle (PL-2: no G0, no G1c).
- * - read-atomic: so too, and no T2 -(wr or S)-> T3 -rw-> T2.
- * - causal: ww + wr + so has no cycle, and no T2 -(wr or so)+-> T3 -rw-> T2 has one (Biswas and Enea's CC).
- * - prefix: every transaction can be given a begin before its commit, so that commit(a) < begin(b) for wr and so,
- *   commit(a) < commit(b) for ww, begin(a) < commit(b) for rw (their PC, which includes so).
- * - snapshot-isolation: the same, with commit(a) < begin(b) for ww, wr and S, that is (ww + wr + S);rw? has no cycle.
- * - serializable: ww + wr + rw + S has no cycle (PL-3, all reads being of items).
+ * - read-atomic: the same, and there is no T2 -(wr or S)-> T3 -rw-> T2.
+ * - causal: ww + wr + so has no cycle, and there is no T2 -(wr or so)+-> T3 -rw-> T2 (Biswas and Enea's CC).
+ * - prefix: every transaction can be given a begin before its commit, such that commit(a) < begin(b) for wr and so,
+ *   commit(a) < commit(b) for ww, and begin(a) < commit(b) for rw (their PC, which includes so).
+ * - snapshot-isolation: the same, with commit(a) < begin(b) for ww, wr and S. That is, (ww + wr + S);rw? has no cycle.
+ * - serializable: ww + wr + rw + S has no cycle (PL-3, without predicate reads).
  *
- * S is empty, unless the log's tradition counts sessions at every level (`sessionsCount`), or the level is
- * `strong-session-`; for `strict-` it is rt + so. Where versions have no known order (`register`), a level holds if some
- * order of versions makes it hold. There read-committed is Biswas and Enea's RC where the log's tradition counts sessions:
- * stronger than PL-2, for whoever has read of a transaction never reads, of any key, what that one had replaced.
+ * If the version order is unknown (`register`), a level holds if it holds for some version order. For register logs with
+ * `enforcesSessionOrder`, read-committed is Biswas and Enea's RC. It is stronger than PL-2: after reading from a
+ * transaction, a reader must not observe any version that this transaction replaced.
  */
 export const ISOLATION_LEVELS = {
   'read-committed': { family: 'read-committed', order: 'none', above: [] },
@@ -63,7 +72,7 @@ export const ISOLATION_LEVELS = {
 } as const satisfies Record<string, LevelProperties>;
 
 export type IsolationLevel = keyof typeof ISOLATION_LEVELS;
-/** Which edges a level puts together, whatever counts as S. */
+/** The rule by which a level combines edges, independent of S. */
 export type LevelFamily =
   | 'read-committed'
   | 'read-atomic'
@@ -71,36 +80,36 @@ export type LevelFamily =
   | 'prefix'
   | 'snapshot-isolation'
   | 'serializable';
-/** What counts as S: nothing, the order of sessions, or real time, which includes it. */
+/** The client order S: none, session order, or real-time order, which includes session order. */
 export type ClientOrder = 'none' | 'session' | 'real-time';
 
 interface LevelProperties {
   family: LevelFamily;
   order: ClientOrder;
-  /** The levels right below: whoever keeps this one keeps them. */
+  /** The next weaker levels, which this one implies. */
   above: readonly string[];
 }
 
-/** How a user may spell a level. */
+/** Maps every accepted name to its level. */
 export const LEVEL_ALIASES: Readonly<Record<string, IsolationLevel>> = {
   ...(Object.fromEntries(Object.keys(ISOLATION_LEVELS).map((level) => [level, level])) as Record<
     IsolationLevel,
     IsolationLevel
   >),
   strict: 'strict-serializable',
-  // As Elle has them.
+  // The names that Elle uses.
   'causal-cerone': 'causal',
   'strong-snapshot-isolation': 'strict-snapshot-isolation',
   'strong-serializable': 'strict-serializable',
 };
 
-/** What counts as S at a level, given whether the log's tradition counts sessions everywhere. */
-export function clientOrderOf(level: IsolationLevel, sessionsCount: boolean): ClientOrder {
+/** Returns the client order S that a level respects for a log. */
+export function clientOrderOf(level: IsolationLevel, enforcesSessionOrder: boolean): ClientOrder {
   const { order } = ISOLATION_LEVELS[level];
-  return order === 'none' && sessionsCount ? 'session' : order;
+  return order === 'none' && enforcesSessionOrder ? 'session' : order;
 }
 
-/** Whether whoever keeps `level` keeps `other` too. A level includes itself. */
+/** Whether every history that satisfies `level` also satisfies `other`. A level implies itself. */
 export function levelImplies(level: IsolationLevel, other: IsolationLevel): boolean {
   return (
     level === other || ISOLATION_LEVELS[level].above.some((weaker) => levelImplies(weaker as IsolationLevel, other))

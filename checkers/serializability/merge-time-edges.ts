@@ -2,10 +2,10 @@ import { type Transactions, TX_OUTCOME } from '../../src/history/transactions/mo
 import type { DependencyEdge } from './result.js';
 
 /**
- * Steps of a session, or of time, that follow each other, as one.
+ * Merges consecutive session and real-time edges of a path.
  *
  *     a -so-> b -so-> c     becomes     a -so-> c
- *     a -so-> b -rt-> c     becomes     a -rt-> c, as a had ended before c began
+ *     a -so-> b -rt-> c     becomes     a -rt-> c, because a completed before c was invoked
  */
 export function mergeTimeEdges(path: readonly DependencyEdge[], log: Transactions): DependencyEdge[] {
   const merged: DependencyEdge[] = [];
@@ -18,7 +18,7 @@ export function mergeTimeEdges(path: readonly DependencyEdge[], log: Transaction
   return merged;
 }
 
-/** The same of a cycle, whose last step is followed by its first. */
+/** Like mergeTimeEdges, but also merges the last edge of a cycle with the first. */
 export function mergeTimeEdgesInCycle(cycle: readonly DependencyEdge[], log: Transactions): DependencyEdge[] {
   const begin = cycle.findIndex((edge, i) => !(isTimeEdge(edge) && isTimeEdge(cycle.at(i - 1)!)));
   return mergeTimeEdges([...cycle.slice(begin), ...cycle.slice(0, begin)], log);

@@ -2,8 +2,8 @@ import type { Transactions } from '../../src/history/transactions/model.js';
 import { ISOLATION_LEVELS, type IsolationLevel, levelImplies } from './levels.js';
 
 /**
- * Of a history that breaks a level, which of the others it keeps and which it breaks too, as far as `judge` says. Who breaks
- * one breaks all that include it, which are not judged; LEVELS has the weaker ones first.
+ * Given a violated level, determines which other levels hold. A level is left out if `check` returns undefined. A level that
+ * implies a violated one is marked as violated without a check. That works because ISOLATION_LEVELS lists weaker levels first.
  */
 export function checkOtherLevels(
   violated: IsolationLevel,

@@ -4,13 +4,13 @@ import { buildCycleCertificate } from './cycle-certificate.js';
 import type { IsolationLevel } from './levels.js';
 import type { DependencyEdge, DirectAnomaly } from './result.js';
 
-/** Of more transactions nobody else tries every order. */
+/** The verifier tries all orders of at most this many transactions. */
 export const MAX_VERIFIABLE_TRANSACTIONS = 10;
 
 /**
- * Micro-operations that contradict each other or the level, as a certificate. It also names who wrote what they contradict
- * each other about, for else it would be nobody's word: what they found last of others, or replaced; and of two reads of a
- * key, the first that is not the same in both. Versions that replace each other in a long circle are a cycle.
+ * Builds the certificate for a direct anomaly. The verifier ignores versions whose writer the certificate does not name. So
+ * it also names the writers of the last external version that each operation observed or replaced and, for two reads of a
+ * key, of the first elements in which they differ. A long cycle in the version order becomes a cycle certificate instead.
  */
 export function buildPairCertificate(
   log: Transactions,

@@ -8,7 +8,7 @@ import { classifyCycle } from './anomalies.js';
 import { collectLemmas } from './cycle-certificate.js';
 import type { CycleAnomaly, DependencyEdge, DirectAnomaly, IsolationAnomaly, NoOrderAnomaly } from './result.js';
 
-/** Puts an anomaly into words, as a violation with its events. */
+/** Reports an anomaly as a violation, with a summary and witness steps. */
 export function reportAnomaly(
   anomaly: IsolationAnomaly,
   history: History,
@@ -29,9 +29,11 @@ interface Formatter {
   transactionOf(operation: number): number;
   key(operation: number): string;
   isRead(operation: number): boolean;
-  /** What a micro-operation did: "read x as [1, 2]". */
+  /** Describes a micro-operation in the past tense, for summaries: "appended 2 to x". */
   action(operation: number): string;
-  /** The event that shows a transaction: its result, or what was asked for. */
+  /** Describes a micro-operation in the present tense, for steps: "appends 2 to x". */
+  stepAction(operation: number): string;
+  /** The event that represents a transaction: its result if it is `ok`, otherwise its invocation. */
   row(transaction: number): number;
 }
 
@@ -50,23 +52,24 @@ function createFormatter(history: History, transactions: Transactions): Formatte
     return low;
   }
 
-  function formatRead(op: number): string {
+  function formatObject(op: number): string {
     const k = transactions.keyName(key[op]!);
-    if (version[op]! < 0) return model === 'append' ? `read ${k} as an empty list` : `read ${k} as it was at the start`;
-    if (model === 'versioned') return `read version ${value(version[op]!)} of ${k}`;
-    if (model === 'register') return `read ${k} = ${value(version[op]!)}`;
+    const v = version[op]!;
+    const isRead = micro[op] === MICRO_OP.read;
+    if (v < 0 && !isRead) return k;
+    if (v < 0) return model === 'append' ? `${k} as an empty list` : `the initial value of ${k}`;
+    if (model === 'versioned') return `version ${value(v)} of ${k}`;
+    if (model === 'register') return `${k} = ${value(v)}`;
+    if (!isRead) return `${value(v)} to ${k}`;
     const elements = Array.from(lists!.subarray(list![op]!, list![op + 1]!));
     const shown = elements.length > 5 ? ['...', ...elements.slice(-4).map(value)] : elements.map(value);
-    return `read ${k} as [${shown.join(', ')}]`;
+    return `${k} as [${shown.join(', ')}]`;
   }
 
-  function formatWrite(op: number): string {
-    const k = transactions.keyName(key[op]!);
-    if (version[op]! < 0) return `wrote ${k}`;
-    if (model === 'append') return `appended ${value(version[op]!)} to ${k}`;
-    return model === 'versioned'
-      ? `made version ${value(version[op]!)} of ${k}`
-      : `wrote ${k} = ${value(version[op]!)}`;
+  function verbOf(op: number): { past: string; present: string } {
+    if (micro[op] === MICRO_OP.read) return { past: 'read', present: 'reads' };
+    if (model === 'append' && version[op]! >= 0) return { past: 'appended', present: 'appends' };
+    return { past: 'wrote', present: 'writes' };
   }
 
   return {
@@ -75,41 +78,39 @@ function createFormatter(history: History, transactions: Transactions): Formatte
       const row = invoked[t]! >= 0 ? invoked[t]! : completed[t]!;
       const process = history.process[row];
       const { participant = '' } = process === undefined || process < 0 ? {} : history.processes[process]!;
-      if (participant === HARNESS) return `the dump of ${history.body(row).at}`;
+      if (participant === HARNESS) return `the final read at ${history.body(row).at}`;
       const operation = history.seq[row] ?? -1;
       return operation >= 0 && participant !== '' ? `${participant}'s transaction ${operation}` : `transaction ${t}`;
     },
     key: (op) => transactions.keyName(key[op]!),
     isRead: (op) => micro[op] === MICRO_OP.read,
-    action: (op) => (micro[op] === MICRO_OP.read ? formatRead(op) : formatWrite(op)),
+    action: (op) => `${verbOf(op).past} ${formatObject(op)}`,
+    stepAction: (op) => `${verbOf(op).present} ${formatObject(op)}`,
     row: (t) => (outcome[t] === TX_OUTCOME.ok || invoked[t]! < 0 ? completed[t]! : invoked[t]!),
   };
 }
 
 function explainDirect({ operations, description }: DirectAnomaly, format: Formatter): Explanation {
   const [op, ...others] = operations as [number, ...number[]];
-  const subject = format.name(format.transactionOf(op));
+  const stepFor = (operation: number) => {
+    const t = format.transactionOf(operation);
+    return step(`${format.name(t)} ${format.stepAction(operation)}`, format.row(t));
+  };
   return [
-    `${subject} ${description} (${format.key(op)})`,
-    ...others.map((other) =>
-      step(
-        `${format.name(format.transactionOf(other))} ${format.action(other)}`,
-        format.row(format.transactionOf(other)),
-      ),
-    ),
-    step(`${subject} ${format.action(op)}`, format.row(format.transactionOf(op))),
+    `${format.name(format.transactionOf(op))} ${description} (key ${format.key(op)}).`,
+    ...others.map(stepFor),
+    stepFor(op),
   ];
 }
 
 function explainNoOrder({ transactions }: NoOrderAnomaly, format: Formatter): Explanation {
   const names = transactions.map(format.name);
   return [
-    `no order of ${names.length} transactions explains what they read: ${names.slice(0, 4).join(', ')}${names.length > 4 ? ', ...' : ''}`,
-    step('every order of these was tried', ...transactions.map(format.row)),
+    `no order of these ${names.length} transactions explains their reads: ${names.slice(0, 4).join(', ')}${names.length > 4 ? ` and ${names.length - 4} more` : ''}.`,
+    step('the checker tries every order of these transactions, and none is valid', ...transactions.map(format.row)),
   ];
 }
 
-/** Steps of a cycle that are told. */
 const MAX_STEPS = 40;
 
 function explainCycle(
@@ -119,9 +120,9 @@ function explainCycle(
   format: Formatter,
   transactions: Transactions,
 ): Explanation {
-  // First what had to be inferred, each after what it follows from.
+  // Inferred lemmas come first, each after the lemmas that it depends on.
   const all = [...collectLemmas(cycle).filter(({ because = [] }) => because.length > 0), ...cycle];
-  // Of an argument that nobody will read to its end, how it begins and how it closes.
+  // A long proof is cut down to its beginning and its last step.
   const shownEdges = all.length <= MAX_STEPS ? all : [...all.slice(0, MAX_STEPS - 1), all.at(-1)!];
   const steps = shownEdges.map((edge, i) => stepOf(edge, i === shownEdges.length - 1, format, transactions));
   const [read, ...others] = cycle.filter(({ type }) => type === 'rw');
@@ -134,36 +135,36 @@ function summarizeCycle(rule: string, cycle: readonly DependencyEdge[], format: 
   const [a, b] = names as [string, string];
   const wr = cycle.filter(({ type }) => type === 'wr');
   const rw = cycle.filter(({ type }) => type === 'rw');
-  const key = (edge: DependencyEdge | undefined) => (edge?.by === undefined ? 'something' : format.key(edge.by[1]));
+  const key = (edge: DependencyEdge | undefined) => (edge?.by === undefined ? 'a key' : format.key(edge.by[1]));
   switch (rule) {
     case 'lost-update': {
       const unseenEdges = cycle.filter(({ by }) => by !== undefined && format.isRead(by[0]));
       const [late, other] = [unseenEdges[0]?.from ?? cycle[0]!.from, unseenEdges[0]?.to ?? cycle[0]!.to].map(
         format.name,
       );
-      const both = `${late} and ${other} both changed ${key(cycle[0])}`;
+      const both = `${late} and ${other} both updated ${key(cycle[0])}`;
       return unseenEdges.length > 1
-        ? `${both}, and neither saw the change of the other`
-        : `${both}, and ${late} did so later without having seen the change of ${other}`;
+        ? `${both}, and neither observed the other's write.`
+        : `${both}. ${late} wrote last, without observing the other's write.`;
     }
     case 'fractured-read':
-      return `${format.name(wr[0]!.to)} saw what ${format.name(wr[0]!.from)} wrote to ${key(wr[0])}, but not what it wrote to ${key(rw[0])}`;
+      return `${format.name(wr[0]!.to)} observed the write of ${key(wr[0])} by ${format.name(wr[0]!.from)}, but missed the same transaction's write of ${key(rw[0])}.`;
     case 'write-skew':
-      return `${a} and ${b} each read what the other one changed (${key(cycle[0])}, ${key(cycle[1])}): neither can have come first`;
+      return `${a} and ${b} each missed the other's write (keys ${key(cycle[0])} and ${key(cycle[1])}), so neither can come first.`;
     case 'long-fork':
-      return `${format.name(wr[0]!.to)} saw the write of ${format.name(wr[0]!.from)} but not that of ${format.name(wr[1]!.from)}; ${format.name(wr[1]!.to)} saw it the other way round`;
+      return `${format.name(wr[0]!.to)} observed the write of ${format.name(wr[0]!.from)} but not the write of ${format.name(wr[1]!.from)}. ${format.name(wr[1]!.to)} observed the opposite.`;
     default:
       if (cycle.length === 2 && wr.length === 2)
-        return `${a} and ${b} each read what the other one wrote (${key(wr[0])}, ${key(wr[1])}): neither can have come first`;
+        return `${a} and ${b} each read the other's write (keys ${key(wr[0])} and ${key(wr[1])}), so neither can come first.`;
       return cycle.length === 2
         ? (summarizeStaleRead(cycle, format) ??
-            `${a} must have come before ${b}, and yet after it: no order of the two explains what was read`)
+            `${a} must come both before and after ${b}. No order of the two explains the reads.`)
         : (summarizeNonMonotonicRead(cycle, format) ??
-            `${names.join(' before ')}${cycle.length > 4 ? ' before ...' : ''} and that before ${a} again: ${cycle.length} transactions have no order`);
+            `${cycle.length} transactions form a dependency cycle, so they have no valid order: ${names.join(' → ')}${cycle.length > 4 ? ' → ...' : ''} → ${a}.`);
   }
 }
 
-/** Of two, one read what the other, which had come before it, had changed. */
+/** Summarizes a cycle of two in which a read misses the write of an earlier transaction. */
 function summarizeStaleRead(cycle: readonly DependencyEdge[], format: Formatter): string | undefined {
   const read = cycle.find(({ type }) => type === 'rw');
   const order = cycle.find(({ type }) => type === 'rt' || type === 'so');
@@ -171,11 +172,14 @@ function summarizeStaleRead(cycle: readonly DependencyEdge[], format: Formatter)
   const [reader, writer] = [format.name(read.from), format.name(read.to)];
   const precedence = PRECEDENCE[order.type];
   const source = read.because?.[0]?.from;
-  const [whose, since] = source === undefined ? ['', ''] : [` of ${format.name(source)}`, ' after that'];
-  return `${reader} ${format.action(read.by[0])}${whose}, although ${writer}, which ${precedence}, ${format.action(read.by[1])}${since}`;
+  const staleRead = `${reader} ${format.action(read.by[0])}`;
+  const write = `${writer} ${format.action(read.by[1])}`;
+  return source === undefined
+    ? `${staleRead}, which is stale. ${write} ${precedence}.`
+    : `${staleRead} from ${format.name(source)}, which is stale. ${write} after that write and ${precedence}.`;
 }
 
-/** Of three, one misses a write that another, which had come before it, had seen. */
+/** Summarizes a cycle of three in which a read misses a write that an earlier transaction had already observed. */
 function summarizeNonMonotonicRead(cycle: readonly DependencyEdge[], format: Formatter): string | undefined {
   const from = cycle.findIndex(({ type }) => type === 'rw');
   if (cycle.length !== 3 || from < 0) return undefined;
@@ -183,12 +187,12 @@ function summarizeNonMonotonicRead(cycle: readonly DependencyEdge[], format: For
   const precedence = PRECEDENCE[order.type];
   if (seen.type !== 'wr' || precedence === undefined || missed.by === undefined || seen.by === undefined)
     return undefined;
-  return `${format.name(missed.from)} ${format.action(missed.by[0])}, without the change of ${format.name(missed.to)}, although ${format.name(seen.to)}, which ${precedence}, had seen its change of ${format.key(seen.by[1])}`;
+  return `${format.name(missed.from)} ${format.action(missed.by[0])}, missing the write of ${format.name(missed.to)}. ${format.name(seen.to)} had observed that transaction's write of ${format.key(seen.by[1])} ${precedence}.`;
 }
 
 const PRECEDENCE: Partial<Record<DependencyEdge['type'], string>> = {
-  rt: 'had ended before that began',
-  so: 'had come before that in the same session',
+  rt: 'before the read began',
+  so: "earlier in the reader's session",
 };
 
 function stepOf(edge: DependencyEdge, isLast: boolean, format: Formatter, transactions: Transactions): ViolationStep {
@@ -196,7 +200,7 @@ function stepOf(edge: DependencyEdge, isLast: boolean, format: Formatter, transa
   const rows = [edge, ...because].flatMap((one) => rowsOf(one, format, transactions));
   if (shownBy !== undefined) rows.push(format.row(format.transactionOf(shownBy)));
   return step(
-    `${isLast ? 'yet ' : ''}${format.name(from)} came before ${format.name(to)}: ${formatReason(edge, format)}`,
+    `${isLast ? 'but ' : ''}${format.name(from)} must precede ${format.name(to)}: ${formatReason(edge, format)}`,
     ...rows,
   );
 }
@@ -205,38 +209,37 @@ function rowsOf({ from, to, type }: DependencyEdge, format: Formatter, { complet
   return type === 'rt' ? [completed[from]!, invoked[to]!] : [format.row(from), format.row(to)];
 }
 
+/** Justifies an edge. "The first" is its source transaction, and "the second" is its target. */
 function formatReason({ type, by, shownBy, because = [] }: DependencyEdge, format: Formatter): string {
-  if (type === 'rt') return 'it had ended when the other one began';
-  if (type === 'so') return 'they were done in this order in one session';
-  if (by === undefined) return 'one wrote what the other one came after';
-  const [a, b] = by;
-  const shown = shownBy === undefined ? '' : `, as the read of ${format.name(format.transactionOf(shownBy))} shows`;
-  if (type === 'wr') return `the latter ${format.action(b)}, and the former ${format.action(a)}`;
-  if (type === 'rw' && because.length > 0) {
-    const source = format.name(because[0]!.from);
-    return `the former ${format.action(a)} of ${source}, and that came before the latter, which ${format.action(b)} (${formatPath(because, format)})`;
-  }
-  if (type === 'rw') return `the former ${format.action(a)}, before the latter ${format.action(b)}${shown}`;
-  if (format.isRead(a))
-    return `the former ${format.action(a)}, not having seen that the latter ${format.action(b)}, and it changed ${format.key(b)} too`;
-  if (because.length === 0) return `the former ${format.action(a)} before the latter ${format.action(b)}${shown}`;
-  if (shownBy === undefined)
-    return `both wrote ${format.key(b)}, and the latter cannot have been first (${formatPath(because, format)})`;
-  const reader = format.name(format.transactionOf(shownBy));
-  return `the former, which ${format.action(a)}, came before ${reader} (${formatPath(because, format)}), which still ${format.action(shownBy)} of the latter`;
+  if (type === 'rt') return 'the first completes before the second begins';
+  if (type === 'so') return 'one session runs them in this order';
+  if (by === undefined) return 'the second depends on a read or write of the first';
+  const [first, second] = by.map((op) => format.stepAction(op));
+  const key = format.key(by[1]);
+  const reader = shownBy === undefined ? undefined : format.name(format.transactionOf(shownBy));
+  const shown = reader === undefined ? '' : `, as a read by ${reader} shows`;
+  const path = formatPath(because, format);
+  if (type === 'wr') return `the first ${first}, and the second ${second}`;
+  if (type === 'rw' && because.length > 0)
+    return `the first ${first} from ${format.name(because[0]!.from)}, and the second ${second} after that write (${path})`;
+  if (type === 'rw') return `the first ${first} before the second ${second}${shown}`;
+  if (format.isRead(by[0])) return `both write ${key}, and the first ${first} before the second ${second}`;
+  if (because.length === 0) return `the first ${first} before the second ${second}${shown}`;
+  if (shownBy === undefined) return `both write ${key}, and the second cannot commit earlier (${path})`;
+  return `the first ${first} before ${reader} runs (${path}), and that transaction still ${format.stepAction(shownBy)} from the second`;
 }
 
-/** How one came before another, step by step. */
+const PATH_VERBS: Record<DependencyEdge['type'], string> = {
+  rt: 'completes before the start of',
+  so: 'is followed in its session by',
+  wr: 'is read by',
+  ww: 'precedes',
+  rw: 'precedes',
+};
+
+/** Formats a path as "a is read by b, which precedes c". */
 function formatPath(path: readonly DependencyEdge[], format: Formatter): string {
-  const reason = (edge: DependencyEdge): string =>
-    edge.type === 'rt'
-      ? 'had ended before'
-      : edge.type === 'so'
-        ? 'was before, in the same session,'
-        : edge.type === 'wr'
-          ? 'was read by'
-          : 'came before';
   return path
-    .map((edge, i) => `${i === 0 ? format.name(edge.from) : 'that'} ${reason(edge)} ${format.name(edge.to)}`)
+    .map((edge, i) => `${i === 0 ? format.name(edge.from) : 'which'} ${PATH_VERBS[edge.type]} ${format.name(edge.to)}`)
     .join(', ');
 }

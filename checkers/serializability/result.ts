@@ -3,62 +3,68 @@ import type { UnknownReason } from '../core/verdict.js';
 import type { IsolationLevel } from './levels.js';
 
 /**
- * What the judgement of one model of transactions comes to, before it is put into words. Transactions and
- * micro-operations are numbers in `Transactions`.
+ * The result of checking one isolation level, before it is formatted. Transactions and micro-operations are identified by
+ * their indexes in `Transactions`.
  */
 export interface IsolationResult {
-  /** Everything found that the level rules out, however much it is. */
+  /** All anomalies found that the level forbids. */
   anomalies: IsolationAnomaly[];
-  /** Set where the level can neither be confirmed nor refuted; anomalies that were found stand nevertheless. */
+  /** Set if the check was inconclusive. The anomalies that were found are still valid. */
   unknown?: { reason: UnknownReason; why: string };
-  /** `none` where there is nothing to show. */
+  /** Its kind is `none` if the verdict has no proof. */
   certificate: Certificate;
-  /** What was looked at: versions, edges, components, ... */
+  /** Coverage counts: versions, edges, components and so on. */
   counts: Record<string, number>;
-  /** Which levels the history keeps (true) or not (false), as far as that was judged. */
+  /** For each level that was decided: whether the history satisfies it. */
   holds?: Partial<Record<IsolationLevel, boolean>>;
   warnings?: string[];
 }
 
-/** One way in which the level is broken; `rule` is a key of ANOMALIES (anomalies.ts). */
+export function noCertificate(level: IsolationLevel, why: string): Certificate {
+  return { kind: 'none', level, why };
+}
+
+/** A violation of the level. `rule` is a key of ANOMALY_DESCRIPTIONS (anomalies.ts). */
 export type IsolationAnomaly = DirectAnomaly | CycleAnomaly | NoOrderAnomaly;
 
-/** Micro-operations that contradict each other or the level by themselves, the most telling one first. */
+/**
+ * Micro-operations that contradict each other or the level without a cycle. The first one is the subject of the
+ * message.
+ */
 export interface DirectAnomaly {
   rule: string;
   operations: number[];
-  /** What they come to, as it goes on after the names: "read x = 3, which t4 had written and taken back". */
+  /**
+   * Completes a sentence that starts with the first operation's transaction: "read x = 3, which no transaction wrote".
+   */
   description: string;
 }
 
 export interface CycleAnomaly {
   rule: string;
-  /** Each edge begins where the one before it ends, and the last ends where the first begins. */
+  /** Each edge starts where the previous one ends, and the last ends where the first starts. */
   cycle: DependencyEdge[];
 }
 
-/** Transactions that have no order at all that the level would allow: every one was tried. */
+/** Transactions for which every order was tried and none is valid. */
 export interface NoOrderAnomaly {
   rule: string;
   transactions: number[];
 }
 
-/** `from` comes before `to`. */
+/** `from` must precede `to`. */
 export interface DependencyEdge {
   from: number;
   to: number;
-  /**
-   * ww: `to` wrote a later version of a key that `from` wrote; wr: it read what `from` wrote; rw: it wrote a later
-   * version of a key than the one `from` read; so: it followed in the same session; rt: it began when `from` had ended.
-   */
+  /** See levels.ts for the definitions. */
   type: 'ww' | 'wr' | 'rw' | 'so' | 'rt';
-  /** ww, wr, rw: the micro-operations of `from` and of `to`. */
+  /** For ww, wr and rw: the micro-operation of `from` and that of `to`. */
   by?: [number, number];
-  /** ww, rw: the read that shows in which order the versions stand, where it is none of `by`. */
+  /** For ww and rw: the read that shows the version order, unless it is one of `by`. */
   shownBy?: number;
   /**
-   * ww, where nothing tells the order of versions: the edges that force it. They lead from the writer `from` to a
-   * transaction that read, by `shownBy`, the version of `to`: were `to` first, that read would have found `from`'s.
+   * If the version order is inferred: the path that forces it. For ww, the path leads from `from` to the transaction whose
+   * read `shownBy` returned the version of `to`. If `to` had written first, that read would have returned the version of `from`.
    */
   because?: DependencyEdge[];
 }

@@ -1,91 +1,14 @@
-import { TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
-import type { TopologicalSort } from '../known-order/sort-transactions.js';
-import { sortByInvocation } from '../known-order/timeline.js';
-import type { VersionIndex } from '../known-order/version-index.js';
-import { buildDependencyGraph, type DependencyGraph, EDGE_TYPE, matchesEdgeMask } from './dependency-graph.js';
-
-/** The part of a graph in which cycles are, with vertices of its own; those of transactions come first. */
-export interface CyclicCore {
-  readonly graph: DependencyGraph;
-  /** By vertex: which vertex of the whole graph it is; helpers of real time are in none: -1. */
-  readonly origin: Int32Array;
-  /** Sets of vertices that all reach each other, of at least two transactions; the smaller ones first. */
-  readonly components: readonly Int32Array[];
-  /** By vertex, all 0 between uses. */
-  readonly scratch: Int32Array;
-}
+import { type DependencyGraph, matchesEdgeMask } from './dependency-graph.js';
 
 /**
- * What sorting left over, with the edges that count; real time becomes edges, by a chain of one helper a completion.
- *
- *     a -> b <-> c -> d     sorting leaves b, c and d; b and c are a component
- *     b had ended before c  b -rt-> helper -> c
- */
-export function buildCyclicCore(
-  graph: DependencyGraph,
-  mask: number,
-  index: VersionIndex,
-  sorted: TopologicalSort,
-  budget: SearchBudget,
-): CyclicCore {
-  const { size, transactions, first, to, type } = graph;
-  const isUnsorted = (a: number) => sorted.done[a] === 0 && (a >= transactions || index.committed[a] === 1);
-  const vertexOf = new Int32Array(size).fill(-1);
-  let unsortedCount = 0;
-  let unsortedTransactions = 0;
-  for (let a = 0; a < size; a++) {
-    if (!isUnsorted(a)) continue;
-    vertexOf[a] = unsortedCount++;
-    if (a < transactions) unsortedTransactions++;
-  }
-  spendSteps(budget, to.length + size, 'looking for cycles');
-  const withTime = (mask & EDGE_TYPE.rt) !== 0;
-  const byCompletion: number[] = [];
-  for (let t = 0; t < transactions && withTime; t++) {
-    if (isUnsorted(t) && index.transactions.outcome[t] === TX_OUTCOME.ok && index.transactions.completed[t]! >= 0)
-      byCompletion.push(t);
-  }
-  const byInvocation = withTime ? sortByInvocation(index).filter(isUnsorted) : new Int32Array(0);
-  const core = buildDependencyGraph(unsortedCount + byCompletion.length, unsortedTransactions, (edge) => {
-    for (let a = 0; a < size; a++) {
-      const from = vertexOf[a]!;
-      if (from < 0) continue;
-      for (let e = first[a]!; e < first[a + 1]!; e++) {
-        if (matchesEdgeMask(type[e]!, mask) && vertexOf[to[e]!]! >= 0) edge(from, vertexOf[to[e]!]!, type[e]!);
-      }
-    }
-    for (const [i, t] of byCompletion.entries()) {
-      edge(vertexOf[t]!, unsortedCount + i, EDGE_TYPE.rt);
-      if (i > 0) edge(unsortedCount + i - 1, unsortedCount + i, EDGE_TYPE.help);
-    }
-    let last = -1;
-    for (const t of byInvocation) {
-      const { completed, invoked } = index.transactions;
-      while (last + 1 < byCompletion.length && completed[byCompletion[last + 1]!]! < invoked[t]!) last++;
-      if (last >= 0) edge(unsortedCount + last, vertexOf[t]!, EDGE_TYPE.help);
-    }
-  });
-  const origin = new Int32Array(core.size).fill(-1);
-  for (let a = 0; a < size; a++) if (vertexOf[a]! >= 0) origin[vertexOf[a]!] = a;
-  return {
-    graph: core,
-    origin,
-    components: findStronglyConnected(core, TYPE_ALL, budget),
-    scratch: new Int32Array(core.size),
-  };
-}
-
-const TYPE_ALL = EDGE_TYPE.ww | EDGE_TYPE.wr | EDGE_TYPE.rw | EDGE_TYPE.so | EDGE_TYPE.rt | EDGE_TYPE.sw;
-
-/**
- * Strongly connected components of at least two transactions, the smaller ones first (Tarjan, "Depth-First Search and
- * Linear Graph Algorithms", SIAM J. Comput. 1972, with a stack of its own in place of recursion).
+ * Returns the strongly connected components that contain at least two transactions, smallest first (Tarjan, "Depth-First
+ * Search and Linear Graph Algorithms", SIAM J. Comput. 1972, with an explicit stack instead of recursion).
  */
 export function findStronglyConnected(graph: DependencyGraph, mask: number, budget: SearchBudget): Int32Array[] {
   const { size, transactions, first, to, type } = graph;
   spendSteps(budget, to.length + size, 'looking for cycles');
-  /** 0: not seen; else the number, from 1, at which it was; in `low`, the lowest number it leads back to. */
+  /** By vertex: its visit number, from 1, or 0 if unvisited. `low` is the lowest visit number that it can reach. */
   const seen = new Int32Array(size);
   const low = new Int32Array(size);
   const isOnStack = new Uint8Array(size);

@@ -1,22 +1,24 @@
 /**
- * Kinds of edges, as bits. `help` edges lead on from helper vertices, which stand for "all of these": who comes before
- * the helper comes before all of them. `sw` is an edge that counts as ww under snapshot isolation only.
+ * Edge types, as bits. A helper vertex stands for a set of transactions, so one edge into it replaces an edge to each of
+ * them. `help` edges lead out of helper vertices. An `sw` edge counts as ww under snapshot isolation only.
  */
 export const EDGE_TYPE = { help: 0, ww: 1, wr: 2, rw: 4, so: 8, rt: 16, sw: 32 } as const;
 
-/** A graph in compressed rows: the edges out of vertex a are those at first[a] .. first[a + 1]. */
+export const ALL_EDGE_TYPES = EDGE_TYPE.ww | EDGE_TYPE.wr | EDGE_TYPE.rw | EDGE_TYPE.so | EDGE_TYPE.rt | EDGE_TYPE.sw;
+
+/** An immutable graph in compressed sparse row form: the edges out of vertex a are [first[a], first[a + 1]). */
 export interface DependencyGraph {
-  /** Vertices; the first of them are transactions, the others helpers. */
+  /** The number of vertices. The first `transactions` of them are transactions, and the rest are helpers. */
   readonly size: number;
   readonly transactions: number;
   readonly first: Int32Array;
   readonly to: Int32Array;
   readonly type: Uint8Array;
-  /** What its maker calls an edge, where that matters. */
+  /** By edge: an optional identifier that the graph's builder chose. */
   readonly label?: Int32Array;
 }
 
-/** Calls `edge` for every edge, in any order, but twice in the same. */
+/** Calls `edge` for every edge. It is invoked twice and must produce the same edges both times. */
 export type EdgeEnumerator = (edge: (from: number, to: number, type: number, label?: number) => void) => void;
 
 export function buildDependencyGraph(
@@ -43,24 +45,24 @@ export function buildDependencyGraph(
   return { size, transactions, first, to, type, ...(label && { label }) };
 }
 
-/** Whether an edge counts where only the kinds in `mask` do. */
+/** Whether an edge is one of the types in `mask`. `help` edges always match. */
 export function matchesEdgeMask(type: number, mask: number): boolean {
   return type === EDGE_TYPE.help || (type & mask) !== 0;
 }
 
 /**
- * The same graph, in which the steps of a session are as good as one: who did a, then b, then c, did a before c.
+ * Returns the graph with transitive session order, so that any later transaction of a session is one step away.
  *
- *     a -so-> b -so-> c     becomes     a -so-> B -> b,  B -> C -> c     with a helper for each step
+ *     a -so-> b -so-> c     becomes     a -so-> B -> b,  B -> C -> c     with helpers B and C
  *
- * `leaving`: from which vertex the next step of a session leaves that comes to this one.
+ * `exitVertex` maps the vertex at which a session enters a transaction to the vertex at which it leaves.
  */
 export function withTransitiveSessions(
   graph: DependencyGraph,
   exitVertex: (vertex: number) => number = (a) => a,
 ): DependencyGraph {
   const { size, transactions, first, to, type, label } = graph;
-  /** By vertex: the helper of the step of its session out of it, or 0. */
+  /** By vertex: the helper for its outgoing so edge, or 0. */
   const helper = new Int32Array(size);
   let helpers = 0;
   for (let a = 0; a < size; a++)

@@ -2,25 +2,25 @@ import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions
 import { type DependencyGraph, EDGE_TYPE } from './dependency-graph.js';
 
 /**
- * The vertices of transactions that must come before one that had ended when they began: with real time that is a cycle of
- * two steps. Linear, where a search from every vertex is not.
+ * Returns the vertices of transactions that must precede a transaction that completed before they were invoked. Each lies
+ * on a cycle of length two. This takes linear time, unlike a search from every vertex.
  *
- *     a reads x = 0, -rw-> b, which wrote x = 1 and had ended: a is one of them
+ *     b wrote x = 1 and completed, then a read x = 0     a -rw-> b -rt-> a, so a is returned
  *
- * `transactionOf`: which transaction a vertex is.
+ * `transactionOf` maps a vertex to its transaction.
  */
 export function findRealTimeConflicts(
   { size, transactions, first, to, type }: DependencyGraph,
   { invoked, completed, outcome }: Transactions,
   transactionOf: (vertex: number) => number,
 ): number[] {
-  /** By vertex: the earliest end among those it stands for. */
+  /** By vertex: the earliest completion among the transactions that it stands for. */
   const earliestCompletion = new Float64Array(size).fill(Infinity);
   for (let a = 0; a < transactions; a++) {
     const t = transactionOf(a);
     if (outcome[t] === TX_OUTCOME.ok && completed[t]! >= 0) earliestCompletion[a] = completed[t]!;
   }
-  // Helpers of a key lead to the next one, or to the one before.
+  // A chain of helpers runs either forward or backward, so propagate in both directions.
   for (let a = transactions; a < size; a++) propagate(a);
   for (let a = size - 1; a >= transactions; a--) propagate(a);
 

@@ -1,48 +1,51 @@
 import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
 import { findStronglyConnected } from './components.js';
-import { buildDependencyGraph, type DependencyGraph, EDGE_TYPE, matchesEdgeMask } from './dependency-graph.js';
+import {
+  ALL_EDGE_TYPES,
+  buildDependencyGraph,
+  type DependencyGraph,
+  EDGE_TYPE,
+  matchesEdgeMask,
+} from './dependency-graph.js';
 
-/** A cycle: the vertices at which a step begins, and the kinds of the steps; helpers are not in it. */
+/** A cycle, as the start vertex and the type of each step. Helper vertices are left out. */
 export interface GraphCycle {
   vertices: number[];
   types: number[];
-  /** The labels of all edges on the way, where the graph has such: those out of helpers, too. */
+  /** If the graph is labeled: the labels of all edges on the cycle, including `help` edges. */
   labels?: number[];
 }
 
-/** How one may walk: the kinds allowed, what may be the first step, and which steps may not follow each other. */
+/** The shape of cycle to search for. `mask` gives the allowed edge types. */
 export interface CyclePattern {
   mask: number;
-  /** Only the first step is an rw. */
+  /** The first edge is rw, and no other is. */
   isSingleRw?: boolean;
   /**
-   * `snapshot`: no rw right after an rw; `prefix`: an rw only right after wr, so or rt. Both make two vertices of each:
-   * one at which an rw may follow, and one at which it may not.
+   * `snapshot`: no two rw edges are adjacent. `prefix`: an rw edge may only follow a wr, so or rt edge. See splitByRwState.
    */
   alternates?: 'snapshot' | 'prefix';
 }
 
-/** How far to look. */
 export interface CycleSearchLimits {
   budget: SearchBudget;
-  /** Of two, the first one that is found will do. */
+  /** Accept the first cycle found, even if it is not the shortest. */
   acceptFirst?: boolean;
-  /** Longer ones are of no interest. */
   maxLength?: number;
-  /** Vertices through which a short one may well go: they are tried first. */
+  /** Vertices that probably lie on a short cycle. They are tried first. */
   preferredStarts?: readonly number[];
 }
 
-/** Steps that a search for the shortest cycle of one component may take, for each of its edges, and in all. */
+/** Limits on the search for a shorter cycle in one component: per edge of the component, and in total. */
 const STEPS_PER_EDGE = 20;
 const MAX_STEPS = 1e8;
 
 /**
- * The shortest cycle of that sort in a graph, as far as patience goes, which is not far in haste: then it is the shortest
- * through the first vertex. Undefined where there is none.
+ * Returns the shortest cycle that matches the pattern, or undefined if there is none. If the step limit is reached, it
+ * returns the shortest found so far. With `acceptFirst`, it returns the shortest through the first vertex tried.
  *
- *     a -rw-> b -rt-> helper -> helper -> a     two steps: those out of helpers are free
- *     a -rw-> b -wr-> c -rt-> helper -> a       three, which is only looked for as long as nothing shorter was found
+ *     a -rw-> b -rt-> helper -> helper -> a     length 2, because edges out of helpers are free
+ *     a -rw-> b -wr-> c -rt-> helper -> a       length 3, searched for only until a shorter cycle is found
  */
 export function findShortestCycle(
   graph: DependencyGraph,
@@ -52,7 +55,7 @@ export function findShortestCycle(
   const { mask, isSingleRw, alternates } = pattern;
   if (alternates !== undefined) {
     const preferredStarts = limits.preferredStarts?.map((vertex) => 2 * vertex);
-    const best = shortestIn(splitByRwState(graph, pattern), ALL, {
+    const best = shortestIn(splitByRwState(graph, pattern), ALL_EDGE_TYPES, {
       ...limits,
       ...(preferredStarts && { preferredStarts }),
     });
@@ -73,9 +76,7 @@ function shortestIn(graph: DependencyGraph, mask: number, limits: CycleSearchLim
   return best;
 }
 
-const ALL = EDGE_TYPE.ww | EDGE_TYPE.wr | EDGE_TYPE.rw | EDGE_TYPE.so | EDGE_TYPE.rt | EDGE_TYPE.sw;
-
-/** Vertex 2a: at a, an rw may follow; 2a + 1: it may not. */
+/** Splits each vertex a in two. An rw edge may leave vertex 2a, but not vertex 2a + 1. */
 function splitByRwState(
   { size, transactions, first, to, type }: DependencyGraph,
   { mask, alternates }: CyclePattern,
@@ -105,7 +106,9 @@ function splitByRwState(
   });
 }
 
-/** The shortest cycle through any of the vertices that is shorter than `best`; its first edge is of the kinds `begin`. */
+/**
+ * Returns the shortest cycle within `component` if it is shorter than `best`. The first edge must match `firstMask`.
+ */
 function shortestAmong(
   search: Search,
   component: Int32Array,
@@ -137,11 +140,14 @@ function shortestAmong(
 
 type Search = ReturnType<typeof createSearch>;
 
-/** Breadth-first search back to where it began. Steps out of a helper cost nothing: it stands for an edge already taken. */
+/**
+ * A breadth-first search for a path back to the start vertex. An edge out of a helper is free: it continues the
+ * previous edge.
+ */
 function createSearch({ size, transactions, first, to, type, label }: DependencyGraph) {
   const componentOf = new Int32Array(size);
   const seenIn = new Int32Array(size);
-  /** By vertex: the edge by which it was reached, and from where. */
+  /** By vertex: the edge and the vertex from which the search reached it. */
   const parentEdge = new Int32Array(size);
   const parent = new Int32Array(size);
   let componentId = 0;
@@ -167,7 +173,7 @@ function createSearch({ size, transactions, first, to, type, label }: Dependency
   return {
     transactions,
     found: (): GraphCycle | undefined => cycle,
-    /** From now on only these vertices exist. Returns how many edges leave them. */
+    /** Limits later searches to these vertices. Returns the number of edges that leave them. */
     restrictTo(vertices: Int32Array): number {
       componentId++;
       let edges = 0;
@@ -177,7 +183,9 @@ function createSearch({ size, transactions, first, to, type, label }: Dependency
       }
       return edges;
     },
-    /** Looks for a cycle with fewer steps than that. Returns how many edges it looked at. */
+    /**
+     * Searches for a cycle through `start` with fewer than `shorterThan` steps. Returns the number of edges examined.
+     */
     from(start: number, firstMask: number, restMask: number, shorterThan: number): number {
       cycle = undefined;
       if (componentOf[start] !== componentId) return 0;
@@ -187,14 +195,14 @@ function createSearch({ size, transactions, first, to, type, label }: Dependency
       seenIn[start] = round;
       for (let depth = 0; level.length > 0 && depth < shorterThan; depth++) {
         const next: number[] = [];
-        // All that is reached for nothing belongs to the level: first that, then what costs a step.
+        // Vertices reached by free edges belong to the current level, so they are added first.
         if (expand(level, level, EDGE_TYPE.help)) return steps;
         if (depth + 1 < shorterThan && expand(level, next, depth === 0 ? firstMask : restMask)) return steps;
         level = next;
       }
       return steps;
 
-      /** Follows the free edges, or those of the kinds in `mask`, to what was not seen yet. Whether one leads back. */
+      /** Adds the unvisited targets of the edges in `mask` to `reached`. Returns true if an edge closes the cycle. */
       function expand(vertices: readonly number[], reached: number[], mask: number): boolean {
         for (let i = 0; i < vertices.length; i++) {
           const a = vertices[i]!;

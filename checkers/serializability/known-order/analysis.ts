@@ -1,14 +1,16 @@
+import { getOrCreate } from '../../analysis/collections.js';
 import type { SearchBudget } from '../../core/search-budget.js';
-import { buildCyclicCore, type CyclicCore } from '../graph/components.js';
 import { type DependencyGraph, EDGE_TYPE } from '../graph/dependency-graph.js';
 import { type ClientOrder, clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, type LevelFamily } from '../levels.js';
+import type { CyclicCore } from './cyclic-core.js';
+import { buildCyclicCore } from './cyclic-core.js';
 import { buildKnownOrderGraph, findUnorderedRuns, type UnorderedRuns } from './dependencies.js';
 import { sortPoints } from './sort-points.js';
 import { sortTransactions, type TopologicalSort } from './sort-transactions.js';
 import type { VersionIndex } from './version-index.js';
 import { findCausalViolations, findFracturedReads, type MissedWrite } from './visibility.js';
 
-/** One reading of the transactions, its graph, and what was found out about both. */
+/** A version index, its dependency graph, and cached results that are shared between levels. */
 export interface KnownOrderAnalysis {
   index: VersionIndex;
   unordered: UnorderedRuns;
@@ -25,18 +27,18 @@ export function createKnownOrderAnalysis(index: VersionIndex, budget: SearchBudg
   return { index, unordered, graph, budget, serialOrders: new Map(), cores: new Map(), missedWrites: new Map() };
 }
 
-/** Whether a level holds, as far as orders go; and the order of transactions, or of begins and commits, that shows it. */
+/** Whether a valid order exists. If `isPoints` is set, `order` lists begins and commits instead of transactions. */
 export type OrderSearchResult = { holds: false } | { holds: true; order: Int32Array; isPoints: boolean };
 
 export const DATA_DEPENDENCIES = EDGE_TYPE.ww | EDGE_TYPE.wr | EDGE_TYPE.rw;
 const MASKS: Record<ClientOrder, number> = { none: 0, session: EDGE_TYPE.so, 'real-time': EDGE_TYPE.so | EDGE_TYPE.rt };
 
-/** The kinds of edges that count as S at a level. */
+/** The edge types that make up S (see levels.ts) at a level. */
 export function clientOrderMask({ index }: KnownOrderAnalysis, level: IsolationLevel): number {
   return MASKS[clientOrderOf(level, index.transactions.enforcesSessionOrder)];
 }
 
-/** Whether a level holds by its definition in levels.ts. */
+/** Searches for an order that satisfies the level's definition in levels.ts. Direct anomalies are not considered. */
 export function findOrderForLevel(analysis: KnownOrderAnalysis, level: IsolationLevel): OrderSearchResult {
   const { index, graph, budget } = analysis;
   const { family } = ISOLATION_LEVELS[level];
@@ -54,48 +56,35 @@ export function findOrderForLevel(analysis: KnownOrderAnalysis, level: Isolation
 }
 
 function serialOrderOf(analysis: KnownOrderAnalysis, orderMask: number): TopologicalSort {
-  let serial = analysis.serialOrders.get(orderMask);
-  if (serial === undefined)
-    analysis.serialOrders.set(
-      orderMask,
-      (serial = sortTransactions(analysis.graph, DATA_DEPENDENCIES | orderMask, analysis.index, analysis.budget)),
-    );
-  return serial;
+  const { serialOrders, graph, index, budget } = analysis;
+  return getOrCreate(serialOrders, orderMask, () =>
+    sortTransactions(graph, DATA_DEPENDENCIES | orderMask, index, budget),
+  );
 }
 
-/** Where the cycles are. */
 export function cyclicCoreOf(analysis: KnownOrderAnalysis, orderMask: number): CyclicCore {
-  let core = analysis.cores.get(orderMask);
-  if (core === undefined) {
-    core = buildCyclicCore(
-      analysis.graph,
-      DATA_DEPENDENCIES | orderMask,
-      analysis.index,
-      serialOrderOf(analysis, orderMask),
-      analysis.budget,
-    );
-    analysis.cores.set(orderMask, core);
-  }
-  return core;
+  const { cores, graph, index, budget } = analysis;
+  return getOrCreate(cores, orderMask, () =>
+    buildCyclicCore(graph, DATA_DEPENDENCIES | orderMask, index, serialOrderOf(analysis, orderMask), budget),
+  );
 }
 
-/** What a family rules out besides cycles of ww, wr and so. */
+/** Returns the stale reads that `read-atomic` or `causal` forbids, in addition to cycles of ww, wr and so. */
 export function missedWritesOf(analysis: KnownOrderAnalysis, family: LevelFamily, orderMask: number): MissedWrite[] {
   if (family !== 'read-atomic' && family !== 'causal') return [];
-  const cacheKey = `${family} ${orderMask}`;
-  let missed = analysis.missedWrites.get(cacheKey);
-  if (missed === undefined) {
+  const { missedWrites, index, budget } = analysis;
+  return getOrCreate(missedWrites, `${family} ${orderMask}`, () => {
     const core = cyclicCoreOf(analysis, orderMask);
-    missed =
-      family === 'causal'
-        ? findCausalViolations(core, analysis.index, analysis.budget)
-        : findFracturedReads(core, analysis.index, orderMask !== 0, analysis.budget);
-    analysis.missedWrites.set(cacheKey, missed);
-  }
-  return missed;
+    return family === 'causal'
+      ? findCausalViolations(core, index, budget)
+      : findFracturedReads(core, index, orderMask !== 0, budget);
+  });
 }
 
-/** Whether the order of unread versions still matters: to snapshot isolation, which lets no two writers of a key overlap. */
+/**
+ * Whether the unread versions still need an order. Snapshot isolation needs one, because writers of a key must not
+ * overlap.
+ */
 export function dependsOnUnreadOrder(
   { graph }: KnownOrderAnalysis,
   level: IsolationLevel,

@@ -6,35 +6,32 @@ import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel } from '../levels.
 import { buildPairCertificate } from '../pair-certificate.js';
 import { toSerialPoints } from '../points.js';
 import type { IsolationAnomaly, IsolationResult } from '../result.js';
+import { noCertificate } from '../result.js';
 import type { VersionIndex } from './version-index.js';
 
-export function noCertificate(level: IsolationLevel, why: string): Certificate {
-  return { kind: 'none', level, why };
-}
-
-/** The proof of a failure: the first anomaly, which is the most elementary one. */
+/** Certifies a failure with its simplest provable anomaly. */
 export function certifyKnownOrderFailure(
   { transactions, owner }: VersionIndex,
   level: IsolationLevel,
   anomalies: readonly IsolationAnomaly[],
 ): Certificate {
-  // Of several versions one too many: which of them nobody made cannot be told, nor who of a cycle made one of them.
+  // If there are more orphan versions than writes, it is unknown which has no writer. Cycles may then rest on a wrong writer.
   const isShownByCounting = (a: IsolationAnomaly) =>
     a.rule === 'thin-air' && 'operations' in a && a.operations.length > 1;
   const provable = anomalies.filter((a) => !isShownByCounting(a));
   const areAllProvable = provable.length === anomalies.length;
   const first = provable.find((a) => 'operations' in a) ?? (areAllProvable ? provable[0] : undefined);
   if (first === undefined && anomalies.length > 0)
-    return noCertificate(level, 'that a version is one too many is shown by counting');
-  if (first === undefined) return noCertificate(level, 'there is nothing to show');
+    return noCertificate(level, 'there are more versions than writes, which a certificate cannot express');
+  if (first === undefined) return noCertificate(level, 'no anomaly was found');
   if ('operations' in first) return buildPairCertificate(transactions, owner, level, first);
   if ('transactions' in first) return { kind: 'exhausted', level, transactions: first.transactions };
   return buildCycleCertificate(level, first.cycle);
 }
 
 /**
- * A pass, with the order that shows it. The order is gone through once more before, as somebody would who knows
- * nothing of graphs; should it not explain what was read, that is told instead of a pass.
+ * Certifies a pass with its order. As a safeguard, the order is first replayed without the dependency graph. If it does not
+ * explain the reads, the result is `unknown` instead of a pass.
  */
 export function certifyKnownOrderPass(
   index: VersionIndex,
@@ -57,7 +54,7 @@ export function certifyKnownOrderPass(
         ? validateSnapshotOrder(index, points ?? toSerialPoints(commits), isSnapshot)
         : validateCommitOrder(index, commits));
   if (problem !== undefined) {
-    const why = `the order that was found does not explain everything: ${problem}`;
+    const why = `the order that was found is invalid: ${problem}`;
     return { anomalies: [], unknown: { reason: 'ambiguous', why }, certificate: noCertificate(level, why), counts };
   }
   const made = assignedVersions(index);
@@ -67,7 +64,7 @@ export function certifyKnownOrderPass(
   return { anomalies: [], certificate, counts };
 }
 
-/** Which versions unanswered writes are taken to have made. */
+/** The versions assigned to indeterminate writes, as the certificate's `made` field. */
 function assignedVersions({ transactions, version }: VersionIndex): { made?: [number, number][] } {
   const made: [number, number][] = [];
   for (let op = 0; op < version.length && version !== transactions.version; op++)
@@ -80,7 +77,10 @@ function commitsIn(points: Int32Array): Int32Array {
   return points.filter((point) => (point & 1) === 1).map((point) => point >> 1);
 }
 
-/** Everybody that took effect is in the order, once, and in that of sessions and of real time, where they count. */
+/**
+ * Checks that the order has all committed transactions, and respects session order and real time if the level requires
+ * it.
+ */
 function validateClientOrder(
   { transactions, committed }: VersionIndex,
   level: IsolationLevel,
@@ -90,12 +90,12 @@ function validateClientOrder(
   const order = clientOrderOf(level, transactions.enforcesSessionOrder);
   let missing = commits.length;
   for (const isCommitted of committed) missing -= isCommitted;
-  if (missing !== 0) return 'it lacks transactions';
+  if (missing !== 0) return 'transactions are missing';
   const { session, sessions, invoked, completed, outcome } = transactions;
   const last = new Int32Array(sessions).fill(-1);
   const begun = new Int32Array(sessions).fill(-1);
   let latest = -1;
-  // Of a begin, time and session matter; a commit is what those after it must have come after.
+  // Begins record the latest invocation so far. Each commit is checked against the begins before it.
   for (const point of points ?? toSerialPoints(commits)) {
     const t = point >> 1;
     if ((point & 1) === 0) {
@@ -104,16 +104,16 @@ function validateClientOrder(
       continue;
     }
     if (order === 'none') continue;
-    if (last[session[t]!]! > t || begun[session[t]!]! > t) return 'it goes against the order of a session';
+    if (last[session[t]!]! > t || begun[session[t]!]! > t) return 'it violates session order';
     last[session[t]!] = t;
     if (order === 'real-time' && outcome[t] === TX_OUTCOME.ok && completed[t]! >= 0 && completed[t]! < latest) {
-      return 'it goes against real time';
+      return 'it violates real-time order';
     }
   }
   return undefined;
 }
 
-/** One after the other, each finds what the one before left. */
+/** Runs the transactions one at a time, and checks that each observes the state that the previous one left. */
 function validateSerialOrder(index: VersionIndex, commits: Int32Array): string | undefined {
   const { transactions } = index;
   const { first, micro, key, keys, replaced, list, model } = transactions;
@@ -125,20 +125,23 @@ function validateSerialOrder(index: VersionIndex, commits: Int32Array): string |
       const k = key[op]!;
       if (micro[op] === MICRO_OP.write) {
         if (replaced !== undefined && replaced[op] !== UNKNOWN_VERSION && replaced[op] !== state[k])
-          return 'a write replaced another version';
+          return 'a write replaced a different version';
         state[k] = version[op]!;
         length[k]!++;
       } else if (version[op] !== UNKNOWN_VERSION) {
-        if (version[op] !== state[k]) return 'a read found another version';
+        if (version[op] !== state[k]) return 'a read returned a different version';
         if (model === 'append' && list![op + 1]! - list![op]! !== length[k])
-          return 'a read found a list of another length';
+          return 'a read returned a list of a different length';
       }
     }
   }
   return undefined;
 }
 
-/** Each finds what had been committed when it began, and what two write of one key does not overlap. */
+/**
+ * Checks that each transaction reads the state at its begin, and under snapshot isolation that writers of a key do not
+ * overlap.
+ */
 function validateSnapshotOrder(index: VersionIndex, points: Int32Array, isSnapshot: boolean): string | undefined {
   const { transactions, source, version, overwritten } = index;
   const { first, micro, key, keys } = transactions;
@@ -150,14 +153,15 @@ function validateSnapshotOrder(index: VersionIndex, points: Int32Array, isSnapsh
     if ((point & 1) === 0) {
       begun[t] = at;
       for (let op = first[t]!; op < first[t + 1]!; op++) {
-        if (source[op] !== NO_EXTERNAL_READ && source[op] !== state[key[op]!]) return 'a read found another version';
+        if (source[op] !== NO_EXTERNAL_READ && source[op] !== state[key[op]!])
+          return 'a read returned a different version';
       }
       continue;
     }
     for (let op = first[t]!; op < first[t + 1]!; op++) {
       if (micro[op] !== MICRO_OP.write || overwritten[op] === 1) continue;
       const k = key[op]!;
-      if (isSnapshot && writtenAt[k]! > begun[t]!) return 'two that write a key overlap';
+      if (isSnapshot && writtenAt[k]! > begun[t]!) return 'two writers of a key overlap';
       state[k] = version[op]!;
       writtenAt[k] = at;
     }
@@ -165,7 +169,7 @@ function validateSnapshotOrder(index: VersionIndex, points: Int32Array, isSnapsh
   return undefined;
 }
 
-/** Versions follow each other as their writers do, and nobody comes before whom it read. */
+/** Checks that the commit order agrees with reads-from and with the version order. */
 function validateCommitOrder(
   { transactions, source, author, order, first, run }: VersionIndex,
   commits: Int32Array,
@@ -176,7 +180,7 @@ function validateCommitOrder(
   for (let op = 0, t = 0; op < micro.length; op++) {
     while (op >= transactions.first[t + 1]!) t++;
     const writerTx = source[op]! >= 0 ? author[source[op]!]! : -1;
-    if (writerTx >= 0 && at[writerTx]! > at[t]!) return 'a transaction comes before one that it read';
+    if (writerTx >= 0 && at[writerTx]! > at[t]!) return 'a transaction precedes one that it read from';
   }
   for (let k = 0; k < transactions.keys; k++) {
     let last = -1;
@@ -184,7 +188,7 @@ function validateCommitOrder(
       const writerTx = author[order[i]!]!;
       if (i > first[k]! && run[i] !== run[i - 1]) last = -1;
       if (writerTx < 0) continue;
-      if (at[writerTx]! < last) return 'versions do not follow each other as their writers do';
+      if (at[writerTx]! < last) return 'the commit order contradicts the version order';
       last = at[writerTx]!;
     }
   }

@@ -18,7 +18,7 @@ describe.each(['append', 'versioned'] as const)('%s', (model) => {
       sessions: 1 + (seed % 3),
       keys: 1 + (seed % 2) + (seed % 3 === 0 ? 1 : 0),
       operations: 1 + (seed % 4),
-      sessionsCount: seed % 5 === 0,
+      enforcesSessionOrder: seed % 5 === 0,
     }),
   );
 

@@ -4,6 +4,7 @@ import { levelForbids } from '../anomalies.js';
 import { type IsolationLevel, levelImplies } from '../levels.js';
 import { checkOtherLevels } from '../other-levels.js';
 import type { IsolationAnomaly, IsolationResult } from '../result.js';
+import { noCertificate } from '../result.js';
 import { certifyExhausted } from './ambiguity/exhausted-certificate.js';
 import { resolveAmbiguity } from './ambiguity/resolve.js';
 import {
@@ -13,15 +14,15 @@ import {
   type KnownOrderAnalysis,
   type OrderSearchResult,
 } from './analysis.js';
-import { certifyKnownOrderFailure, certifyKnownOrderPass, noCertificate } from './certify.js';
+import { certifyKnownOrderFailure, certifyKnownOrderPass } from './certify.js';
 import { dropNonRepeatableReadCycles, findCycleAnomalies } from './find-cycles.js';
 import { indexListLog } from './index-lists.js';
 import { indexVersionedLog } from './index-versioned.js';
 
 /**
- * Judges transactions whose versions have a known order (`append`, `versioned`), by the definitions of levels.ts. Linear
- * in the micro-operations where they are serializable; where they are not, what a weaker level needs beyond that is
- * looked for in the cycles alone.
+ * Checks a log whose version order is observable (`append`, `versioned`) against the definitions in levels.ts. A
+ * serializable log takes linear time. For other logs, the extra checks of the weaker levels run only on the cyclic part of
+ * the graph.
  */
 export function checkKnownOrder(
   transactions: Transactions,
@@ -52,11 +53,11 @@ export function checkKnownOrder(
       return { anomalies, certificate: certifyKnownOrderFailure(analysis.index, level, anomalies), counts, holds };
     }
     if (found.holds) return confirmPass(analysis, level, found, counts);
-    const why = 'there is no order, but neither was a cycle found';
+    const why = 'no valid order exists, but the search found no cycle to report';
     return { anomalies, unknown: { reason: 'budget', why }, certificate: noCertificate(level, why), counts };
   } catch (error) {
     if (!(error instanceof BudgetExhaustedError)) throw error;
-    const why = `the budget was used up while ${error.message}`;
+    const why = `the budget ran out while ${error.message}`;
     const certificate =
       anomalies.length > 0 ? certifyKnownOrderFailure(analysis.index, level, anomalies) : noCertificate(level, why);
     return { anomalies, unknown: { reason: 'budget', why }, certificate, counts };
@@ -75,7 +76,10 @@ function countsOf({ index, graph }: KnownOrderAnalysis): Record<string, number> 
   };
 }
 
-/** A fork in the chain of versions is a lost update; below snapshot isolation, which allows those, it is still no order. */
+/**
+ * A forked version chain is a lost update. Levels that allow lost updates still need one version order, and report
+ * that.
+ */
 function renameForLevel<A extends IsolationAnomaly>(anomaly: A, level: IsolationLevel): A {
   const isAllowed = anomaly.rule === 'lost-update' && !levelImplies(level, 'snapshot-isolation');
   return isAllowed ? { ...anomaly, rule: 'incompatible-order' } : anomaly;
@@ -98,14 +102,14 @@ function confirmPass(
   }
   const why =
     index.ambiguity ||
-    'several transactions wrote a key last, nobody read what they wrote, and no order of them was found';
+    'several transactions made unread final writes to a key, and the search found no valid order for them';
   return { anomalies: [], unknown: { reason: 'ambiguous', why }, certificate: noCertificate(level, why), counts };
 }
 
-/** What it may cost to say whether a failure leaves one more level, in steps for each edge. */
+/** After a failure, the budget for checking each other level, in steps per edge. */
 const OTHER_LEVEL_STEPS_PER_EDGE = 100;
 
-/** Whether a level holds beside the one that is broken; undefined where that is not told cheaply. */
+/** Whether another level holds, or undefined if that cannot be decided cheaply. */
 function checkOtherLevel(analysis: KnownOrderAnalysis, level: IsolationLevel): boolean | undefined {
   const { anomalies, ambiguity } = analysis.index;
   if (anomalies.some(({ rule }) => levelForbids(level, rule))) return false;

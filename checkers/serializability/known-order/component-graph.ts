@@ -1,6 +1,5 @@
 import { MICRO_OP } from '../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../src/history/transactions/structure.js';
-import type { CyclicCore } from '../graph/components.js';
 import {
   buildDependencyGraph,
   type DependencyGraph,
@@ -9,14 +8,16 @@ import {
   withTransitiveSessions,
 } from '../graph/dependency-graph.js';
 import type { KnownOrderAnalysis } from './analysis.js';
+import type { CyclicCore } from './cyclic-core.js';
 import { createPerKeyScratch } from './per-key.js';
 
 /**
- * One component of a core as a graph to look for short cycles in: all that is one step to a reader is one step here, as
- * those out of helpers are free. Vertex i is the i-th of the component, then come helpers.
+ * Builds the graph in which to search one component for short cycles. It adds helpers so that every later version of a key,
+ * and every later transaction of a session, is one step away. Vertex i is the component's i-th vertex, and the new helpers
+ * follow.
  *
- *     a wrote x = 1, b then x = 2, c then x = 3     a -ww-> B,  b -ww-> C,  B -> b,  B -> C,  C -> c
- *     d found x = 1                                 d -rw-> B, from which b and c are reached for nothing
+ *     a, b and c wrote x = 1, 2 and 3     a -ww-> B,  b -ww-> C,  B -> b,  B -> C,  C -> c
+ *     d read x = 1                        d -rw-> B, which reaches b and c at no extra cost
  */
 export function buildComponentGraph(
   core: CyclicCore,
@@ -38,7 +39,7 @@ export function buildComponentGraph(
   return withTransitiveSessions(subgraph);
 }
 
-/** Where in the order of versions those stand that members of the component made. */
+/** The sorted positions, in the version order, of the versions that the component's transactions wrote. */
 function positionsWritten({ origin }: CyclicCore, component: Int32Array, { index }: KnownOrderAnalysis): Int32Array {
   const { transactions, author, version, position } = index;
   const { first, micro, count } = transactions;
@@ -55,8 +56,8 @@ function positionsWritten({ origin }: CyclicCore, component: Int32Array, { index
 }
 
 /**
- * The chains of versions: helper i stands for all from places[i] on, up to the end of its run. Who writes the key once more
- * later has no step into a chain that it is itself in; what it read or wrote last says as much.
+ * Adds the version chains. Helper i stands for the writers of all versions from positions[i] to the end of that run. A
+ * transaction gets no edge into a chain that contains its own later write, because the edge from that write is enough.
  */
 function visitVersions(
   { origin }: CyclicCore,
@@ -79,7 +80,7 @@ function visitVersions(
       if (others !== undefined) edge(helper + i, others, EDGE_TYPE.help);
     }
   }
-  /** By key: where the version stands that a transaction wrote last. */
+  /** By key: the position of the last version that the current transaction wrote. */
   const last = createPerKeyScratch(keys);
   for (const [i, a] of component.entries()) {
     const t = origin[a]!;
@@ -99,12 +100,12 @@ function visitVersions(
     }
   }
 
-  /** Of a version that has no place nobody knows what comes after it. */
+  /** A version without a position has no known successor. */
   function positionOf(v: number): number {
     return v >= 0 && position[v]! >= 0 ? position[v]! : AFTER_ALL;
   }
 
-  /** The vertex that stands for all loose runs of a key, if there are any. */
+  /** The vertex that stands for all unordered runs of a key, or -1 if it has none. */
   function unorderedRunsVertex(k: number): number {
     if (unordered.first[k] === unordered.first[k + 1]) return -1;
     return unordered.helper[k]! >= 0 ? unordered.helper[k]! : unordered.author[unordered.first[k]!]!;

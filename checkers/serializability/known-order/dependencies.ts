@@ -9,16 +9,16 @@ import {
 import type { VersionIndex } from './version-index.js';
 
 /**
- * The graph of dependencies (Adya 1999) with the order of sessions, at most three edges a micro-operation: between the
- * authors of neighbouring versions, from author to reader, and from reader to the author of the next version.
+ * Builds the dependency graph (Adya 1999), including session order. Each micro-operation adds at most three edges: between
+ * the writers of adjacent versions, from writer to reader, and from reader to the writer of the next version.
  *
- * A key's loose runs come after its settled versions in an order that nobody knows: whoever saw the last settled version
- * comes before them all, but for a run of its own. Two chains of helpers a key, of those from a run on and of those up
- * to it, keep that linear. Of two that read the last version and wrote the key, or one that did and one that wrote it
- * only, the reader had not seen the other: under snapshot isolation it was first (`sw`).
+ * A key's unordered runs follow its ordered prefix in an unknown order. A transaction that read the last ordered version
+ * precedes all of them except its own. Two chains of helpers per key, one forward and one backward, keep the number of
+ * edges linear. If that reader also wrote the key, snapshot isolation requires it to commit before the other writers
+ * begin, because it did not see their writes. Its edges are then also `sw`.
  *
- *     a wrote x = 1, b read that, c wrote x = 2        a -wr-> b, a -ww-> c, b -rw-> c
- *     then d and e wrote x, and nobody read either     c -ww-> helper, and from there to d and to e
+ *     a wrote x = 1, b read it, c wrote x = 2         a -wr-> b, a -ww-> c, b -rw-> c
+ *     then d and e wrote x, and neither was read      c -ww-> helper, which leads to d and e
  */
 export function buildKnownOrderGraph(index: VersionIndex, unordered: UnorderedRuns): DependencyGraph {
   const { transactions } = index;
@@ -33,18 +33,18 @@ export function buildKnownOrderGraph(index: VersionIndex, unordered: UnorderedRu
 
 type EdgeSink = Parameters<EdgeEnumerator>[0];
 
-/** Of each key, who begins a loose run. */
+/** The first writers of key k's unordered runs are author[first[k] .. first[k + 1]), in ascending order. */
 export interface UnorderedRuns {
   first: Int32Array;
   author: Int32Array;
-  /** By key: the vertex of its first helper, or -1 where one run at most is loose. */
+  /** By key: its first helper vertex, or -1 if it has at most one unordered run. */
   helper: Int32Array;
   helpers: number;
-  /** By place in the order: the next place of the run that has another author; -1: none. */
+  /** By position in the version order: the next position in the same run that has a different author, or -1. */
   nextAuthorAt: Int32Array;
-  /** By key: the author of the last settled version that has one; -1: none. */
+  /** By key: the last known author in the ordered prefix, or -1. */
   lastOrderedAuthor: Int32Array;
-  /** By key: the first place that has an author among the settled; -1. */
+  /** By key: the first position in the ordered prefix that has a known author, or -1. */
   firstAuthoredAt: Int32Array;
 }
 
@@ -65,7 +65,7 @@ export function findUnorderedRuns({
   const nextAuthorAt = new Int32Array(order.length).fill(-1);
   let helpers = 0;
   for (let k = 0; k < keys; k++) {
-    // From behind: the next author of the run so far, and where it is.
+    // Scan backward, tracking the next position in this run that has an author.
     let nextAuthored = -1;
     for (let i = first[k + 1]! - 1; i >= first[k]!; i--) {
       if (i + 1 < first[k + 1]! && run[i + 1] !== run[i]) nextAuthored = -1;
@@ -104,7 +104,7 @@ export function findUnorderedRuns({
   };
 }
 
-/** Between authors of neighbouring versions. */
+/** Adds ww edges between the authors of adjacent versions. */
 function visitVersions(
   { transactions, order, first, orderedEnd, run, author }: VersionIndex,
   unordered: UnorderedRuns,
@@ -124,11 +124,11 @@ function visitVersions(
   }
 }
 
-/** From author to reader, and from reader to the author of the next version. */
+/** Adds wr edges from author to reader, and rw edges from reader to the author of the next version. */
 function visitReads(index: VersionIndex, unordered: UnorderedRuns, edge: EdgeSink): void {
   const { transactions, author, source, order, orderedEnd, position, version } = index;
   const { count, first, micro, key } = transactions;
-  /** By key: which loose run the current transaction begins. */
+  /** By key: the unordered run that the current transaction starts. */
   const ownRun = new Int32Array(transactions.keys);
   const stamp = new Int32Array(transactions.keys).fill(-1);
   for (let t = 0; t < count; t++) {
@@ -157,15 +157,15 @@ function visitReads(index: VersionIndex, unordered: UnorderedRuns, edge: EdgeSin
       if (micro[op] !== MICRO_OP.write) continue;
       const k = key[op]!;
       if (stamp[k] === t || (version[op]! >= 0 && position[version[op]!]! < orderedEnd[k]!)) continue;
-      const index = runOf(unordered, k, t);
-      if (index < 0) continue;
+      const run = runOf(unordered, k, t);
+      if (run < 0) continue;
       stamp[k] = t;
-      ownRun[k] = index;
+      ownRun[k] = run;
     }
   }
 }
 
-/** Which of a key's loose runs a transaction begins, by bisection (their authors ascend); -1: none. */
+/** Finds the unordered run of key k that transaction t starts, by binary search. Returns -1 if there is none. */
 function runOf({ first, author }: UnorderedRuns, k: number, t: number): number {
   let low = first[k]!;
   let high = first[k + 1]!;
@@ -177,7 +177,7 @@ function runOf({ first, author }: UnorderedRuns, k: number, t: number): number {
   return low < first[k + 1]! && author[low] === t ? low - first[k]! : -1;
 }
 
-/** From a transaction to all who begin a loose run of the key, but for its own (`own`, -1: it has none). */
+/** Adds edges from t to the first writer of each unordered run of key k, except `ownRun` (-1 if t starts none). */
 function addEdgesToUnorderedRuns(
   unordered: UnorderedRuns,
   k: number,
@@ -200,7 +200,7 @@ function addEdgesToUnorderedRuns(
   }
 }
 
-/** Helper i leads to run i and those after it; helper runs + i to run i and those before it. */
+/** Helper i leads to run i and all later runs. Helper `runs + i` leads to run i and all earlier runs. */
 function visitHelpers({ first, author, helper }: UnorderedRuns, k: number, edge: EdgeSink): void {
   const from = first[k]!;
   const runs = first[k + 1]! - from;
@@ -214,7 +214,7 @@ function visitHelpers({ first, author, helper }: UnorderedRuns, k: number, edge:
   }
 }
 
-/** From each transaction that took effect to the next such one of its session. */
+/** Adds an so edge from each committed transaction to the next committed one of its session. */
 function visitSessions({ count, session, sessions }: Transactions, committed: Uint8Array, edge: EdgeSink): void {
   const last = new Int32Array(sessions).fill(-1);
   for (let t = 0; t < count; t++) {

@@ -15,7 +15,7 @@ const EDGE_NAMES: Readonly<Record<number, DependencyEdge['type']>> = {
   [EDGE_TYPE.sw]: 'ww',
 };
 
-/** The edges of a cycle, each with the micro-operations that prove it. `origin` numbers the cycle's vertices as transactions. */
+/** Attaches to each edge of a cycle the micro-operations that prove it. `origin` maps a vertex to its transaction. */
 export function addCycleEvidence(
   { vertices, types }: GraphCycle,
   origin: (vertex: number) => number,
@@ -37,14 +37,17 @@ interface BareEdge {
   type: number;
 }
 
-/** Whether it is a cycle of two by versions that one or both did not see: then it may be what both changed. */
+/** Whether a cycle of two has only ww and missed-write edges, and at least one missed write. */
 function mayBeLostUpdate(edges: readonly BareEdge[]): boolean {
   const kinds = edges.map(({ type }) => type & -type);
   const isUnseen = kinds.some((kind) => kind === EDGE_TYPE.rw || kind === EDGE_TYPE.sw);
   return isUnseen && kinds.every((kind) => kind === EDGE_TYPE.ww || kind === EDGE_TYPE.rw || kind === EDGE_TYPE.sw);
 }
 
-/** Of two that wrote a key which both had read in the same state, neither saw the other: that tells the most. */
+/**
+ * If both transactions read the same version of a key and wrote the key, returns that cycle, which is the clearest
+ * evidence.
+ */
 export function findLostUpdateEdges(
   { from, to }: Pick<BareEdge, 'from' | 'to'>,
   index: VersionIndex,
@@ -80,7 +83,7 @@ function edgeWithEvidence(
   return { from, to, type, by, ...(orderingRead >= 0 && !by.includes(orderingRead) ? { shownBy: orderingRead } : {}) };
 }
 
-/** The pairs of micro-operations that prove an edge; sw: what was read, and what was written later, as of an rw. */
+/** Returns pairs of micro-operations that prove an edge. For sw, as for rw, a pair is a read and a later write. */
 function findEvidence({ from, to, type }: BareEdge, index: VersionIndex): [number, number][] {
   const { transactions, source, author, version, overwritten } = index;
   const { first, micro, key } = transactions;

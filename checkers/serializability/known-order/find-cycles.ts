@@ -23,15 +23,14 @@ import { addCycleEvidence } from './edge-evidence.js';
 import { findLostUpdates } from './lost-updates.js';
 import type { VersionIndex } from './version-index.js';
 
-/** Components that are looked into; the others are counted. */
+/** The number of components that are searched. Further components are only counted. */
 const MAX_COMPONENTS = 50;
-/** No more cycles of one sort are told. */
 const MAX_MISSED_WRITES = 20;
 
 /**
- * The shortest cycle of each component that breaks the level, and of those that are as short, the plainest; lost updates,
- * whatever else there is; and reads that miss what they must not, where that is all. Of a level that is broken, one at least
- * is told, whatever the budget.
+ * Finds the cycles that violate the level: lost updates, and the shortest forbidden cycle of each component, with ties going
+ * to the simplest class. If there are none, it reports missed writes. A violated level always yields at least one cycle,
+ * even if the budget runs out.
  */
 export function findCycleAnomalies(
   analysis: KnownOrderAnalysis,
@@ -69,7 +68,7 @@ function search(
     const origin = (vertex: number) => core.origin[component[vertex]!]!;
     const preferredStarts =
       (orderMask & EDGE_TYPE.rt) === 0 ? [] : findRealTimeConflicts(subgraph, index.transactions, origin);
-    // Nothing is shorter than a lost update; only what weaker levels rule out, too, is worth a word beside it.
+    // No cycle is shorter than a lost update. Next to one, report only cycles that weaker levels also forbid.
     const hasLostUpdate = component.some((a) => updaters.has(core.origin[a]!));
     const patterns = forbiddenPatterns(family, orderMask).filter(
       ({ mask }) => !hasLostUpdate || (mask & EDGE_TYPE.rw) === 0,
@@ -83,7 +82,10 @@ function search(
     .map(({ writer, reader }) => missedWriteCycle(analysis, writer, reader, orderMask, family));
 }
 
-/** Of the shortest cycles that any of the walks finds, one of the first walk that has such. The last walk finds what the others do. */
+/**
+ * Finds a shortest cycle, and prefers the earliest pattern that has one of that length. The last pattern must cover all
+ * others.
+ */
 function simplestShortestCycle(
   subgraph: DependencyGraph,
   patterns: readonly CyclePattern[],
@@ -104,7 +106,7 @@ function toAnomaly(cycle: GraphCycle, origin: (vertex: number) => number, index:
   return { rule: classifyCycle(edges, index.transactions), cycle: edges };
 }
 
-/** Which cycles a family rules out, the plainest first; the last walk finds all of them. */
+/** The cycle patterns that a family forbids, simplest first. The last pattern covers all others. */
 function forbiddenPatterns(family: LevelFamily, orderMask: number): CyclePattern[] {
   const variants = [0, EDGE_TYPE.so, EDGE_TYPE.so | EDGE_TYPE.rt].filter((variant) => (variant & ~orderMask) === 0);
   return variants.flatMap((variant) => {
@@ -125,7 +127,7 @@ function forbiddenPatterns(family: LevelFamily, orderMask: number): CyclePattern
   });
 }
 
-/** The cycle of a read that missed a version: by wr (and so) from the writer to the reader, and back by rw. */
+/** Builds the cycle for a missed write: wr and so edges from the writer to the reader, and an rw edge back. */
 function missedWriteCycle(
   analysis: KnownOrderAnalysis,
   writer: number,
@@ -150,7 +152,7 @@ function directEdge(graph: DependencyGraph, from: number, to: number, mask: numb
   return { vertices: [from], types: [EDGE_TYPE.so] };
 }
 
-/** The shortest way by edges of these kinds. */
+/** Finds a shortest path over the edge types in `mask`. One must exist. */
 function shortestPath({ first, to, type }: DependencyGraph, from: number, target: number, mask: number): GraphCycle {
   const parents = new Map<number, { a: number; kind: number }>();
   let level = [from];
@@ -177,7 +179,7 @@ function shortestPath({ first, to, type }: DependencyGraph, from: number, target
   return { vertices: vertices.reverse(), types: types.reverse() };
 }
 
-/** A transaction that read a key twice and found different versions also makes a cycle, which says no more. */
+/** A non-repeatable read also forms a cycle of two. Drops those cycles, since they add no information. */
 export function dropNonRepeatableReadCycles(
   direct: readonly IsolationAnomaly[],
   cycles: CycleAnomaly[],

@@ -9,16 +9,16 @@ import { createPerKeyScratch } from './per-key.js';
 import { acknowledgedFlags, type VersionIndex } from './version-index.js';
 
 /**
- * Reads a history of lists (`append`) after Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental
- * Observations", VLDB 2020: the longest list read of a key gives the order of its versions, and every other list must be
- * how it begins. That holds of lists with elements that their reader itself has just appended, too: what it saw is a state
- * that the key was in. What it found of others is the last element before its own.
+ * Indexes a list-append log (`append`), following Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from
+ * Experimental Observations", VLDB 2020. The longest list read of a key gives its version order, and every other list must
+ * be a prefix of it. That includes lists that end with the reader's own appends, because they too are states of the key. The
+ * external version of such a read is the last element before the reader's own.
  *
- * Elements that nobody read come after all that were read, in an order that nobody knows.
+ * Elements that were never read follow all that were, in an unknown order.
  *
- *     x was read as [1 2 3] and as [1 2]     its versions are 1, 2, 3
- *     x was read as [2 1] as well            an incompatible order: no such list is how the longest begins
- *     4 was appended, and nobody read it     it comes after 3, and nobody knows when
+ *     x was read as [1 2 3] and as [1 2]     the version order is 1, 2, 3
+ *     x was also read as [2 1]               incompatible-order: not a prefix of the longest list
+ *     4 was appended and never read          4 follows 3
  */
 export function indexListLog(transactions: Transactions): VersionIndex {
   const { micro, key, keys, first, count, outcome, version, versions, keyOf } = transactions;
@@ -34,14 +34,14 @@ export function indexListLog(transactions: Transactions): VersionIndex {
   const lengthOf = (op: number) => list[op + 1]! - list[op]!;
   const longest = new Int32Array(keys).fill(-1);
   const lastRead = createPerKeyScratch(keys);
-  /** By write: the last read before it, of the same key in the same transaction, or -1. */
+  /** By write: the transaction's last earlier read of the same key, or -1. */
   const readBefore = new Int32Array(micro.length).fill(-1);
 
   function checkRead(t: number, op: number): void {
     const k = key[op]!;
     const last = found[op]!;
     if (last === INTERNAL_ANOMALY) {
-      const description = 'did not find at the end what it had itself appended';
+      const description = 'read a list that does not end with its own appends';
       anomalies.push({ rule: 'internal', operations: [op, ownBefore[op]!], description });
       return;
     }
@@ -54,7 +54,7 @@ export function indexListLog(transactions: Transactions): VersionIndex {
       anomalies.push({
         rule: 'non-repeatable-read',
         operations: [op, earlier],
-        description: 'read a key twice and found different lists',
+        description: 'read a key twice and observed different lists',
       });
     }
     lastRead.set(k, t, op);
@@ -71,7 +71,7 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     }
   }
 
-  // The settled order of each key, and who is in it.
+  // The longest list gives each key's ordered prefix, and shows which transactions committed.
   const position = new Int32Array(versions).fill(-1);
   const hasDuplicates = new Uint8Array(keys);
   const length = new Int32Array(keys);
@@ -89,13 +89,13 @@ export function indexListLog(transactions: Transactions): VersionIndex {
       observeElement(op, v);
       const status = writer[v]! >= 0 ? outcome[owner[writer[v]!]!] : TX_OUTCOME.info;
       if (status === TX_OUTCOME.ok && aborted >= 0) {
-        const description = `appended behind ${transactions.valueName(version[aborted]!)}, whose transaction was aborted`;
+        const description = `appended after ${transactions.valueName(version[aborted]!)}, which an aborted transaction appended`;
         anomalies.push({ rule: 'dirty-update', operations: [writer[v]!, aborted, op], description });
       }
       if (status !== TX_OUTCOME.info) aborted = status === TX_OUTCOME.fail ? writer[v]! : -1;
       const earlier = writer[v]! >= 0 ? ownBefore[writer[v]!]! : -1;
       if (earlier >= 0 && position[version[earlier]!]! < 0) {
-        const description = `found ${transactions.valueName(v)} without what the same transaction had appended before it`;
+        const description = `read element ${transactions.valueName(v)} without the element that its writer appended before it`;
         anomalies.push({ rule: 'incompatible-order', operations: [op, earlier], description });
       }
       position[v] = length[k]!++;
@@ -104,10 +104,14 @@ export function indexListLog(transactions: Transactions): VersionIndex {
 
   function duplicateAnomaly(op: number, v: number): DirectAnomaly {
     const operations = writer[v]! >= 0 ? [op, writer[v]!] : [op];
-    return { rule: 'duplicate-elements', operations, description: `found ${transactions.valueName(v)} twice` };
+    return {
+      rule: 'duplicate-elements',
+      operations,
+      description: `read a list that contains ${transactions.valueName(v)} twice`,
+    };
   }
 
-  /** Who is seen took effect. Whether that can be. */
+  /** Marks the element's writer as committed. If there is no writer or it aborted, reports that and returns false. */
   function observeElement(op: number, v: number): boolean {
     const write = writer[v]!;
     const isValid = write >= 0 && outcome[owner[write]!] !== TX_OUTCOME.fail;
@@ -116,19 +120,19 @@ export function indexListLog(transactions: Transactions): VersionIndex {
       anomalies.push({
         rule: 'thin-air',
         operations: [op],
-        description: `found ${transactions.valueName(v)}, which nobody appended`,
+        description: `read element ${transactions.valueName(v)}, which no transaction appended`,
       });
     } else {
       anomalies.push({
         rule: 'G1a',
         operations: [op, write],
-        description: `found ${transactions.valueName(v)}, whose transaction was aborted`,
+        description: `read element ${transactions.valueName(v)}, which an aborted transaction appended`,
       });
     }
     return isValid;
   }
 
-  // Every other list is how the longest one begins; what is last in it was its writer's last word.
+  // Every other list must be a prefix of the longest, and must not end with another transaction's intermediate append.
   for (let op = 0; op < micro.length; op++) {
     if (source[op] === NO_EXTERNAL_READ) continue;
     const other = longest[key[op]!]!;
@@ -150,18 +154,21 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     anomalies.push({
       rule: 'G1b',
       operations: [op, write],
-      description: `found ${transactions.valueName(last)} as the last, after which the same transaction appended more`,
+      description: `read a list that ends with ${transactions.valueName(last)}, an intermediate append of another transaction`,
     });
   }
 
-  // What was appended later is the last in such a list, which counts for nothing then; or others follow it.
+  // checkRead catches a future read at the end of a list. This loop catches one that other elements follow.
   for (let op = 0; op < micro.length; op++) {
     const read = readBefore[op]!;
     if (read < 0 || source[read] === NO_EXTERNAL_READ || position[version[op]!]! < 0) continue;
     if (position[version[op]!]! < lengthOf(read)) anomalies.push(futureReadAnomaly(read, op));
   }
 
-  /** A list that from a place on is not how the longest one goes on. What was aborted is the reason, where there is such. */
+  /**
+   * Reports a list that differs from the longest from index `at` on. A more specific anomaly, such as G1a, takes
+   * precedence.
+   */
   function reportDivergence(op: number, longestRead: number, at: number): void {
     const [from, end] = [list[op]!, lengthOf(op)];
     const repeatedVersion = findRepeated(from, end);
@@ -173,12 +180,12 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     for (let i = at; i < end; i++) isValid = observeElement(op, lists[from + i]!) && isValid;
     const competingWrite = writer[lists[list[longestRead]! + at]!]!;
     if (!isValid || competingWrite < 0 || outcome[owner[competingWrite]!] === TX_OUTCOME.fail) return;
-    const description = 'found elements in another order than others did';
+    const description = 'read a list that is incompatible with another read: neither is a prefix of the other';
     anomalies.push({ rule: 'incompatible-order', operations: [op, longestRead], description });
   }
 
   function futureReadAnomaly(read: number, write: number): DirectAnomaly {
-    return { rule: 'future-read', operations: [read, write], description: 'found what it appended only later' };
+    return { rule: 'future-read', operations: [read, write], description: 'read an element before appending it' };
   }
 
   function findRepeated(from: number, length: number): number {
@@ -211,7 +218,9 @@ export function indexListLog(transactions: Transactions): VersionIndex {
     ambiguity: '',
   };
 
-  /** Lays out the orders; `place` becomes the place in all of it. */
+  /**
+   * Concatenates the version orders of all keys, and converts `position` from a per-key index to an index into `order`.
+   */
   function layOutVersions(): Pick<VersionIndex, 'order' | 'first' | 'orderedEnd' | 'run'> {
     const isUnordered = (v: number) => position[v]! < 0 && author[v]! >= 0 && overwritten[writer[v]!] === 0;
     const from = new Int32Array(keys + 1);
@@ -227,7 +236,7 @@ export function indexListLog(transactions: Transactions): VersionIndex {
       next[k] = from[k]! + length[k]!;
       run.fill(from[k]!, from[k]!, orderedEnd[k]!);
     }
-    // Micro-operations stand in the order in which their transactions ended.
+    // Micro-operations are stored in the order in which their transactions completed.
     for (let op = 0; op < micro.length; op++) {
       if (micro[op] !== MICRO_OP.write) continue;
       const v = version[op]!;

@@ -17,15 +17,15 @@ import { linkVersionChains } from './version-chains.js';
 import { acknowledgedFlags, type VersionIndex } from './version-index.js';
 
 /**
- * Reads a history of versions (`versioned`), in which every write says which version it made and which it replaced.
+ * Indexes a `versioned` log, in which every write reports the version that it created and the version that it replaced.
  *
- * A version that somebody saw and no answered write made was made by an unanswered one. Where only one can have made
- * it, that one did; else it stays without author, the order may have gaps, and there is `doubt`. `guess` gives versions to
- * unanswered writes: one way in which it may have been.
+ * An orphan version was observed, but no acknowledged write created it, so an indeterminate write did. If there is only one
+ * candidate, it becomes the writer. Otherwise the version has no author, the order may have gaps, and `ambiguity` is set.
+ * `guess` maps orphan versions to writes, to try out one possibility.
  *
- *     a made 2 in place of 1, and b read 2                  1, then 2
- *     b read 3, and of those who wrote x one had no answer  that one made it
- *     b read 3, and several had no answer                   doubt: any of them may have
+ *     a replaced 1 with 2, and b read 2                  the version order is 1, 2
+ *     b read 3, and one writer of x is indeterminate     that writer created 3
+ *     b read 3, and several are indeterminate            ambiguous: any of them may have created 3
  */
 export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMap<number, number>): VersionIndex {
   const { micro, outcome, version, versions: reportedVersions, count, first } = transactions;
@@ -70,7 +70,7 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
     orphans,
   };
 
-  /** What each wrote or read, with the versions that were given to unanswered writes. */
+  /** Returns the `version` column with the versions assigned to indeterminate writes filled in. */
   function resolveVersions(): Int32Array {
     if (indeterminate === 0) return version;
     const all = version.slice();
@@ -79,7 +79,7 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
     return all;
   }
 
-  /** Of several writers of a version one that is known to have taken effect counts. */
+  /** If several writes claim a version, an acknowledged one takes precedence. */
   function findWriters(): Int32Array {
     const writeOf = new Int32Array(reportedVersions + indeterminate).fill(-1);
     for (let op = 0; op < micro.length; op++) {
@@ -88,14 +88,16 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
       const other = writeOf[v]!;
       const isCertain = committed[owner[op]!] === 1;
       if (other >= 0 && isCertain && committed[owner[other]!] === 1) {
-        const description = `made version ${transactions.valueName(v)}, which another write had made as well`;
+        const description = `wrote version ${transactions.valueName(v)}, which another write also created`;
         anomalies.push({ rule: 'duplicate-version', operations: [op, other], description });
       } else if (other < 0 || isCertain) writeOf[v] = op;
     }
     return writeOf;
   }
 
-  /** Who saw a version, by reading or replacing it, proves that it was made, and with it all that its transaction did. */
+  /**
+   * Reading or replacing a version proves that its writer committed, and so that all its other writes took effect too.
+   */
   function markCommitted(): void {
     const work: number[] = [];
     const observe = (v: number, op: number) => {
@@ -106,7 +108,7 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
       const t = owner[write]!;
       if (outcome[t] === TX_OUTCOME.fail) {
         if (micro[op] === MICRO_OP.write) return;
-        const description = `found version ${transactions.valueName(v)}, whose transaction was aborted`;
+        const description = `read version ${transactions.valueName(v)}, which an aborted transaction wrote`;
         anomalies.push({ rule: 'G1a', operations: [op, write], description });
       } else if (committed[t] === 0) {
         committed[t] = 1;
@@ -121,29 +123,28 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
     for (let t = work.pop(); t !== undefined; t = work.pop()) observeReplaced(t);
   }
 
-  /** Nobody who took effect replaces a version of somebody who did not. */
+  /** A committed write must not replace a version of an aborted transaction. */
   function findDirtyUpdates(): void {
     for (let op = 0; op < micro.length; op++) {
       if (micro[op] !== MICRO_OP.write || committed[owner[op]!] === 0 || replaced[op]! < 0) continue;
       const write = writer[replaced[op]!]!;
       if (write < 0 || outcome[owner[write]!] !== TX_OUTCOME.fail) continue;
-      const description = `replaced version ${transactions.valueName(replaced[op]!)}, whose transaction was aborted`;
+      const description = `replaced version ${transactions.valueName(replaced[op]!)}, which an aborted transaction wrote`;
       anomalies.push({ rule: 'dirty-update', operations: [op, write], description });
     }
   }
 
-  /** Nobody sees a version that its own transaction replaced. */
+  /** A read must not return a version that its writer replaced within the same transaction (G1b). */
   function findIntermediateReads(): void {
     for (let op = 0; op < micro.length; op++) {
       const v = source[op]!;
       const write = v >= 0 ? writer[v]! : -1;
       if (write < 0 || overwritten[write] === 0 || committed[owner[write]!] === 0) continue;
-      const description = `found version ${transactions.valueName(v)}, which the same transaction then replaced`;
+      const description = `read version ${transactions.valueName(v)}, an intermediate write of another transaction`;
       anomalies.push({ rule: 'G1b', operations: [op, write], description });
     }
   }
 
-  /** Versions that were seen and that no write is known to have made. */
   function orphansByKey(): Map<number, number[]> {
     const byKey = new Map<number, number[]>();
     for (let v = 0; v < reportedVersions; v++) {
@@ -168,7 +169,10 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
     return byKey;
   }
 
-  /** Gives holes to unanswered writes of the same key; what else those did made versions that nobody was told of. */
+  /**
+   * Assigns orphan versions to indeterminate writes. The other writes of those transactions get new, unreported
+   * versions.
+   */
   function assignOrphans(): { unreportedVersions: number; writerAmbiguity: string } {
     let writerAmbiguity = '';
     const assigned = new Set<number>();
@@ -184,7 +188,7 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
       }
       if (candidates.length > 1 && versions.some((v) => writer[v]! < 0)) {
         const [name, value] = [transactions.keyName(k), transactions.valueName(versions[0]!)];
-        writerAmbiguity ||= `several unanswered writes of ${name} may have made version ${value}`;
+        writerAmbiguity ||= `several indeterminate writes of ${name} may have created version ${value}`;
       }
     }
     let unreportedVersions = 0;
@@ -196,17 +200,20 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
   }
 
   function thinAirAnomaly(v: number, orphans: readonly number[], candidateCount: number): DirectAnomaly {
-    const found = `found version ${transactions.valueName(v)}`;
+    const observed = `observed version ${transactions.valueName(v)}`;
     const own = seenBy[v]!;
     if (candidateCount === 0)
-      return { rule: 'thin-air', operations: [own], description: `${found}, which nobody made` };
+      return { rule: 'thin-air', operations: [own], description: `${observed}, which no transaction wrote` };
     const others = orphans.flatMap((other) => (other === v ? [] : [seenBy[other]!]));
-    const description = `${found}, and the ${candidateCount} unanswered writes of that key can have made the ${others.length} others at most`;
+    const description = `${observed}, one of ${orphans.length} versions with no known writer, but indeterminate writes can account for only ${candidateCount}`;
     return { rule: 'thin-air', operations: [own, ...others.slice(0, candidateCount)], description };
   }
 }
 
-/** What each answered read found, except what its own transaction had written. */
+/**
+ * By micro-operation: the external version that an acknowledged read returned. Also reports anomalies within a
+ * transaction.
+ */
 function findExternalReads(
   transactions: Transactions,
   writer: Int32Array,
@@ -225,7 +232,7 @@ function findExternalReads(
   }
   return source;
 
-  /** What a transaction writes twice it replaces itself. */
+  /** A second write of a key in one transaction must replace the first. */
   function checkWrite(op: number): void {
     const own = ownBefore[op]!;
     const old = transactions.replaced![op]!;
@@ -233,7 +240,7 @@ function findExternalReads(
     anomalies.push({
       rule: 'internal',
       operations: [op, own],
-      description: 'did not replace what it had itself written',
+      description: 'replaced a version other than its own previous write',
     });
   }
 
@@ -241,18 +248,18 @@ function findExternalReads(
     const k = key[op]!;
     const v = found[op]!;
     if (v === INTERNAL_ANOMALY) {
-      const description = 'did not find what it had itself written';
+      const description = 'did not observe its own earlier write';
       anomalies.push({ rule: 'internal', operations: [op, ownBefore[op]!], description });
       return;
     }
     const write = v >= 0 ? writer[v]! : -1;
     if (write >= 0 && owner[write] === t) {
-      anomalies.push({ rule: 'future-read', operations: [op, write], description: 'found what it wrote only later' });
+      anomalies.push({ rule: 'future-read', operations: [op, write], description: 'read a version before writing it' });
       return;
     }
     const earlier = lastRead.get(k, t);
     if (earlier >= 0 && source[earlier] !== v) {
-      const description = 'read a key twice and found different versions';
+      const description = 'read a key twice and observed different versions';
       anomalies.push({ rule: 'non-repeatable-read', operations: [op, earlier], description });
     }
     lastRead.set(k, t, op);

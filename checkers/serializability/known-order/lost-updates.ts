@@ -5,16 +5,16 @@ import { findLostUpdateEdges } from './edge-evidence.js';
 import type { VersionIndex } from './version-index.js';
 
 /**
- * Transactions that found one version of a key and both wrote the key, each later one with the first.
+ * Finds transactions that read the same version of a key and also wrote the key. Each is paired with the first that did so.
  *
  *     a: r x 1, w x 2
- *     b: r x 1, w x 3     neither saw what the other one made of x = 1
+ *     b: r x 1, w x 3     neither observed the other's write
  */
 export function findLostUpdates(index: VersionIndex): CycleAnomaly[] {
   const { transactions, source } = index;
   const { count, keys, key, micro, first, versions } = transactions;
   const writes = new Int32Array(keys).fill(-1);
-  /** By version, and after those by key for its start: who was the first to change it. */
+  /** By version (or `versions + key` for an initial state): the first transaction that read it and wrote the key. */
   const firstUpdater = new Map<number, number>();
   const found: CycleAnomaly[] = [];
   for (let t = 0; t < count; t++) {

@@ -1,4 +1,6 @@
-/** The last micro-operation of one transaction on each key; setting one for another transaction forgets it. */
+/**
+ * Stores one number per key for the current transaction. `get` returns -1 if the entry was set for another transaction.
+ */
 export interface PerKeyScratch {
   get(key: number, transaction: number): number;
   set(key: number, transaction: number, operation: number): void;

@@ -1,20 +1,20 @@
 import { TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import type { VersionIndex } from './version-index.js';
 
-/** Lets transactions begin once all that had completed before their invocation have been ended. */
+/** Holds each transaction back until all transactions that completed before its invocation have been sorted. */
 export interface RealTimeGate {
-  /** Releases those that nothing precedes. */
+  /** Releases the transactions that have no real-time predecessor. */
   begin(release: (transaction: number) => void): void;
-  /** Notes that a transaction is in the order, and releases those that waited for it alone. */
+  /** Records that a transaction is sorted, and releases those that were waiting only for it. */
   end(transaction: number, release: (transaction: number) => void): void;
 }
 
 /**
- * Real time among the transactions that took effect. What was invoked before the earliest completion that is still to
- * come need not wait: two sorted lists, and nothing is looked at twice.
+ * A transaction is released once it was invoked before the earliest completion among the unsorted transactions. This takes
+ * one pass over two sorted lists.
  *
- *     a lasts from row 0 to 3, b from 1 to 2, c from 4 to 5
- *     a and b may come at once, and c as soon as both have
+ *     a spans events 0 to 3, b 1 to 2, and c 4 to 5
+ *     a and b are released at once, and c when both are sorted
  */
 export function createRealTimeGate({ transactions, committed }: VersionIndex): RealTimeGate {
   const { count, completed, invoked } = transactions;
@@ -29,7 +29,7 @@ export function createRealTimeGate({ transactions, committed }: VersionIndex): R
     while (next < byInvocation.length && invoked[byInvocation[next]!]! < until) release(byInvocation[next++]!);
   }
 
-  /** Its effect certainly took place before its completion. Transactions stand in the order of their completions. */
+  /** Whether t certainly took effect before its completion event. Transactions are numbered in order of completion. */
   function hasKnownCompletion(t: number): boolean {
     return committed[t] === 1 && transactions.outcome[t] === TX_OUTCOME.ok && completed[t]! >= 0;
   }
@@ -43,7 +43,7 @@ export function createRealTimeGate({ transactions, committed }: VersionIndex): R
   };
 }
 
-/** The transactions that took effect, by their invokes. */
+/** Returns the committed transactions in order of invocation. */
 export function sortByInvocation({
   transactions,
   committed,

@@ -1,13 +1,13 @@
 import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
 import { type DependencyGraph, EDGE_TYPE, matchesEdgeMask } from '../graph/dependency-graph.js';
+import { createRealTimeGate } from './real-time-gate.js';
 import type { TopologicalSort } from './sort-transactions.js';
-import { createRealTimeGate } from './timeline.js';
 import type { VersionIndex } from './version-index.js';
 
-/** Calls `point` for every vertex that must come right after the begin or the commit of a vertex of the graph. */
+/** Calls `point` for each direct successor of the begin or the commit of vertex a. */
 export type PointSuccessors = (a: number, isCommit: boolean, point: (vertex: number) => void) => void;
 
-/** The graph of begins (vertex 2t) and commits (2t + 1), without real time. */
+/** An implicit graph of begins (vertex 2t) and commits (2t + 1), without real-time edges. */
 export function createPointSuccessors(
   { transactions, first, to, type }: DependencyGraph,
   family: 'prefix' | 'snapshot-isolation',
@@ -30,13 +30,13 @@ export function createPointSuccessors(
 }
 
 /**
- * Gives every transaction a begin (vertex 2t) and a commit (2t + 1) in one order, as snapshot isolation or prefix
- * consistency want it (levels.ts): (ww + wr + so);rw? has a cycle if and only if this graph has one, and it has but two
- * vertices a transaction (Cerone and Gotsman 2016 give the composed relation, whose edges can be many more). The order goes
- * on from what came last wherever it can, so that few transactions overlap.
+ * Sorts the begins (vertex 2t) and commits (2t + 1) of all transactions, as snapshot isolation or prefix consistency
+ * requires (levels.ts). This graph has a cycle exactly when (ww + wr + so);rw? has one. It needs only two vertices per
+ * transaction, whereas the composed relation of Cerone and Gotsman 2016 can have far more edges. The sort continues from
+ * the most recent point where it can, so that few transactions overlap.
  *
- *     a -rw-> b -rw-> a     a begins, b begins, a commits, b commits: a write skew is allowed
- *     a -ww-> b -rw-> a     b begins after a has committed, and before: no order
+ *     a -rw-> b -rw-> a     a begins, b begins, a commits, b commits: write skew is allowed
+ *     a -ww-> b -rw-> a     b must begin both after and before a commits: there is no order
  */
 export function sortPoints(
   graph: DependencyGraph,
@@ -47,7 +47,7 @@ export function sortPoints(
 ): TopologicalSort {
   const { size, transactions } = graph;
   const { committed } = index;
-  spendSteps(budget, 2 * (graph.to.length + size), 'giving the transactions begins and commits');
+  spendSteps(budget, 2 * (graph.to.length + size), 'ordering begins and commits');
   const successors = createPointSuccessors(graph, family, mask);
   const indegree = new Int32Array(2 * size);
   const order = new Int32Array(2 * size);
@@ -69,14 +69,14 @@ export function sortPoints(
     successors(a, false, countEdge);
     successors(a, true, countEdge);
   }
-  const timeline = (mask & EDGE_TYPE.rt) !== 0 ? createRealTimeGate(index) : undefined;
-  if (timeline !== undefined) for (let t = 0; t < transactions; t++) if (committed[t] === 1) indegree[2 * t]!++;
+  const gate = (mask & EDGE_TYPE.rt) !== 0 ? createRealTimeGate(index) : undefined;
+  if (gate !== undefined) for (let t = 0; t < transactions; t++) if (committed[t] === 1) indegree[2 * t]!++;
   for (let a = size - 1; a >= 0; a--) {
     if (a < transactions && committed[a] === 0) continue;
     for (const vertex of [2 * a + 1, 2 * a]) if (indegree[vertex] === 0) ready[readyCount++] = vertex;
   }
   const begin = (t: number) => release(2 * t);
-  timeline?.begin(begin);
+  gate?.begin(begin);
   while (readyCount > 0) {
     const vertex = ready[--readyCount]!;
     order[length++] = vertex;
@@ -84,7 +84,7 @@ export function sortPoints(
     const a = vertex >> 1;
     const isCommit = (vertex & 1) === 1;
     successors(a, isCommit, release);
-    if (isCommit && a < transactions) timeline?.end(a, begin);
+    if (isCommit && a < transactions) gate?.end(a, begin);
   }
   return { order: order.subarray(0, length), isComplete: length === total, done };
 }

@@ -1,11 +1,11 @@
 import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
 import { type DependencyGraph, EDGE_TYPE, matchesEdgeMask } from '../graph/dependency-graph.js';
-import { createRealTimeGate } from './timeline.js';
+import { createRealTimeGate } from './real-time-gate.js';
 import type { VersionIndex } from './version-index.js';
 
-/** An order of vertices in which every edge that counts leads forward, as far as there is one. */
+/** A topological order, which is incomplete if the graph has a cycle. */
 export interface TopologicalSort {
-  /** Vertices in this order; those of cycles, and all behind them, are not in it. */
+  /** The sorted vertices. Vertices that are on a cycle or reachable from one are missing. */
   readonly order: Int32Array;
   readonly isComplete: boolean;
   /** By vertex: 1 if it is in the order. */
@@ -13,12 +13,12 @@ export interface TopologicalSort {
 }
 
 /**
- * Sorts the transactions that took effect, and the helpers (Kahn, "Topological Sorting of Large Networks", CACM 1962).
- * Real time, where `mask` has it, needs no edges: a transaction is held back until all that had ended before it began
- * are in the order.
+ * Sorts the committed transactions and the helpers (Kahn, "Topological Sorting of Large Networks", CACM 1962). Real-time
+ * order, if `mask` includes it, needs no edges: a transaction is held back until every transaction that completed before
+ * its invocation is in the order.
  *
  *     a -> b, a -> c, c -> b     a, c, b
- *     a -> b, b -> c, c -> b     a, and no more: the others are on a cycle or behind one
+ *     a -> b, b -> c, c -> b     only a, because b and c form a cycle
  */
 export function sortTransactions(
   graph: DependencyGraph,
@@ -28,7 +28,7 @@ export function sortTransactions(
 ): TopologicalSort {
   const { size, transactions, first, to, type } = graph;
   const { committed } = index;
-  spendSteps(budget, to.length + size, 'putting the transactions in order');
+  spendSteps(budget, to.length + size, 'sorting the transactions');
   const indegree = new Int32Array(size);
   for (let e = 0; e < to.length; e++) if (matchesEdgeMask(type[e]!, mask)) indegree[to[e]!]!++;
   const order = new Int32Array(size);
@@ -37,20 +37,20 @@ export function sortTransactions(
   const release = (a: number) => {
     if (--indegree[a]! === 0) order[length++] = a;
   };
-  const timeline = (mask & EDGE_TYPE.rt) !== 0 ? createRealTimeGate(index) : undefined;
-  if (timeline !== undefined) for (let t = 0; t < transactions; t++) indegree[t]!++;
+  const gate = (mask & EDGE_TYPE.rt) !== 0 ? createRealTimeGate(index) : undefined;
+  if (gate !== undefined) for (let t = 0; t < transactions; t++) indegree[t]!++;
 
   let total = size;
   for (let a = 0; a < size; a++) {
     if (a < transactions && committed[a] === 0) total--;
     else if (indegree[a] === 0) order[length++] = a;
   }
-  timeline?.begin(release);
+  gate?.begin(release);
   for (let i = 0; i < length; i++) {
     const a = order[i]!;
     done[a] = 1;
     for (let e = first[a]!; e < first[a + 1]!; e++) if (matchesEdgeMask(type[e]!, mask)) release(to[e]!);
-    if (a < transactions) timeline?.end(a, release);
+    if (a < transactions) gate?.end(a, release);
   }
   return { order: order.subarray(0, length), isComplete: length === total, done };
 }

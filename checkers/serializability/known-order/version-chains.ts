@@ -2,23 +2,24 @@ import { INITIAL_VERSION, MICRO_OP, type Transactions } from '../../../src/histo
 import type { DirectAnomaly } from '../result.js';
 import type { VersionIndex } from './version-index.js';
 
-/** What is known of the versions before they are put in order. */
+/** What is known about the versions before they are ordered. */
 interface VersionFacts {
   committed: Uint8Array;
   owner: Int32Array;
   writer: Int32Array;
-  /** By version that the log tells: a micro-operation that saw it, or -1. */
+  /** By reported version: a micro-operation that observed it, or -1. */
   seenBy: Int32Array;
-  /** How many versions beyond those of the log were made. */
+  /** The number of versions that were written but that the log never mentions. */
   unreportedVersions: number;
 }
 
 /**
- * Follows which version replaced which: the runs of each key, those from its start first. See Reading.order.
+ * Links versions into runs by following which one replaced which. Each key's run from the initial state comes first (see
+ * VersionIndex).
  *
- *     1 replaced the start, 2 replaced 1, 5 replaced 4     two runs: 1 2, which is settled, and 4 5
- *     2 replaced 1, and 3 replaced 1                       a lost update
- *     2 replaced 3, and 3 replaced 2                       an incompatible order
+ *     1 replaced the initial state, 2 replaced 1, 5 replaced 4     ordered prefix 1 2, unordered run 4 5
+ *     2 replaced 1, and 3 replaced 1                               lost-update
+ *     2 replaced 3, and 3 replaced 2                               incompatible-order
  */
 export function linkVersionChains(
   transactions: Transactions,
@@ -32,7 +33,7 @@ export function linkVersionChains(
   const exists = (v: number) =>
     v >= reportedVersions || seenBy[v]! >= 0 || (writer[v]! >= 0 && committed[owner[writer[v]!]!] === 1);
 
-  /** By version: the one that replaced it; by key: the one that replaced nothing; and who is such a one. */
+  /** `next`, by version, is its successor. `start`, by key, is the version that replaced the initial state. */
   const next = new Int32Array(versions).fill(-1);
   const start = new Int32Array(keys).fill(-1);
   const hasPredecessor = new Uint8Array(versions);
@@ -40,10 +41,10 @@ export function linkVersionChains(
     const v = version[op]!;
     const old = replaced[op]!;
     if (micro[op] !== MICRO_OP.write || v < 0 || old < INITIAL_VERSION || writer[v] !== op || !exists(v)) continue;
-    // What an aborted write replaced nobody need have made.
+    // The version that an aborted write claims to have replaced need not exist.
     if (old >= 0 && !exists(old)) continue;
     if (old === v) {
-      const description = `made version ${transactions.valueName(v)} in place of itself`;
+      const description = `replaced version ${transactions.valueName(v)} with itself`;
       anomalies.push({ rule: 'incompatible-order', operations: [op], description });
       continue;
     }
@@ -58,15 +59,15 @@ export function linkVersionChains(
   }
 
   function forkAnomaly(op: number, competing: number, old: number): DirectAnomaly {
-    const replacedName = old === INITIAL_VERSION ? 'the state at the start' : `version ${transactions.valueName(old)}`;
+    const replacedName = old === INITIAL_VERSION ? 'the initial state' : `version ${transactions.valueName(old)}`;
     return {
       rule: 'lost-update',
       operations: [competing, op],
-      description: `replaced ${replacedName}, which another write replaced too`,
+      description: `replaced ${replacedName}, which another write also replaced`,
     };
   }
 
-  // Count, then lay out: the run from the start, then the others in the order in which they were seen.
+  // Count the versions, then lay out the run from the initial state, followed by the others in order of observation.
   const first = new Int32Array(keys + 1);
   for (let v = 0; v < versions; v++) if (exists(v)) first[keyAt(v) + 1]!++;
   for (let k = 0; k < keys; k++) first[k + 1]! += first[k]!;
@@ -88,7 +89,7 @@ export function linkVersionChains(
   const orderedEnd = end.slice();
   const starts: number[] = [];
   for (let v = 0; v < versions; v++) if (exists(v) && hasPredecessor[v] === 0 && position[v]! < 0) starts.push(v);
-  // Who saw a version, or made it, stands in the order of completions; what nobody saw comes last.
+  // Micro-operations are numbered in order of completion. Unreported versions come last.
   const firstObserver = (v: number) =>
     v >= reportedVersions ? micro.length : seenBy[v]! >= 0 ? seenBy[v]! : writer[v]!;
   starts.sort((a, b) => firstObserver(a) - firstObserver(b) || a - b);
@@ -103,7 +104,7 @@ export function linkVersionChains(
     anomalies.push({
       rule: 'incompatible-order',
       operations,
-      description: 'made a version that replaces its own successor',
+      description: 'wrote a version that is part of a cycle in the version order',
     });
     layOut(v);
   }
@@ -111,6 +112,6 @@ export function linkVersionChains(
   const ambiguity =
     ambiguousKey < 0
       ? ''
-      : `the versions of ${transactions.keyName(ambiguousKey)} have gaps, and nothing tells their order`;
+      : `the versions of ${transactions.keyName(ambiguousKey)} have gaps, so their order is unknown`;
   return { order, first, orderedEnd, run, position, ambiguity };
 }

@@ -2,53 +2,59 @@ import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions
 import type { DirectAnomaly } from '../result.js';
 
 /**
- * What the micro-operations come to, one by one: who wrote what, what each read found, and in which order the versions
- * of a key stand. Made by readLists (`append`) and readChains (`versioned`).
+ * The writer of each version, the version that each read returned, and the version order of each key. indexListLog
+ * (`append`) and indexVersionedLog (`versioned`) build it.
  *
- * `order` holds all versions that took effect, key by key: those of key k are `order[first[k] .. first[k + 1])`. The
- * first of them, up to `settled[k]`, stand in this order for certain. After them come loose runs, of which is known only
- * that each comes after all settled ones: versions that nobody read, or that stand behind a gap.
+ * `order` lists all committed versions, grouped by key: those of key k are `order[first[k] .. first[k + 1])`. The versions
+ * before `orderedEnd[k]` are the key's ordered prefix, whose order is certain. The rest are unordered runs: versions that
+ * were never read, or that follow a gap. A run is ordered internally and follows the ordered prefix, but the order between
+ * runs is unknown.
  */
 export interface VersionIndex {
   readonly transactions: Transactions;
-  /** By transaction: 1 where it took effect. */
+  /** By transaction: 1 if it committed. */
   readonly committed: Uint8Array;
   /** By micro-operation: its transaction. */
   readonly owner: Int32Array;
-  /** By micro-operation: 1 for a write after which the same transaction writes the key again. */
+  /** By micro-operation: 1 for a write whose transaction later writes the same key again. */
   readonly overwritten: Uint8Array;
-  /** By micro-operation: the version it wrote or read, as the log tells it or as is inferred; UNKNOWN where neither. */
+  /** By micro-operation: the version written or read, either reported or inferred. Otherwise UNKNOWN_VERSION. */
   readonly version: Int32Array;
-  /** By version: the micro-operation that wrote it, -1 if none did. Versions beyond the log's own were told to nobody. */
+  /**
+   * By version: the micro-operation that wrote it, or -1. Versions from `transactions.versions` up were never reported.
+   */
   readonly writer: Int32Array;
-  /** By version: the transaction that wrote it and took effect, or -1. */
+  /** By version: the committed transaction that wrote it, or -1. */
   readonly author: Int32Array;
-  /** By micro-operation: the version that a read found outside its transaction, NOTHING, or NONE. */
+  /** By micro-operation: the external version that a read returned, INITIAL_VERSION, or NO_EXTERNAL_READ. */
   readonly source: Int32Array;
   readonly order: Int32Array;
   readonly first: Int32Array;
   readonly orderedEnd: Int32Array;
-  /** By place in `order`: where its run begins; the settled ones are one run. */
+  /** By position in `order`: the position at which its run starts. The ordered prefix is one run. */
   readonly run: Int32Array;
-  /** By version: its place in `order`, or -1. */
+  /** By version: its position in `order`, or -1. */
   readonly position: Int32Array;
-  /** By key: the read that shows the settled order (`append`), else -1. */
+  /** By key: the read that shows the ordered prefix (`append`), or -1. */
   readonly shownBy: Int32Array;
   readonly anomalies: readonly DirectAnomaly[];
-  /** Why it is not certain who wrote what; '' where it is. Then nothing passes by this reading. */
+  /**
+   * Why the writers or the version order are uncertain, or '' if they are certain. An ambiguous index cannot prove a
+   * pass.
+   */
   readonly ambiguity: string;
-  /** `versioned`: which unanswered writes may have made which versions. */
+  /** For `versioned` logs: the versions without a known writer, and their candidate writers. */
   readonly orphans?: OrphanVersions;
 }
 
 export interface OrphanVersions {
-  /** By key: versions that were seen and that no answered write made, in the order of their numbers. */
+  /** By key: the observed versions that no acknowledged write created, in ascending order. */
   readonly versions: ReadonlyMap<number, readonly number[]>;
-  /** By key: unanswered writes of which nobody was told the version, one of a transaction at most: its last. */
+  /** By key: the indeterminate writes with an unknown version. Only a transaction's last write of the key is listed. */
   readonly candidates: ReadonlyMap<number, readonly number[]>;
 }
 
-/** Whether version w certainly comes after version v; NOTHING comes before all. Both are of one key. */
+/** Whether version w certainly follows version v of the same key. Every version follows INITIAL_VERSION. */
 export function isLaterVersion(index: VersionIndex, v: number, w: number): boolean {
   if (v < 0) return w >= 0;
   const { position, run, orderedEnd, transactions } = index;
@@ -58,7 +64,7 @@ export function isLaterVersion(index: VersionIndex, v: number, w: number): boole
   return i < orderedEnd[transactions.keyOf[v] ?? -1]! || run[i] === run[j];
 }
 
-/** By transaction: 1 where it certainly took effect. */
+/** By transaction: 1 if its outcome is `ok`. */
 export function acknowledgedFlags({ outcome }: Transactions): Uint8Array {
   return outcome.map((status) => Number(status === TX_OUTCOME.ok));
 }

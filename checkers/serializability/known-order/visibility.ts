@@ -1,29 +1,28 @@
 import { MICRO_OP } from '../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../src/history/transactions/structure.js';
 import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../../core/search-budget.js';
-import type { CyclicCore } from '../graph/components.js';
 import { EDGE_TYPE } from '../graph/dependency-graph.js';
+import type { CyclicCore } from './cyclic-core.js';
 import { isLaterVersion, type VersionIndex } from './version-index.js';
 
-/** A read that misses a version, though its transaction came after the one that wrote it: writer and reader. */
+/** `reader` read an older version of a key than `writer` wrote, although `writer` was visible to it. */
 export interface MissedWrite {
   writer: number;
   reader: number;
 }
 
-/** No more of them are told. */
 const MAX_REPORTED = 1000;
 
 /**
- * Reads of an older version by a transaction that read something else from (or, where sessions count, came later in the
- * session of) the writer of a newer one: what read-atomic forbids besides cycles.
+ * Finds the missed writes that read-atomic forbids. A writer is visible to a reader that read any key from it or, if
+ * sessions count, that follows it in its session.
  *
- *     a: w x 1, w y 1     b: r x 1, r y -     b saw one half of a, and not the other
+ *     a: w x 1, w y 1     b: r x 1, r y -     b observed only one of a's writes
  */
 export function findFracturedReads(
   core: CyclicCore,
   index: VersionIndex,
-  sessionsCount: boolean,
+  respectsSessions: boolean,
   budget: SearchBudget,
 ): MissedWrite[] {
   const { graph, origin } = core;
@@ -41,7 +40,7 @@ export function findFracturedReads(
         if (members.has(incoming.from[e]!)) writers.add(origin[incoming.from[e]!]!);
       }
       readSet.load(t);
-      if (sessionsCount) for (const writer of earlierInSession(written, t, index)) writers.add(writer);
+      if (respectsSessions) for (const writer of earlierInSession(written, t, index)) writers.add(writer);
       for (const writer of writers) {
         spendSteps(budget, readSet.size(writer), 'looking for fractured reads');
         if (readSet.misses(writer) && missed.push({ writer, reader: t }) >= MAX_REPORTED) return missed;
@@ -51,7 +50,7 @@ export function findFracturedReads(
   return missed;
 }
 
-/** Who wrote, last in the session of `t` and before it, the keys that it read; notes by session and key what `t` wrote. */
+/** Returns the last earlier writer in t's session of each key that t read. Then records t's writes in `written`. */
 function earlierInSession(written: Map<number, Map<number, number>>, t: number, index: VersionIndex): number[] {
   const { session, first, key, micro } = index.transactions;
   let byKey = written.get(session[t]!);
@@ -66,12 +65,12 @@ function earlierInSession(written: Map<number, Map<number, number>>, t: number, 
 }
 
 /**
- * Reads of an older version than one in the transaction's causal past, by wr and so: what causal consistency forbids
- * besides cycles. The past is a vector over chains (sessions, mostly), some chains at a time: O(vertices x chains).
- * There, ww + wr + so has no cycle.
+ * Finds the missed writes that causal consistency forbids. A writer is visible to a reader if it is in the reader's causal
+ * past, which follows wr and so edges. The past is a vector clock over chains (mostly sessions), computed for one block of
+ * chains at a time in O(vertices x chains). Requires that ww + wr + so has no cycle.
  *
  *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x -
- *     c saw b, and b had seen a: so c must not miss what a wrote
+ *     c observed b, and b observed a, so c must not miss a's write
  */
 export function findCausalViolations(core: CyclicCore, index: VersionIndex, budget: SearchBudget): MissedWrite[] {
   const missed: MissedWrite[] = [];
@@ -83,9 +82,8 @@ export function findCausalViolations(core: CyclicCore, index: VersionIndex, budg
   return missed;
 }
 
-/** Chains at a time. */
 const CHAINS_PER_BLOCK = 32;
-/** What a member's past holds of the chains at hand: nothing of any, all of all, or what its row of the table says. */
+/** How much of the current block a member's past covers: none of it, all of it, or what its row in `past` says. */
 const EMPTY = 0;
 const FULL = 1;
 const SOME = 2;
@@ -101,7 +99,7 @@ function checkComponent(
   const members = component.filter((a) => a < graph.transactions);
   const size = members.length;
   if (size * CHAINS_PER_BLOCK > budget.cells)
-    throw new BudgetExhaustedError('comparing reads with their causal past: too many transactions');
+    throw new BudgetExhaustedError('comparing reads with their causal past (too many transactions)');
   for (const [i, a] of members.entries()) scratch[a] = i + 1;
   const sorted = sortCausally(members, incoming, scratch);
   const sessionOf = (a: number) => index.transactions.session[origin[a]!]!;
@@ -120,7 +118,9 @@ function checkComponent(
   }
   for (const a of members) scratch[a] = 0;
 
-  /** Finds what a member's past holds, from those right before it. Most hold nothing of the chains at hand, or all. */
+  /**
+   * Computes a member's past from its direct predecessors, and returns the steps taken. Most members are EMPTY or FULL.
+   */
   function computePast(i: number, base: number): number {
     const row = i * CHAINS_PER_BLOCK;
     const a = members[i]!;
@@ -153,8 +153,8 @@ function checkComponent(
   }
 
   /**
-   * From the last version back: by chain, who in it was the first to write the key after the version that a read found. Of
-   * loose runs nobody knows which comes first: a read in one is compared with that one alone, the settled with all.
+   * Scans a key's reads from the last version backward, tracking for each chain its first writer of a later version. A read
+   * in an unordered run is compared only with that run. A read in the ordered prefix is compared with all runs.
    */
   function checkKey(k: number, writers: readonly Access[], base: number): number {
     const { reads } = keys.get(k)!;
@@ -188,7 +188,7 @@ function checkComponent(
   }
 }
 
-/** For each block of chains, who in it wrote which key, in the order of versions. */
+/** For each block of chains and each key: the block's writers of the key, in version order. */
 function writersByBlock(keys: Map<number, KeyAccesses>, chain: Int32Array, chains: number): Map<number, Access[]>[] {
   const blocks = Array.from({ length: Math.ceil(chains / CHAINS_PER_BLOCK) }, () => new Map<number, Access[]>());
   for (const [k, { writers, reads }] of keys) {
@@ -209,13 +209,13 @@ interface KeyAccesses {
 }
 
 interface Access {
-  /** Which member. */
+  /** Index into `members`. */
   member: number;
-  /** Place in the order of all versions. */
+  /** Position in the version order. */
   position: number;
 }
 
-/** By key: who wrote it and who read it from outside, by the places of the versions. */
+/** By key: its final writes and external reads, sorted by version position. */
 function accessesByKey(
   sorted: Int32Array,
   members: Int32Array,
@@ -246,7 +246,7 @@ function accessesByKey(
   return found;
 }
 
-/** Members in an order in which whoever was read or followed comes first. */
+/** Sorts the members topologically by wr and so. */
 function sortCausally(members: Int32Array, incoming: IncomingEdges, scratch: Int32Array): Int32Array {
   const state = new Uint8Array(members.length);
   const order = new Int32Array(members.length);
@@ -276,8 +276,8 @@ function sortCausally(members: Int32Array, incoming: IncomingEdges, scratch: Int
 }
 
 /**
- * Covers the members with chains, each of which comes before the next in it: a session is one, and one that begins goes
- * on from whoever it read and who ends a chain.
+ * Partitions the members into causally ordered chains. A member extends the chain of its session if it can, and otherwise
+ * a chain that ends with a transaction that it read from.
  */
 function coverWithChains(
   sorted: Int32Array,
@@ -316,7 +316,7 @@ interface IncomingEdges {
   from: Int32Array;
 }
 
-/** The edges of some kinds, by where they lead. */
+/** Indexes the edges in `mask` by their target. */
 function incomingEdges({ graph }: CyclicCore, mask: number): IncomingEdges {
   const { size, first, to, type } = graph;
   const at = new Int32Array(size + 1);
@@ -330,7 +330,7 @@ function incomingEdges({ graph }: CyclicCore, mask: number): IncomingEdges {
   return { first: at, from };
 }
 
-/** What one transaction found by key, to be compared with what others wrote. */
+/** Holds one transaction's external reads by key, for comparison with the writes of other transactions. */
 function createReadSet(index: VersionIndex) {
   const { transactions, source, version, overwritten } = index;
   const { first, key, micro, keys } = transactions;
@@ -347,7 +347,7 @@ function createReadSet(index: VersionIndex) {
         versionRead[key[op]!] = source[op]!;
       }
     },
-    /** Whether the reader found an older version of some key than this transaction wrote. */
+    /** Whether the loaded reader read an older version of some key than t wrote. */
     misses(t: number): boolean {
       for (let op = first[t]!; op < first[t + 1]!; op++) {
         const k = key[op]!;
@@ -364,7 +364,7 @@ function createReadSet(index: VersionIndex) {
     },
   };
 
-  /** Whether what was found comes before versions that nobody was told of. */
+  /** Versions in the ordered prefix precede all unreported versions. */
   function isInOrderedPrefix(found: number, k: number): boolean {
     return found < 0 || index.position[found]! < index.orderedEnd[k]!;
   }

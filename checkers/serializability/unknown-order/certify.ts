@@ -1,16 +1,17 @@
 import type { Certificate } from '../../../src/history/certificate.js';
 import { MICRO_OP } from '../../../src/history/transactions/model.js';
+import { withSupportingEdges } from '../anomalies.js';
 import { buildCycleCertificate } from '../cycle-certificate.js';
-import { noCertificate } from '../known-order/certify.js';
 import type { IsolationLevel } from '../levels.js';
 import { buildPairCertificate } from '../pair-certificate.js';
 import type { DependencyEdge, IsolationAnomaly } from '../result.js';
+import { noCertificate } from '../result.js';
 import type { ReadsFromIndex } from './reads-from.js';
 
-/** Transactions of which somebody else can try every order soon, whatever they are. */
+/** The verifier can quickly try all orders of this many transactions, whatever they contain. */
 const MAX_EXHAUSTED_TRANSACTIONS = 9;
 
-/** The proof of a failure: the most elementary of the anomalies. */
+/** Certifies a failure with its simplest provable anomaly. */
 export function certifyUnknownOrderFailure(
   index: ReadsFromIndex,
   level: IsolationLevel,
@@ -21,16 +22,16 @@ export function certifyUnknownOrderFailure(
   if ('operations' in first) return buildPairCertificate(index.log, index.owner, level, first);
   const provable = anomalies.find((anomaly) => 'cycle' in anomaly && isFullyJustified(anomaly.cycle));
   if (provable !== undefined && 'cycle' in provable) return buildCycleCertificate(level, provable.cycle);
-  if ('cycle' in first) return noCertificate(level, 'what forces the edges of the cycle is too long to be told');
+  if ('cycle' in first) return noCertificate(level, 'the justification of the cycle is too long to include');
   if (first.transactions.length <= MAX_EXHAUSTED_TRANSACTIONS)
     return { kind: 'exhausted', level, transactions: first.transactions };
   return noCertificate(
     level,
-    `every order was tried and none will do, but no part of at most ${MAX_EXHAUSTED_TRANSACTIONS} transactions shows it`,
+    `no order is valid, but no subset of at most ${MAX_EXHAUSTED_TRANSACTIONS} transactions was found that proves it`,
   );
 }
 
-/** Two who both read one version and replaced it: as each came after whom it read from, neither saw the other. */
+/** Both transactions follow the writer of the version that they read, so each missed the other's write. */
 function certifyLostUpdate(
   { log, owner }: ReadsFromIndex,
   level: IsolationLevel,
@@ -53,12 +54,7 @@ function certifyLostUpdate(
   );
 }
 
-/** Whether all that forces an edge is told with it. Only a read of the start needs no reason. */
+/** Whether every inferred edge has its justification. An empty `because` marks an edge for which none was found. */
 function isFullyJustified(edges: readonly DependencyEdge[]): boolean {
-  const all = new Set(edges);
-  for (const { because } of all) {
-    if (because?.length === 0) return false;
-    for (const reason of because ?? []) all.add(reason);
-  }
-  return true;
+  return withSupportingEdges(edges).every(({ because }) => because?.length !== 0);
 }

@@ -24,7 +24,7 @@ test.each(ALL_LEVELS)('%s is what the slow and obvious twin says, and others can
       sessions: 1 + (seed % 4),
       keys: 1 + (seed % 3),
       operations: 2 + (seed % 3),
-      sessionsCount: seed % 3 === 0,
+      enforcesSessionOrder: seed % 3 === 0,
       allCommit: seed % 2 === 0,
     });
     const { unknown, anomalies, certificate } = check(history, level);

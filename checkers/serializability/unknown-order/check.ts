@@ -1,16 +1,16 @@
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, createSubBudget, type SearchBudget } from '../../core/search-budget.js';
-import { noCertificate } from '../known-order/certify.js';
 import { clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, levelImplies } from '../levels.js';
 import { checkOtherLevels } from '../other-levels.js';
 import type { IsolationResult } from '../result.js';
+import { noCertificate } from '../result.js';
 import { indexReadsFrom, type ReadsFromIndex } from './reads-from.js';
 import { checkStrongLevel } from './strong/check.js';
 import { checkWeakLevel } from './weak/check.js';
 
 /**
- * Judges registers with unique written values, of which nobody tells in which order a key's versions stand. Linear up to
- * `causal` but for what AWDIT proves necessary; above it NP-complete: what is forced, then a search within the budget.
+ * Checks a log of registers with unique written values, in which the version order is not observable. The levels up to
+ * `causal` take polynomial time (weak/). The stronger levels are NP-complete, and are searched within the budget (strong/).
  */
 export function checkUnknownOrder(
   transactions: Transactions,
@@ -21,7 +21,7 @@ export function checkUnknownOrder(
   const result = checkLevel(index, level, budget);
   if (result.anomalies.length === 0) return result;
   const holds = checkOtherLevels(level, transactions, (other) => {
-    // Not only weaker ones: `prefix` counts sessions, which `serializable` by itself does not. Others are as dear as that.
+    // Check weaker levels, and every unqualified level: `serializable` does not imply `prefix`. The rest are too expensive.
     if (!levelImplies(level, other) && ISOLATION_LEVELS[other].family !== other) return undefined;
     const subBudget = createSubBudget(budget, Math.min(OTHER_LEVEL_STEPS, budget.steps));
     const before = subBudget.steps;
@@ -32,7 +32,7 @@ export function checkUnknownOrder(
   return { ...result, holds };
 }
 
-/** Steps that it may cost to say whether a failure leaves one more level. */
+/** After a failure, the budget for checking each other level. */
 const OTHER_LEVEL_STEPS = 200_000_000;
 
 function checkLevel(index: ReadsFromIndex, level: IsolationLevel, budget: SearchBudget): IsolationResult {
@@ -45,13 +45,13 @@ function checkLevel(index: ReadsFromIndex, level: IsolationLevel, budget: Search
   if (index.duplicateWrite !== undefined) {
     const [, secondWrite] = index.duplicateWrite;
     const name = `${transactions.keyName(transactions.key[secondWrite]!)} = ${transactions.valueName(transactions.version[secondWrite]!)}`;
-    const why = `${name} was written twice, and nothing tells which of the writes a read of it found`;
+    const why = `${name} was written twice, so a read of it cannot be matched to one write`;
     return { anomalies: [], unknown: { reason: 'precondition', why }, certificate: noCertificate(level, why), counts };
   }
   const { family } = ISOLATION_LEVELS[level];
   const order = clientOrderOf(level, transactions.enforcesSessionOrder);
   if (order === 'real-time' && !transactions.hasRealTime) {
-    const why = `the log does not tell when operations began and ended, and ${level} is about that`;
+    const why = `${level} requires real-time order, which the log does not record`;
     return {
       anomalies: index.directAnomalies,
       unknown: { reason: 'unsupported', why },
@@ -70,7 +70,7 @@ function checkLevel(index: ReadsFromIndex, level: IsolationLevel, budget: Search
     }
   } catch (error) {
     if (!(error instanceof BudgetExhaustedError)) throw error;
-    const why = `the budget was used up while ${error.message}`;
+    const why = `the budget ran out while ${error.message}`;
     return {
       anomalies: index.directAnomalies,
       unknown: { reason: 'budget', why },

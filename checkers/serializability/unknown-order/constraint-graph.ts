@@ -1,4 +1,7 @@
-/** A directed graph that grows by edges, for millions of them. What an edge means is in two numbers of its maker's. */
+/**
+ * A growable directed graph of ordering constraints, sized for millions of edges. See CONSTRAINT_KIND for `kind` and
+ * `cause`.
+ */
 export interface ConstraintGraph {
   nodes: number;
   edges: number;
@@ -8,7 +11,13 @@ export interface ConstraintGraph {
   cause: Int32Array;
 }
 
-/** The edges by where they begin: those of v are list[first[v] .. first[v + 1]). */
+/**
+ * The kinds of edges. For wr, ww and rw, `cause` is the read that gives rise to the edge. `overlap` is a ww edge that keeps
+ * two writers of a key from overlapping, and its `cause` is the key. `within` leads from a transaction's begin to its commit.
+ */
+export const CONSTRAINT_KIND = { so: 0, wr: 1, ww: 2, rw: 3, rt: 4, overlap: 5, within: 6 } as const;
+
+/** The edges out of node v are list[first[v] .. first[v + 1]). */
 export interface OutgoingEdges {
   first: Int32Array;
   list: Int32Array;
@@ -45,9 +54,8 @@ export function indexOutgoingEdges({ nodes, edges, from }: ConstraintGraph): Out
 }
 
 /**
- * The nodes in an order in which every edge leads forward (Kahn), and else as they are numbered: each stands where it can, but
- * for those that had to wait. Shorter than the graph if that has a cycle: then those that are missing are on cycles or
- * behind them.
+ * Sorts the nodes topologically (Kahn), keeping them in numerical order where the edges allow it. If the graph has a cycle,
+ * the nodes that are on it or reachable from it are missing from the result.
  */
 export function sortConstraintGraph({ nodes, edges, to }: ConstraintGraph, { first, list }: OutgoingEdges): Int32Array {
   const indegree = new Int32Array(nodes);
@@ -68,7 +76,7 @@ export function sortConstraintGraph({ nodes, edges, to }: ConstraintGraph, { fir
   return order.subarray(0, end);
 }
 
-/** A shortest path between two nodes over the edges that may be used, as edges in order; undefined if there is none. */
+/** Returns the edges of a shortest path that uses only edges accepted by `mayUse`, or undefined if there is none. */
 export function findConstraintPath(
   graph: ConstraintGraph,
   out: OutgoingEdges,

@@ -2,9 +2,8 @@ import { createTransactionsBuilder } from '../../../src/history/transactions/bui
 import { TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { createSplitMixRandom } from '../../../test/support/transactions/random-transactions.js';
 import { createSearchBudget } from '../../core/search-budget.js';
-import { addConstraint, type ConstraintGraph, createConstraintGraph } from './constraint-graph.js';
+import { addConstraint, CONSTRAINT_KIND, type ConstraintGraph, createConstraintGraph } from './constraint-graph.js';
 import { findConstraintCycles } from './find-cycles.js';
-import { CONSTRAINT_KIND } from './weak/infer-constraints.js';
 
 const COUNT = 7;
 const HELPERS = 4;

@@ -3,14 +3,14 @@ import type { SearchBudget } from '../../core/search-budget.js';
 import { findStronglyConnected } from '../graph/components.js';
 import {
   buildDependencyGraph,
+  type DependencyGraph,
   EDGE_TYPE,
-  type DependencyGraph as Steps,
   withTransitiveSessions,
 } from '../graph/dependency-graph.js';
 import { findRealTimeConflicts } from '../graph/real-time-conflicts.js';
 import { findShortestCycle } from '../graph/shortest-cycle.js';
 import type { ConstraintGraph } from './constraint-graph.js';
-import { CONSTRAINT_KIND } from './weak/infer-constraints.js';
+import { CONSTRAINT_KIND } from './constraint-graph.js';
 
 const TYPES: Readonly<Record<number, number>> = {
   [CONSTRAINT_KIND.so]: EDGE_TYPE.so,
@@ -22,20 +22,23 @@ const TYPES: Readonly<Record<number, number>> = {
   [CONSTRAINT_KIND.within]: EDGE_TYPE.help,
 };
 
-/** What a graph of forced orders is about: as many nodes for each transaction, from 0 on; the others are helpers. */
+/**
+ * A constraint graph whose first nodes are the transactions' points, `points` per transaction. The other nodes are
+ * helpers.
+ */
 export interface CycleSearchInput {
   graph: ConstraintGraph;
   log: Transactions;
   points: 1 | 2;
-  /** Whether real time is among it. */
+  /** Whether the graph has real-time edges. */
   isTimed: boolean;
 }
 
 /**
- * A shortest cycle of each knot in what is forced, as edges of its graph in order. The same search as where versions have
- * an order (../cycles.ts): helpers, sessions and what is within a transaction cost nothing.
+ * Returns a shortest cycle of each strongly connected component, as a list of constraint edges. It uses the search in
+ * graph/shortest-cycle.ts, in which edges out of helpers, further session edges and `within` edges add no length.
  *
- *     commit a -rt-> helper -> begin b -within-> commit b -ww-> commit a     two steps
+ *     commit a -rt-> helper -> begin b -within-> commit b -ww-> commit a     length 2
  */
 export function findConstraintCycles(
   input: CycleSearchInput,
@@ -57,7 +60,7 @@ export function findConstraintCycles(
   return cycles;
 }
 
-function toDependencyGraph({ graph, log, points }: CycleSearchInput): Steps {
+function toDependencyGraph({ graph, log, points }: CycleSearchInput): DependencyGraph {
   const { nodes, edges, from, to, kind } = graph;
   const pointCount = points * log.count;
   const dependencies = buildDependencyGraph(
@@ -72,17 +75,20 @@ function toDependencyGraph({ graph, log, points }: CycleSearchInput): Steps {
   return withTransitiveSessions(dependencies, (begin) => begin + points - 1);
 }
 
-/** Some vertices, ascending, as a graph by themselves. */
-function inducedSubgraph({ transactions, first, to, type, label }: Steps, vertices: Int32Array): Steps {
-  const number = new Map<number, number>();
-  for (const [i, a] of vertices.entries()) number.set(a, i);
+/** `vertices` must be in ascending order. */
+function inducedSubgraph(
+  { transactions, first, to, type, label }: DependencyGraph,
+  vertices: Int32Array,
+): DependencyGraph {
+  const newIds = new Map<number, number>();
+  for (const [i, a] of vertices.entries()) newIds.set(a, i);
   return buildDependencyGraph(
     vertices.length,
     vertices.filter((a) => a < transactions).length,
     (edge) => {
       for (const [i, a] of vertices.entries()) {
         for (let e = first[a]!; e < first[a + 1]!; e++) {
-          const b = number.get(to[e]!);
+          const b = newIds.get(to[e]!);
           if (b !== undefined) edge(i, b, type[e]!, label![e]!);
         }
       }

@@ -2,7 +2,7 @@ import type { DirectAnomaly } from '../result.js';
 import type { ReadsFromIndex } from './reads-from.js';
 
 /**
- * Reads of a key in one transaction that found different states: nothing from `read-atomic` up allows them.
+ * Finds transactions that read a key twice and observed different versions. Every level from `read-atomic` up forbids this.
  *
  *     a: r x 1, r x 2
  */
@@ -19,8 +19,8 @@ export function findNonRepeatableReads({ log, readFirst, readOp, readFrom }: Rea
         firstRead[k] = r;
       } else if (readFrom[firstRead[k]!] !== readFrom[r]) {
         const before = readOp[firstRead[k]!]!;
-        const formatValue = (o: number) => (log.version[o]! < 0 ? 'nothing' : log.valueName(log.version[o]!));
-        const description = `read ${log.keyName(k)} = ${formatValue(op)} after it had read ${log.keyName(k)} = ${formatValue(before)}`;
+        const formatValue = (read: number) => (log.version[read]! < 0 ? 'nil' : log.valueName(log.version[read]!));
+        const description = `read ${log.keyName(k)} = ${formatValue(op)} after reading ${log.keyName(k)} = ${formatValue(before)}`;
         anomalies.push({ rule: 'non-repeatable-read', operations: [op, before], description });
       }
     }

@@ -6,34 +6,39 @@ import {
 } from '../../../src/history/transactions/structure.js';
 import type { DirectAnomaly } from '../result.js';
 
-/** Who read from whom, for registers whose written values are unique: that is all that such a history tells for sure. */
+/**
+ * The reads-from relation of a register log with unique written values. It is all that such a log shows for certain.
+ */
 export interface ReadsFromIndex {
   readonly log: Transactions;
-  /** 1: it took effect: it is ok, or `info` and somebody who took effect read from it. */
+  /** By transaction: 1 if it is `ok`, or if it is `info` and a committed transaction read from it. */
   readonly committed: Uint8Array;
   /** The transaction of each micro-operation. */
   readonly owner: Int32Array;
-  /** Reads of what others left behind: those of t are [readFirst[t], readFirst[t + 1]), in the order they were done. */
+  /** The external reads of t are readOp[readFirst[t] .. readFirst[t + 1]), in program order. */
   readonly readFirst: Int32Array;
   readonly readOp: Int32Array;
-  /** From whom: a transaction, or START. */
+  /** Parallel to `readOp`: the transaction that was read from, or INITIAL_STATE. */
   readonly readFrom: Int32Array;
-  /** Writes that a transaction left behind (the last one of each key), by key: [writeFirst[t], writeFirst[t + 1]). */
+  /** The final writes of t, one per key and sorted by key, are writeOp[writeFirst[t] .. writeFirst[t + 1]). */
   readonly writeFirst: Int32Array;
   readonly writeOp: Int32Array;
-  /** The included transactions of session s, in order: inOrder[sessionFirst[s] .. sessionFirst[s + 1]). */
+  /** The committed transactions of session s are bySession[sessionFirst[s] .. sessionFirst[s + 1]), in order. */
   readonly sessionFirst: Int32Array;
   readonly bySession: Int32Array;
-  /** What no level allows. Reads in it are not among the reads above. */
+  /** Anomalies that every level forbids. Their reads are not in `readOp`. */
   readonly directAnomalies: DirectAnomaly[];
-  /** The first write of a version that had been written before, as a pair of micro-operations. */
+  /** The first pair of micro-operations that wrote the same value, if any. */
   readonly duplicateWrite: [number, number] | undefined;
 }
 
-/** The state before any write, as somebody to read from. */
+/** Stands for the writer of a key's initial value. */
 export const INITIAL_STATE = -1;
 
-/** Reads who read from whom; of `only` some transactions, if given (whoever one of them reads from must be among them). Linear. */
+/**
+ * Builds the index in linear time. `only` selects some transactions, and must include every transaction that they read
+ * from.
+ */
 export function indexReadsFrom(log: Transactions, only?: Uint8Array): ReadsFromIndex {
   const { count, first, micro, version, outcome } = log;
   const operations = first[count]!;
@@ -103,26 +108,30 @@ export function indexReadsFrom(log: Transactions, only?: Uint8Array): ReadsFromI
     last: Uint8Array,
   ): DirectAnomaly | undefined {
     const read = `read ${keyName(log.key[op]!)} = ${valueName(version[op]!)}`;
-    if (source < 0) return { rule: 'thin-air', operations: [op], description: `${read}, which nobody ever wrote` };
+    if (source < 0) return { rule: 'thin-air', operations: [op], description: `${read}, which no transaction wrote` };
     if (owners[source] === t) {
-      return { rule: 'future-read', operations: [op, source], description: `${read} before it wrote that itself` };
+      return { rule: 'future-read', operations: [op, source], description: `${read} before writing that value itself` };
     }
     if (outcomeOf(source) === TX_OUTCOME.fail) {
-      return { rule: 'G1a', operations: [op, source], description: `${read}, a write that had no effect` };
+      return { rule: 'G1a', operations: [op, source], description: `${read}, which an aborted transaction wrote` };
     }
     if (last[source] === 1) return undefined;
-    return { rule: 'G1b', operations: [op, source], description: `${read}, which its writer replaced before it ended` };
+    return {
+      rule: 'G1b',
+      operations: [op, source],
+      description: `${read}, an intermediate write of another transaction`,
+    };
   }
 }
 
 function internalReadAnomaly(log: Transactions, op: number, own: number): DirectAnomaly {
   const name = log.keyName(log.key[op]!);
-  const found = log.version[op] === INITIAL_VERSION ? 'nothing' : log.valueName(log.version[op]!);
-  const description = `read ${name} = ${found} after it had itself written ${name} = ${log.valueName(log.version[own]!)}`;
+  const found = log.version[op] === INITIAL_VERSION ? 'nil' : log.valueName(log.version[op]!);
+  const description = `read ${name} = ${found} after writing ${name} = ${log.valueName(log.version[own]!)} itself`;
   return { rule: 'internal', operations: [op, own], description };
 }
 
-/** Which transactions took effect: the ok ones, and those of unknown end from which one that took effect read. */
+/** A transaction committed if it is `ok`, or if it is `info` and a committed transaction read from it. */
 function findCommitted(log: Transactions, owner: Int32Array, writer: Int32Array): Uint8Array {
   const committed = new Uint8Array(log.count);
   const pending: number[] = [];
@@ -142,7 +151,9 @@ function findCommitted(log: Transactions, owner: Int32Array, writer: Int32Array)
   return committed;
 }
 
-/** The last write of each key by each included transaction, in each by key; and whether a micro-operation is one. */
+/**
+ * Lists each committed transaction's final writes, sorted by key. `isLast` marks the final writes of all transactions.
+ */
 function findLastWrites(
   { count, first, micro, key, keys }: Transactions,
   committed: Uint8Array,
@@ -198,7 +209,7 @@ function groupBySession(
   return { sessionFirst, bySession };
 }
 
-/** The write of a key that a transaction left behind, or -1. */
+/** Returns the final write of a key by a committed transaction, or -1. */
 export function finalWriteOf({ log, writeFirst, writeOp }: ReadsFromIndex, t: number, key: number): number {
   let low = writeFirst[t]!;
   let high = writeFirst[t + 1]!;
@@ -208,4 +219,18 @@ export function finalWriteOf({ log, writeFirst, writeOp }: ReadsFromIndex, t: nu
     else high = middle;
   }
   return low < writeFirst[t + 1]! && log.key[writeOp[low]!] === key ? writeOp[low]! : -1;
+}
+
+/** Returns the last write of a key by transaction t, which must have one. */
+export function findWriteOfKey({ log }: ReadsFromIndex, t: number, key: number): number {
+  let op = log.first[t + 1]! - 1;
+  while (log.micro[op] !== MICRO_OP.write || log.key[op] !== key) op--;
+  return op;
+}
+
+/** Returns the write by transaction t of the version that `read` returned. */
+export function findWriteOfVersion({ log }: ReadsFromIndex, t: number, read: number): number {
+  let op = log.first[t + 1]! - 1;
+  while (log.micro[op] !== MICRO_OP.write || log.version[op] !== log.version[read]) op--;
+  return op;
 }

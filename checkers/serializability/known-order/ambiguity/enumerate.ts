@@ -1,9 +1,10 @@
 import type { VersionIndex } from '../version-index.js';
 
 /**
- * Every way to give the versions without a writer to unanswered writes of their keys; undefined: there are more than `most`.
+ * Enumerates the assignments of orphan versions to indeterminate writes of the same key. Returns undefined if there are
+ * more than `limit`.
  *
- *     1 and 2 have no writer, a and b may have made them     two ways: a 1 and b 2, or b 1 and a 2
+ *     versions 1 and 2 have no writer, and a and b are candidates     {1: a, 2: b} and {1: b, 2: a}
  */
 export function enumerateWriterAssignments(
   { orphans, writer }: VersionIndex,
@@ -27,7 +28,7 @@ export function enumerateWriterAssignments(
   });
 }
 
-/** Every order of the loose runs of each key; undefined: there are more than `most`. */
+/** Enumerates the orders of each key's unordered runs. Returns undefined if there are more than `limit`. */
 export function enumerateRunOrders(
   starts: ReadonlyMap<number, readonly number[]>,
   limit: number,
@@ -42,13 +43,13 @@ export function enumerateRunOrders(
   return products(choices, (chosen) => new Map(keys.map((k, i) => [k, chosen[i]!])));
 }
 
-/** All ways to draw so many of the items, one after the other. */
+/** All ordered selections of `length` items. */
 function arrangements(items: readonly number[], length: number): number[][] {
   if (length === 0) return [[]];
   return items.flatMap((item, i) => arrangements(items.toSpliced(i, 1), length - 1).map((rest) => [item, ...rest]));
 }
 
-/** One of each, in all combinations. */
+/** Yields `make` of each element of the Cartesian product. */
 function* products<T, R>(choices: readonly T[][], make: (chosen: T[]) => R): Generator<R> {
   const at = choices.map(() => 0);
   if (choices.some((all) => all.length === 0)) return;

@@ -1,11 +1,11 @@
 import type { Certificate } from '../../../../src/history/certificate.js';
 import type { IsolationLevel } from '../../levels.js';
 import { MAX_VERIFIABLE_TRANSACTIONS } from '../../pair-certificate.js';
+import { noCertificate } from '../../result.js';
 import type { KnownOrderAnalysis } from '../analysis.js';
-import { noCertificate } from '../certify.js';
 import { violateInIsolation } from './resolve.js';
 
-/** The proof that no way to order some transactions will do, where these are few and fail by themselves. */
+/** Certifies that no order exists. This is possible only if the involved transactions are few and fail in isolation. */
 export function certifyExhausted(
   analysis: KnownOrderAnalysis,
   level: IsolationLevel,
@@ -15,17 +15,14 @@ export function certifyExhausted(
   if (transactions.model !== 'append')
     return noCertificate(
       level,
-      'every way to say who made which version was tried, and somebody else cannot know that',
+      'every assignment of versions to indeterminate writes failed, which a certificate cannot express',
     );
   if (involved.length > MAX_VERIFIABLE_TRANSACTIONS)
     return noCertificate(
       level,
-      `every order was tried and none will do, but no ${MAX_VERIFIABLE_TRANSACTIONS} transactions at most show it`,
+      `no order is valid, but the proof involves more than ${MAX_VERIFIABLE_TRANSACTIONS} transactions`,
     );
   if (!violateInIsolation(analysis, level, involved))
-    return noCertificate(
-      level,
-      'every way was tried and none will do, but a part of the transactions does not show it',
-    );
+    return noCertificate(level, 'no order is valid, but the involved transactions alone do not prove it');
   return { kind: 'exhausted', level, transactions: [...involved] };
 }

@@ -1,13 +1,13 @@
 import type { GuessHints } from './guess-writers.js';
 
-/** After so many strikes most has been tried once. */
+/** After this many identical guesses in a row, most hints have been tried. */
 export const MAX_REPEATED_GUESSES = 7;
 
 /**
- * What did not fit, and what is tried in its place: each time that a transaction does not, something else.
+ * Collects hints from failed guesses. Each time an indeterminate transaction lies on a cycle, it gets a different hint.
  *
- *     b -ww-> a by x, a -rw-> c by y, and who knows what a made
- *     the next guess has a write y later, the one after that x earlier, then has it do nothing
+ *     b -ww-> a on x, a -rw-> c on y, and a is indeterminate
+ *     successive guesses: a wrote y later; a wrote x earlier; a wrote one of its keys later; a did not commit
  */
 export function createGuessHints() {
   const excluded = new Set<number>();
@@ -26,11 +26,11 @@ export function createGuessHints() {
     excluded,
     late,
     early,
-    /** How often a transaction did not fit. */
+    /** The number of cycles that the transaction has been blamed for. */
     conflictCount: (t: number) => conflicts.get(t) ?? 0,
     /**
-     * Notes that a transaction is on a cycle, which comes to it by a version of one key and leaves it by one of another.
-     * `keys`: all that it wrote.
+     * Records that t lies on a cycle, which enters it through `incomingKey` and leaves it through `outgoingKey`. `keys` are
+     * all the keys that t wrote.
      */
     recordConflict(
       t: number,

@@ -3,21 +3,21 @@ import { type SearchBudget, spendSteps } from '../../../core/search-budget.js';
 import type { OrphanVersions, VersionIndex } from '../version-index.js';
 import { type CandidateWriter, listOrphanSlots, type OrphanSlot } from './orphan-slots.js';
 
-/** Which unanswered writes made which versions. */
+/** A guess of which indeterminate write created which version. */
 export interface WriterGuess {
-  /** By version that was seen. */
+  /** By observed orphan version: the write that created it. */
   writerByVersion: Map<number, number>;
-  /** By write that made one which nobody saw, between others: its number. */
+  /** By write that created an unobserved version between observed ones: the number of that version. */
   numberByWrite: Map<number, number>;
-  /** Whether numbers have no gaps, so that they tell the order. */
+  /** Whether version numbers are consecutive, in which case they give the version order. */
   isNumbered: boolean;
 }
 
-/** What did not fit in earlier guesses. */
+/** Corrections learned from earlier guesses. */
 export interface GuessHints {
-  /** Transactions that had rather no effect. */
+  /** Transactions to treat as not committed, if possible. */
   readonly excluded: ReadonlySet<number>;
-  /** By key, transactions that are taken to have written it after others, and before them. */
+  /** By key: transactions to order after the other candidates (`late`) or before them (`early`). */
   readonly late: ReadonlyMap<number, ReadonlySet<number>>;
   readonly early: ReadonlyMap<number, ReadonlySet<number>>;
 }
@@ -32,14 +32,16 @@ interface ByKey {
 }
 
 /**
- * One way in which it may have been: an unanswered transaction took effect with all its writes or with none. Each made a
- * version that was seen, or came after everything that was done with the key. So who has a key without a hole did nothing;
- * and where there are as many writes as holes, all took effect; what that leaves open is drawn. Then, key by key, holes are
- * given out in their order to writes in the order of their invocations, `misfits` apart: nobody made what was seen before.
- * Undefined where that comes to nothing.
+ * Guesses the writer of each orphan version. Returns undefined if it finds no consistent assignment.
  *
- *     versions 1 and 2 of x were seen, and two that wrote x had no answer
- *     a began before anybody saw 1, and b only after that     a made 1, and b made 2
+ * An indeterminate transaction commits all its writes or none. Each committed write either fills a slot or comes after
+ * every other use of its key. So a transaction did not commit if one of its keys has no slot for it, and all candidates
+ * committed if a key has as many slots as candidate writes. The remaining transactions are decided greedily. Then each
+ * key's slots are assigned in order to the writes in order of invocation, adjusted by `hints`. A write never gets a
+ * version that was observed before the write was invoked.
+ *
+ *     versions 1 and 2 of x were observed, and a and b are indeterminate writers of x
+ *     a was invoked before 1 was observed, and b after that     a wrote 1, and b wrote 2
  */
 export function guessOrphanWriters(
   index: VersionIndex,
@@ -91,7 +93,7 @@ export function guessOrphanWriters(
   }
 
   function propagate(k: number, { slots, candidates }: ByKey): void {
-    spendSteps(budget, slots.length + 2 * candidates.length, 'guessing who made what');
+    spendSteps(budget, slots.length + 2 * candidates.length, 'assigning versions to indeterminate writes');
     let unfilled = slots.length;
     for (const { transaction: t, operations } of candidates) {
       if (state.get(t) === COMMITTED && !mayBeLast(t, k)) unfilled -= operations.length;
@@ -101,7 +103,7 @@ export function guessOrphanWriters(
       if (state.get(t) === UNDECIDED && (unfilled <= 0 || invoked[t]! > latest) && !mayBeLast(t, k))
         decide(t, NOT_COMMITTED);
     }
-    // Where no more can have made the first holes than there are, all of them did.
+    // If the first slots have no more candidate writes than there are slots, all those candidates committed.
     let availableWrites = 0;
     let scanned = 0;
     let certain = 0;
@@ -118,11 +120,11 @@ export function guessOrphanWriters(
   }
 
   /**
-   * Decides on makers of holes that are still without one: of those invoked before it was seen, the latest. It may be one
-   * that was ruled out: what it did to another key then came so late that nobody saw it.
+   * Chooses a writer for each slot that has none: the last candidate that was invoked before the slot was observed. As a
+   * last resort, it takes a candidate marked NOT_COMMITTED, whose other writes must then have come too late to be observed.
    */
   function chooseWriters(k: number, { slots, candidates }: ByKey): boolean {
-    spendSteps(budget, slots.length + candidates.length, 'guessing who made what');
+    spendSteps(budget, slots.length + candidates.length, 'assigning versions to indeterminate writes');
     const writers: CandidateWriter[] = [];
     const fallbacks: CandidateWriter[][] = [[], [], [], []];
     let scanned = 0;
@@ -146,7 +148,10 @@ export function guessOrphanWriters(
     return true;
   }
 
-  /** Gives a key's holes to those that took effect. What one of them wrote is in a row, and only the last of it was seen. */
+  /**
+   * Assigns a key's slots to its committed candidates. A transaction's writes are consecutive, and only the last is
+   * observable.
+   */
   function assignSlots(k: number, entry: ByKey, { writerByVersion, numberByWrite }: WriterGuess): boolean {
     const assignment = tryAssignSlots(k, entry, true) ?? tryAssignSlots(k, entry, false);
     for (const [op, { version, number }] of assignment ?? []) {
@@ -156,7 +161,10 @@ export function guessOrphanWriters(
     return assignment !== undefined;
   }
 
-  /** The earliest maker that fits has a hole; or, `longestFirst`, of those the one that wrote the most: it fits into few. */
+  /**
+   * Fills each slot with the earliest writer that fits. `longestFirst` prefers the one with the most writes, which is
+   * harder to fit.
+   */
   function tryAssignSlots(
     k: number,
     { slots, candidates }: ByKey,
@@ -165,7 +173,7 @@ export function guessOrphanWriters(
     const writers = candidates.filter(({ transaction }) => state.get(transaction) === COMMITTED);
     const ranks = new Map(writers.map(({ transaction: t }) => [t, rank(t, k)]));
     writers.sort((a, b) => compare(ranks.get(a.transaction)!, ranks.get(b.transaction)!));
-    spendSteps(budget, MAX_LOOKAHEAD * (slots.length + writers.length), 'guessing who made what');
+    spendSteps(budget, MAX_LOOKAHEAD * (slots.length + writers.length), 'assigning versions to indeterminate writes');
     const assignment: [number, OrphanSlot][] = [];
     let head = 0;
     for (let i = 0, end = 0; i < slots.length; ) {
@@ -186,15 +194,15 @@ export function guessOrphanWriters(
   }
 }
 
-/** Infinity minus itself is no order. */
+/** Avoids Infinity - Infinity, which is NaN. */
 function compare(a: number, b: number): number {
   return a === b ? 0 : a - b;
 }
 
-/** Makers that are looked at for one hole. */
+/** The number of writers considered for one slot. */
 const MAX_LOOKAHEAD = 32;
 
-/** By key, the last invocation of something answered that was done with it. */
+/** By key: the latest invocation of an `ok` transaction that uses it. */
 function lastUses({ transactions, owner }: VersionIndex): Int32Array {
   const { micro, key, outcome, invoked } = transactions;
   const lastUse = new Int32Array(transactions.keys).fill(-1);

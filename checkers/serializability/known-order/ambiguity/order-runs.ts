@@ -1,6 +1,6 @@
 import type { VersionIndex } from '../version-index.js';
 
-/** By key: where its loose runs begin in the order, where it has several. */
+/** For each key with several unordered runs: the positions in `order` at which the runs start. */
 export function unorderedRunStarts({ first, orderedEnd, run, transactions }: VersionIndex): Map<number, number[]> {
   const byKey = new Map<number, number[]>();
   for (let k = 0; k < transactions.keys; k++) {
@@ -13,9 +13,10 @@ export function unorderedRunStarts({ first, orderedEnd, run, transactions }: Ver
 }
 
 /**
- * The reading as it is if a key's loose runs come in this order, and all others as they stand: nothing is loose any more.
+ * Returns an index in which every key's versions are totally ordered. The runs of the keys in `starts` are arranged in the
+ * given order, and those of other keys stay as they are.
  *
- *     the runs 1 2, 5 and 7, of which the first is settled, with 7 before 5     1 2 7 5
+ *     ordered prefix 1 2, unordered runs 5 and 7, with 7 before 5     1 2 7 5
  */
 export function withRunOrder(index: VersionIndex, starts: ReadonlyMap<number, readonly number[]>): VersionIndex {
   const { first, transactions } = index;

@@ -1,28 +1,29 @@
 import { INITIAL_VERSION, MICRO_OP, TX_OUTCOME } from '../../../../src/history/transactions/model.js';
 import type { OrphanVersions, VersionIndex } from '../version-index.js';
 
-/** A version of a key that no answered write made. */
+/** A version that some indeterminate write must have created. */
 export interface OrphanSlot {
-  /** -1: nobody saw it, but the numbers of those beside it tell that it was made. */
+  /** -1 if the version was never observed, but a gap in the version numbers shows that it exists. */
   version: number;
   number: number;
-  /** The row at which somebody first told of it, or of a later one. */
+  /** The index of the first event that reported this version or a later one. */
   seenAt: number;
 }
 
-/** Writes of one unanswered transaction to one key, of which nobody was told the versions. */
+/** The writes of one indeterminate transaction to one key. Their versions are unknown. */
 export interface CandidateWriter {
   transaction: number;
   operations: number[];
 }
 
 /**
- * By key with unanswered writes: the versions that they must have made, in order, and who may have. Where every answered
- * write of the log made the number after the one that it replaced, numbers are taken to have no gaps: then versions that
- * nobody saw are among them, and a transaction made as many in a row as it has writes. Else each made one, its last.
+ * For each key with indeterminate writes, lists the versions that those writes must have created, in order, and the
+ * candidate writers. If every acknowledged write increments the version number by one, the numbers are assumed to have no
+ * gaps. Then unobserved versions get slots too, and a transaction fills one slot per write. Otherwise it fills a single
+ * slot, with its last write.
  *
- *     answered writes made 1 in place of the start, and 4 in place of 3
- *     2 and 3 were made, too, though nobody saw 2
+ *     acknowledged writes created 1 from the initial state, and 4 from 3
+ *     2 and 3 both get a slot, although 2 was never observed
  */
 export function listOrphanSlots(
   index: VersionIndex,
@@ -55,7 +56,9 @@ export function listOrphanSlots(
     return operations;
   }
 
-  /** Puts what nobody saw before what stands behind it; unless that is more than all can have made. */
+  /**
+   * Inserts slots for the missing numbers before each observed version, unless there are too few writes to fill them.
+   */
   function withUnobserved(
     k: number,
     seen: readonly OrphanSlot[],
@@ -76,7 +79,7 @@ export function listOrphanSlots(
   }
 }
 
-/** Whether every answered write made the number after the one that it replaced; the start is 0. */
+/** Whether every acknowledged write incremented the version number by one. The initial state counts as 0. */
 function hasConsecutiveVersions({ transactions, owner }: VersionIndex): boolean {
   const { micro, version, replaced, outcome } = transactions;
   for (let op = 0; op < micro.length; op++) {
@@ -89,7 +92,7 @@ function hasConsecutiveVersions({ transactions, owner }: VersionIndex): boolean 
   return true;
 }
 
-/** The numbers of a key's versions that somebody made or saw. */
+/** The version numbers of a key that were written or observed. */
 function numbersOf({ order, first, transactions }: VersionIndex, k: number): Set<number> {
   const known = new Set<number>();
   for (let i = first[k]!; i < first[k + 1]!; i++) {
@@ -98,7 +101,7 @@ function numbersOf({ order, first, transactions }: VersionIndex, k: number): Set
   return known;
 }
 
-/** By version without a writer, the row at which somebody first told of it. */
+/** By orphan version: the index of the first event that reported it. */
 function firstObservedRows({ transactions, owner }: VersionIndex, orphans: OrphanVersions): Map<number, number> {
   const { micro, version, replaced, outcome, completed } = transactions;
   const rows = new Map<number, number>();

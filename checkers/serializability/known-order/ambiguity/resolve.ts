@@ -22,7 +22,7 @@ import { guessOrphanWriters, type WriterGuess } from './guess-writers.js';
 import { unorderedRunStarts, withRunOrder } from './order-runs.js';
 import { orderUnreadWrites } from './unread-writes.js';
 
-/** An order that shows that a level holds, and the reading that it is an order of. */
+/** An order that satisfies the level, and the resolved index that it is valid for. */
 export interface ResolvedOrder {
   index: VersionIndex;
   order: Int32Array;
@@ -30,11 +30,10 @@ export interface ResolvedOrder {
 }
 
 /**
- * What a level comes to where the log leaves open who made what, or in which order: an order that shows it, by a guess or
- * after every way was tried; the transactions that no way has an order for; undefined where nobody knows.
+ * Decides a level when the log does not determine the writer of every version, or the complete version order. It tries a
+ * heuristic first, then all resolutions, and then a small subset that fails under every resolution.
  *
- *     who made 2, a or b?     a guess; if no guess has an order, every way; if those are too many,
- *     few transactions that have none whoever did
+ * Returns a valid order, or the transactions that have none under any resolution, or undefined if it cannot decide.
  */
 export function resolveAmbiguity(
   analysis: KnownOrderAnalysis,
@@ -45,7 +44,10 @@ export function resolveAmbiguity(
   return resolved ?? tryAllResolutions(analysis, level) ?? findViolatingSubset(analysis, level);
 }
 
-/** An order that goes by the clock where there is one, for that leaves little open; else one that need not. */
+/**
+ * Tries with real-time order first, if the log has it, because that leaves fewer choices. Then tries with the level's
+ * own order.
+ */
 function tryOrderingUnread(analysis: KnownOrderAnalysis, level: IsolationLevel): ResolvedOrder | undefined {
   const { index, graph, budget } = analysis;
   const realTimeMasks = index.transactions.hasRealTime ? [EDGE_TYPE.so | EDGE_TYPE.rt] : [];
@@ -56,14 +58,14 @@ function tryOrderingUnread(analysis: KnownOrderAnalysis, level: IsolationLevel):
   return undefined;
 }
 
-/** How often it is guessed which unanswered writes made what, at most; and so many steps for all guesses, at least four. */
+/** Limits on the number of guesses and on their total steps. At least four guesses are always allowed. */
 const MAX_GUESSES = 40;
 const MAX_GUESS_STEPS = 4e7;
 
 /**
- * An order by a guess of what unanswered transactions did. One that is on a cycle made, of one key, too early a version,
- * or of another one too late, or had no effect at all: the next guesses try that. Undefined where it comes to nothing,
- * which proves nothing.
+ * Guesses what the indeterminate transactions wrote, and searches for an order. If one of them lies on a cycle, its version
+ * of some key was too early or too late, or it did not commit, and the next guesses try those changes. A result of
+ * undefined proves nothing.
  */
 function tryGuessingWriters(
   { index, graph, budget }: KnownOrderAnalysis,
@@ -112,8 +114,8 @@ function keysWrittenBy(t: number, { first, micro, key }: Transactions): number[]
 }
 
 function isSame(a: WriterGuess, b: WriterGuess): boolean {
-  const areEqual = (analysis: Map<number, number>, other: Map<number, number>) =>
-    analysis.size === other.size && [...analysis].every(([from, to]) => other.get(from) === to);
+  const areEqual = (left: Map<number, number>, right: Map<number, number>) =>
+    left.size === right.size && [...left].every(([from, to]) => right.get(from) === to);
   return areEqual(a.writerByVersion, b.writerByVersion) && areEqual(a.numberByWrite, b.numberByWrite);
 }
 
@@ -124,7 +126,7 @@ function inGuessedOrder(index: VersionIndex, { isNumbered, numberByWrite: number
     const v = order[start]!;
     return v < transactions.versions ? Number(transactions.valueName(v)) : (numbers.get(writer[v]!) ?? Infinity);
   };
-  // Infinity minus itself is no order.
+  // Avoids Infinity - Infinity, which is NaN.
   const compare = (a: number, b: number) => (numberAt(a) === numberAt(b) ? a - b : numberAt(a) - numberAt(b));
   if (isNumbered) for (const runs of starts.values()) runs.sort(compare);
   return withRunOrder(index, starts);
@@ -135,8 +137,8 @@ function hasForbiddenAnomaly({ anomalies }: VersionIndex, level: IsolationLevel)
 }
 
 /**
- * Transactions that have no order even by themselves, where all of them have too many: those on a cycle that snapshot isolation allows
- * to all but writers of one key.
+ * Finds transactions that have no order even in isolation, for logs with too many resolutions to try. The candidates are
+ * the cycles that violate serializability: snapshot isolation allows those only if the members write different keys.
  */
 function findViolatingSubset(
   analysis: KnownOrderAnalysis,
@@ -152,7 +154,7 @@ function findViolatingSubset(
   return undefined;
 }
 
-/** Whether some transactions of lists break a level by themselves, whatever the others did. */
+/** Whether some transactions of a list-append log violate the level regardless of what the others did. */
 export function violateInIsolation(
   { index, budget }: KnownOrderAnalysis,
   level: IsolationLevel,
@@ -164,7 +166,7 @@ export function violateInIsolation(
   return resolution !== undefined && !('order' in resolution);
 }
 
-/** So many ways are tried, and so many steps at most taken for all of them. */
+/** Limits on the number of resolutions to try and on their total steps. */
 const MAX_RESOLUTIONS = 1000;
 const MAX_RESOLUTION_STEPS = 2e7;
 

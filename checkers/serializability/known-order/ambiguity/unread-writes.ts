@@ -2,22 +2,22 @@ import { TX_OUTCOME } from '../../../../src/history/transactions/model.js';
 import { type SearchBudget, spendSteps } from '../../../core/search-budget.js';
 import { buildDependencyGraph, type DependencyGraph, EDGE_TYPE } from '../../graph/dependency-graph.js';
 import { findUnorderedRuns } from '../dependencies.js';
+import { sortByInvocation } from '../real-time-gate.js';
 import { createPointSuccessors, type PointSuccessors, sortPoints } from '../sort-points.js';
-import { sortByInvocation } from '../timeline.js';
 import type { VersionIndex } from '../version-index.js';
 
-/** How often the order is made anew; each time those that overlap in it and must not are told apart. */
+/** Each round sorts the points again, after separating the writers that overlapped. */
 const MAX_ROUNDS = 40;
-/** Steps of one look whether something must come before something else. */
+/** The step limit for one reachability query. */
 const MAX_REACHABILITY_STEPS = 200_000;
 
 /**
- * Begins and commits under snapshot isolation where several transactions wrote a key and nobody read what they wrote
- * last: any order of these will do in which no two overlap. Where two overlap in an order, one is put first, unless the
- * other must be; then the order is made again. Undefined where that comes to nothing, which proves nothing.
+ * Orders begins and commits under snapshot isolation when several transactions made unread final writes to a key. Any order
+ * of them is valid as long as no two overlap. When two overlap, an edge puts one first, and the points are sorted again. A
+ * result of undefined proves nothing.
  *
- *     a and b wrote x, nobody read it, and in the order that was made they overlap
- *     a -sw-> b, unless b must come first, and the order is made again
+ *     a and b wrote x, neither write was read, and they overlap in the current order
+ *     add a -sw-> b (or b -sw-> a, if b must come first) and sort again
  */
 export function orderUnreadWrites(
   graph: DependencyGraph,
@@ -42,7 +42,7 @@ export function orderUnreadWrites(
       }
     }
     if (overlaps.length === 0) return order;
-    // Those at the same place of the order are told apart one in each round, for each decision may decide others.
+    // Only one overlap per region of the order is resolved in a round, because each new edge may resolve others.
     const comesBefore = createReachability(
       createPointSuccessors(extended, 'snapshot-isolation', mask),
       at,
@@ -70,7 +70,7 @@ function withEdges(
   });
 }
 
-/** Whether a point certainly comes before another: a search among those between them in the order. */
+/** Returns a test of whether one point must precede another. It searches only the points between them in the order. */
 function createReachability(
   successors: PointSuccessors,
   at: Int32Array,
@@ -83,7 +83,7 @@ function createReachability(
   const byInvocation = (mask & EDGE_TYPE.rt) !== 0 ? sortByInvocation(index) : new Int32Array(0);
   let round = 0;
 
-  /** The first place among those that began whose transaction was invoked after that row. */
+  /** The first index in `byInvocation` of a transaction that was invoked after the given event. */
   function firstAfter(row: number): number {
     let low = 0;
     let high = byInvocation.length;
@@ -101,7 +101,7 @@ function createReachability(
     round++;
     const stack = [from];
     let steps = 0;
-    // Who began after the target had ended does not lead to it; nor need anybody be visited twice.
+    // A transaction invoked after the target completed cannot reach it. `visited` also prevents repeated visits.
     let visited = firstAfter(endOf(target >> 1));
     seenIn[from] = round;
     const visit = (next: number) => {
@@ -120,7 +120,7 @@ function createReachability(
       successors(vertex >> 1, (vertex & 1) === 1, visit);
       if ((vertex & 1) === 1 && vertex >> 1 < count) visitLater(vertex >> 1);
     }
-    spendSteps(budget, steps, 'putting in order what nobody read');
+    spendSteps(budget, steps, 'ordering unread writes');
     return false;
   };
 }

@@ -5,15 +5,14 @@ import { createOrderingProblem, type OrderingProblem } from './problem.js';
 import { solveOrderingProblem } from './solve.js';
 import { createSubHistory, toOriginalIds } from './sub-history.js';
 
-/** Steps that a look at a part may cost, for each of its transactions. */
 const STEPS_PER_TRANSACTION = 100_000;
 const MAX_WINDOW_SIZE = 20_000;
 
 /**
- * What is wrong with the transactions that stand near some of a problem, seen by themselves: where a log of a million is wrong in
- * one place, it is found there, and a proof with few others in it. Nothing found says nothing of the whole.
+ * Checks only the transactions within `radius` of `centers`. This finds a local anomaly in a very large log quickly, and
+ * gives a small proof. An empty result proves nothing about the whole log.
  *
- *     no order was found past transaction 500,000     those from 499,970 to 500,030 by themselves have a cycle
+ *     the search got stuck at transaction 500,000     transactions 499,970 to 500,030 alone contain a cycle
  */
 export function checkWindow(
   { index, family, order }: OrderingProblem,

@@ -12,15 +12,19 @@ import { solveOrderingProblem } from './solve.js';
 import { CHEAP_STRATEGIES, COSTLY_STRATEGIES, type SearchStrategy, searchWithStrategy } from './strategies.js';
 import { validatePointOrder } from './validate-order.js';
 
-/** How many transactions before and after each that is in the way of an order are looked at first. */
+/** Window sizes to try, in transactions on each side of those at which the search got stuck. */
 const WINDOW_RADII = [30, 300, 3000];
 
-/** Of what is left of the budget then, what may be spent to see whether a log is serializable, where that is more than it must be. */
+/**
+ * The share of the remaining budget to spend on looking for a serial order when the level is weaker than
+ * `serializable`.
+ */
 const SERIAL_BUDGET_SHARE = 0.7;
 
 /**
- * `prefix`, `snapshot-isolation`, `serializable` and their stronger forms: a look for an order that keeps even more of real
- * time than it must; what is near where that got stuck, judged by itself; then all of it, within the budget.
+ * Checks `prefix`, `snapshot-isolation`, `serializable` and their qualified forms. It first searches for an order that
+ * respects more of real time than the level requires. It then checks windows around the place where that search got stuck.
+ * Finally it solves the whole problem within the budget.
  */
 export function checkStrongLevel(
   index: ReadsFromIndex,
@@ -55,7 +59,7 @@ export function checkStrongLevel(
   counts.edges = problem.graph.edges;
   return found instanceof Int32Array ? passed(found) : failed(found);
 
-  /** An order of whole transactions. */
+  /** A serial order satisfies every weaker level too. */
   function findSerialOrder(): Int32Array | undefined {
     const subBudget = createSubBudget(budget, budget.steps * SERIAL_BUDGET_SHARE);
     budget.steps -= subBudget.steps;
@@ -77,7 +81,7 @@ export function checkStrongLevel(
 
   function passed(order: Int32Array): IsolationResult {
     const flaw = validatePointOrder(problem, order);
-    if (flaw !== undefined) throw new Error(`an order that was found for ${level} is none: ${flaw}`);
+    if (flaw !== undefined) throw new Error(`internal error: the order found for ${level} is invalid: ${flaw}`);
     return { anomalies: [], certificate: certify(order), counts };
   }
 
@@ -92,7 +96,7 @@ export function checkStrongLevel(
   }
 }
 
-/** Whether of any two transactions the one is known to have ended before the other began. */
+/** Whether some transaction is known to have completed before another was invoked. */
 function hasRealTimeEdges({ log, bySession }: ReadsFromIndex): boolean {
   let ended = Infinity;
   let begun = -1;

@@ -1,31 +1,34 @@
 import type { SearchBudget } from '../../../core/search-budget.js';
 
-/** Sets of points that are known to lead nowhere, and the set that the search is at. Kept whole: nothing rests on a hash. */
+/**
+ * Remembers the sets of scheduled points that led to a dead end. It stores whole sets, so a hash collision cannot cause
+ * an error.
+ */
 export interface DeadEndSet {
-  /** Puts a point into the set that the search is at, or takes it out. */
+  /** Adds a point to the current set, or removes it. */
   toggle(point: number): void;
-  /** Whether that set was added. */
+  /** Whether the current set is a known dead end. */
   has(): boolean;
-  /** Where there is no room, it is forgotten: the search takes longer then. */
+  /** Records the current set as a dead end. If memory is full, it does nothing, and the search takes longer. */
   add(): void;
 }
 
 /**
- * Of a set, what is kept begins with the first word of 32 points that are not all in it, and ends with the last in which any is:
- * where points come nearly in their order, that is little, however many have come.
+ * A set is stored as a bitmap without its leading all-ones words and its trailing zero words. Points are scheduled roughly in
+ * numerical order, so the remainder is small however many are scheduled.
  *
- *     a, b, c led nowhere     b, a, c need not be tried: the same have come
+ *     a, b, c was a dead end     b, a, c is skipped, because it schedules the same set
  */
 export function createDeadEndSet(points: number, budget: SearchBudget): DeadEndSet {
   const current = new Int32Array(((points + 31) >>> 5) + 1);
-  // What is before `low` is all there; nothing is from `high` on.
+  // All words before `low` are all ones, and all words from `high` on are zero.
   let low = 0;
   let high = 0;
   let hash = 0;
   let count = 0;
   let end = 0;
   let storage = new Int32Array(1024);
-  // By state: its hash, where its words begin in `kept`, and the first of them in the set.
+  // Three numbers per stored set: its hash, its offset in `storage`, and its `low`.
   let states = new Int32Array(3 * 64);
   let table = new Int32Array(128);
 

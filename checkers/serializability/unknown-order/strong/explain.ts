@@ -1,13 +1,12 @@
 import { mergeTimeEdges, mergeTimeEdgesInCycle } from '../../merge-time-edges.js';
 import type { DependencyEdge } from '../../result.js';
-import { findConstraintPath, type OutgoingEdges } from '../constraint-graph.js';
-import { findWriteOfKey, findWriteOfVersion } from '../weak/explain.js';
-import { CONSTRAINT_KIND } from '../weak/infer-constraints.js';
+import { CONSTRAINT_KIND, findConstraintPath, type OutgoingEdges } from '../constraint-graph.js';
+import { findWriteOfKey, findWriteOfVersion } from '../reads-from.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * A cycle over the points of a problem, as edges between transactions, each inferred one with what forces it: the same edge is
- * the same object wherever it is a reason.
+ * Converts a cycle of points to edges between transactions, and attaches to each inferred edge the path that forces it. An
+ * edge that appears in several justifications is the same object in all of them.
  */
 export function explainPointCycle(
   problem: OrderingProblem,
@@ -16,12 +15,12 @@ export function explainPointCycle(
 ): DependencyEdge[] {
   const { graph, index } = problem;
   const explained = new Map<number, DependencyEdge>();
-  // Edges whose reasons are still to be found.
+  // Edges that still need a justification.
   const unjustified: { edge: DependencyEdge; edgeId: number; from: number; to: number }[] = [];
   const begin = cycle.findIndex((edge) => transactionOfPoint(problem, graph.from[edge]!) >= 0);
   const edges = mergeTimeEdgesInCycle(explain([...cycle.slice(begin), ...cycle.slice(0, begin)]), index.log);
   for (const { edge, edgeId, from, to } of unjustified) {
-    // What was there before the edge.
+    // Only edges that were added earlier may justify this one.
     const path = findConstraintPath(graph, out, from, to, (other) => other < edgeId);
     edge.because = path === undefined ? [] : mergeTimeEdges(explain(path), index.log);
   }
@@ -31,7 +30,7 @@ export function explainPointCycle(
     const steps: DependencyEdge[] = [];
     for (let i = 0; i < path.length; i++) {
       const first = path[i]!;
-      // Over helpers, to the next point.
+      // Skip over helpers to the next point.
       while (transactionOfPoint(problem, graph.to[path[i]!]!) < 0) i++;
       const from = transactionOfPoint(problem, graph.from[first]!);
       const to = transactionOfPoint(problem, graph.to[path[i]!]!);
@@ -41,7 +40,7 @@ export function explainPointCycle(
   }
 
   function edgeOf(edgeId: number, from: number, to: number): DependencyEdge {
-    // Over helpers the same edge leads to several.
+    // Through helpers, one constraint can lead to several transactions.
     const known = explained.get(edgeId);
     if (known?.to === to) return known;
     const edge = createEdge(edgeId, from, to);
@@ -50,36 +49,36 @@ export function explainPointCycle(
   }
 
   function createEdge(edgeId: number, from: number, to: number): DependencyEdge {
-    const why = graph.cause[edgeId]!;
+    const cause = graph.cause[edgeId]!;
     const key = index.log.key;
     switch (graph.kind[edgeId]) {
       case CONSTRAINT_KIND.wr:
-        return { from, to, type: 'wr', by: [findWriteOfVersion(index, from, why), why] };
+        return { from, to, type: 'wr', by: [findWriteOfVersion(index, from, cause), cause] };
       case CONSTRAINT_KIND.ww: {
-        const by: [number, number] = [findWriteOfKey(index, from, key[why]!), findWriteOfVersion(index, to, why)];
-        const edge: DependencyEdge = { from, to, type: 'ww', by, shownBy: why };
+        const by: [number, number] = [findWriteOfKey(index, from, key[cause]!), findWriteOfVersion(index, to, cause)];
+        const edge: DependencyEdge = { from, to, type: 'ww', by, shownBy: cause };
         unjustified.push({
           edge,
           edgeId,
           from: commitPoint(problem, from),
-          to: beginPoint(problem, index.owner[why]!),
+          to: beginPoint(problem, index.owner[cause]!),
         });
         return edge;
       }
       case CONSTRAINT_KIND.overlap: {
-        const by: [number, number] = [findWriteOfKey(index, from, why), findWriteOfKey(index, to, why)];
+        const by: [number, number] = [findWriteOfKey(index, from, cause), findWriteOfKey(index, to, cause)];
         const edge: DependencyEdge = { from, to, type: 'ww', by };
         unjustified.push({ edge, edgeId, from: beginPoint(problem, from), to: commitPoint(problem, to) });
         return edge;
       }
       case CONSTRAINT_KIND.rw: {
-        const by: [number, number] = [why, findWriteOfKey(index, to, key[why]!)];
+        const by: [number, number] = [cause, findWriteOfKey(index, to, key[cause]!)];
         const edge: DependencyEdge = { from, to, type: 'rw', by };
-        if (index.log.version[why]! < 0) return edge;
+        if (index.log.version[cause]! < 0) return edge;
         unjustified.push({
           edge,
           edgeId,
-          from: commitPoint(problem, sourceOf(why, from)),
+          from: commitPoint(problem, sourceOf(cause, from)),
           to: commitPoint(problem, to),
         });
         return edge;

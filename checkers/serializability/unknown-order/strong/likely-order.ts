@@ -3,10 +3,10 @@ import { type OutgoingEdges, sortConstraintGraph } from '../constraint-graph.js'
 import { beginPoint, commitPoint, type OrderingProblem } from './problem.js';
 
 /**
- * The transactions that write, in the order in which they most likely committed, a first guess and no more: each when it
- * was said to have, or before all that waits for it. Without real time all sessions are taken to go at an even pace.
+ * Guesses the commit order of the transactions that write. Each is placed at its completion, or earlier if a transaction
+ * that must follow it completed earlier. Without real time, all sessions are assumed to run at a steady pace.
  *
- *     a ended at row 5, b at row 9, and b must come before a     b, a
+ *     a completed at event 5 and b at event 9, but b must precede a     b, a
  */
 export function estimateCommitOrder(problem: OrderingProblem, out: OutgoingEdges): Int32Array {
   const { graph, index } = problem;

@@ -3,15 +3,15 @@ import { indexReadsFrom } from '../reads-from.js';
 import { createOrderingProblem, type OrderingProblem } from './problem.js';
 import { searchPointOrder } from './search.js';
 
-/** Of longer histories no core is looked for. */
+/** Larger histories are not minimized. */
 const MAX_TRANSACTIONS = 200;
 const STEPS_PER_TRIAL = 1_000_000;
 
 /**
- * As few of the transactions of a problem that has no order as will do: taken out one by one, those from which nobody else reads,
- * while what is left has none either. All of them where that would take too long.
+ * Shrinks a problem that has no valid order. It repeatedly removes a transaction that no other reads from, as long as the
+ * rest still has no order. Returns all transactions if the history is too large.
  *
- *     a, b, c and d have no order; nor have a, b and c; but any two of these have     a, b, c
+ *     a, b, c, d has no order, and neither has a, b, c, but any two of those have one     a, b, c
  */
 export function minimizeUnorderable({ index, family, order }: OrderingProblem, budget: SearchBudget): number[] {
   const { log, bySession } = index;

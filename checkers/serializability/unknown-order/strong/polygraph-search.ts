@@ -1,28 +1,27 @@
 import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../../../core/search-budget.js';
-import { addConstraint, indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
-import { CONSTRAINT_KIND } from '../weak/infer-constraints.js';
+import { addConstraint, CONSTRAINT_KIND, indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
 import { beginPoint, commitPoint, type OrderingProblem } from './problem.js';
 import { saturateConstraints } from './saturate.js';
 import { searchPointOrder } from './search.js';
 import type { WriterConflict } from './search-state.js';
 
-/** What is forced is worked out after so many decisions, and whenever one was wrong. */
+/** The constraints are saturated after this many decisions, and after every backtrack. */
 const SATURATE_EVERY = 20;
 
 /**
- * Searches an order of the points of a problem in which what is forced has no cycle, by deciding which of two writers of a key is
- * first: a guess, until something stands in its way; then a decision about that, and what is forced by it; where that has a
- * cycle, the other way round; where that has one too, the decision before (the polygraph search of Tan et al., "Cobra: making
- * transactional key-value stores verifiably serializable", OSDI 2020, with a dive in place of a solver's heuristics).
- * Undefined: there is none. Leaves the graph as it was.
+ * Searches for an order of points by deciding, pair by pair, which of two writers of a key commits first. This is the
+ * polygraph search of Tan et al., "Cobra: making transactional key-value stores verifiably serializable", OSDI 2020. Instead
+ * of a solver's heuristics, a greedy search runs until it is blocked, and the blocking pair becomes the next decision.
  *
- *     a and b wrote x, and b is in the way of who must read what a wrote
- *     b first; if then something forced has a cycle, a first; if that has one, too, the decision before
+ * Returns undefined if no order exists. Restores the graph before it returns.
+ *
+ *     a and b wrote x, and b is blocked by a pending reader of a's write
+ *     try b first; if that creates a cycle, try a first; if that does too, revise the previous decision
  */
 export function searchPolygraph(problem: OrderingProblem, budget: SearchBudget): Int32Array | undefined {
   const { graph } = problem;
   const initialEdges = graph.edges;
-  // How many edges there were before, what was decided about, and whether it may still be taken the other way round.
+  // For each decision: the number of edges before it, its conflict, and whether the opposite choice is still untried.
   const decisions: { edges: number; conflict: WriterConflict; canFlip: boolean }[] = [];
   const isDecided = (conflict: WriterConflict) => decisions.some((other) => isSame(other.conflict, conflict));
   try {
@@ -42,10 +41,10 @@ export function searchPolygraph(problem: OrderingProblem, budget: SearchBudget):
           decide(problem, conflict, true);
           continue;
         }
-        // Nothing else to decide about: by what was decided there is an order, or there is none.
+        // No undecided conflict is left, so an exhaustive search determines whether these decisions allow an order.
         const exhaustive = searchPointOrder(problem, budget);
         if (exhaustive.points !== undefined) return exhaustive.points;
-        if (exhaustive.isOutOfBudget) throw new BudgetExhaustedError('looking for what stands in the way of an order');
+        if (exhaustive.isOutOfBudget) throw new BudgetExhaustedError('searching for an order');
       }
       while (decisions.at(-1)?.canFlip === false) decisions.pop();
       const last = decisions.at(-1);
@@ -60,7 +59,7 @@ export function searchPolygraph(problem: OrderingProblem, budget: SearchBudget):
   }
 }
 
-/** Adds what a decision says: that `late` is first, or that it is not. */
+/** Adds the constraint for a decision: `late` commits before `early`, or it does not. */
 function decide(problem: OrderingProblem, { early, late, read, key }: WriterConflict, isLateFirst: boolean): void {
   const { graph, index, family } = problem;
   const addBefore = (a: number, b: number) => {

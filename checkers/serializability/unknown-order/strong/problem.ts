@@ -2,34 +2,37 @@ import { TX_OUTCOME } from '../../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, type SearchBudget } from '../../../core/search-budget.js';
 import type { ClientOrder } from '../../levels.js';
 import type { DirectAnomaly } from '../../result.js';
-import { addConstraint, type ConstraintGraph, createConstraintGraph } from '../constraint-graph.js';
+import { addConstraint, CONSTRAINT_KIND, type ConstraintGraph, createConstraintGraph } from '../constraint-graph.js';
 import { finalWriteOf, INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
-import { CONSTRAINT_KIND } from '../weak/infer-constraints.js';
 
 /**
- * From `prefix` up, a history keeps its level if and only if the points of its transactions have an order in which each
- * read finds the last version committed before its transaction began. `serializable`: one point a transaction; else its begin
- * and its commit (Biswas and Enea 2019, section 4, split transactions so), and for `snapshot-isolation` no two
- * transactions that write one key overlap. This is what is forced from the start, as a graph over those points, and over
- * helpers that stand for many edges at once: what had ended by some row; that a key's start is over.
+ * From `prefix` up, a history satisfies its level exactly when its points have an order in which each read returns the last
+ * version committed before its transaction began. Under `serializable`, a transaction is one point. Otherwise it is two: its
+ * begin and its commit (Biswas and Enea 2019, section 4). Under `snapshot-isolation`, writers of a key also must not overlap.
+ *
+ * `graph` starts with the constraints that follow directly from the log. Helper nodes replace many edges with a few: one
+ * for each completion, and one for each key that stands for the end of its initial state.
  *
  *     a: w x 1     b: r x 1, w y 1
- *     serializable: a -> b; snapshot isolation: commit a -> begin b -> commit b
+ *     serializable: a -> b     snapshot isolation: commit a -> begin b -> commit b
  */
 export interface OrderingProblem {
   readonly index: ReadsFromIndex;
   readonly family: 'prefix' | 'snapshot-isolation' | 'serializable';
   readonly order: ClientOrder;
-  /** Whose real time counts: that of all, or only that of commits of writers, or nobody's. */
+  /** Whether real-time order constrains all transactions, only the commits of writers, or nothing. */
   readonly timed: RealTimeScope;
   readonly graph: ConstraintGraph;
-  /** 1: a transaction is one point, t; 2: its begin is 2t, its commit 2t + 1. Helpers follow after. */
+  /**
+   * Points per transaction. With 1, transaction t is node t. With 2, its begin is 2t and its commit 2t + 1. Helpers
+   * follow.
+   */
   readonly points: 1 | 2;
-  /** Lost updates, which no order forgives. */
+  /** Lost updates, which rule out every order. */
   readonly directAnomalies: DirectAnomaly[];
 }
 
-export type RealTimeScope = 'all' | 'writers' | 'nobody';
+export type RealTimeScope = 'all' | 'writers' | 'none';
 
 export function beginPoint({ points }: OrderingProblem, t: number): number {
   return points * t;
@@ -39,28 +42,28 @@ export function commitPoint({ points }: OrderingProblem, t: number): number {
   return points * t + points - 1;
 }
 
-/** The transaction of a point; -1 of a helper. */
+/** Returns -1 for a helper. */
 export function transactionOfPoint({ points, index }: OrderingProblem, node: number): number {
   return node >= points * index.log.count ? -1 : points === 1 ? node : node >> 1;
 }
 
 /**
- * `timed`: more of real time than the order asked for wants, if so; `slack`: as if everything had begun, or ended, by so many rows
- * earlier or later than it did. Throws OutOfBudget.
+ * `timed` can impose real-time constraints that `order` does not require. `slack` weakens them: a transaction precedes
+ * another only if it completed more than `slack` events before the other was invoked. Throws BudgetExhaustedError.
  */
 export function createOrderingProblem(
   index: ReadsFromIndex,
   family: OrderingProblem['family'],
   order: ClientOrder,
   budget: SearchBudget,
-  timed: RealTimeScope = order === 'real-time' ? 'all' : 'nobody',
+  timed: RealTimeScope = order === 'real-time' ? 'all' : 'none',
   slack = 0,
 ): OrderingProblem {
   const { log, bySession, readFirst, readOp, readFrom } = index;
   const points = family === 'serializable' ? 1 : 2;
-  const helpers = log.keys + (timed === 'nobody' ? 0 : bySession.length);
+  const helpers = log.keys + (timed === 'none' ? 0 : bySession.length);
   const nodes = points * log.count + helpers;
-  if (nodes * 4 > budget.cells) throw new BudgetExhaustedError('laying out the points of all transactions');
+  if (nodes * 4 > budget.cells) throw new BudgetExhaustedError('allocating the constraint graph');
   const graph = createConstraintGraph(nodes, readOp.length + nodes);
   const problem: OrderingProblem = { index, family, order, timed, graph, points, directAnomalies: [] };
   const begin = (t: number) => points * t;
@@ -68,7 +71,7 @@ export function createOrderingProblem(
 
   if (points === 2) for (const t of bySession) addConstraint(graph, begin(t), commit(t), CONSTRAINT_KIND.within, -1);
   if (order !== 'none') addSessions(problem);
-  if (timed !== 'nobody') addRealTime(problem, points * log.count + log.keys, slack);
+  if (timed !== 'none') addRealTime(problem, points * log.count + log.keys, slack);
   for (const t of bySession) {
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {
       const from = readFrom[r]!;
@@ -97,7 +100,7 @@ function addSessions(problem: OrderingProblem): void {
   }
 }
 
-/** Helper i: the first i + 1 completions are over. Transactions are numbered by completion. */
+/** Helper i follows the first i + 1 completions. Transactions are numbered in order of completion. */
 function addRealTime(problem: OrderingProblem, firstHelper: number, slack: number): void {
   const { log, committed, writeFirst } = problem.index;
   const writersOnly = problem.timed === 'writers';
@@ -130,11 +133,14 @@ function addRealTime(problem: OrderingProblem, firstHelper: number, slack: numbe
   }
 }
 
-/** Who reads a version and writes the key is the next to write it: all who read it otherwise come before. Two of them: a lost update. */
+/**
+ * A transaction that reads a version and writes the key is its next writer, so all other readers precede it. Two of
+ * them are a lost update.
+ */
 function addUpdates(problem: OrderingProblem): void {
   const { index, graph } = problem;
   const { log, bySession, readFirst, readOp, readFrom } = index;
-  // By version, and by key for the start: one past the read by which it was updated.
+  // By version, or by key for the initial state: 1 + the read of the transaction that updated it, or 0.
   const update = new Int32Array(log.versions);
   const updateOfInitial = new Int32Array(log.keys);
   for (const t of bySession) {
@@ -148,11 +154,11 @@ function addUpdates(problem: OrderingProblem): void {
       const other = table[at]! - 1;
       if (other < 0) table[at] = op + 1;
       else if (index.owner[other] !== t) {
-        const found = readFrom[r] === INITIAL_STATE ? 'nothing' : log.valueName(log.version[op]!);
+        const found = readFrom[r] === INITIAL_STATE ? 'nil' : log.valueName(log.version[op]!);
         problem.directAnomalies.push({
           rule: 'lost-update',
           operations: [op, write, other, finalWriteOf(index, index.owner[other]!, key)],
-          description: `read ${log.keyName(key)} = ${found} and replaced it, as another had done that had read the same`,
+          description: `read ${log.keyName(key)} = ${found} and overwrote it, but so did another transaction`,
         });
       }
     }
@@ -173,12 +179,12 @@ function addUpdates(problem: OrderingProblem): void {
   }
 }
 
-/** Who read the start of a key comes before all who write it: reader -> helper of the key -> writer. */
+/** A reader of a key's initial state precedes all its writers: reader -> the key's helper -> writer. */
 function addInitialReads(problem: OrderingProblem, firstHelper: number): void {
   const { index, graph, points } = problem;
   const { log, bySession, readFirst, readOp, readFrom, writeFirst, writeOp } = index;
   const isRead = new Uint8Array(log.keys);
-  // By key: one past the transaction that read the start and wrote the key. With one point each, it stands between.
+  // By key: 1 + the transaction that read the initial state and wrote the key. With one point, it precedes the other writers.
   const updater = new Int32Array(log.keys);
   for (const t of bySession) {
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {

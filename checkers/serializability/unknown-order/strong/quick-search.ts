@@ -3,19 +3,18 @@ import type { OrderingProblem } from './problem.js';
 import { saturateConstraints } from './saturate.js';
 import { type PointSearchResult, searchPointOrder } from './search.js';
 
-/** Steps, for each point, that a look for an order may cost. */
 const STEPS_PER_POINT = 300;
-/** Of what is left of the budget, what may be spent to see what is forced before. */
+/** The share of the remaining budget that quickSearchWithSaturation may use. */
 const SATURATION_BUDGET_SHARE = 0.3;
 
-/** A look for an order that is given up soon. */
+/** Searches for an order with a small budget. */
 export function quickSearch(problem: OrderingProblem, budget: SearchBudget): PointSearchResult {
   return withSubBudget(budget, Math.min(problem.graph.nodes * STEPS_PER_POINT, budget.steps), (subBudget) =>
     searchPointOrder(problem, subBudget),
   );
 }
 
-/** The same, again and again, as more and more is seen that is forced: mostly little of it is needed. */
+/** Alternates one round of saturation with a quick search, because a few rounds are usually enough. */
 export function quickSearchWithSaturation(problem: OrderingProblem, budget: SearchBudget): Int32Array | undefined {
   const { graph, directAnomalies } = problem;
   if (directAnomalies.length > 0) return undefined;

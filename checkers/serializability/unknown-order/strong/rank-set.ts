@@ -1,12 +1,12 @@
-/** A set of whole numbers below a bound, of which the next one is found at once, however few there are. */
+/** A set of integers below a bound. It finds the next member quickly even when the set is sparse. */
 export interface RankSet {
   add(rank: number): void;
   remove(rank: number): void;
-  /** The first one in the set from there on; -1: there is none. */
+  /** Returns the smallest member that is at least `from`, or -1. */
   next(from: number): number;
 }
 
-/** A bit for each number, and over 32 words each a bit that says which of them hold any. */
+/** A hierarchical bitmap: each bit of a layer records whether one word of the layer below is nonzero. */
 export function createRankSet(bound: number): RankSet {
   const layers: Int32Array[] = [];
   for (let words = bound; ; ) {

@@ -1,12 +1,12 @@
 import { INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
 
-/** What can be read: each version, and after those each key's start, as one range of numbers; and who reads what. */
+/** Groups reads by slot. Slot v is version v, and slot `versions + k` is the initial state of key k. */
 export interface ReadSlots {
-  /** By read: its slot; -1 where its transaction had read the key before. */
+  /** By read: its slot, or -1 if its transaction read the key earlier. */
   readonly slot: Int32Array;
-  /** By write that a transaction left behind: 1 if it has read the key before. */
+  /** By final write: 1 if its transaction also has an external read of the key. */
   readonly isUpdate: Uint8Array;
-  /** Who reads slot s: readers[readersFirst[s] .. readersFirst[s + 1]). */
+  /** The transactions that read slot s are readers[readersFirst[s] .. readersFirst[s + 1]). */
   readonly readersFirst: Int32Array;
   readonly readers: Int32Array;
 }

@@ -1,27 +1,25 @@
 import { TX_OUTCOME } from '../../../../src/history/transactions/model.js';
 import { checkTimeLimit, type SearchBudget, spendSteps } from '../../../core/search-budget.js';
-import { addConstraint, indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
+import { addConstraint, CONSTRAINT_KIND, indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
 import { INITIAL_STATE } from '../reads-from.js';
-import { CONSTRAINT_KIND } from '../weak/infer-constraints.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * Adds to the graph of a problem what is forced, until nothing more is (or very little,
- * at a high price) or there is a cycle (then it returns false). For each
- * read of x by r from a, and each other writer b of x:
+ * Adds the constraints that follow from the existing ones. Returns false if it finds a cycle. It stops at a fixed point, after
+ * `rounds` rounds, or when an expensive round adds very little. For each read of x by r from a, and each other writer b of x:
  *
  * - if b's commit reaches r's begin, b commits before a (ww);
- * - if a's commit reaches b's, r begins before b commits (rw);
- * - snapshot isolation: if b's begin reaches a's commit, b commits before a begins (overlap; a need not be read).
+ * - if a's commit reaches b's commit, r begins before b commits (rw);
+ * - under snapshot isolation, if b's begin reaches a's commit, b commits before a begins (overlap; this needs no read).
  *
- * Whom a point reaches is known by a number for each of the chains into which the transactions are laid, each of which begins
- * after the one before it in its chain has committed; so of a chain, the nearest writer of x says it all. A round costs
- * the edges and reads times the chains; whoever finds no place in as many as the budget has room for is looked at only as
- * somebody to pass. Each edge follows from those with lower numbers. After so many `rounds` it is left as it is.
+ * Writers are partitioned into chains, in which each begins after the previous one commits. Reachability is then one number
+ * per point and chain, and only the nearest writer of x in each chain matters. A round costs (edges + reads) x chains. If the
+ * memory budget allows too few chains, the remaining writers only pass reachability on. Each new edge follows from edges
+ * with lower numbers.
  *
  *     a: w x 1     b: w x 2     r: r x 1
- *     b had committed when r began     b -ww-> a, or r would have found 2
- *     b committed after a              r -rw-> b, for the same reason
+ *     b committed before r began     b -ww-> a, or r would have read 2
+ *     b committed after a            r -rw-> b, for the same reason
  */
 export function saturateConstraints(problem: OrderingProblem, budget: SearchBudget, rounds = Infinity): boolean {
   const { index, graph, family } = problem;
@@ -32,19 +30,20 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
     const out = indexOutgoingEdges(graph);
     const order = sortConstraintGraph(graph, out);
     if (order.length < graph.nodes) return false;
-    // What a round forces makes for fewer chains.
+    // New edges allow fewer, longer chains.
     if (round < CHAIN_REBUILD_ROUNDS)
       chains = coverWithChains(problem, order, Math.floor(budget.cells / 2 / graph.nodes));
     const { width, chain, position } = chains!;
     if (width === 0) return true;
-    spendSteps(budget, (graph.edges + graph.nodes) * width * STEPS_PER_CELL, 'seeing what is forced');
+    spendSteps(budget, (graph.edges + graph.nodes) * width * STEPS_PER_CELL, ACTIVITY);
     const { writers, segments, segmentFirst } = (chains!.byKey ??= writersByKey(problem, chains!));
 
-    // By point and chain: 1 + the place of the last transaction whose commit reaches it (or is it); the place of the first whose commit it reaches.
+    // By point and chain: `from` is 1 + the position of the last transaction whose commit reaches or is the point.
+    // `reach` is the position of the first transaction whose commit the point reaches.
     const from = new Int32Array(graph.nodes * width);
     const reach = new Int32Array(graph.nodes * width).fill(NEVER);
     for (let i = 0; i < order.length; i++) {
-      if (i % NODES_PER_TIME_CHECK === 0) checkTimeLimit(budget, 'seeing what is forced');
+      if (i % NODES_PER_TIME_CHECK === 0) checkTimeLimit(budget, ACTIVITY);
       const node = order[i]!;
       const t = transactionOfPoint(problem, node);
       if (t >= 0 && chain[t]! >= 0 && node === commitPoint(problem, t)) {
@@ -58,7 +57,7 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
       }
     }
     for (let i = order.length - 1; i >= 0; i--) {
-      if (i % NODES_PER_TIME_CHECK === 0) checkTimeLimit(budget, 'seeing what is forced');
+      if (i % NODES_PER_TIME_CHECK === 0) checkTimeLimit(budget, ACTIVITY);
       const node = order[i]!;
       const t = transactionOfPoint(problem, node);
       const row = node * width;
@@ -74,7 +73,7 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
         const a = readFrom[i]!;
         if (a === INITIAL_STATE) continue;
         const key = log.key[readOp[i]!]!;
-        spendSteps(budget, segmentFirst[key + 1]! - segmentFirst[key]!, 'seeing what is forced');
+        spendSteps(budget, segmentFirst[key + 1]! - segmentFirst[key]!, ACTIVITY);
         for (let s = segmentFirst[key]!; s < segmentFirst[key + 1]!; s++) {
           const c = chain[writers[segments[s]!]!]!;
           const seen = lastBefore(s, from[beginPoint(problem, r) * width + c]!);
@@ -83,7 +82,7 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
           if (next >= 0 && writers[next] === a) next = next + 1 < segments[s + 1]! ? next + 1 : -1;
           if (next < 0) continue;
           const b = writers[next]!;
-          // What follows r in its chain, r precedes anyway.
+          // Skip the edge if r's begin already reaches b's commit.
           const row = beginPoint(problem, r) * width + c;
           if (b === r || reach[row]! <= position[b]!) continue;
           addConstraint(graph, beginPoint(problem, r), commitPoint(problem, b), CONSTRAINT_KIND.rw, readOp[i]!);
@@ -96,7 +95,7 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
         if (chain[b]! < 0) continue;
         for (let w = writeFirst[b]!; w < writeFirst[b + 1]!; w++) {
           const key = log.key[writeOp[w]!]!;
-          spendSteps(budget, segmentFirst[key + 1]! - segmentFirst[key]!, 'seeing what is forced');
+          spendSteps(budget, segmentFirst[key + 1]! - segmentFirst[key]!, ACTIVITY);
           for (let s = segmentFirst[key]!; s < segmentFirst[key + 1]!; s++) {
             const c = chain[writers[segments[s]!]!]!;
             let next = firstFrom(s, reach[beginPoint(problem, b) * width + c]!);
@@ -112,7 +111,7 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
       graph.edges - before < before * MIN_EDGE_GROWTH;
     if (graph.edges === before || isDiminishing) return true;
 
-    /** Of two writers of a key: the first commits before the second commits; or begins, under snapshot isolation. */
+    /** Requires that `first` commits before `second` commits or, under snapshot isolation, before `second` begins. */
     function addBefore(first: number, second: number, kind: number, cause: number): void {
       const target = family === 'snapshot-isolation' ? beginPoint(problem, second) : commitPoint(problem, second);
       const cell = target * width + chain[first]!;
@@ -121,13 +120,13 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
       from[cell] = position[first]! + 1;
     }
 
-    /** The last writer of a segment whose place is below `limit`; -1 if there is none. */
+    /** Returns the last writer of a segment whose position is below `limit`, or -1. */
     function lastBefore(segment: number, limit: number): number {
       const at = lowerBound(segment, limit) - 1;
       return at < segments[segment]! ? -1 : writers[at]!;
     }
 
-    /** Where, among the writers, is the first one of a segment whose place is at least `limit`; -1 if nowhere. */
+    /** Returns the index in `writers` of the segment's first writer whose position is at least `limit`, or -1. */
     function firstFrom(segment: number, limit: number): number {
       if (limit === NEVER) return -1;
       const at = lowerBound(segment, limit);
@@ -148,40 +147,43 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
   return true;
 }
 
+const ACTIVITY = 'inferring ordering constraints';
 const NEVER = 0x7fffffff;
-/** Nodes between two looks at the clock. */
 const NODES_PER_TIME_CHECK = 1024;
 
 interface Chains {
   width: number;
-  /** By transaction: its chain, and its place there. */
+  /** By transaction: its chain (or -1), and its position in that chain. */
   chain: Int32Array;
   position: Int32Array;
   byKey?: WriterSegments;
 }
 
-/** Writers by key and chain, in their order: those of a segment are writers[segments[s] .. segments[s + 1]), the segments of a key [segmentFirst[key], segmentFirst[key + 1]). */
+/**
+ * A segment lists one chain's writers of one key, in order: writers[segments[s] .. segments[s + 1]). The segments of
+ * key k are [segmentFirst[k], segmentFirst[k + 1]).
+ */
 interface WriterSegments {
   writers: Int32Array;
   segments: Int32Array;
   segmentFirst: Int32Array;
 }
 
-/** What it costs to pass on for one chain what one edge says, back and forth. */
+/** The cost of propagating one chain's entry along one edge, forward and backward. */
 const STEPS_PER_CELL = 2;
-/** After so many rounds the chains stay as they are. */
+/** The chains are rebuilt only in this many initial rounds. */
 const CHAIN_REBUILD_ROUNDS = 8;
-/** What a round adds that is as dear as this, over as many chains, and finds as little, is left to the search. */
+/** Saturation stops after a round that exceeds both of these sizes and grows the graph by less than MIN_EDGE_GROWTH. */
 const COSTLY_ROUND_CELLS = 25_000_000;
 const WIDE_ROUND_CHAINS = 256;
 const MIN_EDGE_GROWTH = 0.005;
 
-/** So many chains that could be led on are remembered for each point. */
+/** The number of extendable chains to remember for each point. */
 const MAX_CHAIN_ENDS = 16;
 
 /**
- * Lays each transaction that writes, in order, behind one that must have committed before it begins, if any such is known that
- * is the last of its chain: one of unknown end, as nobody else may come to follow it; else the one nearest in number.
+ * Appends each writer, in topological order, to a chain whose last transaction must commit before the writer begins. It
+ * prefers an indeterminate predecessor, which may get no other successor, and otherwise the one nearest in number.
  */
 function coverWithChains(problem: OrderingProblem, order: Int32Array, maxChains: number): Chains {
   const { index, graph } = problem;
@@ -190,7 +192,7 @@ function coverWithChains(problem: OrderingProblem, order: Int32Array, maxChains:
   const position = new Int32Array(log.count);
   const isLast = new Uint8Array(log.count);
   const incoming = indexOutgoingEdges({ ...graph, from: graph.to });
-  // By point: 1 + last transactions of chains whose commits reach it, or 0.
+  // By point: the chain ends whose commits reach it, each as 1 + the transaction. Unused entries are 0.
   const ends = new Int32Array(graph.nodes * MAX_CHAIN_ENDS);
   const hasEnded = (t: number) => log.outcome[t] === TX_OUTCOME.ok && log.completed[t]! >= 0;
   let width = 0;

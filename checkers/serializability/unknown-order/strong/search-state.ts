@@ -1,60 +1,61 @@
 import { type SearchBudget, spendSteps } from '../../../core/search-budget.js';
-import { indexOutgoingEdges } from '../constraint-graph.js';
+import { CONSTRAINT_KIND, indexOutgoingEdges } from '../constraint-graph.js';
 import { finalWriteOf } from '../reads-from.js';
-import { CONSTRAINT_KIND } from '../weak/infer-constraints.js';
 import { createDeadEndSet, type DeadEndSet } from './dead-ends.js';
 import { estimateCommitOrder } from './likely-order.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 import { createRankSet, type RankSet } from './rank-set.js';
 import { indexReadSlots } from './read-slots.js';
 
-/** What it costs to take a point, and perhaps to take it back. */
+/** The cost of scheduling a point, including undoing it. */
 const STEPS_PER_POINT = 30;
-/** What it costs to see whether a commit may come. */
 const STEPS_PER_COMMIT_CHECK = 4;
 
 /**
- * How far an order of the points of a problem has come, and what may come next: moves, each of which is a commit with all that
- * comes with it, and can be taken back.
+ * A partial order of a problem's points, and the moves that can extend it. A move schedules one commit together with the
+ * points that accompany it, and can be undone.
  *
- * A commit may come when all that is forced before it has come, and nobody is left who must read what it replaces. Under
- * snapshot isolation a transaction begins as late as it can, as that is never worse: right before its commit, or before
- * one that replaces what it must read; and not while somebody is open that writes a key that it writes. All else comes as
- * soon as it can, as that is never worse: helpers, who only reads, and the begins of `prefix`.
+ * A commit is allowed once all its predecessors are scheduled and no pending reader needs a version that it replaces. Under
+ * snapshot isolation, a writer begins as late as possible, which is never worse: just before its own commit, or before a
+ * commit that replaces a version that it reads. It cannot begin while another writer of one of its keys is active. All other
+ * points are eager, which is also never worse: helpers, read-only transactions, and begins under `prefix`.
  *
  *     a: w x 1     b: w x 2     r: r x 1
- *     when a has come, b may not until r has; r comes at once, as it only reads
+ *     after a, b must wait for r; r is read-only, so it is scheduled at once
  */
 export interface OrderSearchState {
-  /** Who writes, the likeliest to come first; and by transaction its place there. */
+  /** The writers, in their estimated commit order. A writer's rank is its index here. */
   readonly byRank: Int32Array;
-  /** Ranks of the commits that wait for nothing that is forced. */
+  /** The ranks of the commits whose predecessors are all scheduled. */
   readonly ready: RankSet;
-  /** Which points have come; what may follow depends on nothing else. */
+  /** Tracks the set of scheduled points, which alone determines what can follow. */
   readonly deadEnds: DeadEndSet;
   isDone(): boolean;
-  /** How many moves there have been, and how many points have come. */
+  /** `moves` is the number of moves made, and `length` is the number of points scheduled. */
   moves(): number;
   length(): number;
   hasCommitted(t: number): boolean;
   mayCommit(t: number): boolean;
-  /** Of a commit that may come: whether it cannot be wrong. */
+  /** For an allowed commit: whether it cannot rule out any valid order. */
   isSafeMove(t: number): boolean;
-  /** Takes it. Returns whether that cannot have been wrong: whether nobody must still read what it wrote, or it had to be the next of all writers of its keys. */
+  /**
+   * Commits t. Returns true if the move never needs to be undone: each of its writes has no pending reader, or had to
+   * be the next write of its key.
+   */
   move(t: number): boolean;
   undoMove(): void;
-  /** What keeps a commit that waits for nothing that is forced. */
+  /** Lists what blocks a ready commit. */
   conflicts(late: number): Iterable<WriterConflict>;
-  /** Calls for each who must still read what t replaces, until one call returns false. */
+  /** Visits each pending reader of the versions that t replaces. Stops and returns false when `visit` returns false. */
   forEachPendingReader(t: number, visit: (u: number) => boolean): boolean;
   points(): Int32Array;
 }
 
-/** Two writers of a key of which nothing says who comes first: `late` cannot come, as `early` has; it will not have if late is first. */
+/** Two writers of a key with no constraint between them. `late` is blocked because `early` was scheduled first. */
 export interface WriterConflict {
   early: number;
   late: number;
-  /** The micro-operation that still must read what early wrote, if that is what stands in the way; else they overlap on the key. */
+  /** The pending read of the version that `early` wrote. Undefined if the conflict is that the two would overlap. */
   read: number | undefined;
   key: number;
 }
@@ -71,11 +72,12 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   const rankOf = new Int32Array(log.count).fill(-1);
   for (let rank = 0; rank < byRank.length; rank++) rankOf[byRank[rank]!] = rank;
 
-  // What the points still wait for.
+  // By node: the number of unscheduled predecessors.
   const indegree = new Int32Array(nodes);
   for (let edge = 0; edge < graph.edges; edge++) if (isCounted(edge)) indegree[to[edge]!]!++;
   const isScheduled = new Uint8Array(nodes);
-  // By slot: how many must still read it; of those, how many could begin now. By key: the slot it holds; how many are open that write it.
+  // By slot: its unscheduled readers, and how many of them could begin now.
+  // By key: its current slot, and the number of its writers that have begun but not committed.
   const pendingReaders = new Int32Array(log.versions + log.keys);
   const readyReaders = new Int32Array(pendingReaders.length);
   const current = Int32Array.from({ length: log.keys }, (_, key) => log.versions + key);
@@ -84,7 +86,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   let touches = 0;
   for (const s of slot) if (s >= 0) pendingReaders[s]!++;
 
-  // Commits that wait for nothing that is forced, by rank; and what comes at once.
+  // `ready` holds the commits without unscheduled predecessors, and `eager` holds the points to schedule at once.
   const ready = createRankSet(byRank.length);
   const eager: number[] = [];
   let commitsLeft = bySession.length;
@@ -97,7 +99,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   let trailEnd = 0;
   const replaced: number[] = [];
   const deadEnds = createDeadEndSet(byRank.length * points, budget);
-  // How many points had come before each move.
+  // For each move: the number of points that were scheduled before it.
   const moves: number[] = [];
   scheduleEager();
 
@@ -112,7 +114,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     mayCommit,
     isSafeMove,
     move,
-    undoMove: undoMove,
+    undoMove,
     conflicts,
     forEachPendingReader,
     points: () => trail.subarray(0, trailEnd).filter((node) => transactionOfPoint(problem, node) >= 0),
@@ -122,7 +124,9 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     return writeFirst[t]! < writeFirst[t + 1]!;
   }
 
-  /** Who begins as late as it can does not wait for that; nor need others be told to wait until it has begun. */
+  /**
+   * Under snapshot isolation, a writer's begin is scheduled on demand, so edges out of it do not block other points.
+   */
   function isCounted(edge: number): boolean {
     if (!isSnapshot || (kind[edge] !== CONSTRAINT_KIND.rw && kind[edge] !== CONSTRAINT_KIND.within)) return true;
     const t = transactionOfPoint(problem, graph.from[edge]!);
@@ -137,19 +141,19 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     return true;
   }
 
-  /** Of a write by somebody who may commit: whether no other write of its key may come before. */
+  /** For a write of a transaction that may commit: whether no other write of the key can come before it. */
   function isNextWriter(w: number): boolean {
     return isUpdate[w] === 1 && family !== 'prefix';
   }
 
-  /** How many others have not read yet what the write replaces. */
+  /** The number of other transactions that have yet to read the version that this write replaces. */
   function otherPendingReaders(t: number, w: number): number {
     const pending = pendingReaders[current[log.key[writeOp[w]!]!]!]!;
     return isUpdate[w] === 1 && isScheduled[beginPoint(problem, t)] === 0 ? pending - 1 : pending;
   }
 
   function mayCommit(t: number): boolean {
-    spendSteps(budget, STEPS_PER_COMMIT_CHECK, 'searching an order');
+    spendSteps(budget, STEPS_PER_COMMIT_CHECK, 'searching for an order');
     let hasOtherReaders = false;
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
       const key = log.key[writeOp[w]!]!;
@@ -161,7 +165,10 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     return !hasOtherReaders || mayPendingReadersBegin(t);
   }
 
-  /** Whether all who must still read what t replaces can begin now: nobody writes the same key as another of them, as t, or as somebody who is open. */
+  /**
+   * Whether all pending readers of the versions that t replaces can begin now. None may share a written key with
+   * another of them, with t, or with an active writer.
+   */
   function mayPendingReadersBegin(t: number): boolean {
     touches++;
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) touched[log.key[writeOp[w]!]!] = touches;
@@ -180,7 +187,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
       if (otherPendingReaders(t, w) === 0) continue;
       const s = current[log.key[writeOp[w]!]!]!;
-      spendSteps(budget, readersFirst[s + 1]! - readersFirst[s]!, 'searching an order');
+      spendSteps(budget, readersFirst[s + 1]! - readersFirst[s]!, 'searching for an order');
       for (let i = readersFirst[s]!; i < readersFirst[s + 1]!; i++) {
         const u = readers[i]!;
         if (u === t || isScheduled[beginPoint(problem, u)] === 1 || seen.has(u)) continue;
@@ -218,8 +225,8 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   }
 
   function schedule(node: number): void {
-    // What comes after a point is gone through, and again when the point is taken back.
-    spendSteps(budget, STEPS_PER_POINT + 2 * (out.first[node + 1]! - out.first[node]!), 'searching an order');
+    // The outgoing edges are traversed now, and again when the point is unscheduled.
+    spendSteps(budget, STEPS_PER_POINT + 2 * (out.first[node + 1]! - out.first[node]!), 'searching for an order');
     trail[trailEnd++] = node;
     isScheduled[node] = 1;
     const t = transactionOfPoint(problem, node);
@@ -277,7 +284,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     }
   }
 
-  /** A writer begins under snapshot isolation, or (-1) no longer does. */
+  /** Under snapshot isolation: records that a writer has begun (1), or undoes that (-1). */
   function setActive(t: number, delta: 1 | -1): void {
     deadEnds.toggle(rankOf[t]! * 2);
     for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) activeWriters[log.key[writeOp[w]!]!]! += delta;
@@ -288,7 +295,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) if (slot[r]! >= 0) readyReaders[slot[r]!]! += delta;
   }
 
-  /** A point waits for nothing that is forced any more. */
+  /** Called when the last predecessor of a point is scheduled. */
   function release(node: number): void {
     const t = transactionOfPoint(problem, node);
     if (t < 0 || !isWriter(t) || (family === 'prefix' && node === beginPoint(problem, t))) {
@@ -300,7 +307,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
       ready.add(rankOf[t]!);
   }
 
-  /** It waits again. What comes at once has been taken back before. */
+  /** Undoes `release`. An eager point needs nothing, because it has already been unscheduled. */
   function block(node: number): void {
     const t = transactionOfPoint(problem, node);
     if (t < 0 || !isWriter(t) || (family === 'prefix' && node === beginPoint(problem, t))) return;
@@ -325,7 +332,7 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
     }
   }
 
-  /** Who is open and writes a key that `late` writes. */
+  /** Yields a conflict for each key of `late` that an active transaction also writes. */
   function* overlaps(late: number): Generator<WriterConflict> {
     if (isScheduled[beginPoint(problem, late)] === 1) return;
     for (let w = writeFirst[late]!; w < writeFirst[late + 1]!; w++) {

@@ -2,60 +2,58 @@ import { BudgetExhaustedError, type SearchBudget } from '../../../core/search-bu
 import type { OrderingProblem } from './problem.js';
 import { createOrderSearchState, type WriterConflict } from './search-state.js';
 
-/** What it costs to lay out a point, or an edge. */
+/** The cost of initializing the search state, per node and per edge. */
 const SETUP_STEPS = 20;
-/** Among so many commits that may come, one is looked for that cannot be wrong. */
+/** The number of allowed commits to examine when looking for a safe move. */
 const MAX_CANDIDATES = 8;
-/** Of where a search got stuck, so many transactions are told. */
+/** The number of transactions to report in `stuck`. */
 const MAX_STUCK = 64;
 
 export interface PointSearchResult {
-  /** An order; undefined: there is none, or none was found. */
+  /** The order, or undefined if none exists or none was found. */
   readonly points: Int32Array | undefined;
-  /** Whether the budget was used up. */
   readonly isOutOfBudget: boolean;
-  /** Who was in the way where the search got furthest. */
+  /** The transactions involved at the furthest point that the search reached. */
   readonly stuck: readonly number[];
-  /** Of a dive that led nowhere: about whom to decide. */
+  /** For a greedy search that got blocked: the conflict to decide next. */
   readonly conflict: WriterConflict | undefined;
 }
 
 /**
- * Searches an order of the points of a problem, commit by commit from the start. What may follow depends on nothing but
- * which points have come (Biswas and Enea 2019, section 4), and a set of points that led nowhere is not tried twice: where
- * real time or sessions leave few to choose from at a time, that is linear. Nor is a commit taken back that cannot have
- * been wrong.
+ * Searches depth first for an order of a problem's points, one commit at a time. What can follow depends only on the set of
+ * scheduled points (Biswas and Enea 2019, section 4), so a set that was a dead end is not tried again. Safe moves are never
+ * revised. If real time or sessions leave few choices at each step, the search takes linear time.
  *
- * `dive`: the first guess is never taken back. Where it leads nowhere, it is told what stands in the way and has not been decided
- * yet.
+ * If `isDecided` is given, the search is greedy and never backtracks. When it is blocked, it returns a blocking conflict
+ * that is not yet decided.
  *
  *     a: w x 1     b: w x 2     r: r x 1
- *     a, r, b; never a, b, for then r could not come any more
+ *     a, r, b is valid; b cannot directly follow a, because r could then not read 1
  */
 export function searchPointOrder(
   problem: OrderingProblem,
   budget: SearchBudget,
-  dive?: (conflict: WriterConflict) => boolean,
+  isDecided?: (conflict: WriterConflict) => boolean,
 ): PointSearchResult {
   budget.steps -= (problem.graph.nodes + problem.graph.edges) * SETUP_STEPS;
   if (budget.steps < 0) return { points: undefined, isOutOfBudget: true, stuck: [], conflict: undefined };
   const state = createOrderSearchState(problem, budget);
   const { byRank, ready, deadEnds } = state;
   const { readFirst, readFrom } = problem.index;
-  // Where a commit was chosen: after how many moves, and which one.
+  // For each choice point: the number of moves before it, and the rank that was chosen.
   const frames: { moves: number; rank: number }[] = [];
   let furthest = -1;
   let stuck: number[] = [];
   try {
     const isFound = explore();
-    const conflict = isFound || dive === undefined ? undefined : findBlockingConflict(dive);
+    const conflict = isFound || isDecided === undefined ? undefined : findBlockingConflict(isDecided);
     return { points: isFound ? state.points() : undefined, isOutOfBudget: false, stuck, conflict };
   } catch (error) {
     if (!(error instanceof BudgetExhaustedError)) throw error;
     return { points: undefined, isOutOfBudget: true, stuck, conflict: undefined };
   }
 
-  /** Whether all have come in the end. */
+  /** Returns true if all points were scheduled. */
   function explore(): boolean {
     for (let isNew = true; !state.isDone(); ) {
       const isDeadEnd = isNew && frames.length > 0 && deadEnds.has();
@@ -68,7 +66,7 @@ export function searchPointOrder(
         continue;
       }
       if (isNew && !isDeadEnd) recordStuck();
-      if (dive !== undefined) return false;
+      if (isDecided !== undefined) return false;
       if (!isNew) {
         deadEnds.add();
         frames.pop();
@@ -81,7 +79,7 @@ export function searchPointOrder(
     return true;
   }
 
-  /** The commit to try first. */
+  /** Returns the rank to try first: a safe move if there is one, otherwise the lowest allowed rank. */
   function choose(): number {
     let first = -1;
     let examined = 0;
@@ -98,7 +96,7 @@ export function searchPointOrder(
     return rank;
   }
 
-  /** Of the commits that wait for nothing that is forced, what keeps the one that is due first. */
+  /** Returns the first undecided conflict that blocks a ready commit, in rank order. */
   function findBlockingConflict(isDecided: (conflict: WriterConflict) => boolean): WriterConflict | undefined {
     for (let rank = ready.next(0); rank >= 0; rank = ready.next(rank + 1)) {
       for (const conflict of state.conflicts(byRank[rank]!)) if (!isDecided(conflict)) return conflict;
@@ -106,7 +104,7 @@ export function searchPointOrder(
     return undefined;
   }
 
-  /** Who keeps others from coming, and the first that should have come. */
+  /** At a new furthest point, records the next writers by rank and the transactions that block them. */
   function recordStuck(): void {
     if (state.length() <= furthest) return;
     furthest = state.length();

@@ -10,12 +10,11 @@ import type { OrderingProblem } from './problem.js';
 import { quickSearch } from './quick-search.js';
 import { saturateConstraints } from './saturate.js';
 
-/** So many cycles are told at most. */
 const MAX_CYCLES = 100;
 
 /**
- * An order of the points of a problem, or what shows that there is none: what is forced, until it has a cycle or stands
- * still; then the search, as long as the budget lasts. Throws OutOfBudget.
+ * Returns an order of the problem's points, or the anomalies that prove that none exists. It saturates the constraints until
+ * they have a cycle or reach a fixed point, and then searches. Throws BudgetExhaustedError.
  */
 export function solveOrderingProblem(problem: OrderingProblem, budget: SearchBudget): Int32Array | IsolationAnomaly[] {
   for (const rounds of [1, 1, Infinity]) {
@@ -27,15 +26,15 @@ export function solveOrderingProblem(problem: OrderingProblem, budget: SearchBud
 }
 
 /**
- * A cycle of each knot. Those for which no order of writes had to be inferred by contradiction are what people call a write
- * skew or a stale read, and are told unless their proofs take more steps than those of others.
+ * Finds one cycle per component. Cycles without inferred ww edges are the familiar anomalies, such as write skew and stale
+ * reads, so they are preferred unless the others have a shorter proof.
  */
 function findCycleAnomalies(problem: OrderingProblem): IsolationAnomaly[] {
   const { graph, index, points, timed } = problem;
   const out = indexOutgoingEdges(graph);
-  const input = { graph, log: index.log, points, isTimed: timed !== 'nobody' };
+  const input = { graph, log: index.log, points, isTimed: timed !== 'none' };
   const explained = (includeInferred: boolean) =>
-    // That there is a cycle is known; which one to tell must not depend on what is left of the budget.
+    // A cycle is known to exist. A fresh budget keeps the choice of cycle independent of the remaining steps.
     findConstraintCycles(input, createSearchBudget(), MAX_CYCLES, includeInferred).map((edges) =>
       explainPointCycle(problem, out, edges),
     );

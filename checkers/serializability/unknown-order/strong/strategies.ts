@@ -5,19 +5,25 @@ import { createOrderingProblem, type OrderingProblem, type RealTimeScope } from 
 import { quickSearch, quickSearchWithSaturation } from './quick-search.js';
 import type { PointSearchResult } from './search.js';
 
-/** A look for an order that keeps more than it must: there are fewer of these, so that it is sooner found, and it does as well. */
+/**
+ * Extra constraints for a search. They shrink the search space, and an order that satisfies them also satisfies the
+ * level.
+ */
 export interface SearchStrategy {
   timed?: RealTimeScope;
   order?: ClientOrder;
-  /** Of writers whose commits go by clocks that differ: by how many rows more than it lasted each may have come earlier or later. */
+  /**
+   * For databases that order commits by skewed clocks: the number of events by which a commit may deviate from real
+   * time.
+   */
   slack?: number;
-  /** Of whole transactions. */
+  /** Search for a serial order. */
   isSerial?: boolean;
-  /** With what is forced. */
+  /** Saturate the constraints between searches. */
   saturates?: boolean;
 }
 
-/** Where the log tells real time, the cheap ones. */
+/** Tried first if the log records real time. */
 export const CHEAP_STRATEGIES: readonly SearchStrategy[] = [
   { timed: 'all' },
   { timed: 'writers' },
@@ -25,7 +31,7 @@ export const CHEAP_STRATEGIES: readonly SearchStrategy[] = [
   { timed: 'writers', isSerial: true },
 ];
 
-/** The others. Most databases keep the strict level too, and real time leaves little open. */
+/** Tried after the windows. Most databases also satisfy the strict level, and real time leaves few choices. */
 export const COSTLY_STRATEGIES: readonly SearchStrategy[] = [
   { order: 'real-time', saturates: true },
   { timed: 'writers', slack: 10 },
@@ -36,7 +42,7 @@ export const COSTLY_STRATEGIES: readonly SearchStrategy[] = [
   { timed: 'writers', slack: 250, saturates: true },
 ];
 
-/** An order for a problem, in its points; or where that got stuck. */
+/** Returns an order of the problem's points, or the transactions at which the search got stuck. */
 export function searchWithStrategy(
   problem: OrderingProblem,
   strategy: SearchStrategy,

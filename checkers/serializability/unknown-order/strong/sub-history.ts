@@ -2,21 +2,21 @@ import type { Transactions } from '../../../../src/history/transactions/model.js
 import { extractSubLog } from '../../../../src/history/transactions/sub-log.js';
 import type { DependencyEdge, IsolationAnomaly } from '../../result.js';
 
-/** Some transactions of a log as a log of their own (partOf). */
+/** A subset of a log's transactions as a log of its own (see extractSubLog). */
 export interface SubHistory {
   readonly log: Transactions;
-  /** By transaction of the part: its number in the whole; and that of its first micro-operation. */
+  /** By transaction of the subset: its index in the whole log, and the index there of its first micro-operation. */
   readonly transactions: readonly number[];
   readonly first: readonly number[];
 }
 
-/** `members`: transactions that took effect, ascending. */
+/** `members` must be committed transactions in ascending order. */
 export function createSubHistory(whole: Transactions, members: readonly number[]): SubHistory {
   const log = extractSubLog(whole, members);
   return { log, transactions: members, first: members.map((t) => whole.first[t]!) };
 }
 
-/** What was found in a part, told of the whole. */
+/** Renumbers an anomaly of the subset for the whole log. The edges of a cycle are modified in place. */
 export function toOriginalIds({ log, transactions, first }: SubHistory, anomaly: IsolationAnomaly): IsolationAnomaly {
   if ('cycle' in anomaly) {
     renumber(anomaly.cycle);

@@ -28,7 +28,7 @@ test.each<[IsolationLevel, number]>([
       sessions: 1 + (seed % 3),
       keys: 1 + (seed % 2),
       operations: 2,
-      sessionsCount: false,
+      enforcesSessionOrder: false,
       allCommit: true,
     });
     const index = indexReadsFrom(log);

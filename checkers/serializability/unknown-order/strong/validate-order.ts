@@ -3,8 +3,8 @@ import { INITIAL_STATE } from '../reads-from.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * What is wrong with an order of points as an answer to a problem, found by doing it; undefined if nothing is. It looks at
- * the reads, sessions and rows alone, at nothing that the search or what was forced made of them. Linear.
+ * Replays an order of points in linear time, and returns what is wrong with it, or undefined. It uses only the log's reads,
+ * writes, sessions and times, and none of the inferred constraints.
  */
 export function validatePointOrder(problem: OrderingProblem, points: Int32Array): string | undefined {
   const { index, family, order } = problem;
@@ -22,16 +22,16 @@ export function validatePointOrder(problem: OrderingProblem, points: Int32Array)
       begun[t] = i;
       if (order !== 'none') {
         const before = lastInSession[log.session[t]!]!;
-        if (before > t || (before >= 0 && ended[before]! < 0)) return `t${t} is out of its session's order`;
+        if (before > t || (before >= 0 && ended[before]! < 0)) return `t${t} violates session order`;
         lastInSession[log.session[t]!] = t;
       }
       for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {
         const version = readFrom[r] === INITIAL_STATE ? INITIAL_STATE : log.version[readOp[r]!]!;
-        if (current[log.key[readOp[r]!]!] !== version) return `t${t} reads something else`;
+        if (current[log.key[readOp[r]!]!] !== version) return `t${t} reads a different version`;
       }
     }
     if (points[i] === commitPoint(problem, t)) {
-      if (begun[t]! < 0 || ended[t]! >= 0) return `t${t} ends without having begun`;
+      if (begun[t]! < 0 || ended[t]! >= 0) return `t${t} commits twice or before it begins`;
       ended[t] = i;
       commits++;
       for (let w = writeFirst[t]!; w < writeFirst[t + 1]!; w++) {
@@ -44,11 +44,11 @@ export function validatePointOrder(problem: OrderingProblem, points: Int32Array)
   }
   if (commits !== bySession.length) return `${bySession.length - commits} transactions are missing`;
   if (order !== 'real-time') return undefined;
-  // Backwards: the earliest completion among those that commit after a begin.
+  // Scan backward, tracking the earliest completion among the transactions that commit later.
   let earliest = Infinity;
   for (let i = points.length - 1; i >= 0; i--) {
     const t = transactionOfPoint(problem, points[i]!);
-    if (points[i] === beginPoint(problem, t) && earliest < log.invoked[t]!) return `t${t} begins too early`;
+    if (points[i] === beginPoint(problem, t) && earliest < log.invoked[t]!) return `t${t} violates real-time order`;
     const isKnown = log.outcome[t] === TX_OUTCOME.ok && log.completed[t]! >= 0;
     if (points[i] === commitPoint(problem, t) && isKnown) earliest = Math.min(earliest, log.completed[t]!);
   }

@@ -1,21 +1,27 @@
 import { BudgetExhaustedError, type SearchBudget, spendSteps } from '../../../core/search-budget.js';
 import { INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
-import { requireCommitOrder, type WeakConstraints } from './infer-constraints.js';
+import type { WeakConstraints } from './constraints.js';
+import { requireCommitOrder } from './constraints.js';
 
-/** Columns whose clocks are computed at a time. */
+/** The number of clock columns, one per session, that are computed together. */
 const SESSIONS_PER_BATCH = 16;
 
-/** What a transaction has seen of the columns at hand: what its own row says, all that can be seen, or nothing. */
+/**
+ * How much of the current batch is visible to a transaction: what its clock row says, everything observable, or
+ * nothing.
+ */
 const SEEN = { some: 0, all: 1, nothing: 2 } as const;
 
 /**
- * causal (see weak.ts): for each read of x by t3 from t1 and each session, the last writer of x there that t3 had seen, unless
- * t1 had seen it too. What was seen comes from vector clocks over sessions, computed along `order` (in which every edge leads
- * forward), for so many sessions at a time. Sessions that end together are taken together: who comes before them has seen nothing of
- * them, most of who comes after has seen all, and neither needs a row. At most n times the sessions.
+ * Infers the constraints of `causal` (see constraints.ts) with vector clocks over sessions. For each read of x by t3 from t1,
+ * and each session, the session's last writer of x that is visible to t3 must precede t1, unless it is already visible to t1.
  *
- *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x 2, from d
- *     the clock of c has b, and with that a: a -ww-> d
+ * The clocks are computed along the topological `order`, for one batch of sessions at a time. A batch holds sessions that end
+ * at about the same time. Earlier transactions see none of it and most later ones see all of it, so neither need a clock row.
+ * The cost is O(transactions x sessions).
+ *
+ *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x 2 (from d)
+ *     the clock of c includes b and therefore a, so a -ww-> d
  */
 export function inferCausalByClocks(
   constraints: WeakConstraints,
@@ -29,8 +35,8 @@ export function inferCausalByClocks(
   const { column, columnFirst, columnEnd, beginsAt, transaction, position } = columns;
   const { keyFirst, positions } = writersByKey(index, columns);
   const maxWidth = Math.min(SESSIONS_PER_BATCH, sessions);
-  if ((count + 2) * maxWidth > budget.cells) throw new BudgetExhaustedError('seeing who had seen whom');
-  // By transaction and column: one past the place of the last transaction there that it had seen. Two more rows: all, nothing.
+  if ((count + 2) * maxWidth > budget.cells) throw new BudgetExhaustedError('computing causal pasts');
+  // By transaction and column: 1 + the position of the last visible transaction. Two extra rows stand for `all` and `nothing`.
   const clock = new Int32Array((count + 2) * maxWidth);
   const seen = new Uint8Array(count);
 
@@ -45,7 +51,7 @@ export function inferCausalByClocks(
       clock[(count + 1) * width + c] = 0;
       start = Math.min(start, beginsAt[begin + c]!);
     }
-    spendSteps(budget, order.length, 'seeing who had seen whom');
+    spendSteps(budget, order.length, 'computing causal pasts');
     for (let i = 0; i < start; i++) seen[order[i]!] = SEEN.nothing;
     for (let i = start; i < order.length; i++) {
       const t = order[i]!;
@@ -81,7 +87,7 @@ export function inferCausalByClocks(
       if (at > columnFirst[column[session[t]!]!]!) join(row, transaction[at - 1]!);
       for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++)
         if (readFrom[r] !== INITIAL_STATE) join(row, readFrom[r]!);
-      spendSteps(budget, width, 'seeing who had seen whom');
+      spendSteps(budget, width, 'computing causal pasts');
       const own = column[session[t]!]! - begin;
       if (own >= 0 && own < width) return;
       for (let c = 0; c < width; c++) if (clock[row + c]! < columnEnd[begin + c]!) return;
@@ -104,11 +110,11 @@ export function inferCausalByClocks(
         let low = isSingleBatch ? keyFirst[k]! : firstFrom(keyFirst[k]!, keyFirst[k + 1]!, from);
         const end = keyFirst[k + 1]!;
         if (low === end || positions[low]! >= to) continue;
-        spendSteps(budget, width, 'seeing who had seen whom');
+        spendSteps(budget, width, 'computing causal pasts');
         const rowOfWriter = rowOf(t1);
         for (let c = 0; c < width; c++) {
           const limit = clock[row + c]!;
-          // What t1 had seen commits before it anyway.
+          // Whatever is visible to t1 already precedes it.
           if (limit <= clock[rowOfWriter + c]!) continue;
           low = firstFrom(low, end, limit);
           if (low === keyFirst[k] || positions[low - 1]! < columnFirst[begin + c]!) continue;
@@ -120,7 +126,7 @@ export function inferCausalByClocks(
     }
   }
 
-  /** Where, among these places, is the first one that is not below the limit. */
+  /** Returns the first index in [low, high) whose entry in `positions` is at least `limit`. */
   function firstFrom(low: number, high: number, limit: number): number {
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -131,13 +137,13 @@ export function inferCausalByClocks(
   }
 }
 
-/** Sessions as columns, by when they end, and each transaction's place in the columns laid end to end. */
+/** Sessions as columns, sorted by when they end. A position is an index into the concatenation of all columns. */
 interface Columns {
   column: Int32Array;
   columnFirst: Int32Array;
-  /** One past the place of the last one in the column from which another session read: more than that nobody else can see. */
+  /** By column: 1 + the last position that another session reads from. Other sessions cannot see beyond it. */
   columnEnd: Int32Array;
-  /** Where in the order its first one is. */
+  /** By column: the index in `order` of its first transaction. */
   beginsAt: Int32Array;
   transaction: Int32Array;
   position: Int32Array;
@@ -184,7 +190,7 @@ function layOutColumns(
   return { column, columnFirst, columnEnd, beginsAt, transaction, position };
 }
 
-/** By key: the places of its writers, ascending: places[keyFirst[k] .. keyFirst[k + 1]). */
+/** The positions of the writers of key k are positions[keyFirst[k] .. keyFirst[k + 1]), in ascending order. */
 function writersByKey({ log, writeFirst, writeOp }: ReadsFromIndex, { transaction }: Columns) {
   const keyFirst = new Int32Array(log.keys + 1);
   for (let w = 0; w < writeOp.length; w++) keyFirst[log.key[writeOp[w]!]! + 1]!++;

@@ -1,22 +1,26 @@
 import { type SearchBudget, spendSteps } from '../../../core/search-budget.js';
 import { indexOutgoingEdges, sortConstraintGraph } from '../constraint-graph.js';
 import { INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
-import { requireCommitOrder, type WeakConstraints } from './infer-constraints.js';
+import type { WeakConstraints } from './constraints.js';
+import { requireCommitOrder } from './constraints.js';
 
-/** So often an order is corrected. */
+/** Each round sorts the graph again. */
 const MAX_ROUNDS = 12;
-/** So many steps for each transaction it may cost to look back, in a round. */
+/** The step limit of one round, per transaction. */
 const LOOKBACK_STEPS_PER_TRANSACTION = 200;
 
 /**
- * causal (see weak.ts), where reads are seldom of what was replaced long ago: takes an order that what is forced allows, close to
- * that of the log, and asks those who in it read what had been replaced whom they had seen since. Where that was a writer of
- * the key, it is forced to be the earlier one, and the order is made again. True: what is forced has a cycle, or nothing
- * contradicts its order any more. False: this looks too far back, or too often; what it forced so far is right. Needs no clock for each
- * session, of which there are many where operations go unanswered.
+ * Infers the constraints of `causal` (see constraints.ts) quickly when reads are rarely very stale. It needs no clock per
+ * session, which matters because every timeout starts a new session.
  *
- *     in the order a: w x 1, d: w x 2, c: r x 1 the read is of what had been replaced
- *     if c had seen d, d -ww-> a, and the order is made again; if not, all is well
+ * Each round sorts the graph into an order close to that of the log. For each read that is stale in this order, it searches
+ * the reader's recent causal past for a later writer of the key, and constrains that writer to commit earlier.
+ *
+ * Returns true if the graph has a cycle or a round adds nothing. Returns false if it exceeds its limits. The edges that it
+ * added are valid in either case.
+ *
+ *     in the order a: w x 1, d: w x 2, c: r x 1, the read is stale
+ *     if d is visible to c, add d -ww-> a and sort again; otherwise the read is allowed
  */
 export function inferCausalByLookback(
   constraints: WeakConstraints,
@@ -31,7 +35,7 @@ export function inferCausalByLookback(
       sessionPredecessor[bySession[i]!] = bySession[i - 1]!;
   const at = new Int32Array(count);
   const visitedFor = new Int32Array(count).fill(-1);
-  /** By key: the read that is asked about, plus one. */
+  /** By key: 1 + the current reader's stale read of it, or 0. */
   const staleReadByKey = new Int32Array(log.keys);
 
   for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -40,7 +44,7 @@ export function inferCausalByLookback(
     for (let i = 0; i < order.length; i++) at[order[i]!] = i;
     const nextWriter = indexWriterPositions(index, order, at);
     const known = constraints.graph.edges;
-    // Nothing mends what contradicts the start; it is told once.
+    // Every round finds the stale reads of the initial state again, so drop those of the previous round.
     constraints.staleInitialReads.length = 0;
     let steps = LOOKBACK_STEPS_PER_TRANSACTION * count;
     visitedFor.fill(-1);
@@ -59,10 +63,10 @@ export function inferCausalByLookback(
       if (steps < 0) return false;
       for (const [r, writer] of seen) requireCommitOrder(constraints, writer, readFrom[r]!, readOp[r]!);
     }
-    spendSteps(budget, LOOKBACK_STEPS_PER_TRANSACTION * count - steps + order.length, 'seeing who had seen whom');
+    spendSteps(budget, LOOKBACK_STEPS_PER_TRANSACTION * count - steps + order.length, 'computing causal pasts');
     if (constraints.graph.edges === known) return true;
 
-    /** By read, the last writer of its key that the reader had seen, if that came after whom it read from. */
+    /** By stale read: the last visible writer of its key, if that writer follows the one that was read from. */
     function findVisibleWriters(reader: number, since: number, stale: readonly number[]): Map<number, number> {
       const found = new Map<number, number>();
       for (const r of stale) staleReadByKey[key[readOp[r]!]!] = r + 1;
@@ -90,7 +94,7 @@ export function inferCausalByLookback(
   return false;
 }
 
-/** Tells the place in the order of the first writer of a key behind a place; Infinity if there is none. */
+/** Returns a function that gives the position of the first writer of a key after a position, or Infinity. */
 function indexWriterPositions({ log, writeFirst, writeOp }: ReadsFromIndex, order: Int32Array, at: Int32Array) {
   const first = new Int32Array(log.keys + 1);
   for (const op of writeOp) first[log.key[op]! + 1]!++;

@@ -9,19 +9,21 @@ import type { ReadsFromIndex } from '../reads-from.js';
 import { explainStaleInitialRead, explainWeakCycle, type WeakExplainContext } from './explain.js';
 import { inferWeakConstraints } from './infer-constraints.js';
 
-/** So many cycles are told at most. */
 const MAX_CYCLES = 100;
 
-/** `read-committed`, `read-atomic` and `causal`: whether what is forced has a cycle; if not, every order that it leaves will do. */
+/**
+ * Checks `read-committed`, `read-atomic` and `causal`. If the inferred constraints have no cycle, any topological order
+ * is valid.
+ */
 export function checkWeakLevel(
   index: ReadsFromIndex,
   level: IsolationLevel,
   family: 'read-committed' | 'read-atomic' | 'causal',
-  sessionsCount: boolean,
+  respectsSessions: boolean,
   budget: SearchBudget,
   counts: Record<string, number>,
 ): IsolationResult {
-  const { graph, staleInitialReads, directAnomalies } = inferWeakConstraints(index, family, sessionsCount, budget);
+  const { graph, staleInitialReads, directAnomalies } = inferWeakConstraints(index, family, respectsSessions, budget);
   counts.edges = graph.edges;
   const out = indexOutgoingEdges(graph);
   const order = sortConstraintGraph(graph, out);

@@ -1,11 +1,10 @@
-import { MICRO_OP } from '../../../../src/history/transactions/model.js';
 import { mergeTimeEdges, mergeTimeEdgesInCycle } from '../../merge-time-edges.js';
 import type { DependencyEdge } from '../../result.js';
-import { type ConstraintGraph, findConstraintPath, type OutgoingEdges } from '../constraint-graph.js';
+import { CONSTRAINT_KIND, type ConstraintGraph, findConstraintPath, type OutgoingEdges } from '../constraint-graph.js';
 import type { ReadsFromIndex } from '../reads-from.js';
-import { CONSTRAINT_KIND } from './infer-constraints.js';
+import { findWriteOfKey, findWriteOfVersion } from '../reads-from.js';
 
-/** The edges of a graph of forced orders (weak.ts) as a proof: with the micro-operations and, for ww, what forces it. */
+/** What is needed to convert constraint edges to dependency edges with their micro-operations and justifications. */
 export interface WeakExplainContext {
   graph: ConstraintGraph;
   out: OutgoingEdges;
@@ -20,7 +19,7 @@ export function explainWeakCycle(context: WeakExplainContext, cycle: readonly nu
   );
 }
 
-/** How t3, by the time of the read, had seen t2. */
+/** Returns the path that makes t2 visible to `read`. */
 export function explainVisibility(context: WeakExplainContext, t2: number, read: number): DependencyEdge[] {
   const { graph, out, index, family } = context;
   const t3 = index.owner[read]!;
@@ -37,11 +36,11 @@ export function explainVisibility(context: WeakExplainContext, t2: number, read:
       path.map((edge) => explainEdge(context, edge)),
       index.log,
     );
-  // Its own session, and not right before it.
+  // t2 is earlier in the reader's session, but is not its direct predecessor.
   return [{ from: t2, to: t3, type: 'so' }];
 }
 
-/** A read of the start, by somebody who had seen a write of the key, as a cycle. */
+/** Builds the cycle for a read of the initial state by a transaction to which a writer of the key was visible. */
 export function explainStaleInitialRead(context: WeakExplainContext, read: number, writer: number): DependencyEdge[] {
   const { index } = context;
   const key = index.log.key[read]!;
@@ -70,18 +69,4 @@ function explainEdge(context: WeakExplainContext, edge: number): DependencyEdge 
     default:
       return { from, to, type: 'so' };
   }
-}
-
-/** The last write of a key by a transaction. */
-export function findWriteOfKey({ log }: ReadsFromIndex, t: number, key: number): number {
-  let op = log.first[t + 1]! - 1;
-  while (log.micro[op] !== MICRO_OP.write || log.key[op] !== key) op--;
-  return op;
-}
-
-/** The write by t of what was read. */
-export function findWriteOfVersion({ log }: ReadsFromIndex, t: number, read: number): number {
-  let op = log.first[t + 1]! - 1;
-  while (log.micro[op] !== MICRO_OP.write || log.version[op] !== log.version[read]) op--;
-  return op;
 }

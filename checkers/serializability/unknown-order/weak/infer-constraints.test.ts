@@ -5,7 +5,8 @@ import { addConstraint, createConstraintGraph, indexOutgoingEdges, sortConstrain
 import { findNonRepeatableReads } from '../non-repeatable-reads.js';
 import { INITIAL_STATE, indexReadsFrom, type ReadsFromIndex } from '../reads-from.js';
 import { inferCausalByClocks } from './causal-clocks.js';
-import { addReadEdges, addSessionEdges, inferWeakConstraints, type WeakConstraints } from './infer-constraints.js';
+import type { WeakConstraints } from './constraints.js';
+import { addReadEdges, addSessionEdges, inferWeakConstraints } from './infer-constraints.js';
 
 /** The axioms as they are written down: every t3, every read of it, every other writer. */
 function satisfiesAxioms(
@@ -76,7 +77,7 @@ test.each([
       sessions: 1 + (seed % 20),
       keys: isWide ? 40 : 2 + (seed % 12),
       operations: isWide ? 40 : 1 + (seed % 4),
-      sessionsCount: true,
+      enforcesSessionOrder: true,
     });
     const index = indexReadsFrom(history);
     if (family !== 'read-committed' && findNonRepeatableReads(index).length > 0) continue;

@@ -1,8 +1,8 @@
 import type { SearchBudget } from '../../../core/search-budget.js';
 import { spendSteps } from '../../../core/search-budget.js';
-import type { DirectAnomaly } from '../../result.js';
 import {
   addConstraint,
+  CONSTRAINT_KIND,
   type ConstraintGraph,
   createConstraintGraph,
   indexOutgoingEdges,
@@ -12,50 +12,32 @@ import { findNonRepeatableReads } from '../non-repeatable-reads.js';
 import { finalWriteOf, INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
 import { inferCausalByClocks } from './causal-clocks.js';
 import { inferCausalByLookback } from './causal-lookback.js';
+import type { WeakConstraints } from './constraints.js';
+import { requireCommitOrder } from './constraints.js';
 
 /**
- * What `read-committed`, `read-atomic` and `causal` force on the order of commits, by the axioms of Biswas and Enea (OOPSLA
- * 2019, figure 2): where t3 reads x from t1, every other writer of x that t3 had seen by then commits before t1. Seen:
- * read from earlier in t3 (read-committed); read from, or before it in its session (read-atomic); reached by
- * those (causal). The history keeps the level if and only if the graph has no cycle and nothing contradicts the start. Where
- * the log's tradition does not count sessions, read-committed is Adya's PL-2, and who read from whom is all that counts.
- * The edges are the few that imply all others, found as in Møldrup and Pavlogiannis, "AWDIT: an optimal weak database
- * isolation tester" (PLDI 2025): n^1.5 for the first two, n times the sessions for the third.
+ * Infers the constraints of a weak level (see constraints.ts). It adds only a few edges that imply all others, as in Møldrup
+ * and Pavlogiannis, "AWDIT: an optimal weak database isolation tester" (PLDI 2025). That takes O(n^1.5) for `read-committed`
+ * and `read-atomic`, and O(n x sessions) for `causal`.
  */
-export interface WeakConstraints {
-  graph: ConstraintGraph;
-  /** Reads of the start by somebody who had seen a write: the read, and the writer. */
-  staleInitialReads: { read: number; writer: number }[];
-  directAnomalies: DirectAnomaly[];
-}
-
-/**
- * Kinds of edges, and what `why` is: the read that a wr is; the read that shows a ww; the read of a rw. overlap: a ww
- * because two that write a key may not overlap, why: the key. within: from a transaction's begin to its commit.
- */
-export const CONSTRAINT_KIND = { so: 0, wr: 1, ww: 2, rw: 3, rt: 4, overlap: 5, within: 6 } as const;
-
-/** So many contradictions are told at most, and not more: each one is a proof by itself. */
-const MAX_STALE_INITIAL_READS = 100;
-
 export function inferWeakConstraints(
   index: ReadsFromIndex,
   family: 'read-committed' | 'read-atomic' | 'causal',
-  sessionsCount: boolean,
+  respectsSessions: boolean,
   budget: SearchBudget,
 ): WeakConstraints {
   const graph = createConstraintGraph(index.log.count, index.readOp.length + index.log.count + 16);
   const constraints: WeakConstraints = { graph, staleInitialReads: [], directAnomalies: [] };
-  if (sessionsCount) addSessionEdges(graph, index);
+  if (respectsSessions) addSessionEdges(graph, index);
   addReadEdges(graph, index);
-  spendSteps(budget, graph.edges, 'noting who read from whom');
+  spendSteps(budget, graph.edges, 'building the reads-from graph');
   if (family === 'read-committed') {
     if (index.log.enforcesSessionOrder) inferFromEarlierReads(constraints, index, budget);
   } else {
     constraints.directAnomalies = findNonRepeatableReads(index);
     if (family === 'read-atomic') {
       inferFromOtherReads(constraints, index, budget);
-      if (sessionsCount) inferFromSession(constraints, index);
+      if (respectsSessions) inferFromSession(constraints, index);
     } else if (!inferCausalByLookback(constraints, index, budget)) {
       constraints.staleInitialReads = [];
       const order = sortConstraintGraph(graph, indexOutgoingEdges(graph));
@@ -77,31 +59,24 @@ export function addReadEdges(graph: ConstraintGraph, { readFirst, readOp, readFr
   for (let t = 0; t < log.count; t++) {
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {
       const from = readFrom[r]!;
-      // What was read right before from the same one says nothing new.
+      // Consecutive reads from the same writer need only one edge.
       if (from !== INITIAL_STATE && (r === readFirst[t] || readFrom[r - 1] !== from))
         addConstraint(graph, from, t, CONSTRAINT_KIND.wr, readOp[r]!);
     }
   }
 }
 
-/** Notes that t2, which the reader has seen and which wrote what `read` read from t1, commits before t1. */
-export function requireCommitOrder(constraints: WeakConstraints, t2: number, t1: number, read: number): void {
-  if (t1 !== INITIAL_STATE) addConstraint(constraints.graph, t2, t1, CONSTRAINT_KIND.ww, read);
-  else if (constraints.staleInitialReads.length < MAX_STALE_INITIAL_READS)
-    constraints.staleInitialReads.push({ read, writer: t2 });
-}
-
 /**
- * read-committed. Backwards through the reads of each t3: of what follows the first read from t2, the next read of a key
- * that t2 wrote from somebody else is enough; that one's writer comes before the next, and so on.
+ * For read-committed. Scans the reads of each t3 backward. After the first read from t2, it is enough to constrain the next
+ * read of each key of t2 from another writer, because that writer in turn precedes the one after it.
  *
  *     a: w x 1, w y 1     b: w y 2     c: r x 1, r y 2
- *     c had seen a when it read y from b: a -ww-> b
+ *     c had already read from a when it read y from b, so a -ww-> b
  */
 function inferFromEarlierReads(constraints: WeakConstraints, index: ReadsFromIndex, budget: SearchBudget): void {
   const { log, readFirst, readOp, readFrom } = index;
   const { key } = log;
-  // By key: the next read (1 + its place), and the next one after it from another writer.
+  // By key: 1 + the next read, and 1 + the next read after that from a different writer.
   const next = new Int32Array(log.keys);
   const nextOther = new Int32Array(log.keys);
   const keysRead: number[] = [];
@@ -128,13 +103,13 @@ function inferFromEarlierReads(constraints: WeakConstraints, index: ReadsFromInd
     for (const k of keysRead) next[k] = nextOther[k] = 0;
     keysRead.length = 0;
   }
-  spendSteps(budget, steps, 'ordering writes by what had been read');
+  spendSteps(budget, steps, 'inferring the write order from earlier reads');
 }
 
 /**
- * read-atomic, whom t3 read from: the other keys that those wrote.
+ * For read-atomic. Every transaction that t3 reads from is visible to all reads of t3.
  *
- *     a: w x 1, w y 1     b: w y 2     c: r y 2, r x 1     a -ww-> b, though c read x only later
+ *     a: w x 1, w y 1     b: w y 2     c: r y 2, r x 1     a -ww-> b, although c read x only later
  */
 function inferFromOtherReads(constraints: WeakConstraints, index: ReadsFromIndex, budget: SearchBudget): void {
   const { log, readFirst, readOp, readFrom } = index;
@@ -164,11 +139,11 @@ function inferFromOtherReads(constraints: WeakConstraints, index: ReadsFromIndex
     for (const k of keysRead) readAt[k] = 0;
     keysRead.length = 0;
   }
-  spendSteps(budget, steps, 'ordering writes by what was read together');
+  spendSteps(budget, steps, 'inferring the write order from reads in the same transaction');
 }
 
 /**
- * read-atomic, what came before t3 in its session: the last writer of each key that it read.
+ * For read-atomic. The last earlier writer of a key in the session of t3 is visible to t3.
  *
  *     a: w x 1     b: w x 2     c, after a in its session: r x 2     a -ww-> b
  */
@@ -191,7 +166,9 @@ function inferFromSession(constraints: WeakConstraints, index: ReadsFromIndex): 
   }
 }
 
-/** Calls back for every key that t wrote and that is in the list (or may be: a key of t that is not in the list, too, where t wrote few). Returns the steps it took. */
+/**
+ * Visits every key in `keys` that t wrote. If t wrote few keys, it visits all of them instead. Returns the steps taken.
+ */
 function forEachWrittenKey(
   index: ReadsFromIndex,
   t: number,
