@@ -7,8 +7,8 @@ import { OBJECT_LOG_PLANS, writeObjectLog } from '../test/generators/linearizabi
 import { measureSeconds, parseJsonLines } from './parse-lines.js';
 
 /**
- * Judges generated logs of single objects and of a bank, each right and with one wrong read near its end, by the command that people
- * use, each in a process of its own. Prints seconds and multiples of JSON.parse of the same lines.
+ * Times `touchstone check` on generated logs of single objects and of a bank, once as generated and once with a wrong read
+ * near the end. Each check runs in its own process. Prints seconds, and the ratio to JSON.parse of the same lines.
  */
 export async function benchLinearizability(): Promise<void> {
   await inTempDir((folder) => {
@@ -26,7 +26,7 @@ export async function benchLinearizability(): Promise<void> {
         const verdict = /^(PASS|FAIL|UNKNOWN).*$/m.exec(output)?.[0].slice(0, 110) ?? 'no verdict';
         const plantedNote = planted === undefined ? '' : `, ${planted} planted`;
         console.log(
-          `  ${name}${plantedNote}: ${seconds.toFixed(2)} s, ${(seconds / parseSeconds).toFixed(1)} of JSON.parse\n    ${verdict}`,
+          `  ${name}${plantedNote}: ${seconds.toFixed(2)} s, ${(seconds / parseSeconds).toFixed(1)}x JSON.parse\n    ${verdict}`,
         );
       }
     }

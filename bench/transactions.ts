@@ -21,27 +21,26 @@ import { evaluateTargets, TARGET_LEVELS } from './transactions/targets.js';
 const MODELS: readonly DataModel[] = ['append', 'versioned', 'register'];
 const SIZES = [10_000, 100_000, 1_000_000];
 
-/** What of it to run. */
 export interface TransactionBenchOptions {
-  /** Only rows that go by all of these words, see `wordsOf`; absent: all, and the results are written. */
+  /** Run only the rows that match all these keywords (see keywordsOf). Results are saved only if all rows run. */
   only?: readonly string[];
   seed: number;
 }
 
-/** A log, and the levels at which it is judged. */
+/** A log, and the levels at which to check it. */
 interface Job {
   log: string;
   description: string;
   levels: readonly string[];
-  /** Of a generated one. */
+  /** The number of transactions, for a generated log. */
   size?: number;
   write(sink: HistorySink, level: string): number;
 }
 
 /**
- * Judges generated logs of ten sessions, each at the level that its database keeps and no stronger one, every one in a process
- * of its own, and verifies the certificates; then logs made to be hard. Prints seconds, multiples of JSON.parse of the
- * same lines in the same process, and peak memory as it goes, in the end whether the aims were met, and writes
+ * Times the checker and the verifier, each row in its own process. It first runs generated logs of ten sessions, at the
+ * strongest level that their database guarantees, and then the hostile logs. It prints seconds, the ratio to JSON.parse of the
+ * same lines in the same process, and peak memory. Finally it reports which targets were met and writes
  * bench/results/transactions-bench.json.
  */
 export async function benchTransactions({ only = [], seed }: TransactionBenchOptions): Promise<void> {
@@ -57,19 +56,19 @@ export async function benchTransactions({ only = [], seed }: TransactionBenchOpt
   const count = jobs.reduce((sum, { levels }) => sum + levels.length, 0);
   if (count === 0) {
     process.stderr.write(
-      `no row goes by all of the words ${only.join(', ')}; npm run bench -- --help says what words there are\n`,
+      `no benchmark row matches all of: ${only.join(', ')}. Run "npm run bench -- --help" to list the keywords.\n`,
     );
     process.exitCode = 2;
     return;
   }
   const commit = currentCommit();
   const startedAt = performance.now();
-  console.log(`  ${count} rows, seed ${seed}; all of them take about twenty minutes`);
+  console.log(`  ${count} rows, seed ${seed}; the full benchmark takes about 20 minutes`);
   const rows: TransactionBenchRow[] = [];
   await inTempDir((folder) => {
     for (const job of jobs) {
       console.log(
-        `\n  ${job.log}: ${job.description} (from row ${rows.length + 1} of ${count} on)\n${BENCH_TABLE_HEADING}`,
+        `\n  ${job.log}: ${job.description} (starting at row ${rows.length + 1} of ${count})\n${BENCH_TABLE_HEADING}`,
       );
       measureJob(job, folder, rows);
     }
@@ -77,19 +76,19 @@ export async function benchTransactions({ only = [], seed }: TransactionBenchOpt
   const [generatedRows, hostile] = [rows.filter(isGenerated), rows.filter((row) => !isGenerated(row))];
   const aims = evaluateTargets(generatedRows, hostile);
   const seconds = (performance.now() - startedAt) / 1000;
-  console.log(`\n  aims (${count} rows in ${(seconds / 60).toFixed(1)} minutes)`);
+  console.log(`\n  targets (${count} rows in ${(seconds / 60).toFixed(1)} minutes)`);
   for (const { says, met, worst } of aims)
-    console.log(`  ${met ? 'met   ' : 'MISSED'}  ${says}\n          most: ${worst}`);
+    console.log(`  ${met ? 'met   ' : 'MISSED'}  ${says}\n          worst: ${worst}`);
   if (only.length > 0) return;
   const machine = `${availableParallelism()} x ${cpus()[0]?.model ?? '?'}, Node ${process.version}`;
-  writeResults('transactions-bench', { commit: commit, seed, machine, seconds, aims, rows: generatedRows, hostile });
+  writeResults('transactions-bench', { commit, seed, machine, seconds, aims, rows: generatedRows, hostile });
 }
 
 function generatedJob(model: DataModel, size: number, seed: number): Job {
-  const plan = { ...DEFAULT_GENERATOR_PLAN, model, seed, transactions: size, infos: 0.0001, fails: 0.01 };
+  const plan = { ...DEFAULT_GENERATOR_PLAN, model, seed, transactions: size, infoRate: 0.0001, failRate: 0.01 };
   return {
     log: model,
-    description: `${size} transactions of ten sessions`,
+    description: `${size} transactions in ten sessions`,
     levels: Object.keys(ISOLATION_LEVELS),
     size,
     write: (sink, level) => writeGeneratedHistory({ ...plan, profile: level as IsolationLevel }, sink),
@@ -105,7 +104,10 @@ function hostileJobs(): Job[] {
   }));
 }
 
-/** The words that a row goes by: `append 1m causal`, `hostile giant-cycle serializable`; what an aim speaks of also `aims`. */
+/**
+ * The keywords of a row, such as `append 1m causal` or `hostile giant-cycle serializable`. Rows with a target also
+ * match `aims`.
+ */
 function keywordsOf({ log, size }: Job, level: string): string[] {
   if (size === undefined) return ['hostile', log, level];
   const hasTarget = size > SIZES[0]! && (TARGET_LEVELS[log as DataModel] as readonly string[]).includes(level);
@@ -116,16 +118,19 @@ function isGenerated({ log }: TransactionBenchRow): boolean {
   return (MODELS as readonly string[]).includes(log);
 }
 
-/** Measures a log at its levels, tells each, and adds it to `rows`, in which the size before may be found. */
+/**
+ * Measures a log at each of its levels, and prints and appends the rows. Growth is computed from the previous size in
+ * `rows`.
+ */
 function measureJob(job: Job, folder: string, rows: TransactionBenchRow[]): void {
   const { log, levels, size } = job;
   const file = join(folder, 'log.jsonl');
   let written = 0;
   for (const [i, level] of levels.entries()) {
     showProgress(`${log} ${level}: writing the log`);
-    // A generated log is another one at each level.
+    // Each level has its own generated log.
     if (i === 0 || size !== undefined) written = toFile(file, (sink) => job.write(sink, level));
-    showProgress(`${log} ${level}: judging ${(statSync(file).size / 2 ** 20).toFixed(0)} MiB`);
+    showProgress(`${log} ${level}: checking ${(statSync(file).size / 2 ** 20).toFixed(0)} MiB`);
     const measurement = measureInChild(file, level);
     const smaller = rows.findLast((row) => row.log === log && row.level === level);
     const row: TransactionBenchRow = {
@@ -154,9 +159,8 @@ function growthOf(
   };
 }
 
-/** What is being done, where somebody looks on. */
-function showProgress(what: string): void {
-  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${what && `  ${what} ...`}`);
+function showProgress(activity: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${activity && `  ${activity} ...`}`);
 }
 
 function toFile(file: string, write: (sink: HistorySink) => number): number {

@@ -2,13 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { compiledEntry } from '../../src/support/package-root.js';
 import type { CheckMeasurement, VerifyMeasurement } from './measure.js';
 
-/** Seconds after which a process is given up: reading, judging, parsing and verifying together. */
+/** The limit for one child process, including reading, checking, the JSON.parse baseline and verification. */
 export const TIMEOUT_SECONDS = 240;
 
-/** What was measured of one row; of what did not end in time, or for want of memory, nothing but why. */
+/**
+ * The measurements of one row. If the process timed out or ran out of memory, some are missing and `problem` says why.
+ */
 export type ChildMeasurement = Partial<CheckMeasurement & VerifyMeasurement> & { problem?: string };
 
-/** Measures one file at one level, in a process of its own. */
+/** Measures one file at one level in a child process. */
 export function measureInChild(file: string, level: string): ChildMeasurement {
   const entry = compiledEntry('bench/transactions/measure.ts');
   const options = { encoding: 'utf8', timeout: TIMEOUT_SECONDS * 1000, killSignal: 'SIGKILL' } as const;
@@ -19,6 +21,6 @@ export function measureInChild(file: string, level: string): ChildMeasurement {
   const measurement: ChildMeasurement = Object.assign({}, ...lines);
   if (status === 0) return measurement;
   const missing = lines.length === 0 ? 'no verdict' : 'not verified';
-  const why = signal === null ? `ended with ${status}: ${stderr.slice(0, 300)}` : `within ${TIMEOUT_SECONDS} s`;
+  const why = signal === null ? `exit code ${status}: ${stderr.slice(0, 300)}` : `within ${TIMEOUT_SECONDS} s`;
   return { ...measurement, problem: `${missing} (${why})` };
 }

@@ -8,32 +8,32 @@ import type { Transactions } from '../../src/history/transactions/model.js';
 import { findCertificateFlaw } from '../../src/verify/verify.js';
 import { measureSeconds, parseJsonLines } from '../parse-lines.js';
 
-/** What one file at one level costs. Seconds and MiB. */
+/** The cost of checking one file at one level, in seconds and MiB. */
 export interface CheckMeasurement {
   verdict: string;
-  /** JSON.parse of every line, for comparison. */
+  /** The baseline: JSON.parse of every line. */
   parsing: number;
-  /** The file into columns, and its operations into those of transactions. */
+  /** Reading the file and extracting its transactions. */
   reading: number;
-  /** From the columns to the verdict. */
+  /** From the extracted transactions to the verdict. */
   checking: number;
-  /** The most memory the process ever had until the verdict, and how much of that it had before it began. */
+  /** Peak memory up to the verdict, and memory before the measurement started. */
   peak: number;
   idle: number;
-  /** What kind of certificate came with the verdict. */
+  /** The kind of the certificate. */
   certificate: string;
 }
 
-/** What it costs to verify the certificate: its text parsed, and held against the columns, which are there already. */
+/** The cost of parsing the certificate and verifying it against the transactions, which are already in memory. */
 export interface VerifyMeasurement {
   verifying: number;
   answer: string;
-  /** The most memory the process ever had until the answer. */
+  /** Peak memory up to the end of verification. */
   peakVerified: number;
 }
 
-// A process of its own for every file and level, so that its memory is nobody else's: node measure.js FILE LEVEL. It prints
-// one line when it has the verdict, and another when that is verified.
+// Usage: node measure.js FILE LEVEL. Each measurement runs in its own process so that peak memory is its own. It prints
+// one JSON line after the check and another after verification.
 const [file, level] = process.argv.slice(2) as [string, string];
 const idle = peakMiB();
 const startedAt = performance.now();
@@ -43,7 +43,11 @@ if ('unsupported' in transactions) throw new Error(transactions.unsupported);
 const readAt = performance.now();
 const { verdict, reason, ...proof } = runChecker(serializability, history, { level });
 const checkedAt = performance.now();
-const certificate = (proof.certificate ?? { kind: 'none', level, why: 'there is none' }) as Certificate;
+const certificate = (proof.certificate ?? {
+  kind: 'none',
+  level,
+  why: 'the checker returned no certificate',
+}) as Certificate;
 const peakAtVerdict = peakMiB();
 printJson<CheckMeasurement>({
   verdict: reason === undefined ? verdict : `${verdict} (${reason})`,
@@ -71,11 +75,10 @@ function measureVerification(text: string, log: Transactions): VerifyMeasurement
   return { verifying, answer, peakVerified: peakMiB() };
 }
 
-function printJson<What>(value: What): void {
+function printJson<T>(value: T): void {
   writeSync(1, `${JSON.stringify(value)}\n`);
 }
 
-/** MiB. */
 function peakMiB(): number {
   return process.resourceUsage().maxRSS / 1024;
 }

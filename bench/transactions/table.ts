@@ -1,20 +1,20 @@
 import type { ChildMeasurement } from './in-child.js';
 
-/** One line of the results. */
+/** One row of the results table. */
 export interface TransactionBenchRow extends ChildMeasurement {
-  /** A model, or the name of a hostile log. */
+  /** A data model, or the name of a hostile log. */
   log: string;
-  /** Of a hostile log: events. */
+  /** For a hostile log, this is the number of events. */
   transactions: number;
   level: string;
-  /** By which power of the number of transactions reading and checking, and verifying, grow from the size before. */
+  /** The exponent with which time grew since the previous size: for reading and checking, and for verification. */
   growth?: number;
   growthVerifying?: number;
 }
 
-export const BENCH_TABLE_HEADING = `  ${'seconds, and times JSON.parse'.padEnd(33)} parse   read  check verify |   all  check |   MiB growth  verdict`;
+export const BENCH_TABLE_HEADING = `  ${'seconds | ratio to JSON.parse'.padEnd(33)} parse   read  check verify |   all  check |   MiB growth  verdict`;
 
-/** One line, narrower than a hundred letters for what is as it should be. */
+/** A row without problems fits into 100 columns. */
 export function formatBenchRow(row: TransactionBenchRow): string {
   const { parsing, reading, checking, verifying, peak, growth, level, problem, verdict, answer } = row;
   const name = `  ${level.padEnd(33)}`;
@@ -33,7 +33,7 @@ export function formatBenchRow(row: TransactionBenchRow): string {
   return `${name} ${seconds} | ${ratios} | ${formatNumber(peak, 5, 0)} ${formatNumber(growth, 6)}  ${status}`;
 }
 
-/** 1000000 as 1M, 10000 as 10k. */
+/** Formats 1000000 as 1M and 10000 as 10k. */
 export function abbreviateCount(count: number): string {
   return count % 1e6 === 0 ? `${count / 1e6}M` : count % 1000 === 0 ? `${count / 1000}k` : String(count);
 }

@@ -2,7 +2,7 @@ import type { IsolationLevel } from '../../checkers/serializability/levels.js';
 import type { DataModel } from '../../test/generators/transactions/log.js';
 import type { TransactionBenchRow } from './table.js';
 
-/** What an aim speaks of. */
+/** The levels that have a performance target. */
 export const TARGET_LEVELS: Readonly<Record<DataModel, readonly IsolationLevel[]>> = {
   append: ['serializable', 'strict-serializable'],
   versioned: ['serializable', 'strict-serializable'],
@@ -10,18 +10,18 @@ export const TARGET_LEVELS: Readonly<Record<DataModel, readonly IsolationLevel[]
 };
 
 const MILLION = 1_000_000;
-/** What a hostile log may take until its verdict: a budget is about a minute, and 512 MiB beyond what was read. */
+/** Limits for a hostile log. The search budget alone allows about a minute, and 512 MiB on top of the log. */
 const MAX_HOSTILE_SECONDS = 120;
 const MAX_HOSTILE_MIB = 2048;
 
-/** An aim, the row that comes closest to missing it (or misses it most), and whether it was met. */
+/** A target's description, whether it was met, and its worst row. */
 export interface PerformanceTarget {
   says: string;
   met: boolean;
   worst: string;
 }
 
-/** Each aim of which there are rows, and whether all of these meet it. */
+/** Evaluates each target for which there are rows. */
 export function evaluateTargets(
   generated: readonly TransactionBenchRow[],
   hostile: readonly TransactionBenchRow[],
@@ -30,19 +30,19 @@ export function evaluateTargets(
     (TARGET_LEVELS[log as DataModel] as readonly string[]).includes(level);
   const large = generated.filter((row) => row.transactions === MILLION);
   const targeted = large.filter(hasTarget);
-  // Growth is from a size that was measured too.
+  // Growth is known only if the previous size was measured too.
   const withGrowth = (rows: readonly TransactionBenchRow[]) =>
     rows.filter(({ growth, problem }) => growth !== undefined || problem !== undefined);
   const ordered = targeted.filter(({ log }) => log !== 'register');
   const registers = targeted.filter(({ log }) => log === 'register');
   const all = [...generated, ...hostile];
   return [
-    atMost('append and versioned, serializable and strict, 1M: times JSON.parse', 2, ordered, totalRatio),
-    atMost('the same: MiB', 1536, ordered, ({ peak }) => peak),
-    atMost('registers, read-committed, read-atomic, causal, 1M: checking, times JSON.parse', 3, registers, checkRatio),
-    atMost('these: growth from 100k to 1M, exponent', 1.2, withGrowth(targeted), ({ growth }) => growth),
+    atMost('append and versioned, serializable and strict, 1M: ratio to JSON.parse', 2, ordered, totalRatio),
+    atMost('append and versioned, serializable and strict, 1M: MiB', 1536, ordered, ({ peak }) => peak),
+    atMost('registers, read-committed to causal, 1M: ratio of checking to JSON.parse', 3, registers, checkRatio),
+    atMost('all of the above: growth exponent from 100k to 1M', 1.2, withGrowth(targeted), ({ growth }) => growth),
     atMost(
-      'verifying, all levels: growth from 100k to 1M, exponent',
+      'verification, all levels: growth exponent from 100k to 1M',
       1.2,
       withGrowth(large),
       (row) => row.growthVerifying ?? 0,
@@ -55,7 +55,7 @@ export function evaluateTargets(
   ].filter((target) => target !== undefined);
 }
 
-/** What was not measured, because nothing came of it in time, misses the aim. */
+/** A row without a measurement, for example after a timeout, misses the target. */
 function atMost(
   description: string,
   limit: number,

@@ -324,7 +324,7 @@ describe('a part of which every order is tried', () => {
         sessions: 3,
         keys: 2,
         operations: 3,
-        sessionsCount: seed % 3 === 0,
+        enforcesSessionOrder: seed % 3 === 0,
       };
       const all = randomTransactions(seed, shape);
       const transactions = Array.from(all.outcome, (_, t) => t).filter((t) => all.outcome[t] !== TX_OUTCOME.fail);

@@ -11,10 +11,10 @@ import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './chec
 import { tallySeedChecks } from './tally.js';
 
 const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
-/** Tiny histories a seed and model: over a thousand seeds 102,000 for each level. */
+/** Per data model. Over 1,000 seeds and three models, this gives 102,000 histories per level. */
 export const TINY_HISTORIES_PER_SEED = 34;
 
-/** Judges tiny histories at every level, which the slow twin judges too. */
+/** Checks tiny histories at every level, and compares each verdict with the brute-force checker. */
 export function compareWithBruteForce(seed: number, model: DataModel): SeedTally {
   const outcomes: VerifiedCheck[] = [];
   const problems: CampaignProblem[] = [];
@@ -29,8 +29,8 @@ export function compareWithBruteForce(seed: number, model: DataModel): SeedTally
       const expected = isAllowedByBruteForce(log, level) ? 'pass' : 'fail';
       if (verdict === 'unknown') undecided.add(level);
       else if (verdict !== expected) {
-        const summary = `${level}: the checker says ${verdict}, the twin ${expected}`;
-        problems.push(inHistory(n, { category: 'not as the twin', summary }));
+        const summary = `${level}: the checker returned ${verdict}, but brute force returned ${expected}`;
+        problems.push(inHistory(n, { category: 'differs from brute force', summary }));
       }
       if (verdict === 'fail') observed.add(`fails ${level}`);
     }
@@ -42,7 +42,7 @@ function inHistory(n: number, { category, summary }: CampaignProblem): CampaignP
   return { category, summary: `history ${n}: ${summary}` };
 }
 
-/** Every other one by luck, every other one of a database. At most 7 transactions. */
+/** Returns at most 7 transactions: random ones for even seeds, and those of a simulated database for odd seeds. */
 export function generateTinyLog(seed: number, model: DataModel): Transactions {
   // Seeds may have more than 32 bits.
   const digit = (divisor: number, base: number) => Math.floor(seed / divisor) % base;
@@ -53,7 +53,7 @@ export function generateTinyLog(seed: number, model: DataModel): Transactions {
     sessions: 1 + digit(8, 4),
     keys: 1 + digit(4, 3),
     operations: 1 + digit(16, 4),
-    sessionsCount: seed % 5 === 0,
+    enforcesSessionOrder: seed % 5 === 0,
   };
   const plan: GeneratorPlan = {
     ...DEFAULT_GENERATOR_PLAN,
@@ -66,4 +66,4 @@ export function generateTinyLog(seed: number, model: DataModel): Transactions {
   return seed % 2 === 0 ? randomTransactions(seed, shape) : generateTransactions(plan);
 }
 
-const TINY_PLAN = { clients: 3, keys: 2, operations: 3, infos: 0.06, fails: 0.05 };
+const TINY_PLAN: Partial<GeneratorPlan> = { clients: 3, keys: 2, operations: 3, infoRate: 0.06, failRate: 0.05 };

@@ -17,11 +17,13 @@ import { checkSimulatedDatabase } from './simulated-databases.js';
 
 const MODELS: readonly DataModel[] = ['append', 'register', 'versioned'];
 const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
-/** From so many seeds on, a database must have shown what it does not keep. */
+/** With at least this many seeds, each database must have violated the level that it does not guarantee. */
 const MIN_SEEDS_FOR_COVERAGE = 200;
 
 const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
-  ...Object.fromEntries(MODELS.map((model) => [`twin ${model}`, (seed: number) => compareWithBruteForce(seed, model)])),
+  ...Object.fromEntries(
+    MODELS.map((model) => [`brute-force ${model}`, (seed: number) => compareWithBruteForce(seed, model)]),
+  ),
   ...Object.fromEntries(
     PROFILE_NAMES.flatMap((name) =>
       ((DATABASE_PROFILES[name] as DatabaseProfile).models ?? MODELS).map((model) => [
@@ -30,10 +32,10 @@ const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
       ]),
     ),
   ),
-  'fast and general': compareDataModels,
+  'data models': compareDataModels,
   'versions hidden': compareWithHiddenVersions,
-  'knots append': (seed) => checkSearchPuzzles(seed, 'append'),
-  'knots register': (seed) => checkSearchPuzzles(seed, 'register'),
+  'puzzles append': (seed) => checkSearchPuzzles(seed, 'append'),
+  'puzzles register': (seed) => checkSearchPuzzles(seed, 'register'),
   formats: (seed) =>
     checkFormatRoundTrip({
       ...DEFAULT_GENERATOR_PLAN,
@@ -44,11 +46,11 @@ const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
 };
 
 /**
- * The serializability family: against the slow twin, on databases of known strength, and between the algorithms; every
- * certificate goes to the verifier, which must accept it and reject it altered.
+ * Tests the serializability checker against brute force and against simulated databases with known guarantees, and compares
+ * its algorithms with each other. The verifier must accept every certificate and reject tampered copies of it.
  */
 export const transactionsCampaign: Campaign = {
-  description: `every level agrees with its twin on ${TINY_HISTORIES_PER_SEED * MODELS.length} tiny histories a seed, keeps what databases keep, and proves it`,
+  description: `every level matches brute force on ${TINY_HISTORIES_PER_SEED * MODELS.length} tiny histories per seed, accepts correct databases, and proves its verdicts`,
   seeds: 1000,
   cases: () => Object.keys(CASES),
   runSeed: (name) => CASES[name]!,
@@ -59,10 +61,10 @@ export const transactionsCampaign: Campaign = {
     );
     const mustViolate = Object.hasOwn(DATABASE_PROFILES, profile) && levelViolatedBy(profile, model) !== null;
     if (mustViolate && runs >= MIN_SEEDS_FOR_COVERAGE && Object.keys(rules).length === 0)
-      failures.push(`${name}: ${runs} seeds, and none shows it`);
+      failures.push(`${name}: none of ${runs} seeds produced the expected violation`);
     const undecidedRuns = Object.values(undecided).reduce((sum, { runs }) => sum + runs, 0);
-    // A seed of tiny histories has many of them, of which one may be undecided.
-    if (undecidedRuns > runs / (profile.startsWith('twin') ? 1 : 4))
+    // A brute-force seed has many histories, so one undecided level per seed is tolerated.
+    if (undecidedRuns > runs / (name.startsWith('brute-force') ? 1 : 4))
       failures.push(`${name}: undecided in ${undecidedRuns} of ${runs} seeds`);
     return failures;
   },

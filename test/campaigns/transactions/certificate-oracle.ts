@@ -18,18 +18,17 @@ import {
   writeOpsOf,
 } from './restrict-log.js';
 
-/** Of so many transactions the twin can go through one order. */
+/** The brute-force checker can validate a single order of this many transactions. */
 const MAX_TRANSACTIONS_FOR_ONE_ORDER = 150;
 
 /**
- * Whether a certificate proves what it says, decided by the slow twin alone; undefined: it is too large for the twin.
+ * Decides by brute force alone whether a certificate is valid. Returns undefined if it is too large for that.
  *
- * - An order: the twin goes through it.
- * - A cycle: of each edge that rests on micro-operations, the twin tries all orders of a log in which nothing but these
- *   was read (where the order of versions is known, nothing but their key), and in all of them the one must come before
- *   the other; and no begins and commits fit all edges.
- * - A pair: the twin finds no order of a log in which nothing but its micro-operations was read.
- * - Exhausted: the twin finds no order of these transactions and whom they read from.
+ * - An order is replayed.
+ * - For a cycle, each data edge must hold in every valid order of a log that keeps only the reads that the edge cites (or,
+ *   if the version order is known, all reads of its key). Then no order of begins and commits may satisfy all edges.
+ * - For a pair, a log that keeps only the named reads must have no valid order.
+ * - For `exhausted`, the named transactions, together with those that they read from, must have no valid order.
  */
 export function isValidByBruteForce(certificate: Certificate, log: Transactions): boolean | undefined {
   const level = certificate.level as IsolationLevel;
@@ -67,7 +66,7 @@ export function isValidByBruteForce(certificate: Certificate, log: Transactions)
   }
 }
 
-/** Whether the twin would take too long to go through one order: of a causal past, or of every way to say who made what. */
+/** Validating even one order is slow for `causal`, for long logs, and for logs with many indeterminate writes. */
 function isTooLarge(level: IsolationLevel, log: Transactions): boolean {
   const isSlow =
     ISOLATION_LEVELS[level].family === 'causal' ||
@@ -77,7 +76,7 @@ function isTooLarge(level: IsolationLevel, log: Transactions): boolean {
 }
 
 function isValidCycle({ level, edges, lemmas = [] }: CycleCertificate, log: Transactions): boolean | undefined {
-  // Who made which version is then more than an edge tells.
+  // With indeterminate writes, the edges alone do not determine which write created which version.
   if (findIndeterminateWrites(log).length > 0) return undefined;
   const all = [...lemmas, ...edges];
   const committed = findCommitted(log);
@@ -112,12 +111,12 @@ function isValidEdge(
   if (type !== 'ww' && micro[a] !== (type === 'wr' ? MICRO_OP.write : MICRO_OP.read)) return false;
   if (type === 'wr') return version[a] === externalVersionOf(b, log);
   const named = new Set(operationsCitedBy([edge], lemmas));
-  // Where the order of versions is known, whatever was told of the key may tell it.
+  // If the version order is observable, any operation on the key may be what shows it.
   if (log.model !== 'register') for (const [op, opKey] of key.entries()) if (opKey === key[a]) named.add(op);
   const part = restrictLog(log, named, because.length > 0);
   if (part === undefined) return undefined;
   const inPart = (t: number) => part.originalIds.indexOf(t);
-  // Of rw it is the writer of what was read who comes before.
+  // For an rw edge, it is the writer of the version read that must precede `to`.
   const isOrigin = (v: number, op: number) => micro[op] === MICRO_OP.write && v === externalVersionOf(a, log);
   const origin = type === 'ww' ? from : transactionOfOp(version.findIndex(isOrigin), log);
   const before = inPart(origin);
@@ -126,7 +125,7 @@ function isValidEdge(
   return true;
 }
 
-/** Whether no begins and commits of the transactions fit all edges, or the axioms of a weak level are broken. */
+/** Whether no order of begins and commits satisfies all edges, or the edges violate the axiom of a weak level. */
 function isForbidden(edges: readonly CycleEdge[], level: IsolationLevel, log: Transactions): boolean {
   const { family } = ISOLATION_LEVELS[level];
   const orders: [string, string][] = [];
@@ -143,7 +142,7 @@ function isForbidden(edges: readonly CycleEdge[], level: IsolationLevel, log: Tr
   return isCyclic(orders) || edges.some((edge) => edge.type === 'rw' && isForbiddenStaleRead(edge, edges, level, log));
 }
 
-/** Whether a weak level forbids a read of what `to` overwrote, because `from` has seen that. */
+/** Whether a weak level forbids this rw edge, because `to` is visible to `from`. */
 function isForbiddenStaleRead(
   { from, to, by }: CycleEdge,
   edges: readonly CycleEdge[],
@@ -168,7 +167,7 @@ function isForbiddenStaleRead(
   }
 }
 
-/** Whether a graph has a cycle: nothing is left that no edge leads to, when all that is has been taken away. */
+/** Repeatedly removes the edges out of nodes that have no incoming edge. Any edges that remain contain a cycle. */
 function isCyclic<Node>(edges: readonly [Node, Node][]): boolean {
   let rest = edges.filter(([a, b]) => a !== b);
   for (let before = -1; before !== rest.length; ) {

@@ -11,28 +11,27 @@ import { isValidByBruteForce } from './certificate-oracle.js';
 import { BRUTE_FORCE_MAX_TRANSACTIONS } from './restrict-log.js';
 import { tamperWithCertificate } from './tamper-certificate.js';
 
-/** Something that is not as it should be: in a word or two, and in a sentence. */
+/** A campaign failure: a short category to group by, and a sentence of detail. */
 export interface CampaignProblem {
   category: string;
   summary: string;
 }
 
-/** What a level came to on a log, and what is wrong with that. */
+/** The result of checking one log at one level and verifying its certificate. */
 export interface VerifiedCheck {
   verdict: 'pass' | 'fail' | 'unknown';
-  /** Whether a certificate came with it, which the verifier accepts. */
+  /** Whether there is a certificate and the verifier accepts it. */
   isProved: boolean;
   result: IsolationResult;
   problems: CampaignProblem[];
-  /** How many certificates of which kind were altered in which way, and what came of it. */
+  /** Counts of the tampered certificates, by kind, method and outcome. */
   counts: Record<string, number>;
 }
 
 /**
- * Judges a log at a level and hands what proves the verdict to the verifier, which must accept it, and then reject it
- * when something in it, or in the log, has been dropped, swapped or changed; unless it is still true, which the twin
- * decides. Where the log is small enough for the twin, that must also find the certificate true, and no order that the
- * verifier rejects. Unless `isAltered`, the certificate is verified as it is, and that is all.
+ * Checks a log and passes the certificate to the verifier, which must accept it. If `shouldTamper` is set, the verifier must
+ * then reject tampered copies of the certificate or the log, unless brute force shows that a copy is still valid. For small
+ * logs, brute force must also confirm the original, and the verifier must not reject an order that brute force accepts.
  */
 export function checkAndVerify(
   log: Transactions,
@@ -53,15 +52,17 @@ export function checkAndVerify(
   };
   count(`certificates: ${certificate.kind}`);
   if (certificate.kind === 'none') {
-    if (verdict === 'pass') addProblem('unproved pass', 'a pass without a certificate');
+    if (verdict === 'pass') addProblem('unproved pass', 'the pass has no certificate');
     return { verdict, isProved: false, result, problems, counts };
   }
   const provesPass = certificate.kind.endsWith('order');
-  if (provesPass !== (verdict === 'pass')) addProblem('wrong kind', 'no certificate of such a verdict');
+  if (provesPass !== (verdict === 'pass'))
+    addProblem('wrong kind', 'this kind of certificate does not prove this verdict');
   const rejection = findCertificateFlaw(certificate, log);
   if (rejection !== undefined) addProblem('rejected', rejection);
   const isSmall = log.count <= BRUTE_FORCE_MAX_TRANSACTIONS;
-  if (isSmall && isValidByBruteForce(certificate, log) === false) addProblem('false', 'the twin does not find it true');
+  if (isSmall && isValidByBruteForce(certificate, log) === false)
+    addProblem('invalid', 'brute force rejects the certificate');
   if (!shouldTamper) return { verdict, isProved: rejection === undefined, result, problems, counts };
   const random = randomSequence(keyedRandom(seed, 'alter', level));
   for (const { method, certificate: tampered, log: tamperedLog = log, isCertainlyInvalid } of tamperWithCertificate(
@@ -70,15 +71,15 @@ export function checkAndVerify(
     random,
   )) {
     count(`${certificate.kind}: ${method}`);
-    // Who made what is the reader's to say.
+    // The history reader infers the writers of versions, so repeat that for the tampered log.
     if (tamperedLog !== log && log.model === 'versioned') inferSoleWriters(tamperedLog);
     const isAccepted = findCertificateFlaw(tampered, tamperedLog) === undefined;
     if (isAccepted) {
       const isValid = isCertainlyInvalid ? false : isValidByBruteForce(tampered, tamperedLog);
       if (isValid === false) addProblem('accepted', `with ${method}: ${JSON.stringify(tampered)}`);
-      else count(`${certificate.kind}: ${isValid ? 'still true' : 'accepted, too large for the twin'}`);
+      else count(`${certificate.kind}: ${isValid ? 'still valid' : 'accepted, too large for brute force'}`);
     } else if (isSmall && provesPass && !('made' in certificate) && isValidByBruteForce(tampered, tamperedLog)) {
-      addProblem('rejected though true', `with ${method}: ${JSON.stringify(tampered)}`);
+      addProblem('rejected although valid', `with ${method}: ${JSON.stringify(tampered)}`);
     }
   }
   return { verdict, isProved: rejection === undefined, result, problems, counts };

@@ -7,6 +7,7 @@ import {
   type DatabaseProfile,
   type DatabaseProfileName,
 } from '../../generators/transactions/databases/profiles.js';
+import type { GeneratorPlan } from '../../generators/transactions/generate.js';
 import { DEFAULT_GENERATOR_PLAN } from '../../generators/transactions/generate.js';
 import { randomTransactions } from '../../support/transactions/random-transactions.js';
 import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './check-and-verify.js';
@@ -15,16 +16,16 @@ import { tallySeedChecks } from './tally.js';
 const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
 
 /**
- * The same run of a database told in three ways, of which each tells more: what can be explained with more told can be
- * explained with less. And where every write is of a key just read, the three tell the same above `causal`: so the linear
- * algorithms for versions that are known and the general one for versions that are not must agree.
+ * Logs one database run in three data models, with decreasing information. A log that passes must also pass with less
+ * information. If every write follows a read of its key, all three carry the same information for the strong levels, so the
+ * known-order and unknown-order algorithms must agree.
  */
 export function compareDataModels(seed: number): SeedTally {
   const profile = PROFILE_NAMES[seed % PROFILE_NAMES.length]!;
   const { guarantees: guaranteed }: DatabaseProfile = DATABASE_PROFILES[profile];
   const readsFirst = seed % 2 === 0;
-  const size = { transactions: 60 + (seed % 200), infos: 0 };
-  // Below snapshot isolation a database of lists does other things than one of values.
+  const size: Partial<GeneratorPlan> = { transactions: 60 + (seed % 200), infoRate: 0 };
+  // Below snapshot isolation, a database of lists behaves differently from a database of registers.
   const listsBehaveAlike = guaranteed === null || /snapshot-isolation|serializable/.test(guaranteed);
   const models = listsBehaveAlike
     ? (['versioned', 'append', 'register'] as const)
@@ -37,7 +38,7 @@ export function compareDataModels(seed: number): SeedTally {
   return compare(seed, profile, logs, mustAgree);
 }
 
-/** Random logs, the same with the order of versions hidden: what can be explained knowing it can be without. */
+/** A random log that passes must also pass when its version order is hidden. */
 export function compareWithHiddenVersions(seed: number): SeedTally {
   const model = seed % 2 === 0 ? 'append' : 'versioned';
   const shape = { model, transactions: 8 + (seed % 25), sessions: 4, keys: 2 + (seed % 4), operations: 3 } as const;
@@ -46,7 +47,7 @@ export function compareWithHiddenVersions(seed: number): SeedTally {
   return compare(seed, model, [log, hidden], () => false);
 }
 
-/** Judges logs of which each tells less than the one before. */
+/** Checks logs that are ordered by decreasing information. */
 function compare(
   seed: number,
   subject: string,
@@ -67,10 +68,10 @@ function compare(
     const failsWithLessInformation = decided.some(
       (verdict, at) => verdict === 'fail' && at > 0 && decided[at - 1] === 'pass',
     );
-    if (failsWithLessInformation) problems.push({ category: 'fails with less told', summary: summary });
-    if (mustAgree(level) && new Set(decided).size > 1) problems.push({ category: 'not alike', summary: summary });
+    if (failsWithLessInformation) problems.push({ category: 'fails with less information', summary });
+    if (mustAgree(level) && new Set(decided).size > 1) problems.push({ category: 'models disagree', summary });
     if (decided.includes('fail')) observed.push(`fails ${level}`);
-    if (decided.includes('pass') && decided.includes('fail')) observed.push(`needs the order of versions: ${level}`);
+    if (decided.includes('pass') && decided.includes('fail')) observed.push(`needs the version order: ${level}`);
   }
   return tallySeedChecks(seed, { outcomes, problems, observed, undecided });
 }

@@ -4,7 +4,10 @@ import type { CampaignAnalysis } from '../campaign.js';
 import { ANOMALY_COUNT_PREFIX } from './tally.js';
 import { TAMPER_METHODS } from './tamper-certificate.js';
 
-/** Which anomalies were seen, on how many seeds of all cases, and how many certificates were altered in which way. */
+/**
+ * Counts the seeds that produced each anomaly, and the certificates per tamper method. With enough seeds, no count may
+ * be 0.
+ */
 export function summarizeTransactionCoverage(
   tallies: ReadonlyMap<string, SeedTally>,
   minSeeds: number,
@@ -27,9 +30,12 @@ export function summarizeTransactionCoverage(
   const problems =
     seeds < minSeeds
       ? []
-      : [...listUncovered(anomalies, 'seed showed'), ...listUncovered(certificates, 'certificate had')];
+      : [
+          ...listUncovered(anomalies, 'seed produced'),
+          ...listUncovered(certificates, 'certificate was tampered with as in'),
+        ];
   const sorted = Object.fromEntries(Object.entries(certificates).sort(([a], [b]) => (a < b ? -1 : 1)));
-  return { problems, figures: { 'anomalies, and seeds that showed them': anomalies, certificates: sorted } };
+  return { problems, figures: { 'seeds per anomaly': anomalies, certificates: sorted } };
 }
 
 function listUncovered(counts: Readonly<Record<string, number>>, phrase: string): string[] {

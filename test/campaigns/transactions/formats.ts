@@ -11,7 +11,10 @@ import { writeGeneratedHistory } from '../../generators/transactions/jsonl.js';
 import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './check-and-verify.js';
 import { tallySeedChecks } from './tally.js';
 
-/** A generated log, written in our format and in EDN and read again, is the same, and each comes to one verdict. */
+/**
+ * A generated log must keep its columns and its verdict when it is written as a Touchstone history or EDN and read
+ * back.
+ */
 export function checkFormatRoundTrip(plan: GeneratorPlan): SeedTally {
   const log = generateTransactions(plan);
   const levels = Object.keys(ISOLATION_LEVELS) as IsolationLevel[];
@@ -22,14 +25,14 @@ export function checkFormatRoundTrip(plan: GeneratorPlan): SeedTally {
   for (const [format, read] of Object.entries(writeAndReadBack(plan))) {
     const subject = `${plan.profile} ${plan.model}, read from ${format},`;
     if ('unsupported' in read || serializeColumns(read) !== serializeColumns(log)) {
-      problems.push({ category: 'lost in writing', summary: `${subject} is not the same` });
+      problems.push({ category: 'round trip differs', summary: `${subject} differs from the generated log` });
       continue;
     }
     const outcome = checkAndVerify(read, level, plan.seed);
     outcomes.push(outcome);
     if (outcome.verdict === expected.verdict) continue;
-    const summary = `${subject} at ${level}: ${outcome.verdict}, and without a file ${expected.verdict}`;
-    problems.push({ category: 'another verdict', summary });
+    const summary = `${subject} at ${level}: ${outcome.verdict}, but the generated log gives ${expected.verdict}`;
+    problems.push({ category: 'verdict differs', summary });
   }
   return tallySeedChecks(plan.seed, { outcomes, problems });
 }
@@ -48,14 +51,14 @@ function writeAndReadBack(plan: GeneratorPlan): Record<string, ReturnType<typeof
   return Object.fromEntries(read);
 }
 
-/** The columns as text, with sessions numbered as they first appear. */
+/** Serializes the columns for comparison, with sessions renumbered in order of first appearance. */
 function serializeColumns(log: Transactions): string {
   const numbers = new Map<number, number>();
   const session = Array.from(log.session, (s) => {
     if (!numbers.has(s)) numbers.set(s, numbers.size);
     return numbers.get(s);
   });
-  const { keyName, valueName, enforcesSessionOrder: sessionsCount, hasRealTime, ...columns } = log;
+  const { keyName, valueName, enforcesSessionOrder, hasRealTime, ...columns } = log;
   return JSON.stringify({ ...columns, session }, (_, value) =>
     ArrayBuffer.isView(value) ? [...(value as Int32Array)] : value,
   );

@@ -8,19 +8,18 @@ import {
   UNKNOWN_VERSION,
 } from '../../../src/history/transactions/model.js';
 
-/** So many transactions the slow twin can judge. */
 export const BRUTE_FORCE_MAX_TRANSACTIONS = 7;
 
-/** A part of a log, and which transaction of the whole each of its own is. */
+/** A subset of a log. `originalIds` maps each of its transactions to the index in the whole log. */
 export interface RestrictedLog {
   log: Transactions;
   originalIds: number[];
 }
 
 /**
- * A log in which nothing was told but by these micro-operations: their transactions with all their writes, those who
- * made what they tell of, and no other read. Unless `keepsTime`, it knows neither sessions nor time. Undefined: it is too
- * large for the twin.
+ * Builds a log that keeps only the observations of the `named` micro-operations. It contains their transactions with all
+ * writes, and the writers of the versions that they observed, but no other reads. Sessions and times are dropped unless
+ * `keepsTime` is set. Returns undefined if the result is too large for brute force.
  */
 export function restrictLog(
   whole: Transactions,
@@ -63,7 +62,7 @@ export function restrictLog(
   return { log: builder.done(), originalIds };
 }
 
-/** By transaction, whether it took effect: it is ok, or somebody who took effect saw what it wrote. */
+/** By transaction: whether it is `ok`, or a committed transaction observed one of its writes. */
 export function findCommitted(log: Transactions): boolean[] {
   const committed = Array.from(log.outcome, (status) => status === TX_OUTCOME.ok);
   for (let changed = true; changed; ) {
@@ -82,7 +81,7 @@ export function findCommitted(log: Transactions): boolean[] {
   return committed;
 }
 
-/** The writes that may have made a version of which nobody was told: any that was seen and that nobody else made. */
+/** Returns the writes with an unknown version. Each may have created any observed version that has no other writer. */
 export function findIndeterminateWrites(log: Transactions): number[] {
   const isIndeterminate = (op: number) => log.micro[op] === MICRO_OP.write && log.version[op] === UNKNOWN_VERSION;
   return [...log.micro.keys()].filter(
@@ -90,7 +89,7 @@ export function findIndeterminateWrites(log: Transactions): number[] {
   );
 }
 
-/** The versions of which a micro-operation tells that they were there: read, or replaced. */
+/** The versions that a micro-operation read or replaced. */
 function versionsObservedBy(op: number, { micro, version, replaced, lists, list }: Transactions): number[] {
   const all =
     micro[op] === MICRO_OP.write
@@ -103,7 +102,7 @@ function versionsObservedIn(t: number, log: Transactions): number[] {
   return integerRange(log.first[t]!, log.first[t + 1]!).flatMap((op) => versionsObservedBy(op, log));
 }
 
-/** The version of others that a read found: in a list the last element that is not its transaction's own. */
+/** The external version that a read returned. For a list, it is the last element that another transaction appended. */
 export function externalVersionOf(op: number, log: Transactions): number {
   if (log.list === undefined) return log.version[op]!;
   const own = new Set(writeOpsOf(transactionOfOp(op, log), log).map((write) => log.version[write]!));
@@ -111,12 +110,11 @@ export function externalVersionOf(op: number, log: Transactions): number {
   return elements.findLast((element) => !own.has(element)) ?? INITIAL_VERSION;
 }
 
-/** The writes of a transaction. */
 export function writeOpsOf(t: number, { first, micro }: Transactions): number[] {
   return integerRange(first[t]!, first[t + 1]!).filter((op) => micro[op] === MICRO_OP.write);
 }
 
-/** The micro-operations that edges name, and the lemmas that they rest on. */
+/** The micro-operations cited by the edges and, transitively, by their lemmas. */
 export function operationsCitedBy(edges: readonly CycleEdge[], lemmas: readonly CycleEdge[] = []): number[] {
   return edges.flatMap(({ by = [], shownBy, because = [] }) => [
     ...by,
@@ -128,7 +126,7 @@ export function operationsCitedBy(edges: readonly CycleEdge[], lemmas: readonly 
   ]);
 }
 
-/** The transaction of a micro-operation; -1: there is none. */
+/** Returns -1 if the log has no such micro-operation. */
 export function transactionOfOp(op: number, { first, micro }: Transactions): number {
   return op < 0 || op >= micro.length ? -1 : first.findIndex((from) => from > op) - 1;
 }

@@ -6,15 +6,18 @@ import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/ra
 import { type CampaignProblem, checkAndVerify } from './check-and-verify.js';
 import { tallySeedChecks } from './tally.js';
 
-/** Transactions that have no order, though nothing forces any two of them; with any one of the reads less, they have one. */
+/**
+ * Transactions with no valid order, although no single pair has a forced order. Dropping any one read makes them
+ * orderable.
+ */
 interface SearchPuzzle {
   levels: readonly IsolationLevel[];
-  /** `w x 1`: writes x = 1; `r x 1`: reads that, of a list `[1]`; `r x -`: reads the start. */
+  /** `w x 1` writes x = 1. `r x 1` reads 1, or the list `[1]`. `r x -` reads the initial state. */
   transactions: readonly (readonly string[])[];
 }
 
 export const SEARCH_PUZZLES = {
-  /** Of x's writers either may come first, and of y's, but whichever do, there is a cycle. */
+  /** Either order of the writers of x is possible, and either order for y, but every combination has a cycle. */
   register: {
     levels: ['serializable', 'strict-serializable'],
     transactions: [
@@ -28,7 +31,7 @@ export const SEARCH_PUZZLES = {
       ['r y 2', 'r a 1', 'r b 1'],
     ],
   },
-  /** Nobody read what the first and the last wrote to y: neither can have been first. */
+  /** The writes of y by the first and the last transaction are never read, and neither can commit first. */
   append: {
     levels: ['snapshot-isolation', 'strict-snapshot-isolation'],
     transactions: [['w x 1', 'r z -', 'w y 1'], ['w z 1'], ['r x -', 'r z 1', 'w y 2']],
@@ -37,7 +40,9 @@ export const SEARCH_PUZZLES = {
 
 const MAX_PUZZLES = 3;
 
-/** Several knots, all at the same time and in any order, of which all, or all but one, lack a read. */
+/**
+ * Checks several concurrent, shuffled puzzles. Each has one read dropped, except that one stays intact for even seeds.
+ */
 export function checkSearchPuzzles(seed: number, model: keyof typeof SEARCH_PUZZLES): SeedTally {
   const { levels, transactions }: SearchPuzzle = SEARCH_PUZZLES[model];
   const random = randomSequence(keyedRandom(seed, 'knots', model));
@@ -48,10 +53,10 @@ export function checkSearchPuzzles(seed: number, model: keyof typeof SEARCH_PUZZ
     let readsUntilDrop = n === intactPuzzle ? -1 : integerIn(random(), 0, reads - 1);
     return transactions.map((operations) => {
       const kept = operations.filter((operation) => operation.startsWith('w') || readsUntilDrop-- !== 0);
-      return { place: random(), operations: kept.map((operation) => `${operation} ${n}`) };
+      return { sortKey: random(), operations: kept.map((operation) => `${operation} ${n}`) };
     });
   });
-  const inOrder = plans.flat().sort((a, b) => a.place - b.place);
+  const inOrder = plans.flat().sort((a, b) => a.sortKey - b.sortKey);
   const log = buildLog(
     inOrder.map(({ operations }) => operations),
     model,
@@ -59,8 +64,8 @@ export function checkSearchPuzzles(seed: number, model: keyof typeof SEARCH_PUZZ
   const expected = intactPuzzle >= 0 ? 'fail' : 'pass';
   const outcomes = levels.map((level) => checkAndVerify(log, level, seed));
   const problems: CampaignProblem[] = outcomes.flatMap(({ verdict, result: { certificate } }) => {
-    const summary = `${puzzleCount} knots, ${certificate.level}: ${verdict} instead of ${expected}`;
-    return verdict === expected ? [] : [{ category: 'not as it is', summary }];
+    const summary = `${puzzleCount} puzzles, ${certificate.level}: ${verdict} instead of ${expected}`;
+    return verdict === expected ? [] : [{ category: 'wrong verdict', summary }];
   });
   return tallySeedChecks(seed, { outcomes, problems, observed: outcomes.map(({ verdict }) => verdict) });
 }

@@ -11,7 +11,7 @@ import type { DataModel } from '../../generators/transactions/log.js';
 import { type CampaignProblem, checkAndVerify, type VerifiedCheck } from './check-and-verify.js';
 import { tallySeedChecks } from './tally.js';
 
-/** A log of a database of known strength keeps what that keeps, and may show what it does not keep. */
+/** A simulated database's log must satisfy the level that it guarantees. It may violate the next stronger level. */
 export function checkSimulatedDatabase(seed: number, profile: DatabaseProfileName, model: DataModel): SeedTally {
   const { guarantees: guaranteed }: DatabaseProfile = DATABASE_PROFILES[profile];
   const violated = levelViolatedBy(profile, model);

@@ -1,20 +1,19 @@
 import { createSeedTally, type SeedTally } from '../../../src/explore/tally.js';
 import type { CampaignProblem, VerifiedCheck } from './check-and-verify.js';
 
-/** What one seed of a case came to. */
+/** The results of one seed of a case. */
 export interface SeedChecks {
-  /** Of every judgement: its problems and its counts go into the tally. */
+  /** The problems and counts of these checks go into the tally. */
   outcomes: readonly VerifiedCheck[];
-  /** What else is not as it should be. */
+  /** Further problems, found by comparing the checks. */
   problems?: readonly CampaignProblem[];
-  /** What it showed, as it should now and then. */
+  /** Expected findings that some seeds should produce. */
   observed?: Iterable<string>;
   undecided?: Iterable<string>;
 }
 
 export const ANOMALY_COUNT_PREFIX = 'anomaly: ';
 
-/** The tally of one seed. */
 export function tallySeedChecks(
   seed: number,
   { outcomes, problems = [], observed = [], undecided = [] }: SeedChecks,
@@ -28,7 +27,7 @@ export function tallySeedChecks(
   const counts: Record<string, number> = {};
   for (const outcome of outcomes)
     for (const [name, count] of Object.entries(outcome.counts)) counts[name] = (counts[name] ?? 0) + count;
-  // Of an anomaly it is the seeds that count.
+  // An anomaly counts once per seed.
   for (const { result } of outcomes)
     for (const { rule } of result.anomalies) counts[`${ANOMALY_COUNT_PREFIX}${rule}`] = 1;
   tally.runs = 1;

@@ -1,33 +1,33 @@
 import type { Certificate, CycleEdge } from '../../../src/history/certificate.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { integerRange, operationsCitedBy } from './restrict-log.js';
-import { externalReadsOf, tamperWithRead, withListElement } from './tamper-log.js';
+import { externalReadsOf, withInitialRead, withListElement } from './tamper-log.js';
 
-/** A certificate with something dropped, swapped or changed in it, or the log that it is about with a value changed. */
-export interface TamperedCase {
-  method: TamperMethod;
-  certificate: Certificate;
-  log?: Transactions;
-  /** It is false for certain, whatever else the log says. */
-  isCertainlyInvalid?: boolean;
-}
-
-/** A number in [0, 1), another each time. */
+/** Returns a new random number in [0, 1) on each call. */
 type RandomFraction = () => number;
 
-/** In which ways certificates of each kind are altered. */
+/** The ways to tamper with each kind of certificate. */
 export const TAMPER_METHODS = {
   order: ['one dropped', 'two swapped', 'one changed', 'a value changed'],
   'commit-order': ['one dropped', 'two swapped', 'one changed', 'a value changed'],
   'begin-commit-order': ['one dropped', 'two swapped', 'one changed', 'a value changed'],
-  cycle: ['one dropped', 'two swapped', 'turned round', 'one changed', 'a value changed'],
+  cycle: ['one dropped', 'two swapped', 'edge reversed', 'one changed', 'a value changed'],
   pair: ['one dropped', 'two swapped', 'one changed', 'a value changed'],
   exhausted: ['one dropped', 'one changed', 'a value changed'],
 } as const satisfies Record<Exclude<Certificate['kind'], 'none'>, readonly string[]>;
 
 type TamperMethod = (typeof TAMPER_METHODS)[keyof typeof TAMPER_METHODS][number];
 
-/** A certificate, altered once or twice in each of the ways of its kind, wherever there is something to alter. */
+/** A certificate with an entry dropped, swapped or changed, or an intact certificate with a tampered log. */
+export interface TamperedCase {
+  method: TamperMethod;
+  certificate: Certificate;
+  log?: Transactions;
+  /** The certificate is invalid whatever else the log contains, so brute force is not needed. */
+  isCertainlyInvalid?: boolean;
+}
+
+/** Returns one or two tampered cases for each method that applies to the certificate. */
 export function tamperWithCertificate(
   certificate: Certificate,
   log: Transactions,
@@ -125,7 +125,7 @@ function tamperWithPoints(
   const commits = points.flatMap((point) => (point % 2 === 1 ? [point >> 1] : []));
   const [writer, reader] = findWriterAndReader(commits, log) ?? [];
   if (writer !== undefined) {
-    // The reader begins right before what it reads is committed.
+    // Move the reader's begin to just before the commit of the version that it reads.
     const rest = points.filter((point) => point !== 2 * reader!);
     const at = rest.indexOf(2 * writer + 1);
     cases.push({
@@ -150,7 +150,7 @@ function tamperWithEdges(
   const cases: TamperedCase[] = [
     { method: 'one dropped', certificate: withList(edges.toSpliced(at, 1)), isCertainlyInvalid: true },
     {
-      method: 'turned round',
+      method: 'edge reversed',
       certificate: withList(edges.with(at, { ...edge, from: to, to: from })),
       isCertainlyInvalid: true,
     },
@@ -168,7 +168,15 @@ function tamperWithEdges(
   return cases;
 }
 
-/** The log with another value in one of these micro-operations, or in any. */
+/** Changes one read to the initial state. At levels with only one valid result per read, the same order cannot explain both. */
+function tamperWithRead(certificate: Certificate, log: Transactions): TamperedCase[] {
+  const tampered = /serializable|snapshot-isolation/.test(certificate.level) ? withInitialRead(log) : undefined;
+  return tampered === undefined
+    ? []
+    : [{ method: 'a value changed', certificate, log: tampered, isCertainlyInvalid: true }];
+}
+
+/** Changes the value of one of the `named` micro-operations, or of any micro-operation if `named` is undefined. */
 function tamperWithValue(
   certificate: Certificate,
   named: readonly number[] | undefined,
@@ -178,7 +186,7 @@ function tamperWithValue(
   const candidates = (named ?? integerRange(0, log.micro.length)).filter((op) => log.version[op]! >= INITIAL_VERSION);
   if (candidates.length === 0) return [];
   const op = candidates[randomBelow(candidates.length, random)]!;
-  // No two writes write the same value, so it is one that nobody has seen.
+  // Written values must be unique, so the write gets a new version.
   if (log.micro[op] === MICRO_OP.write) {
     const [version, keyOf] = [log.version.with(op, log.versions), Int32Array.of(...log.keyOf, log.key[op]!)];
     return [{ method: 'a value changed', certificate, log: { ...log, version, keyOf, versions: log.versions + 1 } }];
@@ -193,7 +201,7 @@ function tamperWithValue(
   return [{ method: 'a value changed', certificate, log: { ...log, version: log.version.with(op, other) } }];
 }
 
-/** A list with two swapped, and with one changed for another number. */
+/** Returns a copy of the list with two entries swapped, and a copy with one entry replaced. */
 function swapAndReplace(
   list: number[],
   other: () => number,
@@ -210,7 +218,7 @@ function dropRandom(list: number[], random: RandomFraction): number[] {
   return list.toSpliced(randomBelow(list.length, random), 1);
 }
 
-/** Somebody who reads from another outright, and who that is. */
+/** Finds a transaction that reads directly from another one. */
 function findWriterAndReader(
   order: readonly number[],
   log: Transactions,

@@ -1,25 +1,19 @@
-import type { Certificate } from '../../../src/history/certificate.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { integerRange } from './restrict-log.js';
-import type { TamperedCase } from './tamper-certificate.js';
 
-/**
- * The log with one read that found its key as it was at the start: at the levels at which a read finds one version and no
- * other, no order explains that as well.
- */
-export function tamperWithRead(certificate: Certificate, log: Transactions): TamperedCase[] {
-  if (!/serializable|snapshot-isolation/.test(certificate.level)) return [];
+/** Returns a copy of the log in which one external read returns the initial state, or undefined if there is no such read. */
+export function withInitialRead(log: Transactions): Transactions | undefined {
   for (let t = log.count - 1; t >= 0; t--) {
     const op = externalReadsOf(t, log).at(0);
     if (op === undefined) continue;
-    const tampered =
-      log.list === undefined ? { ...log, version: log.version.with(op, INITIAL_VERSION) } : withList(log, op, []);
-    return [{ method: 'a value changed', certificate, log: tampered, isCertainlyInvalid: true }];
+    return log.list === undefined ? { ...log, version: log.version.with(op, INITIAL_VERSION) } : withList(log, op, []);
   }
-  return [];
+  return undefined;
 }
 
-/** The log with one more element in a list (`at` its end), or another in the place of one. */
+/**
+ * Returns a copy of the log in which a list has `element` at index `at`. If `at` is the list's length, it is appended.
+ */
 export function withListElement(log: Transactions, op: number, at: number, element: number): Transactions {
   return withList(log, op, [...log.lists!.subarray(log.list![op]!, log.list![op + 1]!)].toSpliced(at, 1, element));
 }
@@ -31,7 +25,7 @@ function withList(log: Transactions, op: number, elements: number[]): Transactio
   return { ...log, version: log.version.with(op, elements.at(-1) ?? INITIAL_VERSION), lists, list };
 }
 
-/** Reads, with an answer that is not the start, of keys that an ok transaction has not written before. */
+/** The reads of an `ok` transaction that returned a written version of a key that it had not written itself. */
 export function externalReadsOf(t: number, { outcome, micro, key, version, first }: Transactions): number[] {
   if (outcome[t] !== TX_OUTCOME.ok) return [];
   const written = new Set<number>();

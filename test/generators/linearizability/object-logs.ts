@@ -4,17 +4,17 @@ export interface ObjectLogPlan {
   kind: 'unique' | 'register' | 'map' | 'bank';
   clients: number;
   operations: number;
-  /** The share of writes of which nobody learns how they ended. */
+  /** The fraction of writes that time out. */
   infoRate: number;
-  /** What `check` needs to be told. */
+  /** Extra flags for `touchstone check`. */
   flags: readonly string[];
 }
 
 export const OBJECT_LOG_PLANS: Readonly<Record<string, ObjectLogPlan>> = {
-  'a million operations on a register, values written once': createPlan('unique', 10, 1_000_000, 0.0001),
-  'ten clients on ten keys of texts': createPlan('map', 10, 5000, 0),
-  'a register of five values, 5% without an answer': createPlan('register', 5, 5000, 0.05),
-  'transfers and reads of a bank': { ...createPlan('bank', 8, 5000, 0), flags: ['--model', 'bank'] },
+  'a million operations on a register with unique values': createPlan('unique', 10, 1_000_000, 0.0001),
+  'ten clients on a map of ten strings': createPlan('map', 10, 5000, 0),
+  'a register with five values and 5% timeouts': createPlan('register', 5, 5000, 0.05),
+  'a bank with transfers and reads': { ...createPlan('bank', 8, 5000, 0), flags: ['--model', 'bank'] },
 };
 
 function createPlan(kind: ObjectLogPlan['kind'], clients: number, operations: number, infoRate: number): ObjectLogPlan {
@@ -23,7 +23,7 @@ function createPlan(kind: ObjectLogPlan['kind'], clients: number, operations: nu
 
 const ACCOUNTS = 8;
 
-/** An operation under way; `told` once it has taken effect. */
+/** An operation in progress. `result` is set once it has taken effect. */
 interface PendingOperation {
   f: string;
   key?: string;
@@ -32,8 +32,8 @@ interface PendingOperation {
 }
 
 /**
- * Writes the log of clients on one object, a JSON map a line: each operation takes effect at some moment between its question and its
- * answer. Answers the wrong value that was planted, if one was: one read near the end finds something else.
+ * Writes a linearizable log of concurrent clients, one JSON object per line. If `isWrong` is set, one read near the end
+ * returns a wrong value, and the function returns that value as JSON.
  */
 export function writeObjectLog(
   { kind, clients, operations, infoRate, isWrong }: ObjectLogPlan & { isWrong: boolean },
@@ -131,7 +131,7 @@ function createObject(kind: ObjectLogPlan['kind'], upTo: (max: number) => number
       values.set(key, f === 'append' ? `${current}${replacement}` : replacement);
       return { type: 'ok', value };
     },
-    // Of five values each may still come from a write without an answer, so there it is a sixth.
+    // Any of the five values could come from an indeterminate write, so that register returns a sixth.
     corrupt: (value) => (kind === 'map' ? `${value}?` : kind === 'unique' ? Math.max(1, Number(value) - 400) : 5),
   };
 

@@ -11,7 +11,9 @@ interface CompletedTransaction {
   event: GeneratedEvent;
 }
 
-/** A generated log as columns, without a file: rows are the numbers of its lines, sessions in order of first completion. */
+/**
+ * Generates a log directly as columns. Event indexes are line numbers, and sessions are numbered by first completion.
+ */
 export function generateTransactions(plan: GeneratorPlan): Transactions {
   const completedTransactions: CompletedTransaction[] = [];
   const invokeRows = new Map<number, number>();

@@ -1,12 +1,15 @@
 import { type GeneratorPlan, generateLogEvents } from './generate.js';
 import type { DataModel, GeneratedMicroOp } from './log.js';
 
-/** Hands a generated log to `take` as Jepsen writes it for Elle, one map a line. Not for versions, which Elle does not know. */
+/**
+ * Writes a generated log in the EDN format that Jepsen writes for Elle, one map per line. Elle has no `versioned`
+ * model.
+ */
 export function writeGeneratedEdn(plan: GeneratorPlan, writeLine: (line: string) => void): void {
-  if (plan.model === 'versioned') throw new Error('EDN logs have no versions; take append or register');
+  if (plan.model === 'versioned') throw new Error('EDN cannot represent the versioned model; use append or register');
   let index = 0;
   generateLogEvents(plan, ({ kind, client, incarnation, operations }) => {
-    // As Jepsen numbers processes: after an info the client goes on as another one.
+    // As in Jepsen, a client continues under a new process number after an `info`.
     const process = client + (incarnation - 1) * (plan.clients + 1);
     const value = operations.map((operation) => formatMicroOp(operation, plan.model)).join(' ');
     writeLine(

@@ -5,23 +5,23 @@ import type { DataModel, GeneratedEvent, GeneratedEventSink } from './log.js';
 import { followsOwnWrite, requestedMicroOps, type SimulatedStep, type SimulatedTransaction } from './transaction.js';
 import { createVersionChain, type VersionChain } from './version-chain.js';
 
-/** What a log is made of. */
+/** The parameters of a generated log. */
 export interface GeneratorPlan {
   profile: DatabaseProfileName;
   model: DataModel;
   seed: number;
   transactions: number;
   clients: number;
-  /** Keys in use at a time. */
+  /** The number of keys in use at a time. */
   keys: number;
-  /** A key is replaced by a new one after so many writes. */
+  /** After this many writes, a key is retired and a new one takes its place. */
   writesPerKey: number;
-  /** Micro-operations of a transaction: from 1 to this. */
+  /** The maximum number of micro-operations per transaction. */
   operations: number;
-  /** Of all transactions, the share that fails of itself, and the share of which nobody hears. */
+  /** The fractions of transactions that abort spontaneously and that time out. */
   failRate: number;
   infoRate: number;
-  /** Whether every write is of a key that the transaction has read before. */
+  /** Whether a transaction reads each key before it writes it. */
   readBeforeWrite?: boolean;
 }
 
@@ -35,7 +35,7 @@ export const DEFAULT_GENERATOR_PLAN: Omit<GeneratorPlan, 'profile' | 'model' | '
   infoRate: 0.02,
 };
 
-/** What a client does: nothing, or the transaction that it waits for, and how far that is. */
+/** `running` is the client's current transaction, if any, and `stage` is how far it has progressed. */
 interface Client {
   incarnation: number;
   count: number;
@@ -45,9 +45,9 @@ interface Client {
 }
 
 /**
- * Simulates clients of a database, each doing one transaction after the other, all at once, and emits the log. At each
- * turn one client, drawn by lot, gets one step further: invoke, begin, commit, completion. In the end everything that
- * is open is finished, and a last client reads every key in use. The same plan gives the same log.
+ * Simulates concurrent clients that each run one transaction at a time, and emits the log. At each turn, a random client
+ * advances by one stage: invoke, begin, commit, complete. When all transactions have finished, an extra client reads every
+ * key in use. The same plan always gives the same log.
  */
 export function generateLogEvents(plan: GeneratorPlan, emit: GeneratedEventSink): void {
   const { model, seed } = plan;
@@ -61,7 +61,7 @@ export function generateLogEvents(plan: GeneratorPlan, emit: GeneratedEventSink)
   const database = profile.create({ model, clients: plan.clients, random: randomStream('database') });
   const chains = Array.from({ length: plan.keys }, (_, at) => createVersionChain(at + 1));
   const clients = Array.from({ length: plan.clients }, createClient);
-  /** Transactions of which the client has given up hope, and which may yet commit. */
+  /** Transactions that timed out and will commit later. */
   const abandoned: SimulatedTransaction[] = [];
   let keys = plan.keys;
   let invoked = 0;
@@ -107,7 +107,7 @@ export function generateLogEvents(plan: GeneratorPlan, emit: GeneratedEventSink)
       database.begin(tx);
       client.stage = 'begun';
     } else if (client.stage === 'begun') {
-      // The last client, which reads everything, has no luck of either kind.
+      // The final read never aborts or times out.
       const sample = at < plan.clients ? outcomeRandom() : 1;
       if (sample < plan.infoRate) {
         if (sample < plan.infoRate / 3) database.commit(tx);

@@ -2,24 +2,24 @@ import { minimalHeader } from '../../../src/history/io/hand-written.js';
 import type { HistorySink } from '../../../src/history/recorder.js';
 import { recordHistoryTo } from '../record-history.js';
 
-/** A log made to be hard: how it is written, and at which levels it is judged. */
+/** A worst-case log for the checker, and the levels at which to check it. */
 export interface HostileLog {
   description: string;
   levels: readonly string[];
   write(record: RecordEvent): void;
 }
 
-/** Records one event; `operations` are those of the format, as JSON text. */
+/** Records one event. `operations` is the JSON text of the micro-operations, without the enclosing brackets. */
 type RecordEvent = (client: number, kind: 'invoke' | 'ok' | 'info', operations: string) => void;
 
 const MILLION = 1_000_000;
 const CLIENTS = 10;
-/** Clients of which one operation has no answer. */
+/** The number of clients that each have one transaction without a result. */
 const INDETERMINATE_CLIENTS = 20_000;
 
 export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
   'giant-cycle': {
-    description: 'a million transactions, each of which read the next one, and the last the first',
+    description: 'a million transactions in one cycle, each reading from the next',
     levels: ['read-committed', 'causal', 'prefix', 'snapshot-isolation', 'serializable', 'strict-serializable'],
     write(record) {
       for (let i = 0; i < MILLION; i++) {
@@ -34,7 +34,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'giant-cycle-of-registers': {
-    description: 'the same with registers',
+    description: 'giant-cycle with registers',
     levels: ['read-committed', 'causal', 'serializable'],
     write(record) {
       for (let i = 0; i < MILLION; i++) {
@@ -44,7 +44,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'one-list': {
-    description: 'a million appends to one key, and one read of all',
+    description: 'a million appends to one key, and one read of the whole list',
     levels: ['read-atomic', 'causal', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 0; i < MILLION; i++) recordWrites(record, i % CLIENTS, `["append",1,${i}]`);
@@ -57,7 +57,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'unread-list': {
-    description: 'a million appends to one key, of which only the first was ever found',
+    description: 'a million appends to one key, of which only the first is read',
     levels: ['snapshot-isolation', 'serializable', 'strict-serializable'],
     write(record) {
       recordWrites(record, 0, '["append",1,-1]');
@@ -80,7 +80,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'one-blind-register': {
-    description: 'a million writes of one register, of which now and then one is read',
+    description: 'a million blind writes of one register, with every tenth one read',
     levels: ['read-atomic', 'causal', 'serializable', 'strict-serializable'],
     write(record) {
       for (let i = 1; i <= MILLION; i++) {
@@ -91,7 +91,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'one-account': {
-    description: 'a million versions of one key, of which now and then one is read',
+    description: 'a million versions of one key, with every tenth one read',
     levels: ['read-committed', 'causal', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 1; i <= MILLION; i++) {
@@ -102,7 +102,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
   },
   'stale-account': {
     description:
-      'a million versions of one key, of which the first is read again and again, with what is newest elsewhere',
+      'a million versions of one key, with repeated reads of the first version alongside fresh reads of another key',
     levels: ['read-committed', 'read-atomic', 'causal', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 1; i <= MILLION; i++) {
@@ -115,7 +115,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'stale-register': {
-    description: 'the same with registers',
+    description: 'stale-account with registers',
     levels: ['read-committed', 'read-atomic', 'causal', 'serializable'],
     write(record) {
       for (let i = 1; i <= MILLION; i++) {
@@ -127,8 +127,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'wide-writer': {
-    description:
-      'a hundred thousand keys written at once, each read by somebody who also finds what was replaced before',
+    description: 'one transaction writes 100,000 keys, and each is read by a transaction that also makes a stale read',
     levels: ['read-committed', 'read-atomic', 'causal', 'snapshot-isolation'],
     write(record) {
       const width = MILLION / 10;
@@ -140,8 +139,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'open-appends': {
-    description:
-      'ten thousand appends of which nobody ever heard, to ten keys, half of them found, in an order of their own',
+    description: '10,000 indeterminate appends to ten keys, half of which are read in shuffled order',
     levels: ['read-committed', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 0; i < 10_000; i++)
@@ -154,7 +152,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
   },
   'open-lives': {
     description:
-      'twenty thousand appends to one key and one of their own each, of which nobody heard, and half of them found',
+      '20,000 indeterminate transactions that append to a shared key and to a key of their own, half of which are read',
     levels: ['causal', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 1; i <= INDETERMINATE_CLIENTS; i++) {
@@ -166,7 +164,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'open-registers': {
-    description: 'ten thousand writes of ten registers of which nobody ever heard, some of them found',
+    description: '10,000 indeterminate writes of ten registers, some of which are read',
     levels: ['read-committed', 'causal', 'snapshot-isolation', 'serializable', 'strict-serializable'],
     write(record) {
       for (let i = 0; i < 10_000; i++) record(CLIENTS + i, 'invoke', `["w",${i % 10},${i}],["r",${(i * 7) % 10},null]`);
@@ -182,7 +180,7 @@ export const HOSTILE_LOGS: Readonly<Record<string, HostileLog>> = {
     },
   },
   'open-versions': {
-    description: 'ten thousand versioned writes of which nobody ever heard, some of their versions replaced',
+    description: '10,000 indeterminate versioned writes, some of whose versions are replaced',
     levels: ['read-committed', 'snapshot-isolation', 'strict-serializable'],
     write(record) {
       for (let i = 0; i < 10_000; i++) record(CLIENTS + i, 'invoke', `["w",${i % 10}]`);

@@ -4,7 +4,7 @@ import { recordHistoryTo } from '../record-history.js';
 import { type GeneratorPlan, generateLogEvents } from './generate.js';
 import type { DataModel, GeneratedMicroOp } from './log.js';
 
-/** Writes a generated log to `sink` as a sealed history of ours, a line at a time; returns how many events it has. */
+/** Streams a generated log to `sink` as a sealed Touchstone history. Returns the number of events. */
 export function writeGeneratedHistory(plan: GeneratorPlan, sink: HistorySink): number {
   const clients = Array.from({ length: plan.clients + 1 }, (_, at) => `c${at + 1}`);
   const header = { ...minimalHeader(), run: `${plan.profile}-${plan.seed}`, seed: plan.seed, clients };

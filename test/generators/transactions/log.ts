@@ -2,28 +2,28 @@ import type { Transactions } from '../../../src/history/transactions/model.js';
 
 export type DataModel = Transactions['model'];
 
-/** A micro-operation as a log tells it. Keys and values are whole numbers from 1. */
+/** A micro-operation as it appears in a log. Keys and values are positive integers. */
 export interface GeneratedMicroOp {
   isWrite: boolean;
   key: number;
-  /** The value written or read; null: the key as it was at the start; undefined: not told. */
+  /** The value written or read. Null is the initial state, and undefined means unknown. */
   value: number | null | undefined;
-  /** `append`: what a read found; else, and where not told, absent. */
+  /** For `append`: the list that a read returned, if it is known. */
   list?: readonly number[];
-  /** `versioned`: the version that a write replaced. */
+  /** For `versioned`: the version that a write replaced. */
   replaced?: number | null;
 }
 
-/** One line of a log of transactions, in the order of real time. */
+/** One event of a transaction log. Events are emitted in real-time order. */
 export interface GeneratedEvent {
   kind: 'invoke' | 'ok' | 'fail' | 'info';
-  /** The client from 0, its life from 1 (it ends with every `info`), and the number of its transaction, from 1. */
+  /** Clients count from 0. Incarnations and transaction numbers count from 1, and every `info` ends an incarnation. */
   client: number;
   incarnation: number;
   number: number;
-  /** Of all but `ok` as they were asked for. */
+  /** The results for an `ok` event, and the requested operations for all other kinds. */
   operations: readonly GeneratedMicroOp[];
 }
 
-/** Takes the events of a log, one after the other; they are not changed later. */
+/** Receives the events in order. The generator does not modify an event after emitting it. */
 export type GeneratedEventSink = (event: GeneratedEvent) => void;

@@ -5,30 +5,29 @@ import type { VersionChain } from './version-chain.js';
 export interface SimulatedStep {
   readonly chain: VersionChain;
   readonly isWrite: boolean;
-  /** Of a write in the models `append` and `register`. */
+  /** The value to write, in the models `append` and `register`. */
   readonly value: number;
-  /** Of a read: the place in the chain that it found, once it has read; -1: the start. */
+  /** For a read that has run: the position in the chain that it returned, or -1 for the initial state. */
   position: number;
 }
 
-/** A transaction under way. */
+/** A transaction in progress. */
 export interface SimulatedTransaction {
   readonly client: number;
   incarnation: number;
   readonly number: number;
   readonly steps: readonly SimulatedStep[];
   readonly isReadOnly: boolean;
-  /** Its commit's number; -1: it has none (yet). */
+  /** Its commit number, or -1 if it has not committed. */
   commit: number;
-  /** The last commit that its snapshot holds, where it has a snapshot. */
+  /** The last commit in its snapshot, if the database uses snapshots. */
   snapshot: number;
-  /** What its reads found, filled when it commits. */
+  /** Filled in at commit. */
   results: GeneratedMicroOp[];
-  /** Its completion stands in the log. */
+  /** Whether its completion event has been emitted. */
   isCompleted: boolean;
 }
 
-/** What it asks for. */
 export function requestedMicroOps({ steps }: SimulatedTransaction, model: DataModel): GeneratedMicroOp[] {
   return steps.map(({ chain, isWrite, value }) => ({
     isWrite,
@@ -44,8 +43,8 @@ export function followsOwnWrite(steps: readonly SimulatedStep[], at: number): bo
 }
 
 /**
- * Appends what the transaction wrote to the chains, as the commit `commit`, and fills `results`: reads find the places
- * they read, and what the transaction itself had written before.
+ * Appends the transaction's writes to their chains under the number `commit`, and fills in `results`. A read returns the
+ * version at its position, combined with the transaction's own earlier writes.
  */
 export function applyTransaction(tx: SimulatedTransaction, model: DataModel, commit: number): void {
   const { steps } = tx;
@@ -68,7 +67,7 @@ export function applyTransaction(tx: SimulatedTransaction, model: DataModel, com
   });
 }
 
-/** What it wrote to the key of a step before that step. */
+/** The values that the transaction wrote to a step's key before that step. */
 function ownValues({ steps }: SimulatedTransaction, at: number): number[] {
   const { chain } = steps[at]!;
   return steps.slice(0, at).flatMap((step) => (step.isWrite && step.chain === chain ? [step.value] : []));

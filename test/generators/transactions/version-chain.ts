@@ -1,11 +1,11 @@
-/** What a key went through in a simulated database: its versions in their order. */
+/** The versions of one key in a simulated database, in order. */
 export interface VersionChain {
   readonly key: number;
-  /** Values; of a versioned key the version's number. */
+  /** For a versioned key, the values are the version numbers. */
   readonly values: number[];
-  /** Which commit made each, ascending. */
+  /** The commit that created each version, in ascending order. */
   readonly commits: number[];
-  /** The last value that a write of the key was given. */
+  /** The last value that was assigned to a write of this key. */
   lastAssigned: number;
 }
 
@@ -13,14 +13,14 @@ export function createVersionChain(key: number): VersionChain {
   return { key, values: [], commits: [], lastAssigned: 0 };
 }
 
-/** Place of the last version that a commit up to `commit` made; -1: there was none. */
+/** Returns the position of the last version created at or before `commit`, or -1. */
 export function positionAsOf({ commits }: VersionChain, commit: number): number {
   let position = commits.length - 1;
   while (position >= 0 && commits[position]! > commit) position--;
   return position;
 }
 
-/** Place of the last version whose commit satisfies `isSeen`; -1: there is none. */
+/** Returns the position of the last version whose commit satisfies `isVisible`, or -1. */
 export function lastVisiblePosition({ commits }: VersionChain, isVisible: (commit: number) => boolean): number {
   let position = commits.length - 1;
   while (position >= 0 && !isVisible(commits[position]!)) position--;

@@ -1,6 +1,6 @@
 import type { SequentialModel, TimedOp } from '../../../checkers/linearizability/search.js';
 
-/** Whether the operations have an order, found by trying every one: slow and obvious. */
+/** The reference for the linearizability search: it tries every order. */
 export function isLinearizableByBruteForce<State, Op>(
   model: SequentialModel<State, Op>,
   tasks: readonly TimedOp<Op>[],

@@ -13,17 +13,19 @@ import {
 } from '../../../src/history/transactions/model.js';
 
 /**
- * The slow and obvious twin of the checkers of transactions: every subset of those of which nobody knows whether they
- * took effect, every order of commits, every level by its definition. For at most 7 transactions.
+ * The reference for the transaction checkers. It tries every subset of the indeterminate transactions and every commit order,
+ * and applies each level's definition directly. It is practical for at most 7 transactions.
  *
- * The weak levels are the axioms of Biswas and Enea, "On the complexity of checking transactional consistency" (OOPSLA
- * 2019, figure 2); from prefix on, the operational definition: each transaction reads a prefix of the commits.
+ * The weak levels use the axioms of Biswas and Enea, "On the complexity of checking transactional consistency" (OOPSLA
+ * 2019, figure 2). From `prefix` up, it uses the operational definition: each transaction reads a prefix of the commits.
  */
 export function isAllowedByBruteForce(transactions: Transactions, name: IsolationLevel): boolean {
   return enumerateValidOrders(transactions, name).next().done !== true;
 }
 
-/** Every order of commits that explains the log at a level, as numbers of transactions; some come more than once. */
+/**
+ * Yields every commit order that satisfies the level, as transaction indexes. An order may be yielded more than once.
+ */
 export function* enumerateValidOrders(transactions: Transactions, name: IsolationLevel): Generator<number[]> {
   const level = requirementsOf(name, transactions);
   for (const all of assignVersions(parse(transactions), transactions)) {
@@ -38,8 +40,8 @@ export function* enumerateValidOrders(transactions: Transactions, name: Isolatio
 }
 
 /**
- * Whether one order of commits explains the log at a level; for that there may be more than 7 transactions. `begins`: by
- * transaction, how many of the commits stand before its begin; absent: it may be any number.
+ * Whether one commit order satisfies the level. This works for more than 7 transactions. `begins` gives, by transaction, the
+ * number of commits before its begin. Without it, any begin is allowed.
  */
 export function isValidCommitOrder(
   transactions: Transactions,
@@ -58,14 +60,14 @@ export function isValidCommitOrder(
   });
 }
 
-function requirementsOf(name: IsolationLevel, { enforcesSessionOrder: sessionsCount }: Transactions): Requirements {
-  const order = clientOrderOf(name, sessionsCount);
+function requirementsOf(name: IsolationLevel, { enforcesSessionOrder }: Transactions): Requirements {
+  const order = clientOrderOf(name, enforcesSessionOrder);
   return { family: ISOLATION_LEVELS[name].family, sessions: order !== 'none', realTime: order === 'real-time' };
 }
 
 /**
- * A versioned write of which nobody was told the number made any version of the key that nobody else is known to have made,
- * or one that nobody saw: every way to have it.
+ * Enumerates the versions that indeterminate writes may have created: any version of the key that has no other writer, or a
+ * version that was never observed.
  */
 function assignVersions(all: Transaction[], columns: Transactions): Transaction[][] {
   for (const t of all) {
@@ -84,14 +86,14 @@ function assignVersions(all: Transaction[], columns: Transactions): Transaction[
   return [all];
 }
 
-/** Versions that nobody saw have numbers from here down. */
+/** Unobserved versions get numbers from here downward. */
 const UNSEEN = -10;
 
 interface Requirements {
   family: LevelFamily;
-  /** Whether a transaction sees what came before it in its session. */
+  /** Whether a transaction must see the earlier transactions of its session. */
   sessions: boolean;
-  /** Whether it sees what had ended before it began. */
+  /** Whether a transaction must see those that completed before it was invoked. */
   realTime: boolean;
 }
 
@@ -132,14 +134,14 @@ function parse(columns: Transactions): Transaction[] {
   }));
 }
 
-/** Whether this order of commits explains everything that was read. */
+/** Whether this commit order explains all reads. */
 function isAllowed(
   order: Transaction[],
   level: Requirements,
-  { model, keys, enforcesSessionOrder: sessionsCount }: Transactions,
+  { model, keys, enforcesSessionOrder }: Transactions,
   begins?: readonly number[],
 ): boolean {
-  // Nothing is made twice.
+  // No version is written twice.
   const made = order.flatMap(({ operations }) => operations.filter(({ isWrite }) => isWrite));
   if (new Set(made.map(({ version }) => version)).size < made.length) return false;
   const position = new Map(order.map((t, i) => [t, i]));
@@ -149,7 +151,7 @@ function isAllowed(
   for (const t of order) {
     if (!ownWritesAreRead(t, model)) return false;
     if (model === 'append' && !listsArePrefixes(t, order)) return false;
-    // Whom each read from outside reads from; undefined: from the start.
+    // An external read returns the initial state, or the final write of an earlier transaction.
     for (const { version, key } of externalReads(t)) {
       const writer = writerOf(version, order);
       if (version !== INITIAL_VERSION && (writer === undefined || writer === t)) return false;
@@ -159,8 +161,8 @@ function isAllowed(
   }
   switch (level.family) {
     case 'read-committed':
-      // Adya's PL-2, which lets the reads of a transaction go back; of registers whose log counts sessions, Biswas and Enea's RC.
-      return model !== 'register' || !sessionsCount || satisfiesAxiom(order, level);
+      // Adya's PL-2 lets reads go back in time. Register logs that enforce session order use Biswas and Enea's RC instead.
+      return model !== 'register' || !enforcesSessionOrder || satisfiesAxiom(order, level);
     case 'read-atomic':
     case 'causal':
       return satisfiesAxiom(order, level);
@@ -169,7 +171,7 @@ function isAllowed(
     case 'prefix':
     case 'snapshot-isolation':
       return order.every((t, i) => {
-        // Some prefix holds all that t must see, gives what t read, and (snapshot isolation) lacks no writer of what t writes.
+        // Some prefix must contain all that t must see, explain its reads, and (snapshot isolation) contain all conflicting writers.
         const givenBegin = begins?.[t.id];
         for (let prefix = givenBegin ?? 0; prefix <= Math.min(givenBegin ?? i, i); prefix++) {
           const rest = order.slice(prefix, i);
@@ -187,7 +189,7 @@ function mustSee(a: Transaction, b: Transaction, level: Requirements): boolean {
   return level.realTime && a.outcome === TX_OUTCOME.ok && a.completed >= 0 && a.completed < b.invoked;
 }
 
-/** For each read of x from t1 by t3, and each other writer t2 of x that t3 must have seen by then: t2 commits before t1. */
+/** If t3 reads x from t1, every other writer t2 of x that is visible to that read must commit before t1. */
 function satisfiesAxiom(order: Transaction[], level: Requirements): boolean {
   const before = (a: Transaction, b: Transaction) => order.indexOf(a) < order.indexOf(b);
   const readsFrom = (b: Transaction, a: Transaction) => externalReads(b).some((r) => writerOf(r.version, order) === a);
@@ -222,7 +224,7 @@ function isReachable(
   return from !== to && reached.has(to);
 }
 
-/** Whether every read from outside finds the last version that these wrote, one after the other. */
+/** Whether every external read returns the last version that the transactions in `before` wrote. */
 function readsState(t: Transaction, before: Transaction[]): boolean {
   return externalReads(t).every(({ key, version }) => {
     const writer = before.filter((other) => writes(other, key)).at(-1);
@@ -230,7 +232,7 @@ function readsState(t: Transaction, before: Transaction[]): boolean {
   });
 }
 
-/** The reads of keys that t has not written yet. In lists, what t added itself does not count. */
+/** The reads of keys that t has not written yet, and its list reads with its own appends removed. */
 function externalReads(t: Transaction): Operation[] {
   return t.operations.flatMap((operation, at) => {
     const { isWrite, key, list, version } = operation;
@@ -243,7 +245,7 @@ function externalReads(t: Transaction): Operation[] {
   });
 }
 
-/** A read after a write of one's own finds it; a list ends with all that one added. */
+/** A read after an own write must return it. A list must end with all of the reader's own appends. */
 function ownWritesAreRead(t: Transaction, model: Transactions['model']): boolean {
   return t.operations.every(({ isWrite, key, version, list }, at) => {
     if (isWrite || version === UNKNOWN_VERSION) return true;
@@ -254,10 +256,7 @@ function ownWritesAreRead(t: Transaction, model: Transactions['model']): boolean
   });
 }
 
-/**
- * A list is a state of its key: all that was added up to its last element, in the order of the commits. Where the last is
- * one's own, that is all that was added before, and one's own so far.
- */
+/** Every list that is read must be a prefix of all appends to its key in commit order, including the reader's own. */
 function listsArePrefixes(t: Transaction, order: Transaction[]): boolean {
   return t.operations.every(({ isWrite, key, list, version }) => {
     if (isWrite || version === UNKNOWN_VERSION) return true;
@@ -266,7 +265,7 @@ function listsArePrefixes(t: Transaction, order: Transaction[]): boolean {
   });
 }
 
-/** Whether, in this order, each write of the key replaced what the one before it wrote. */
+/** Whether, in this order, each write of the key replaces the version of the previous write. */
 function isChain(order: Transaction[], key: number): boolean {
   let last = INITIAL_VERSION;
   for (const write of order.flatMap((t) => writesOf(t, key))) {

@@ -4,9 +4,9 @@ import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions
 type LogOptions = Partial<Pick<Transactions, 'hasRealTime' | 'enforcesSessionOrder'>>;
 
 /**
- * Lists in words, a transaction a line, in the order of completions: `0: a x 1; r x 2,1; r y -` is of session 0, appends 1
- * to x, reads x as [2, 1], and y as an empty list. `1 info: a x 1`; `1 fail: a x 1`; `2 4..7: r x 1` lasted from row 4 to 7;
- * those without rows all overlap.
+ * Parses a list-append log with one transaction per line, in order of completion. In `0: a x 1; r x 2,1; r y -`, session 0
+ * appends 1 to x, reads x as [2, 1] and reads y as an empty list. `1 info: ...` and `1 fail: ...` set the outcome.
+ * `2 4..7: ...` runs from event 4 to event 7. Transactions without such a range are all concurrent.
  */
 export function parseListLog(lines: readonly string[], options: LogOptions = {}): Transactions {
   const builder = createTransactionsBuilder('append', { hasRealTime: true, enforcesSessionOrder: false, ...options });
@@ -23,8 +23,8 @@ export function parseListLog(lines: readonly string[], options: LogOptions = {})
 }
 
 /**
- * The same, told in versions: each append is a version that replaced the one before it in the longest list that anybody
- * read of the key, or, where nobody read it, the last that somebody read or that stands in a line before it.
+ * Parses the same syntax as a `versioned` log. Each append replaces its predecessor in the longest list read of the key.
+ * Appends that were never read follow, in the order of their lines.
  */
 export function parseListLogAsVersions(lines: readonly string[], options: LogOptions = {}): Transactions {
   const builder = createTransactionsBuilder('versioned', {
@@ -55,7 +55,10 @@ export function parseListLogAsVersions(lines: readonly string[], options: LogOpt
   return builder.done();
 }
 
-/** Versions as they were told: `w x 3<2` made version 3 in place of version 2, `w x 1<-` of the start, `w x ?` was told nothing. */
+/**
+ * Parses a `versioned` log. `w x 3<2` replaces version 2 with 3, `w x 1<-` replaces the initial state, and `w x ?` has
+ * no result.
+ */
 export function parseVersionedLog(lines: readonly string[], options: LogOptions = {}): Transactions {
   const builder = createTransactionsBuilder('versioned', {
     hasRealTime: true,

@@ -1,21 +1,22 @@
 import { createTransactionsBuilder } from '../../../src/history/transactions/builder.js';
 import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 
-/** Small random histories of transactions, from databases of all sorts: what each transaction sees is a matter of luck. */
-
 export interface RandomLogShape {
   model: Transactions['model'];
   transactions: number;
   sessions: number;
   keys: number;
-  /** Micro-operations of a transaction, at most. */
+  /** The maximum number of micro-operations per transaction. */
   operations: number;
-  sessionsCount?: boolean;
+  enforcesSessionOrder?: boolean;
   /** Whether every transaction is ok. */
   allCommit?: boolean;
 }
 
-/** Whole numbers below n, the same ones for the same seed (Steele, Lea and Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014, cut to 32 bits). */
+/**
+ * Returns a seeded generator of integers below n (Steele, Lea and Flood, "Fast splittable pseudorandom number
+ * generators", OOPSLA 2014, reduced to 32 bits).
+ */
 export function createSplitMixRandom(seed: number): (n: number) => number {
   let state = seed | 0;
   return (n) => {
@@ -34,24 +35,24 @@ interface PlannedTransaction {
   operations: { isWrite: boolean; key: number }[];
 }
 
-/** One write as the database did it. */
 interface ExecutedWrite {
   key: number;
   value: number;
   replaced: number | null;
-  /** How many commits there had been, this one included; Infinity: it took no effect. */
+  /** The number of commits up to and including this one, or Infinity if the write had no effect. */
   commit: number;
   isLast: boolean;
 }
 
+/** Generates a small log whose reads are randomly stale or corrupted, so that it may satisfy or violate any level. */
 export function randomTransactions(seed: number, shape: RandomLogShape): Transactions {
   const random = createSplitMixRandom(seed);
   const plans = planTransactions(random, shape);
   const builder = createTransactionsBuilder(shape.model, {
     hasRealTime: true,
-    enforcesSessionOrder: shape.sessionsCount ?? false,
+    enforcesSessionOrder: shape.enforcesSessionOrder ?? false,
   });
-  // Some histories are all luck, others but a little.
+  // One read in `noise` is corrupted. With 0, none is.
   const noise = [0, 0, 12, 4, 1][random(5)]!;
   const lag = random(10);
   const writesByTransaction: ExecutedWrite[][] = [];
@@ -77,7 +78,7 @@ export function randomTransactions(seed: number, shape: RandomLogShape): Transac
   for (const [t, plan] of plans.entries()) {
     builder.begin(plan.session, plan.outcome, plan.invoked, plan.completed);
     if (plan.outcome === TX_OUTCOME.ok) commits++;
-    // By how much what it sees is behind: not at all, by its own duration, or by luck: for all it reads, for a key, for a read.
+    // `lag` selects the staleness: none, as of the invocation, or random per transaction, per key or per read.
     const begun = plans.filter((other, i) => i < t && other.completed >= 0 && other.completed < plan.invoked).length;
     const seen = lag === 0 ? t : lag === 1 ? begun : t - random(t + 1);
     const lagByKey = Array.from({ length: shape.keys }, () => random(lag < 6 ? 3 : t + 1));
@@ -100,7 +101,7 @@ export function randomTransactions(seed: number, shape: RandomLogShape): Transac
       }
       const upTo =
         lag < 3 ? seen : lag === 3 ? t - random(t + 1) : Math.max(0, (lag === 4 ? begun : t) - lagByKey[key]!);
-      // A list with elements of one's own is often all that there is.
+      // Half of the list reads that follow an own append see all earlier commits.
       const seesAll = shape.model === 'append' && own.length > 0 && random(2) === 0;
       const visible = writesByTransaction
         .slice(0, seesAll ? t : upTo)
@@ -123,7 +124,7 @@ export function randomTransactions(seed: number, shape: RandomLogShape): Transac
   return builder.done();
 }
 
-/** Who does what when; in the order of completions. */
+/** Plans the sessions, times and operations. Returns the transactions in order of completion. */
 function planTransactions(random: (n: number) => number, shape: RandomLogShape): PlannedTransaction[] {
   const plans: PlannedTransaction[] = [];
   const open: PlannedTransaction[] = [];
@@ -144,7 +145,7 @@ function planTransactions(random: (n: number) => number, shape: RandomLogShape):
     const plan = open.splice(random(open.length), 1)[0]!;
     const sample = shape.allCommit ? 2 : random(8);
     plan.outcome = sample === 0 ? TX_OUTCOME.info : sample === 1 ? TX_OUTCOME.fail : TX_OUTCOME.ok;
-    // A session ends with a transaction of which nobody knows.
+    // An indeterminate transaction ends its session.
     free.push(plan.outcome === TX_OUTCOME.info ? sessions++ : plan.session);
     plan.completed = plan.outcome === TX_OUTCOME.info && random(2) === 0 ? -1 : row;
     plans.push(plan);

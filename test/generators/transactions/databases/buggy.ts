@@ -2,17 +2,17 @@ import { followsOwnWrite, type SimulatedTransaction } from '../transaction.js';
 import type { DatabaseConfig, DatabaseFactory, SimulatedDatabase } from './database.js';
 import { createStrictSerializableDatabase } from './serializable.js';
 
-/** How often the fault strikes, where it can. */
+/** The probability that the bug fires when it can. */
 const BUG_PROBABILITY = 0.2;
 
-/** What a transaction wrote stays, though it fails. */
+/** The writes of an aborted transaction stay visible. */
 export const createAbortedReadDatabase: DatabaseFactory = (config) =>
   withBuggyCommit(config, (tx, commit) => {
     const isAborted = config.random() < BUG_PROBABILITY && !tx.isReadOnly;
     return commit() && !isAborted;
   });
 
-/** Of two writes of a key in one transaction somebody finds the first. */
+/** A read returns the first of two writes that one transaction made to a key. */
 export const createIntermediateReadDatabase: DatabaseFactory = (config) =>
   withBuggyCommit(config, (tx, commit) => {
     const committed = commit();
@@ -25,7 +25,7 @@ export const createIntermediateReadDatabase: DatabaseFactory = (config) =>
     return committed;
   });
 
-/** A read finds what another transaction is about to commit, which reads from this one. */
+/** Two concurrent transactions read each other's writes. */
 export const createCircularReadDatabase: DatabaseFactory = (config) => {
   let previous: SimulatedTransaction | undefined;
   return withBuggyCommit(config, (tx, commit) => {
@@ -44,7 +44,7 @@ export const createCircularReadDatabase: DatabaseFactory = (config) => {
   });
 };
 
-/** Of two transactions that write two keys one comes first at the one key, the other at the other. */
+/** Two transactions are applied in one order on one key, and in the opposite order on another. */
 export const createDirtyWriteDatabase: DatabaseFactory = (config) => {
   let previous: SimulatedTransaction | undefined;
   return withBuggyCommit(config, (tx, commit) => {
@@ -55,7 +55,7 @@ export const createDirtyWriteDatabase: DatabaseFactory = (config) => {
   });
 };
 
-/** A read does not find what its own transaction wrote. */
+/** A read misses its own transaction's write. */
 export const createInternalAnomalyDatabase: DatabaseFactory = (config) =>
   withBuggyCommit(config, (tx, commit) => {
     const committed = commit();
@@ -66,7 +66,7 @@ export const createInternalAnomalyDatabase: DatabaseFactory = (config) =>
     return committed;
   });
 
-/** A commit is done once more, as if a request had been repeated. */
+/** A write is applied twice, as if the request had been duplicated. */
 export const createAppliedTwiceDatabase: DatabaseFactory = (config) =>
   withBuggyCommit(config, (tx, commit) => {
     const committed = commit();
@@ -78,7 +78,7 @@ export const createAppliedTwiceDatabase: DatabaseFactory = (config) =>
     return committed;
   });
 
-/** What was committed is gone. */
+/** Committed writes disappear. */
 export const createLostWriteDatabase: DatabaseFactory = (config) =>
   withBuggyCommit(config, (tx, commit) => {
     const committed = commit();
@@ -91,7 +91,7 @@ export const createLostWriteDatabase: DatabaseFactory = (config) =>
     return committed;
   });
 
-/** A strict database whose commits are meddled with. */
+/** Wraps the commit function of a strictly serializable database. */
 function withBuggyCommit(
   config: DatabaseConfig,
   commit: (tx: SimulatedTransaction, commit: () => boolean) => boolean,
@@ -100,7 +100,7 @@ function withBuggyCommit(
   return { ...correct, commit: (tx) => commit(tx, () => correct.commit(tx)) };
 }
 
-/** Lets a read find another place of its key. */
+/** Makes a read return the version at another position of its chain. */
 function redirectRead(tx: SimulatedTransaction, at: number, position: number, { model }: DatabaseConfig): void {
   const { chain } = tx.steps[at]!;
   const value = position < 0 ? null : chain.values[position]!;
@@ -108,7 +108,7 @@ function redirectRead(tx: SimulatedTransaction, at: number, position: number, { 
   tx.results[at] = { isWrite: false, key: chain.key, value, ...list };
 }
 
-/** Lets the last commit's write of one key come before that of the commit before it. */
+/** Swaps the order of the last two commits on one key. */
 function swapWrites(
   first: SimulatedTransaction,
   second: SimulatedTransaction,

@@ -3,27 +3,28 @@ import { lastVisiblePosition, type VersionChain } from '../version-chain.js';
 import { chainsWrittenBy, type DatabaseConfig, type DatabaseFactory, type SimulatedDatabase } from './database.js';
 
 const REPLICAS = 3;
-/** How often a replica hears of another's next commit, when there is one, at each step of a transaction. */
+/**
+ * The probability of each attempt to replicate a commit. A replica makes a few attempts whenever a transaction begins.
+ */
 const REPLICATION_PROBABILITY = 0.25;
 
-/** Replicas that tell each other of their commits when everything before them is there; clients keep to one. */
+/** Replicas apply each other's commits in causal order. Each client uses a single replica. */
 export const createCausalDatabase: DatabaseFactory = (config) => createReplicatedDatabase(config, false);
-/** The same, and of two writers of a key who do not know of each other only one commits: parallel snapshot isolation. */
+/** Like createCausalDatabase, but only one of two concurrent writers of a key commits: parallel snapshot isolation. */
 export const createLongForkDatabase: DatabaseFactory = (config) => createReplicatedDatabase(config, true);
 
 function createReplicatedDatabase({ model, random }: DatabaseConfig, firstCommitterWins: boolean): SimulatedDatabase {
-  /** By commit (from 1): its replica, its number there, and how many of each replica's commits come before it. */
+  /** By commit, from 1: its replica, its sequence number at that replica, and the vector clock of its dependencies. */
   const origin: number[] = [0];
   const ordinal: number[] = [0];
   const dependencies: number[][] = [[]];
-  /** By replica: its commits, and how many of each replica's it holds. */
+  /** By replica: its own commits, and the vector clock of the commits that it has applied. */
   const commitsByReplica: number[][] = Array.from({ length: REPLICAS }, () => []);
   const appliedClocks = Array.from({ length: REPLICAS }, () => new Array<number>(REPLICAS).fill(0));
   let isQuiescent = false;
 
   const isApplied = (applied: readonly number[], commit: number) => ordinal[commit]! <= applied[origin[commit]!]!;
 
-  /** Joins the commit and all before it to what is held. */
   function applyWithDependencies(applied: number[], commit: number): void {
     for (let r = 0; r < REPLICAS; r++) applied[r] = Math.max(applied[r]!, dependencies[commit]![r]!);
     applied[origin[commit]!] = Math.max(applied[origin[commit]!]!, ordinal[commit]!);
@@ -67,7 +68,7 @@ function createReplicatedDatabase({ model, random }: DatabaseConfig, firstCommit
         applyTransaction(tx, model, 0);
         return true;
       }
-      // A list is read in the order of its commits: who appends to it must know what stands before.
+      // A list is read in commit order, so an append must depend on the previous one.
       if (model === 'append') for (const commit of heads) applyWithDependencies(applied, commit);
       const commit = origin.length;
       dependencies.push([...applied]);

@@ -25,30 +25,33 @@ import {
 } from './snapshots.js';
 import { createReadAtomicDatabase, createReadCommittedDatabase } from './weak.js';
 
-/** A simulated database of known strength. */
+/** A simulated database with known guarantees. */
 export interface DatabaseProfile {
   description: string;
   create: DatabaseFactory;
-  /** What every log of it keeps; null: nothing. */
+  /** The level that all its logs satisfy, or null if there is none. */
   guarantees: IsolationLevel | null;
-  /** What it does not keep: some logs show it. Null: it keeps all. By model where that matters. */
+  /** A level that some of its logs violate, by data model if that matters. Null if it satisfies every level. */
   violates: IsolationLevel | null | Partial<Record<DataModel, IsolationLevel>>;
-  /** Models of which it can be seen; absent: all. */
+  /** The data models in which the violation is observable. The default is all. */
   models?: readonly DataModel[];
-  /** Of transactions that commit on a list whose end they have not seen, what they read after their own write is no state that anybody else sees; so they do not read it. */
+  /**
+   * Omit list reads that follow an own append. If a transaction appends to a stale list, such a read shows a state that
+   * never exists.
+   */
   skipsReadsAfterWrites?: true;
 }
 
-/** Every strength, by its name: the levels first, then the databases that are broken in a named way. */
+/** One database per isolation level, followed by databases that are named after their anomaly. */
 export const DATABASE_PROFILES = {
   'strict-serializable': {
-    description: 'one lock for everything',
+    description: 'a single global lock',
     create: createStrictSerializableDatabase,
     guarantees: 'strict-serializable',
     violates: null,
   },
   'strong-session-serializable': {
-    description: 'stale reads, never older than what the session has seen',
+    description: 'stale reads that are monotonic within a session',
     create: createStrongSessionSerializableDatabase,
     guarantees: 'strong-session-serializable',
     violates: 'strict-serializable',
@@ -60,72 +63,72 @@ export const DATABASE_PROFILES = {
     violates: 'strong-session-serializable',
   },
   'strict-snapshot-isolation': {
-    description: 'snapshots, the latest each: write skew',
+    description: 'reads from the latest snapshot, which allows write skew',
     create: createStrictSnapshotDatabase,
     guarantees: 'strict-snapshot-isolation',
     violates: 'serializable',
   },
   'strong-session-snapshot-isolation': {
-    description: 'snapshots, old ones too, never older than what the session has seen',
+    description: 'reads from stale snapshots that are monotonic within a session',
     create: createStrongSessionSnapshotDatabase,
     guarantees: 'strong-session-snapshot-isolation',
     violates: 'strict-snapshot-isolation',
   },
   'snapshot-isolation': {
-    description: 'snapshots, old ones too',
+    description: 'reads from stale snapshots',
     create: createSnapshotDatabase,
     guarantees: 'snapshot-isolation',
     violates: 'strong-session-snapshot-isolation',
   },
   prefix: {
-    description: 'snapshots as of the session, no check of conflicts',
+    description: 'session-monotonic snapshots without write conflict detection',
     create: createPrefixDatabase,
     guarantees: 'prefix',
     violates: 'snapshot-isolation',
     skipsReadsAfterWrites: true,
   },
   causal: {
-    description: 'replicas that tell each other in causal order',
+    description: 'replicas that apply commits in causal order',
     create: createCausalDatabase,
     guarantees: 'causal',
     violates: 'prefix',
     skipsReadsAfterWrites: true,
   },
   'read-atomic': {
-    description: 'all writes of a transaction or none, of each its own age',
+    description: 'independently stale reads that see all writes of a transaction or none',
     create: createReadAtomicDatabase,
     guarantees: 'read-atomic',
     violates: 'causal',
     skipsReadsAfterWrites: true,
   },
   'read-committed': {
-    description: 'every read of its own age',
+    description: 'independently stale reads',
     create: createReadCommittedDatabase,
     guarantees: 'read-committed',
     violates: 'read-atomic',
     skipsReadsAfterWrites: true,
   },
   'lost-update': {
-    description: 'the latest snapshots, no check of conflicts',
+    description: 'reads from the latest snapshot without write conflict detection',
     create: createLostUpdateDatabase,
     guarantees: 'prefix',
     violates: 'snapshot-isolation',
     skipsReadsAfterWrites: true,
   },
   'long-fork': {
-    description: 'replicas, of conflicting writers one commits: parallel snapshot isolation',
+    description: 'causal replicas with write conflict detection (parallel snapshot isolation)',
     create: createLongForkDatabase,
     guarantees: 'causal',
     violates: 'prefix',
   },
   'aborted-read': {
-    description: 'what failed stays',
+    description: 'aborted writes stay visible',
     create: createAbortedReadDatabase,
     guarantees: null,
     violates: 'read-committed',
   },
   'intermediate-read': {
-    description: 'the first of two writes of a transaction is read',
+    description: 'intermediate writes are visible',
     create: createIntermediateReadDatabase,
     guarantees: null,
     violates: 'read-committed',
@@ -137,26 +140,26 @@ export const DATABASE_PROFILES = {
     violates: 'read-committed',
   },
   'dirty-write': {
-    description: 'two transactions come in one order at one key, in the other at another',
+    description: 'two transactions are applied in different orders on different keys',
     create: createDirtyWriteDatabase,
     guarantees: null,
     violates: { append: 'read-committed', versioned: 'read-committed', register: 'snapshot-isolation' },
   },
   internal: {
-    description: 'a transaction does not find what it wrote itself',
+    description: 'a transaction misses its own write',
     create: createInternalAnomalyDatabase,
     guarantees: null,
     violates: 'read-committed',
   },
   'applied-twice': {
-    description: 'a write is done once more',
+    description: 'a write is applied twice',
     create: createAppliedTwiceDatabase,
     guarantees: null,
     violates: 'read-committed',
     models: ['append', 'versioned'],
   },
   'lost-write': {
-    description: 'what was committed is gone',
+    description: 'committed writes disappear',
     create: createLostWriteDatabase,
     guarantees: null,
     violates: 'strict-serializable',
@@ -165,7 +168,7 @@ export const DATABASE_PROFILES = {
 
 export type DatabaseProfileName = keyof typeof DATABASE_PROFILES;
 
-/** The level that logs of this strength need not keep; null: they keep all. */
+/** Returns the level that this database may violate in this data model, or null. */
 export function levelViolatedBy(name: DatabaseProfileName, model: DataModel): IsolationLevel | null {
   const { violates }: DatabaseProfile = DATABASE_PROFILES[name];
   return typeof violates === 'object' && violates !== null ? (violates[model] ?? null) : violates;

@@ -5,11 +5,11 @@ import type { DatabaseConfig, DatabaseFactory } from './database.js';
 /** How many commits a stale read may lag behind. */
 const MAX_LAG = 12;
 
-/** One lock for everything: a transaction happens at its commit. */
+/** A single global lock: each transaction runs atomically at its commit. */
 export const createStrictSerializableDatabase: DatabaseFactory = (config) =>
   createLockingDatabase(config, () => Infinity);
 
-/** As strict, but what only reads may read an older state, never older than what its session has seen. */
+/** Read-only transactions may read a stale state, but never an older one than their session has seen. */
 export const createStrongSessionSerializableDatabase: DatabaseFactory = (config) => {
   const seen = new Array<number>(config.clients + 1).fill(0);
   return createLockingDatabase(
@@ -19,7 +19,7 @@ export const createStrongSessionSerializableDatabase: DatabaseFactory = (config)
   );
 };
 
-/** As strict, but what only reads may read an older state. */
+/** Read-only transactions may read a stale state. */
 export const createSerializableDatabase: DatabaseFactory = (config) =>
   createLockingDatabase(config, (_, now) => Math.max(0, now - Math.floor(config.random() * MAX_LAG)));
 

@@ -5,17 +5,17 @@ import { chainsWrittenBy, type DatabaseConfig, type DatabaseFactory, type Simula
 /** How many commits an old snapshot may lag behind. */
 const MAX_LAG = 12;
 
-/** Versions and snapshots; of two concurrent writers of a key the first to commit wins. The snapshot is the latest. */
+/** Transactions read the latest snapshot. Of two concurrent writers of a key, the first to commit wins. */
 export const createStrictSnapshotDatabase: DatabaseFactory = (config) =>
   createMultiVersionDatabase(config, 'now', true);
-/** The snapshot may be old, but holds what the session has committed and seen. */
+/** The snapshot may be stale, but includes everything that the session has written or read. */
 export const createStrongSessionSnapshotDatabase: DatabaseFactory = (config) =>
   createMultiVersionDatabase(config, 'session', true);
-/** The snapshot may be old. */
+/** The snapshot may be stale. */
 export const createSnapshotDatabase: DatabaseFactory = (config) => createMultiVersionDatabase(config, 'any', true);
-/** Snapshots as of the session, and whoever commits last wins: updates get lost. */
+/** Snapshots are monotonic within a session, and the last writer wins, so updates can be lost. */
 export const createPrefixDatabase: DatabaseFactory = (config) => createMultiVersionDatabase(config, 'session', false);
-/** The latest snapshot, and whoever commits last wins. */
+/** Transactions read the latest snapshot, and the last writer wins. */
 export const createLostUpdateDatabase: DatabaseFactory = (config) => createMultiVersionDatabase(config, 'now', false);
 
 function createMultiVersionDatabase(
@@ -44,7 +44,7 @@ function createMultiVersionDatabase(
   };
 }
 
-/** Whether somebody has written one of its keys since its snapshot. */
+/** Whether another transaction has committed a write to one of its keys since its snapshot. */
 export function hasWriteConflict(tx: SimulatedTransaction): boolean {
   for (const { commits } of chainsWrittenBy(tx)) if ((commits.at(-1) ?? 0) > tx.snapshot) return true;
   return false;

@@ -4,13 +4,15 @@ import { chainsWrittenBy, type DatabaseConfig, type DatabaseFactory } from './da
 
 /** How many versions a read may lag behind. */
 const MAX_LAG = 4;
-/** Of so many keys a session's last writes are remembered. */
+/** A session remembers its last write for this many keys. */
 const MAX_SESSION_KEYS = 2000;
 
-/** Where the last version of a key stands that a transaction wrote. */
+/** By key: the position of a transaction's last write in the version chain. */
 type Positions = Map<VersionChain, number>;
 
-/** Every read may lag by itself, but of a transaction of which it finds one write it finds all, and its session's own. */
+/**
+ * Each read may be stale, but a transaction sees all writes of another or none, and always sees its session's writes.
+ */
 export const createReadAtomicDatabase: DatabaseFactory = (config) => {
   const sessions = Array.from({ length: config.clients + 1 }, (): Positions => new Map());
   return createWeakDatabase(config, (tx, writesOfWriter, pickStale) => {
@@ -43,7 +45,7 @@ export const createReadAtomicDatabase: DatabaseFactory = (config) => {
   });
 };
 
-/** Every read may lag by itself, but not behind a transaction of which the same transaction has read. */
+/** Each read may be stale, but never older than the writes of a transaction that the reader has already read from. */
 export const createReadCommittedDatabase: DatabaseFactory = (config) =>
   createWeakDatabase(config, (tx, writesOfWriter, pickStale) => {
     const oldestAllowed: Positions = new Map();
@@ -58,7 +60,7 @@ export const createReadCommittedDatabase: DatabaseFactory = (config) =>
     return () => {};
   });
 
-/** `choose` sets what a transaction's reads find, and returns what is done when it has committed. */
+/** `chooseReads` decides what a transaction's reads return. It returns a callback to run after the commit. */
 function createWeakDatabase(
   { model, random }: DatabaseConfig,
   chooseReads: (
@@ -67,7 +69,7 @@ function createWeakDatabase(
     pickStale: (chain: VersionChain, oldestAllowed: number) => number,
   ) => (positions: Positions) => void,
 ) {
-  /** By commit: its writes. Old ones are forgotten with their chains. */
+  /** By chain and commit: all writes of that commit. Entries are garbage-collected with their chains. */
   const writes = new WeakMap<VersionChain, Map<number, Positions>>();
   const onCommit = new WeakMap<SimulatedTransaction, (positions: Positions) => void>();
   let now = 0;
@@ -77,7 +79,7 @@ function createWeakDatabase(
   const pickStale = (chain: VersionChain, oldestAllowed: number) => {
     const newest = chain.commits.length - 1;
     const lag = isQuiescent ? 0 : Math.floor(random() * (MAX_LAG + 1));
-    // Not in the middle of what one transaction wrote.
+    // Never return an intermediate write.
     const position = newest < lag ? -1 : positionAsOf(chain, chain.commits[newest - lag]!);
     return Math.max(oldestAllowed, position);
   };
