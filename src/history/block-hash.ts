@@ -1,11 +1,13 @@
 import { hash } from 'node:crypto';
 
-/** How the blocks of a ledger are hashed. A profile is a contract: specs/mutex-ledger spells each out with vectors. */
+/**
+ * Hashing of ledger blocks. The hash profiles are part of the contract: specs/mutex-ledger has test vectors for each.
+ */
 
-/** No interface: it is also told as the fields of an event. */
+/** A type alias rather than an interface, so that it can be passed as the fields of a local event. */
 export type LedgerBlock = {
   height: number;
-  /** Hash of the block before it, or GENESIS. */
+  /** The hash of the previous block, or GENESIS_HASH. */
   prev: string;
   hash: string;
   from: string;
@@ -14,12 +16,12 @@ export type LedgerBlock = {
   tx: string;
 };
 
-/** What the first block points at. */
+/** The `prev` of the first block. */
 export const GENESIS_HASH = '0'.repeat(64);
 
-/** The bytes of a block that its hash covers, by profile. */
+/** How each profile serializes a block for hashing. */
 export const HASH_PROFILES: Record<string, (block: Omit<LedgerBlock, 'hash'>) => string> = {
-  /** Each field as a netstring (`5:hello,`), so that no two different blocks have the same bytes. The default. */
+  /** The default. Each field is a netstring (`5:hello,`), so different blocks never serialize to the same bytes. */
   netstring: (b) =>
     netstring(String(b.height)) +
     netstring(b.prev) +
@@ -27,24 +29,24 @@ export const HASH_PROFILES: Record<string, (block: Omit<LedgerBlock, 'hash'>) =>
     netstring(b.to) +
     netstring(String(b.amount)) +
     netstring(b.tx),
-  /** The fields end to end, as many originals do it: (1, "12") and (11, "2") collide. */
+  /** Concatenates the fields, as many assignment solutions do. This is ambiguous: (1, "12") and (11, "2") collide. */
   concatenation: (b) => `${b.from}${b.to}${b.amount}${b.prev}`,
 };
 
-/** SHA-256 in lower-case hex of the block's bytes (UTF-8) under a profile. Throws on an unknown profile. */
+/** Returns the SHA-256 of the serialized block (UTF-8) in lowercase hex. Throws if the profile is unknown. */
 export function blockHash(profile: string, block: Omit<LedgerBlock, 'hash'>): string {
   const { height, prev, from, to, amount, tx } = block;
   const cached = hashCache.get(tx);
   if (cached?.profile === profile && cached.prev === prev && cached.height === height)
     if (cached.from === from && cached.to === to && cached.amount === amount) return cached.hash;
-  if (!Object.hasOwn(HASH_PROFILES, profile)) throw new Error(`no hash profile is named "${profile}"`);
+  if (!Object.hasOwn(HASH_PROFILES, profile)) throw new Error(`unknown hash profile "${profile}"`);
   const digest = hash('sha256', HASH_PROFILES[profile]!(block), 'hex');
   if (hashCache.size === HASH_CACHE_SIZE) hashCache.clear();
   hashCache.set(tx, { profile, height, prev, from, to, amount, tx, hash: digest });
   return digest;
 }
 
-/** What was hashed last of each transaction: nodes and checkers all ask for the same blocks, one soon after the other. */
+/** The last block hashed for each transaction. Nodes and checkers hash the same blocks in quick succession. */
 const hashCache = new Map<string, LedgerBlock & { profile: string }>();
 const HASH_CACHE_SIZE = 1024;
 

@@ -1,6 +1,6 @@
 /**
- * What proves a verdict about transactions to somebody who does not trust the checker. Transactions are named by their
- * numbers in the history's `Transactions`, operations by those of the micro-operations.
+ * A proof of a verdict about transactions that can be verified without trusting the checker. Transactions and
+ * micro-operations are identified by their indexes in the history's `Transactions`.
  */
 export type Certificate =
   | OrderCertificate
@@ -11,64 +11,82 @@ export type Certificate =
   | ExhaustedCertificate
   | { kind: 'none'; level: string; why: string };
 
-/** Done one after the other in this order, the transactions give what they gave: `serializable` and its stronger forms. An `info` transaction that is not in it had no effect. */
+/**
+ * Proves `serializable` and stronger levels: executing the transactions serially in this order reproduces their
+ * results. An `info` transaction that is not listed had no effect.
+ */
 export interface OrderCertificate extends WithInferredWrites {
   kind: 'order';
   level: string;
   transactions: number[];
 }
 
-/** `snapshot-isolation` and its stronger forms: 2t is the begin of transaction t, 2t + 1 its commit. Each reads what was committed when it began; of two that write a key, one commits before the other begins. */
+/**
+ * Proves `snapshot-isolation` and its stronger forms. Point 2t is the begin of transaction t, and 2t + 1 is its commit.
+ * Each transaction reads what was committed before it began. If two transactions write the same key, one commits before
+ * the other begins.
+ */
 export interface BeginCommitCertificate extends WithInferredWrites {
   kind: 'begin-commit-order';
   level: string;
   points: number[];
 }
 
-/** `read-committed` to `prefix`: a total order of commits in which each read finds the last version that the level lets it find. */
+/**
+ * Proves a level from `read-committed` to `prefix`: a total commit order in which every read returns the latest version
+ * that the level makes visible to it.
+ */
 export interface CommitCertificate extends WithInferredWrites {
   kind: 'commit-order';
   level: string;
   transactions: number[];
 }
 
-/** `versioned`: which unanswered writes made which versions that somebody saw, as pairs of micro-operation and version. */
 interface WithInferredWrites {
+  /** In the `versioned` model, assigns observed versions to the writes whose outcome is unknown. */
   made?: [operation: number, version: number][];
 }
 
-/** Transactions of which each must come before the next, and the last before the first. */
+/** A dependency cycle: each transaction must precede the next, and the last must precede the first. */
 export interface CycleCertificate {
   kind: 'cycle';
   level: string;
   edges: CycleEdge[];
-  /** What forces edges that nothing tells, each proved by the log or by lemmas before it. */
+  /**
+   * Dependencies that force the edges that the log does not show directly. Each follows from the log or from earlier
+   * lemmas.
+   */
   lemmas?: CycleEdge[];
 }
 
-/**
- * `so`: same session; `rt`: one had ended before the other began; `ww`, `wr`, `rw`: by the micro-operations `by` (of the
- * earlier, of the later one). A ww `by` a read: its transaction, which writes the key as well, had not seen the later
- * write; so it committed before the other began, from `snapshot-isolation` up.
- *
- * `shownBy`: the read that shows in which order two versions stand, where it is none of `by`. `because`: where nothing
- * tells that order (`register`), the lemmas that force it, as a path. For ww, it leads from the writer `from` to the
- * transaction that read, by `shownBy`, the version of `to`: were `to` first, that read would have found the version of
- * `from`; or, without `shownBy`, from `from` to `to`. For rw, it leads from the writer of what `from` read to `to`, so
- * that this writer came first.
- */
+/** A dependency: transaction `from` must precede transaction `to`. */
 export interface CycleEdge {
   from: number;
   to: number;
+  /** `so` is session order. `rt` is real-time order: `from` ended before `to` began. The others are caused by `by`. */
   type: 'ww' | 'wr' | 'rw' | 'so' | 'rt';
+  /**
+   * The conflicting micro-operations: one of `from`, then one of `to`. In a ww edge, the first may be a read. That read
+   * did not see the write of `to`, and `from` also writes the key. Under snapshot isolation and above, `from` must then
+   * have committed before `to` began.
+   */
   by?: [number, number];
+  /** The read that shows the order of the two versions, if it is not in `by`. */
   shownBy?: number;
+  /**
+   * In the `register` model, where the log does not show the version order: a path of lemmas that forces it.
+   *
+   * - ww with `shownBy`: the path leads from `from` to the transaction that read the version of `to`. If `to` had written
+   *   first, that read would have returned the version of `from`.
+   * - ww without `shownBy`: the path leads from `from` to `to`.
+   * - rw: the path leads from the writer of the version that `from` read to `to`, so that writer came first.
+   */
   because?: number[];
 }
 
 /**
- * Micro-operations that contradict each other, or the level, by themselves: an aborted read, say. Their transactions, at most
- * 10, have no order even if nothing else was told. `anomaly` is what the checker calls it.
+ * Micro-operations that contradict each other or the level, such as a read of an aborted write. Their transactions (at
+ * most 10) have no valid order even if all other results are ignored. `anomaly` is the checker's name for the anomaly.
  */
 export interface PairCertificate {
   kind: 'pair';
@@ -77,7 +95,7 @@ export interface PairCertificate {
   operations: number[];
 }
 
-/** The file that `check --certificate FILE` writes, and `verify` reads: one JSON document. */
+/** The JSON document that `check --certificate FILE` writes and `verify` reads. */
 export interface CertificateFile {
   touchstone: 'certificate';
   checker: string;
@@ -85,13 +103,16 @@ export interface CertificateFile {
   verdict: 'pass' | 'fail' | 'unknown';
   certificate: Certificate;
   /**
-   * Whose it is: the history's file as it was named, how many events, transactions and micro-operations that has, and what
-   * tells it from others that have as many.
+   * Identifies the history: its path as given, its numbers of events, transactions and micro-operations, and a digest
+   * that distinguishes it from other histories of the same size.
    */
   history: { file: string; events: number; transactions: number; operations: number; digest?: string };
 }
 
-/** Transactions, at most 10, that have no order: every one was tried. What others wrote does not count. */
+/**
+ * At most 10 transactions for which every order was tried and none is valid. Reads of other transactions' writes are
+ * ignored.
+ */
 export interface ExhaustedCertificate {
   kind: 'exhausted';
   level: string;

@@ -2,35 +2,36 @@ import { NODE_KINDS } from './event.js';
 import type { History } from './history.js';
 
 /**
- * Deliveries by the own event of their receiver by which they had been consumed: in order of those events; of one
- * event's in order of delivery. What stands in no entry was consumed after its receiver's last own event, or never, or
- * nobody knows.
+ * When each delivered message was consumed. Entry i means that the receiver had consumed `delivery[i]` by its own event
+ * `at[i]` (see `History.position` for "own event"). Entries are sorted by `at`, then by delivery order. A delivery
+ * without an entry was consumed after the receiver's last own event, was never consumed, or has no evidence either way.
  */
 export interface Consumption {
   readonly count: number;
-  /** Row of the own event. */
+  /** The index of the receiver's own event. */
   readonly at: Int32Array;
-  /** Row of the delivery. */
+  /** The index of the `deliver` event. */
   readonly delivery: Int32Array;
   /**
-   * By process: 1 where it is known of every delivery and every own event whether the one was consumed before the other,
-   * so that both bounds are the same.
+   * By process: 1 if it is known, for every delivery and every own event, whether the delivery was consumed first. The
+   * `must` and `may` bounds are then identical.
    */
   readonly exact: Uint8Array;
 }
 
 /**
- * What was consumed when, under one of two bounds. When is a delivery consumed?
+ * Computes when each delivery was consumed, under the `must` or the `may` bound. Runs in O(events).
  *
- * - By a client, or the harness: at its next own event. They are ours, so this is exact. A client that has been started is a
- *   process of somebody's, and counts as a node.
- * - A publication with `seen`: all deliveries up to that number were consumed before it. Exact.
- * - A life that reports `recv`: each delivery at its recv, or as its `seen` say. Exact, unless it forgets some.
- * - Otherwise nobody knows. `may`: everything delivered before the publication was recorded. `must`: only the message
- *   that the publication answers (`ref` of the send).
+ * - A built-in client, or the harness, consumes a delivery by its next own event. This is exact. A client with a `start`
+ *   event is an external process and is treated like a node.
+ * - If a send or local event has `seen`, all deliveries up to that number were consumed before it. This is exact.
+ * - An incarnation that reports `recv` consumes each delivery at its `recv`, or as `seen` indicates. This is exact unless
+ *   it omits some `recv` events.
+ * - Otherwise the order is unknown. Under `may`, everything delivered before the event counts as consumed. Under `must`,
+ *   only the request that the event replies to does (the `ref` of the send).
  *
- * Of several copies of a message the first one counts as the answered one. A node's own evidence is taken at its word, as
- * far as deliveries bear it out: a `seen` beyond the last delivery means the last delivery. O(rows).
+ * If a request was duplicated, a reply is attributed to the first copy. A node's own evidence is trusted as far as the
+ * deliveries allow: a `seen` beyond the last delivery is clamped to the last delivery.
  */
 export function computeConsumption(history: History, bound: 'must' | 'may'): Consumption {
   const { length, kind, process, position, seen, ref, seq, processes } = history;
@@ -41,7 +42,7 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   const processCount = processes.length;
   const isClient = Uint8Array.from(processes, ({ role }) => Number(role === 'client'));
   const reportsRecv = new Uint8Array(processCount);
-  /** Some of its publications tell nothing. */
+  /** By process: 1 if some of its own events have no `seen`. */
   const omitsSeen = new Uint8Array(processCount);
   const deliveries = new Int32Array(processCount);
   for (let row = 0; row < length; row++) {
@@ -53,13 +54,16 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   for (const { process: p } of findUnreportedReceives(history)) reportsRecv[p] = 0;
   const starts = new Int32Array(processCount + 1);
   for (let p = 0; p < processCount; p++) starts[p + 1] = starts[p]! + deliveries[p]!;
-  /** By process from its start, in order of delivery: the row, or -1 once it is consumed. */
+  /** The deliveries of process p, in order, from `starts[p]` on. Each is an event index, or -1 once it is consumed. */
   const inbox = new Int32Array(starts[processCount]!);
-  /** By process: how many have come; up to which all are consumed; how many are consumed. */
+  /** By process: the number of deliveries so far, the length of the fully consumed prefix, and the total consumed. */
   const deliveredCount = new Int32Array(processCount);
   const consumedPrefix = new Int32Array(processCount);
   const consumedCount = new Int32Array(processCount);
-  /** By row of a send: the row of its first delivery, to the life that got it last; 0: none, or nobody asks. */
+  /**
+   * By send: its first delivery to the incarnation that received it most recently. 0 if there is none or it is not
+   * needed.
+   */
   const firstDelivery = new Int32Array(length);
   const exact = new Uint8Array(processCount).fill(1);
   const at = new Int32Array(inbox.length);
@@ -95,7 +99,7 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
     while (consumedPrefix[p]! < last) consumeDelivery(p, ++consumedPrefix[p]!, row);
   }
 
-  /** Enters the delivery of that number, unless it has been. */
+  /** Records that the event `row` consumed the delivery with this number, unless it was consumed earlier. */
   function consumeDelivery(p: number, deliveryNumber: number, row: number): void {
     const index = starts[p]! + deliveryNumber - 1;
     const deliverRow = inbox[index]!;
@@ -107,16 +111,18 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   }
 }
 
-/** What a life that reports `recv` did with a message of which it has reported none: it forgets some. */
+/** Evidence that an incarnation which normally reports `recv` acted on a message without reporting it. */
 export interface UnreportedReceive {
   process: number;
-  /** Row of the message's send. */
+  /** The index of the message's `send` event. */
   message: number;
-  /** Row of the answer to it, or of the event that tells of the money which it brought. */
+  /** The index of the reply to the message, or of the local event that credits the money it carried. */
   row: number;
 }
 
-/** All of them, in order. `init` does not count: it tells a node how it is to take its messages. */
+/**
+ * Returns all unreported receives in event order. `init` is exempt, because it configures how a node consumes messages.
+ */
 export function findUnreportedReceives(history: History): UnreportedReceive[] {
   const { kind, process, ref, seen, type, tx, length } = history;
   const recv = history.kindOf('node', NODE_KINDS.recv);
@@ -131,9 +137,9 @@ export function findUnreportedReceives(history: History): UnreportedReceive[] {
   const transitType = transit === undefined ? -1 : history.typeOf(transit.message);
   const reportsRecv = new Uint8Array(history.processes.length);
   for (let row = 0; row < length; row++) if (kind[row] === recv) reportsRecv[process[row]!] = 1;
-  /** By row of a send: whether it was reported as taken. */
+  /** By send: 1 if the receiver reported a `recv` for it. */
   const isReported = new Uint8Array(length);
-  /** By process and transaction: the message that brought money to it; -1 once one has been reported. */
+  /** By process and transaction: the message that carried the money, or -1 once a `recv` was reported for one. */
   const moneyMessages = new Map<string, number>();
   const found: UnreportedReceive[] = [];
   for (let row = 0; row < length; row++) {

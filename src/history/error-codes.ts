@@ -1,6 +1,6 @@
 /**
- * Error replies, `{"type":"error","code","text"}`, with Maelstrom's numeric codes. `definite` means: the request has
- * had and will have no effect, so the operation is a `fail`; anything else leaves it `info`.
+ * The codes of error replies, `{"type":"error","code","text"}`. They are the same as Maelstrom's. A `definite` error means
+ * that the request had and will have no effect, so the operation ends in `fail`. Any other error makes it `info`.
  */
 export const ERROR_CODES = {
   timeout: { code: 0, definite: false },
@@ -16,7 +16,7 @@ export const ERROR_CODES = {
   txnConflict: { code: 30, definite: true },
 } as const;
 
-/** Codes that are not listed, such as a system's own from 1000 up, prove nothing. */
+/** Unlisted codes, such as system-specific ones from 1000 up, are indefinite. */
 export function isDefiniteError(code: unknown): boolean {
   return Object.values(ERROR_CODES).some((e) => e.code === code && e.definite);
 }

@@ -1,17 +1,16 @@
 import type { LazyJson } from './json/lazy-json.js';
 
 /**
- * The vocabulary of a history: what one line after the header may say.
+ * The events of a history: every line after the header, except checkpoints.
  *
- * A line is one flat JSON object; the names below are the names in the file. Who set a field matters more than
- * what it says: everything is the recorder's, except where a field is marked as a claim, which was copied out of
- * a payload and may be a lie. `body` is the payload itself, verbatim.
+ * A line is one flat JSON object with the field names below. The recorder sets all fields except `body` and those marked
+ * as claims. `body` is the payload, verbatim. A claim is copied from the payload and may be wrong.
  */
 
-/** Who saw the event. Taken from the subject it came by, never from a payload. */
+/** The source of an event. It is derived from the NATS subject, never from a payload. */
 export type EventSourceName = 'client' | 'relay' | 'node' | 'fault' | 'disk' | 'run';
 
-/** What each vantage may report. A node names its own kinds (each system's spec lists them). */
+/** The event kinds of each source. The kinds of local events are defined by each system's spec instead. */
 export const EVENT_KINDS = {
   client: ['invoke', 'ok', 'fail', 'info'],
   relay: ['send', 'deliver', 'hold', 'drop', 'garbled'],
@@ -34,71 +33,71 @@ export const EVENT_KINDS = {
 } as const satisfies Record<Exclude<EventSourceName, 'node'>, readonly string[]>;
 
 /**
- * Local events that every node may report, whatever its system. Where a life of ours gives no Ts-Seen, they carry
- * `handed`: how many deliveries it had been handed by then.
+ * Local events that a node of any system may report. When a built-in node sends no `Ts-Seen`, these events have a
+ * `handed` field: the number of deliveries that had been passed to it by then.
  */
 export const NODE_KINDS = {
-  /** `{delivery}`: consumed this delivery, out of order. */
+  /** `{delivery}`: the node consumed this delivery, possibly out of order. */
   recv: 'recv',
-  /** `{timer}`: the n-th timer that this life armed has fired. */
+  /** `{timer}`: the n-th timer that this incarnation set has fired. */
   timer: 'timer',
-  /** `{ns}`: what the node's clock showed when its program looked at it. */
+  /** `{ns}`: the program read its clock and got this value. */
   now: 'now',
-  /** `{sync, error?}`: the n-th sync that this life asked for was over. */
+  /** `{sync, error?}`: the n-th disk sync that this incarnation requested has completed. */
   synced: 'synced',
 } as const;
 
-/** The name under which the harness itself sends `init`, `dump` and `outcome`. No node or client may bear it. */
+/** The sender of `init`, `dump` and `outcome` requests. No node or client may use this name. */
 export const HARNESS = 'harness';
 
-/** Ids of nodes, clients and kinds of local events. */
+/** Valid names for nodes, clients and kinds of local events. */
 export const ID_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
 
-/** One event without what the recorder adds: `i` (contiguous index) and `t` (ns since the start). */
+/** An event without the two fields that the recorder adds: `i` (its index) and `t` (nanoseconds since the start). */
 export interface EventLine {
   v: EventSourceName;
   k: string;
-  /** The participant whose event this is: the sender, the receiver, the client, the node. Absent for the run's own. */
+  /** The node or client that the event belongs to, such as the sender or the receiver. Absent for run-wide events. */
   node?: string;
   /**
-   * Its life (incarnation), from 1. For a client: its process, which begins no operation after an `info`. The program of its
-   * last one may go on asking and being answered in it.
+   * The incarnation of `node`, counting from 1. A client starts a new incarnation after each `info`. The old incarnation
+   * starts no more operations, but its last operation may still send and receive messages.
    */
   life?: number;
-  /** `send`, `garbled`, node events: the arrival number in this life, from 1, contiguous over all three. */
+  /** For `send`, `garbled` and local events: their order of arrival in this incarnation, from 1 and without gaps. */
   seq?: number;
-  /** `send`, `garbled`: where to. */
+  /** For `send` and `garbled`: the destination. */
   to?: string;
-  /** Claims of a `send`, copied out of its body. */
+  /** Claims copied from the body of a `send`. */
   type?: string;
   msgId?: number;
   inReplyTo?: number;
-  /** Claims that a `send` and a node event may carry. */
+  /** Claims copied from the body of a `send` or a local event. */
   clock?: number;
   tx?: string;
-  /** `Ts-Seq`, written only where it differs from `seq`. */
+  /** The `Ts-Seq` header. It is recorded only if it differs from `seq`. */
   claimedSeq?: number;
-  /** `Ts-Seen`: this delivery and all before it had been consumed. */
+  /** The `Ts-Seen` header: the node had consumed all deliveries up to and including this number. */
   seen?: number;
-  /** `deliver`: the delivery's number in the receiver's life, from 1. */
+  /** For `deliver`: the delivery number within the receiver's incarnation, counting from 1. */
   delivery?: number;
-  /** `deliver`, `hold`, `drop`: whose message, by the coordinates of its send. */
+  /** For `deliver`, `hold` and `drop`: the `node`, `life` and `seq` of the message's `send` event. */
   from?: string;
   fromLife?: number;
   fromSeq?: number;
-  /** `deliver`, `drop`: which copy, when the message was duplicated; 0 is the original and is not written. */
+  /** For `deliver` and `drop` of a duplicated message: the number of the copy. The original is 0 and is not written. */
   copy?: number;
-  /** Client events: the operation's number for this client, from 1, over all its lives. */
+  /** For client events: the operation number, counting from 1 across all incarnations of the client. */
   op?: number;
-  /** `fault`: the fault's number in the scenario, from 1. */
+  /** For fault events: the position of the fault in the scenario, counting from 1. */
   fault?: number;
-  /** `hold`, `drop`, `garbled`, `exit`, `fail`, `info`: why, in a word or a short sentence. */
+  /** The reason for a `hold`, `drop`, `garbled`, `exit`, `fail` or `info`, as a word or a short sentence. */
   why?: string;
-  /** JSON text of one object: a message's body, a local event's fields, an operation with its arguments or result. */
+  /** One JSON object as text: a message body, the fields of a local event, or an operation's arguments or result. */
   body?: string | Uint8Array;
-  /** `garbled`: the payload in base64, cut at a limit. */
+  /** For `garbled`: the payload in base64, truncated if it is long. */
   raw?: string;
 }
 
-/** An event that has just happened: what one of our own programs said need not be spelt yet. */
+/** An event that is about to be recorded. A body from an in-process program need not be serialized yet. */
 export type NewEvent = Omit<EventLine, 'body'> & { body?: EventLine['body'] | LazyJson };

@@ -1,18 +1,18 @@
 import { GROUPED_HISTORY_FORMAT, type Header, type RoleSpec } from './header.js';
 
-/** Who holds copies of which accounts at the start. Groups are numbered in the order of `names`. */
+/** Which cluster holds each account at the start of the run. Clusters are identified by their index in `names`. */
 export interface AccountHolders {
   readonly names: readonly string[];
-  /** By group. */
+  /** The nodes of each cluster. */
   readonly nodes: readonly (readonly string[])[];
-  /** The group of a node or an account; -1: of none. */
+  /** Returns the cluster of a node, or -1 if it is in none. `ofAccount` does the same for an account. */
   ofNode(node: string): number;
   ofAccount(account: string): number;
 }
 
 /**
- * As the header says; else every node by itself holds the account of its name, where money travels with messages, or all
- * of them together hold all.
+ * Returns the clusters from the header's `groups`. Without `groups`, all nodes form one cluster that holds every account.
+ * The exception is a system with `transit`: there each node is its own cluster and holds the account with its name.
  */
 export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'nodes' | 'spec'>): AccountHolders {
   if (groups !== undefined) {
@@ -35,11 +35,13 @@ export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'node
 }
 
 export interface ScopedRole extends RoleSpec {
-  /** Who can bear it; absent: every node. */
+  /** The nodes that can hold the role. If absent, any node can. */
   among?: readonly string[];
 }
 
-/** Roles by the names that faults call them. With groups each has bearers of its own: `leader of g1`. */
+/**
+ * Returns the roles by the names that faults use. With clusters, there is one role per cluster, such as `leader of g1`.
+ */
 export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' | 'spec'>): Record<string, ScopedRole> {
   if (groups === undefined) return roles;
   const named = Object.entries(roles).flatMap(([name, role]) =>
@@ -48,23 +50,21 @@ export function rolesOf({ groups, spec: { roles = {} } }: Pick<Header, 'groups' 
   return Object.fromEntries(named);
 }
 
-/** What is wrong with a header's groups, and what is expected of them; undefined: nothing. */
+/** Validates the header's `groups`. Returns a problem and a hint, or undefined if they are valid. */
 export function validateGroups({ format, groups, nodes, accounts }: Header): [string, string] | undefined {
   if ((groups === undefined) !== (format !== GROUPED_HISTORY_FORMAT))
     return groups === undefined
-      ? [
-          `this is a history of format ${format} without groups`,
-          'its header should say under "groups" who holds which accounts',
-        ]
-      : [`this is a history of format ${format} with groups`, `with groups it has format ${GROUPED_HISTORY_FORMAT}`];
+      ? [`a format ${format} history must have "groups"`, 'list the nodes and accounts of each cluster under "groups"']
+      : [`a format ${format} history must not have "groups"`, `set "format" to ${GROUPED_HISTORY_FORMAT}`];
   if (groups === undefined) return undefined;
   const entries = Object.entries(groups);
   const unknownNode = entries.flatMap(([, group]) => group.nodes).find((name) => !nodes.includes(name));
-  if (unknownNode !== undefined) return [`a group has ${unknownNode}, which is no node`, 'every node is in one group'];
+  const hint = 'every node must be in exactly one group';
+  if (unknownNode !== undefined) return [`a group lists ${unknownNode}, which is not in "nodes"`, hint];
   for (const node of nodes) {
     const owners = entries.flatMap(([name, group]) => group.nodes.filter((member) => member === node).map(() => name));
-    const where = owners.length === 0 ? 'no group' : owners.join(' and in ');
-    if (owners.length !== 1) return [`the node ${node} is in ${where}`, 'every node is in one group'];
+    const where = owners.length === 0 ? 'not in any group' : `in groups ${owners.join(' and ')}`;
+    if (owners.length !== 1) return [`node ${node} is ${where}`, hint];
   }
   return validateAccounts(entries, Object.keys(accounts));
 }
@@ -73,19 +73,19 @@ function validateAccounts(
   groups: [string, { accounts: readonly string[] }][],
   accounts: string[],
 ): [string, string] | undefined {
-  const { shared: duplicate, find } = createAccountIndex(groups.map(([, group]) => group.accounts));
-  const hint = 'every account is held by one group; a range reads 1..2500';
+  const { duplicate, find } = createAccountIndex(groups.map(([, group]) => group.accounts));
+  const hint = 'every account must be in exactly one group (write a range as 1..2500)';
   if (duplicate !== undefined) {
     const holders = groups
       .filter(([, group]) => createAccountIndex([group.accounts]).find(duplicate) >= 0)
       .map(([name]) => name);
-    return [`the account ${duplicate} is held twice, by ${holders.join(' and by ')}`, hint];
+    return [`account ${duplicate} is listed twice, in ${holders.join(' and ')}`, hint];
   }
   const account = accounts.find((name) => find(name) < 0);
   if (account === undefined) return undefined;
-  const problem = `the account ${account} is held by no group`;
+  const problem = `account ${account} is not in any group`;
   if (parseRange(account, 0) !== undefined)
-    return [problem, '"accounts" names each by itself; ranges stand in "groups" alone'];
+    return [problem, '"accounts" must list each account separately (ranges are allowed only in "groups")'];
   const known = new Set(accounts);
   const isInvalid = (name: string) => {
     const range = parseRange(name, 0);
@@ -98,7 +98,7 @@ function validateAccounts(
   ];
 }
 
-/** A run of names that differ in the number at their end. */
+/** Account names that differ only in a trailing number, such as `item1..item3000`. */
 interface AccountRange {
   prefix: string;
   first: number;
@@ -106,7 +106,9 @@ interface AccountRange {
   group: number;
 }
 
-/** Finds the group of an account; `shared` is a name that two of them hold. */
+/**
+ * Indexes the accounts of all clusters. `find` returns an account's cluster, and `duplicate` is a name listed twice.
+ */
 function createAccountIndex(accounts: readonly (readonly string[])[]) {
   const byName = new Map<string, number>();
   const byPrefix = new Map<string, AccountRange[]>();
@@ -137,12 +139,12 @@ function createAccountIndex(accounts: readonly (readonly string[])[]) {
     return byPrefix.get(prefix)?.find(({ first, last }) => first <= number && number <= last)?.group ?? -1;
   }
 
-  // A range may come after a name that is in it.
+  // A name may be listed before the range that contains it, so check the names again.
   for (const name of byName.keys()) if (inRange(name) >= 0) duplicate = name;
-  return { find, shared: duplicate };
+  return { find, duplicate };
 }
 
-/** A name that ends in a whole number without zeros before it. */
+/** Splits a name into a prefix and a trailing number without leading zeros. */
 const NUMBERED = /^(|.*\D)(0|[1-9]\d{0,14})$/s;
 
 function parseRange(text: string, group: number): AccountRange | undefined {

@@ -3,33 +3,35 @@ import type { History, Process } from './history.js';
 import { createVectorStore } from './vector-store.js';
 
 /**
- * Happens-before (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978), recomputed by
- * vector clocks (Fidge 1988, Mattern 1989) in one forward pass: O(rows x processes that are watched) time.
+ * The happens-before relation (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). It is
+ * computed with vector clocks (Fidge 1988, Mattern 1989) in one forward pass, in O(events x tracked processes) time.
  */
 export interface HappensBefore {
-  /** Goes on to `row`, included. Rows come in ascending order. */
+  /** Processes all events up to and including `row`. Calls must be in ascending order. */
   step(row: number): void;
   /**
-   * What the latest own event of `process` knows: for each process that is watched the number of its own events (position + 1) that
-   * happened before that event or are it; all 0 where there was none yet. A view: `step` changes it.
+   * Returns the vector clock of the latest own event of `process`. Each entry is the number of a tracked process's own
+   * events that happened before that event or are that event. It is all zeros before the first. `step` updates it in place.
    */
   vector(process: number): Int32Array;
-  /** Whether the own event at `position` of `other`, which is watched, is the latest own event of `process`, or happened before it. */
+  /**
+   * Whether the own event at `position` of the tracked process `other` is, or happened before, the latest own event of
+   * `process`.
+   */
   knows(process: number, other: number, position: number): boolean;
 }
 
 /**
- * Happens-before of a history under one of its two bounds. The own events of a process (those with a position) are
- * ordered as they are numbered, and a send happens before the event by which its receiver had consumed it: see
- * readConsumption, whose answer for this bound `consumption` is. Lives of one participant: under `may` a life knows what
- * the lives before it knew, and all that was delivered to them, for it may have been on their disk; under `must` it
- * knows none of that.
+ * Creates the happens-before relation of a history under one of two bounds. If `must` orders two events, they are
+ * ordered regardless of what the nodes did internally. If `may` does not order them, they are certainly not ordered.
  *
- * `must` promises: whatever it orders is ordered, whatever the node did inside. `may` promises: whatever it does not
- * order is not ordered.
+ * The own events of a process are ordered by `position`. A send happens before the event by which its receiver had
+ * consumed it. Under `may`, an incarnation also inherits everything that earlier incarnations knew or were delivered,
+ * because it may have been on their disk. Under `must`, it inherits nothing.
  *
- * `isWatched`: the processes of which somebody will ask whether their events are known. Knowledge passes through all; but a
- * client has a new life after each timeout, and a vector with room for each would grow with the history.
+ * @param consumption The result of `computeConsumption` for the same bound.
+ * @param isTracked Selects the processes that get an entry in the vectors. Causality still flows through the others.
+ *   A client starts a new incarnation after every timeout, so tracking clients makes the vectors grow with the history.
  */
 export function createHappensBefore(
   history: History,
@@ -44,7 +46,7 @@ export function createHappensBefore(
   const earlier = bound === 'may' ? previousIncarnations(history) : processes.map(() => -1);
   const inherited = inheritedSends(history, consumption, earlier);
   const store = createVectorStore<Int32Array>(width, (length) => new Int32Array(length));
-  /** By row of a send: before it, how often its vector will be asked for; from then on its place in the store, or -1. */
+  /** By send: until the send is processed, the number of future uses of its vector; afterward, its store slot or -1. */
   const slots = new Int32Array(history.length);
   for (let i = 0; i < count; i++) if (ref[delivery[i]!]! >= 0) slots[ref[delivery[i]!]!]!++;
   for (const send of inherited.flat()) slots[send]!++;
@@ -65,7 +67,7 @@ export function createHappensBefore(
     for (const send of inherited[p]!) mergeSend(send, vector);
     let q = earlier[p]!;
     while (q >= 0 && vectors[q] === undefined) q = earlier[q]!;
-    // What came before that life, its own first event knew.
+    // That incarnation already inherited the knowledge of the ones before it.
     if (q >= 0) mergeMax(vector, vectors[q]!, 0);
     return vector;
   }
@@ -85,12 +87,12 @@ export function createHappensBefore(
   };
 }
 
-/** Raises each element of `into` to the one at `start + k` of `from`, where that is larger. */
+/** Sets `into[k]` to the maximum of itself and `from[start + k]`, for every k. */
 function mergeMax(into: Int32Array, from: Int32Array, start: number): void {
   for (let k = 0; k < into.length; k++) if (from[start + k]! > into[k]!) into[k] = from[start + k]!;
 }
 
-/** By process: the sends whose deliveries the lives before it had got, and not consumed, at its first own event. */
+/** By process: the sends that were delivered to earlier incarnations but not consumed before its first own event. */
 function inheritedSends(
   history: History,
   { at, delivery, count }: Consumption,
@@ -108,7 +110,7 @@ function inheritedSends(
   for (const [p, q] of earlier.entries()) if (q >= 0) later[q] = p;
   for (let row = 0; row < length; row++) {
     if (kind[row] !== deliver || ref[row]! < 0) continue;
-    // The first one that begins after it hands it on to the others.
+    // The first incarnation that starts after the delivery inherits it and passes it on to later ones.
     let successor = later[process[row]!]!;
     while (successor >= 0 && firstOwnEvent[successor]! < row) successor = later[successor]!;
     if (successor >= 0 && firstOwnEvent[successor]! < consumedAt[row]!) inherited[successor]!.push(ref[row]!);
@@ -116,7 +118,7 @@ function inheritedSends(
   return inherited;
 }
 
-/** For each process the one of the same participant's life before it, or -1. */
+/** By process: the previous incarnation of the same participant, or -1. */
 function previousIncarnations({ processes }: History): number[] {
   const earlier = processes.map(() => -1);
   const latest = new Map<string, number>();

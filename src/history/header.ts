@@ -1,54 +1,62 @@
-/** The first line of a history: all that a checker must know and the events do not say. */
-
-/** A history without groups has format 1, as ever; one with groups has format 2, so that a tool that knows none refuses it. */
+/** The format of a history without `groups`. */
 export const HISTORY_FORMAT = 1;
+/** The format of a history with `groups`. A release that does not support them rejects it instead of misreading it. */
 export const GROUPED_HISTORY_FORMAT = 2;
 
+/** The first line of a history. It holds everything that checkers need and that the events do not contain. */
 export interface Header {
   touchstone: 'history';
   format: typeof HISTORY_FORMAT | typeof GROUPED_HISTORY_FORMAT;
-  /** Version of the tool that wrote it. */
+  /** The version of the tool that wrote the history. */
   tool: string;
+  /** The ID of the run. In a simulation it is derived from the seed. */
   run: string;
-  /** False in hand-written and imported logs, which have no checkpoints and are not incomplete for want of a seal. */
+  /** Whether the history has checkpoints and must end with a seal. False for hand-written and imported histories. */
   sealed: boolean;
+  /** Where the nodes ran: in the simulator, as processes on a NATS broker, or outside Touchstone. */
   host: 'sim' | 'nats' | 'import';
+  /** The name of the system under test. */
   system: string;
-  /** The system's contract as data: see specs/<system>/spec.json. */
+  /** The system's specification, from specs/<system>/spec.json. */
   spec: SystemSpec;
-  /** The system's configuration as the nodes received it. */
+  /** The system's configuration, as the nodes received it. */
   config: Record<string, unknown>;
-  /** Every account and what it held at the start, in minor units. */
+  /** The initial balance of every account, in minor units. */
   accounts: Record<string, number>;
-  /** Who holds which accounts, by the group's name; absent: as `groups.ts` says. */
+  /**
+   * The clusters, by name. If absent, every node holds all accounts, or only the account with its own name if the spec has
+   * `transit`.
+   */
   groups?: Record<string, Group>;
   nodes: string[];
   clients: string[];
   seed: number;
-  /** Checks to run: `named` when the scenario asked for it by name. */
+  /** The checks to run on this history. */
   checks: CheckRequest[];
-  /** What the scenario's faults do to the links and nodes, so that checkers know which guarantees still hold. */
+  /** The fault classes that the scenario injects. Checkers use them to decide which guarantees still apply. */
   conditions: Conditions;
-  /** The scenario as resolved, for `replay`; null where there was none. */
+  /** The fully resolved scenario, for `replay`. Null if the history did not come from a scenario. */
   scenario: unknown;
-  /** Whether the broker enforced who is who ("trusted": a user's own server). */
+  /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }
 
-/** Nodes that hold copies of the same accounts. */
+/** A cluster: nodes that hold replicas of the same accounts. */
 export interface Group {
   nodes: string[];
-  /** Names, and ranges of names that differ in the number at their end: `1..3000`, `item1..item3000`. */
+  /** Account names, or ranges of names that differ only in a trailing number: `1..3000`, `item1..item3000`. */
   accounts: string[];
 }
 
+/** A checker to run, with its options. */
 export interface CheckRequest {
   name: string;
   options: Record<string, unknown>;
+  /** Whether the scenario requested this check by name. A named check must reach a verdict. */
   named: boolean;
 }
 
-/** Faults a scenario may inject, in the words of a spec's `tolerates`. */
+/** A set of fault classes: those that a scenario injects, or those that a system tolerates. */
 export interface Conditions {
   loss: boolean;
   duplication: boolean;
@@ -57,24 +65,27 @@ export interface Conditions {
 }
 
 /**
- * What checkers may know of a system, as data. Every section but the first six is optional; a checker that needs
- * one that is absent answers `unknown (unsupported)`.
+ * What checkers know about a system. If a checker requires an optional section that is missing, its verdict is
+ * `unknown (unsupported)`.
  */
 export interface SystemSpec {
   name: string;
-  /** What a read tells: DESIGN's observation models. */
+  /**
+   * What a read returns in addition to the balance: the version of the account (`chain`), the set of writes that the
+   * balance reflects (`set`), or nothing (`balance-only`).
+   */
   observation: 'chain' | 'set' | 'balance-only';
-  /** Message types by name: who may send it to whom and a JSON Schema of its body without type, msg_id, in_reply_to. */
+  /** The message types of the protocol, by name. */
   messages: Record<string, MessageSpec>;
-  /** Local events by kind, with a JSON Schema of their fields. */
+  /** The local events, by kind. `says` is a one-line description, and `fields` is the JSON Schema of the fields. */
   events: Record<string, { says: string; fields: object }>;
-  /** Message types that do not count as activity when a run settles. */
+  /** Message types, such as heartbeats, that do not count as activity while a run settles. */
   background: string[];
-  /** Faults under which the system still promises progress and final agreement. */
+  /** The fault classes under which the system still guarantees progress and final agreement. */
   tolerates: Conditions;
-  /** Checks that run by default. */
+  /** The names of the checkers that run by default. */
   checks: string[];
-  /** A record does without: what its system promises is known to whoever judges it. */
+  /** The properties that the system guarantees. Recorded histories omit them; they are looked up by the system's name. */
   promises?: PromiseSpec[];
   lamportClock?: LamportClockSpec;
   mutualExclusion?: MutualExclusionSpec;
@@ -85,233 +96,258 @@ export interface SystemSpec {
   postings?: PostingSpec;
   snapshots?: SnapshotSpec;
   writeSets?: WriteSetSpec;
-  /** Operations that change one account by their `amount`, and in which direction: `{deposit: 1, withdraw: -1}`. */
+  /** The operations that change a single account by their `amount`, with the sign: `{deposit: 1, withdraw: -1}`. */
   changes?: Record<string, 1 | -1>;
   recency?: RecencySpec;
   delivery?: DeliverySpec;
   totals?: TotalsSpec;
-  /** Names by which faults may call whichever node it is at the time. */
+  /** Roles such as `leader`, by name. A fault that targets a role applies to the node that holds it at that moment. */
   roles?: Record<string, RoleSpec>;
 }
 
-/** Operations that read an account and promise how new their answer is; versions tell that. */
+/** The read operations that guarantee how recent their result is. Recency is measured by account versions. */
 export interface RecencySpec {
-  /** Nothing older than what anybody had been told before. */
+  /** Operations that never return a version older than one that any client observed earlier. */
   latest?: string[];
-  /** Nothing older than what their own client had been told before. */
+  /** Operations that never return a version older than one that the same client observed earlier. */
   ownWrites?: string[];
 }
 
-/** Something that the system promises: a run that puts it to the test and cannot judge it is undecided. */
+/** A property that the system guarantees. If a run exercises it but it cannot be checked, the run is undecided. */
 export interface PromiseSpec {
-  /** As the rest of "whether ...". */
+  /** The property, as a clause that completes "whether ...". */
   says: string;
-  /** What has to be judged, as checker/rule. */
+  /** The rules that must be checked, each written as `checker/rule`. */
   rules: string[];
-  /** Operations that put it to the test. */
+  /** The operations that exercise the property. */
   by: string[];
-  /** Where they do so only after another operation of their session: after one of these. */
+  /** If present, an operation in `by` counts only when it follows one of these operations in the same session. */
   after?: string[];
-  /** Only those count that were carried out between accounts of two groups. */
+  /** If true, only operations that were applied between accounts of two different clusters count. */
   betweenGroups?: boolean;
-  /** How nodes show it, as the rest of "it would show if ...". */
+  /** What nodes must report, as a clause that completes "this could be checked if ...". */
   evidence: string;
 }
 
-/** A node bears the role from the local event `gained` until it reports `lost`, or until its life ends. */
+/** A node holds the role from the local event `gained` until it reports `lost` or its incarnation ends. */
 export interface RoleSpec {
   gained: string;
   lost: string;
 }
 
+/** One message type of a protocol. */
 export interface MessageSpec {
+  /** A one-line description. */
   says: string;
+  /** Who may send the message. */
   from: 'node' | 'client' | 'any';
+  /** Who may receive the message. */
   to: 'node' | 'client' | 'any';
-  /** The message type this answers (by in_reply_to), if it is a reply. */
+  /** For a reply, the type of the request that its `in_reply_to` must refer to. */
   answers?: string;
+  /** The JSON Schema of the body, without `type`, `msg_id` and `in_reply_to`. */
   body: object;
 }
 
-/** Which events carry Lamport's clock, and what may be expected of it. */
+/** Which events advance a node's Lamport clock, and how the clock must behave. */
 export interface LamportClockSpec {
-  /** Events that tick besides send and receive. */
+  /** The local events that advance the clock, in addition to sends and receives. */
   ticks: string[];
-  /** Whether a restarted node may begin again at 0. */
+  /** Whether a restarted node must continue above its earlier clock values, or may start again at 0 (`fresh`). */
   restart?: 'continues' | 'fresh';
-  /** Whether the messages of one broadcast may share a tick, which is so unless said, or each has its own. */
+  /** Whether the messages of one broadcast may share a clock value (the default) or each must have its own. */
   broadcast?: 'shared-tick' | 'own-ticks';
-  /** Local events that tell a receive; their clock should be the higher of its own and the message's, plus 1. */
+  /** The local events that report a receive. Their clock should be max(the node's clock, the message's clock) + 1. */
   receives?: string[];
 }
 
-/** Which local events mean what; each carries `{request}`: the number of the request in its node's life. */
+/**
+ * A mutual exclusion protocol. `request`, `enter` and `leave` name local events. Each has a `request` field: the number
+ * of the request within the node's incarnation.
+ */
 export interface MutualExclusionSpec {
   request: string;
   enter: string;
   leave: string;
-  /** Grants follow the order of (clock, node) of the requests, as in Lamport 1978; absent where they need not. */
+  /** If present, requests must be granted in (clock, node) order, as in Lamport 1978. */
   order?: 'lamport';
-  /** Messages that ask for, grant and give back the critical section. */
+  /** The messages that request, grant and release the critical section. */
   messages: { request: string; reply: string; release: string };
   /**
-   * What a node sends, and reports, only while it is inside; and by which messages it answers requests of clients that take
-   * a critical section of their own.
+   * The `messages` and local `events` that a node may emit only inside the critical section. `answers` lists the replies
+   * to client requests that each require their own critical section.
    */
   guards?: { messages: string[]; events: string[]; answers?: string[] };
 }
 
-/** A block is a local event with the fields {height, prev, hash, from, to, amount, tx}. */
+/** A ledger that is a hash chain of blocks. */
 export interface HashChainSpec {
+  /** The local event for an appended block: `{height, prev, hash, from, to, amount, tx}`. */
   append: string;
   /**
-   * How a block's bytes are laid out before hashing: a named profile of the hash-chain checker. The configuration's key
-   * `hashProfile`, where the system has one, goes before it, and an option of the check before both.
+   * The name of the hash profile, which defines how a block is serialized for hashing. The configuration key
+   * `hashProfile` overrides it, and an option of the check overrides both.
    */
   profile: string;
 }
 
 /**
- * Paxos, by which each group of nodes agrees on one thing after another. A ballot is `[number, node]`, ordered by number,
- * then by node. What is agreed on is named by `{number, phase}`, the phase being absent where a number has but one.
+ * Paxos, by which each cluster agrees on a sequence of values. A ballot is `[number, node]`, ordered by number and then by
+ * node. An instance is identified by `{number, phase}`: its slot, and its phase if the slot has several instances.
  */
 export interface ConsensusSpec {
   messages: {
-    /** A candidate asks for promises: `{ballot, progress: {executed, open}}`, how far it has come, and which numbers await their end. */
+    /**
+     * A candidate asks for promises: `{ballot, progress: {executed, open}}`. `executed` is how far it has executed, and
+     * `open` lists the slots that are not finished.
+     */
     prepare?: string;
     /** An acceptor promises a ballot: `{ballot, accepted: [{number, phase, ballot, value}, ...]}`. */
     promise: string;
-    /** Proposals of a leader: `{ballot, entries: [{number, phase, value}, ...]}`, a value being `{tx, ...}`, or null for a no-op. */
+    /**
+     * A leader proposes values: `{ballot, entries: [{number, phase, value}, ...]}`. A value is `{tx, ...}`, or null for a
+     * no-op.
+     */
     propose: string[];
-    /** Votes, told when they are safe: `{ballot, accepted: [{number, phase, tx}, ...]}`. A proposal is not its sender's vote. */
+    /**
+     * An acceptor votes, after the votes are durable: `{ballot, accepted: [{number, phase, tx}, ...]}`. A proposal does
+     * not count as its sender's vote.
+     */
     vote: string;
-    /** Tells that something is chosen: `{ballot, committed: [{number, phase}, ...]}`. */
+    /** A leader announces that values are chosen: `{ballot, committed: [{number, phase}, ...]}`. */
     commit: string;
-    /** Tells a node what it has missed: `{chosen: [{number, phase, value}, ...]}`. */
+    /** A node sends another node the chosen values that it missed: `{chosen: [{number, phase, value}, ...]}`. */
     catchUp?: string;
-    /** Hands over what came of all numbers up to one: `{executed}`. */
+    /** A node sends its state as of a slot: `{executed}`. */
     checkpoint?: string;
   };
   events: {
-    /** A node begins to lead: `{ballot}`. */
+    /** A node becomes the leader: `{ballot}`. */
     lead: string;
-    /** A leader's own votes, with the fields of the message. */
+    /** A leader votes for its own proposals. The fields are those of the `vote` message. */
     vote: string;
-    /** A node carries out what was chosen: `{number, phase, tx}`. */
+    /** A node executes a chosen value: `{number, phase, tx}`. */
     execute: string;
   };
-  /** The phase whose instances are carried out in the order of their numbers, without gaps. */
+  /** The phase whose instances must be executed in slot order, without gaps. */
   ordered?: string;
 }
 
 /**
- * Messages of two-phase commit between groups; each carries `{tx}`, or `{command: {tx}}`. What nodes make of them they tell
- * by the events of `postings`.
+ * The messages of two-phase commit between clusters. Each has `{tx}` or `{command: {tx}}`. Nodes report the effects with
+ * the local events in `postings`.
  */
 export interface AtomicCommitSpec {
-  /** The coordinator asks the participant to hold its share ready. */
+  /** The coordinator asks the participant to prepare its part of the transaction. */
   prepare: string;
-  /** The participant has done so, and leaves the decision to the coordinator. */
+  /** The participant is prepared and waits for the coordinator's decision. */
   vote: string;
+  /** The coordinator has decided to commit. */
   commit: string;
-  /** The coordinator has aborted, or the participant refuses. */
+  /** The coordinator has decided to abort, or the participant refuses to prepare. */
   abort: string;
-  /** The decision has been carried out, and need not be told again. */
+  /** The decision has been applied and need not be sent again. */
   acknowledge?: string;
 }
 
 /**
- * Money that travels: it leaves its sender's account, is in flight with a message, and reaches its receiver's. A node's
- * account bears the node's name. The message carries `{amount, tx}`; the local events carry `{tx, account, amount,
- * previous, version, balance}`, the account as it is afterwards.
+ * Money that moves in messages: it leaves the sender's account, is in flight, and then reaches the receiver's account.
+ * Each node holds the account that has its name.
  */
 export interface TransitSpec {
+  /** The message that carries the money: `{amount, tx}`. */
   message: string;
+  /** The sender's local event: `{tx, account, amount, previous, version, balance}`, with the state after the change. */
   debit: string;
+  /** The receiver's local event, with the same fields. */
   credit: string;
 }
 
 /**
- * Accounts that several nodes hold copies of. Each tells by local events what it does to its copy. Between groups money is
- * on its way from the one's `post` to the other's.
+ * The local events by which a node reports changes to its replica of an account. In a transfer between clusters, the money
+ * is in flight from the `post` in one cluster until the `post` in the other.
  */
 export interface PostingSpec {
-  /** The account has changed for good: `{tx, account, change, version, balance}`, both as they are afterwards. */
+  /** A committed change: `{tx, account, change, version, balance}`, with the resulting version and balance. */
   post: string;
-  /** A change is held for a transaction that may still be aborted, and counts in no balance: `{tx, account, change}`. */
+  /** A pending change: `{tx, account, change}`. Its transaction may still abort, so it is not part of any balance. */
   hold?: string;
-  /** What was held for it is given up: `{tx, account}`. */
+  /** A pending change is discarded: `{tx, account}`. */
   release?: string;
-  /** From now on another group holds the account: `{tx, account, to}`. */
+  /** The account moves to the cluster `to`: `{tx, account, to}`. */
   move?: string;
 }
 
-/** Distributed snapshots as of Chandy and Lamport 1985. Each snapshot has a name, `snapshot`, unique in the run. */
+/** Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run. */
 export interface SnapshotSpec {
-  /** Request of a client that makes its receiver begin one: `{snapshot}`. */
+  /** The client request that makes its receiver start a snapshot: `{snapshot}`. */
   begin: string;
-  /** Marker between nodes: `{snapshot}`. */
+  /** The marker message between nodes: `{snapshot}`. */
   marker: string;
-  /** Local event: the node has recorded its state: `{snapshot, balance}`. */
+  /** Local event: the node recorded its state: `{snapshot, balance}`. */
   record: string;
-  /** Local event: the recording of the channel from `from` is over: `{snapshot, from, amount, transfers: [tx, ...]}`, in order of arrival. */
+  /**
+   * Local event: the node finished recording the channel from `from`: `{snapshot, from, amount, transfers: [tx, ...]}`.
+   * The transfers are in order of arrival.
+   */
   channel: string;
-  /** Operation whose `ok` tells the node's part: `{snapshot, account, balance, channels: [{from, amount}, ...]}`. */
+  /** The operation that returns one node's part: `{snapshot, account, balance, channels: [{from, amount}, ...]}`. */
   collect: string;
-  /** Local event by which a node begins to take part; absent: every node does from its start. */
+  /** Local event: the node joined the system. If absent, every node takes part from its start. */
   join?: string;
   script?: SnapshotScriptSpec;
 }
 
 /**
- * Operations by which clients alone drive nodes that consume nothing by themselves, one after the other: then what
- * clients are told decides whether the snapshots can be right, and nodes need report nothing.
+ * The operations of a system whose nodes consume messages only when a client asks them to, one operation at a time. The
+ * results of the operations are then enough to check the snapshots, and nodes need not report local events.
  */
 export interface SnapshotScriptSpec {
-  /** `{balance}`: the node begins to take part; absent, or never done: every node does from its start. */
+  /** Makes a node join with `{balance}`. If it is absent or never used, every node takes part from its start. */
   create?: string;
-  /** `{to, amount}`: answered `{result: 'applied' | 'refused'}`. */
+  /** Sends `{to, amount}` and returns `{result: 'applied' | 'refused'}`. */
   send: string;
-  /** `{from?}`: consumes one message, of that sender or of any: `{from, message, amount?}`, `message` its type. */
+  /** Consumes one message, from `{from?}` or any sender. Returns `{from, message, amount?}`; `message` is the type. */
   receive: string;
-  /** Every node consumes until nothing is left anywhere, in any order. */
+  /** Makes all nodes consume messages, in any order, until none are left. */
   drain: string;
 }
 
 /**
- * Writes that several nodes accept and pass on to each other. A write is named by the node that accepted it and its
- * number there, `(by, seq)`, without gaps. A set of writes is told as `seen: {<node>: <highest seq>, ...}`, all up to
- * that number, and `also: [[<node>, <seq>], ...]` for those beyond a gap (absent: none).
+ * Writes that several nodes accept and forward to each other. A write is identified by `(by, seq)`: the node that accepted
+ * it and its sequence number there, without gaps. A set of writes has two fields. `seen: {<node>: <highest seq>, ...}`
+ * includes all writes up to each number, and the optional `also: [[<node>, <seq>], ...]` lists those after a gap.
  *
- * Results of operations: `{result: 'applied', tx, account, write: [by, seq], balance, seen, also?}` (the state right
- * after the write, which is in it), `{result: 'read' | 'refused', account, balance, seen, also?}`. An entry of a dump
- * may tell `seen` and `also` beside its `version`, the number of writes that it reflects.
+ * A write returns `{result: 'applied', tx, account, write: [by, seq], balance, seen, also?}`, which is the state right
+ * after the write. Other operations return `{result: 'read' | 'refused', account, balance, seen, also?}`. An entry in the
+ * final read may have `seen` and `also` in addition to `version`, which is the number of writes that it reflects.
  */
 export interface WriteSetSpec {
-  /** Local event: the node has applied a write, its own or another's: `{by, seq, tx, account, change, balance}`. */
+  /** Local event: the node applied a write, its own or another node's: `{by, seq, tx, account, change, balance}`. */
   apply: string;
 }
 
 /**
- * Operations that tell the balances of all accounts at once, of which nothing else is known than what they add up to.
- * The configuration may say `totalAmount` (else the first read does), and `negativeBalances: true` allows them.
+ * A bank whose reads return all balances at once, and where only their total is known in advance. The configuration may
+ * set `totalAmount` (the default is the sum of the first read) and `negativeBalances: true`.
  */
 export interface TotalsSpec {
-  /** Operation whose `ok` tells `{balances: {<account>: <amount or null>, ...}}`. */
+  /** The operation that returns `{balances: {<account>: <amount or null>, ...}}`. */
   read: string;
-  /** Operation with the arguments `{from, to, amount}`. */
+  /** The transfer operation, with the arguments `{from, to, amount}`. */
   transfer: string;
 }
 
-/** In which order messages of some types reach the application. */
+/** The order in which messages of certain types must reach the application. */
 export interface DeliverySpec {
   order: 'fifo' | 'causal' | 'total';
+  /** The message types that the order applies to. */
   messages: string[];
-  /** Local event by which a message reaches the application; absent: when it is consumed. */
+  /** Local event: a message reached the application. If absent, that happens when the node consumes the message. */
   deliver?: string;
   /**
-   * Fields that the body of the message and the `deliver` event share, and that name the message however often it is
-   * sent; absent: each send is a message of its own.
+   * The fields that identify a message across retransmissions. Both the message body and the `deliver` event have them. If
+   * absent, every send is a separate message.
    */
   id?: string[];
 }

@@ -1,79 +1,122 @@
 import type { EventSourceName } from './event.js';
 import type { Header } from './header.js';
 
-/** One kind of event: its vantage and its name. Kinds are interned, so that a checker compares small numbers. */
+/** A kind of event. Kinds are interned, so that checkers compare small integers instead of strings. */
 export interface Kind {
+  /** The source of the event, such as `client` or `relay`. */
   v: EventSourceName;
+  /** The name of the kind, such as `invoke` or `send`. */
   k: string;
 }
 
-/** One life of one participant: the unit of program order. */
+/** One incarnation of a node or client. Program order is defined within a process. */
 export interface Process {
+  /** The name of the node or client. */
   participant: string;
+  /** The incarnation number, counting from 1. */
   life: number;
   role: 'node' | 'client';
 }
 
 /**
- * A history in memory: typed columns, one row an event, in index order, which is a linear extension of
- * happens-before. Absent is -1 in integer columns and NaN in `clock`, `msgId`, `inReplyTo`. Rows are the recorder's
- * index `i`. Bodies stay bytes and are parsed only when asked for.
+ * A history in memory, stored as one typed array (a column) per field. Every column is indexed by event index, which is
+ * called `row` here and `i` in the file. Index order is consistent with happens-before.
+ *
+ * A missing value is NaN in `clock`, `msgId` and `inReplyTo`, and -1 in the other columns. Bodies are kept as bytes and
+ * parsed on demand.
+ *
+ * @example
+ * const ok = history.kindOf('client', 'ok');
+ * for (let row = 0; row < history.length; row++) {
+ *   if (history.kind[row] === ok) console.log(history.body(history.ref[row]), '->', history.body(row));
+ * }
  */
 export interface History {
   readonly header: Header;
+  /** The number of events. */
   readonly length: number;
-  /** `sealed`: whole and proven so; `unsealed`: hand-written or imported; `torn`: it stops before its seal. */
+  /**
+   * `sealed`: the history is complete and its checksums match. `unsealed`: it is hand-written or imported and has no
+   * checksums. `torn`: it was truncated before its seal.
+   */
   readonly ending: 'sealed' | 'unsealed' | 'torn';
+  /** The kinds that the `kind` column refers to. */
   readonly kinds: readonly Kind[];
+  /** The incarnations that the `process` column refers to. */
   readonly processes: readonly Process[];
-  /** Names of message types; `type[i]` is an index into it. */
+  /** The message type names that the `type` column refers to. */
   readonly types: readonly string[];
 
+  /** Nanoseconds since the start of the run. */
   readonly time: Float64Array;
+  /** An index into `kinds`. */
   readonly kind: Uint16Array;
-  /** Index into `processes`; for deliver, hold and drop the receiver's life. -1: the run's own event. */
+  /** An index into `processes`. For `deliver`, `hold` and `drop` it is the receiver. It is -1 for run-wide events. */
   readonly process: Int32Array;
-  /** Ordinal of the event among its process's own events (invoke, ok, fail, info, send, garbled, node events), from 0;
-   * -1 for everything else. Together with `process` these are the coordinates that happens-before is made of. */
+  /**
+   * The event's position in the program order of its process, counting from 0. Only a process's *own events* have one:
+   * `invoke`, `ok`, `fail`, `info`, `send`, `garbled` and local events. Happens-before is defined on (process, position).
+   */
   readonly position: Int32Array;
-  /** send, garbled, node events: `seq`; deliver: `delivery`; client events: `op`; fault events: `fault`. */
+  /**
+   * The event's counter: `seq` for `send`, `garbled` and local events, `delivery` for `deliver`, `op` for client events,
+   * and `fault` for fault events.
+   */
   readonly seq: Int32Array;
-  /** Ts-Seen of a send or node event. */
+  /** The `Ts-Seen` header of a send or local event: the node had consumed all deliveries up to this number. */
   readonly seen: Int32Array;
+  /** The `Ts-Seq` header, if it differs from `seq`. */
   readonly claimedSeq: Int32Array;
-  /** deliver, hold, drop: the row of the send; ok, fail, info: the row of the invoke; send with inReplyTo: the row of
-   * the send it answers, where its sender got that message; recv: the row of the deliver. */
+  /**
+   * The index of the event that this one refers to:
+   *
+   * - for `deliver`, `hold` and `drop`, the `send`;
+   * - for `ok`, `fail` and `info`, the `invoke`;
+   * - for a `send` with `inReplyTo`, the `send` of the request, if the replying process received it;
+   * - for `recv`, the `deliver`.
+   */
   readonly ref: Int32Array;
+  /** For `send`: an index into `types`. */
   readonly type: Int32Array;
-  /** send, garbled: index of the destination in `participants`. */
+  /** For `send` and `garbled`: the destination, as an index into `participants`. */
   readonly to: Int32Array;
+  /** The `msg_id` of a send. */
   readonly msgId: Float64Array;
+  /** The `in_reply_to` of a send. */
   readonly inReplyTo: Float64Array;
+  /** The Lamport clock that a send or local event reports. */
   readonly clock: Float64Array;
-  /** Transaction key; -1: none. `txName` spells it. Equal keys are equal transactions. */
+  /** A numeric key for the transaction ID. Two keys are equal exactly if the IDs are. `txName` returns the ID. */
   readonly tx: Float64Array;
-  /** All names of nodes and clients. */
+  /** The names of all nodes and clients. */
   readonly participants: readonly string[];
 
-  /** What others have read off it, by what has read it. */
+  /** A cache of analyses of this history, keyed by the function that computed each one. */
   readonly readings: Map<unknown, unknown>;
 
-  /** Index of a kind in `kinds`, or -1 when no event has it. */
+  /** Returns the index of a kind in `kinds`, or -1 if no event has that kind. */
   kindOf(v: EventSourceName, k: string): number;
+  /** Returns the index of a message type in `types`, or -1. */
   typeOf(name: string): number;
+  /** Returns the index of a name in `participants`, or -1. */
   participantOf(name: string): number;
+  /** Returns the transaction ID for a key from the `tx` column, or '' for -1. */
   txName(key: number): string;
-  /** Whether bodies are at hand as objects, as a simulation leaves them: their bytes are made only for who asks. */
+  /** True if bodies are already objects, as after a simulation. `body` is then cheap, and `bodyBytes` must serialize. */
   readonly isParsed?: boolean;
-  /** The bytes in which a body lies, as UTF-8 and among others, for those who read millions; not to be changed. */
+  /**
+   * Returns a buffer that contains the event's body in UTF-8, possibly among other data. Use it with `bodyStart` and
+   * `bodyLength` to scan millions of bodies without parsing them. Do not modify it.
+   */
   bodyBytes(row: number): Uint8Array;
-  /** Where in them it begins, and how long it is: 0 where there is none. */
+  /** Returns the offset of the body in `bodyBytes(row)`. */
   bodyStart(row: number): number;
+  /** Returns the length of the body in bytes, or 0 if the event has none. */
   bodyLength(row: number): number;
-  /** The body's JSON text, or '' where there is none. */
+  /** Returns the body as JSON text, or '' if the event has none. */
   bodyText(row: number): string;
-  /** The body parsed, not to be changed; `{}` where there is none. */
+  /** Returns the parsed body, or `{}` if the event has none. Do not modify it. */
   body(row: number): Record<string, unknown>;
-  /** `why` of a row, or ''. */
+  /** Returns the event's `why` field (the reason for it), or ''. */
   why(row: number): string;
 }

@@ -1,12 +1,12 @@
 import type { History } from './history.js';
 import type { TokenTable, ValueToken } from './transactions/tokens.js';
 
-/** What an operation does to its object. */
+/** The operations on single objects. */
 export const OBJECT_OP = {
   read: 0,
   write: 1,
   cas: 2,
-  /** It found another value than it expected. */
+  /** A compare-and-set that found a different value than it expected. */
   'failed-cas': 3,
   append: 4,
   acquire: 5,
@@ -15,7 +15,7 @@ export const OBJECT_OP = {
   dequeue: 8,
 } as const;
 
-/** Kinds of objects, and the names under which logs have what clients do to them. */
+/** The supported kinds of objects. Each maps the `:f` names used in logs to operations. */
 export const OBJECT_KINDS = {
   register: { read: OBJECT_OP.read, write: OBJECT_OP.write, cas: OBJECT_OP.cas },
   map: { get: OBJECT_OP.read, put: OBJECT_OP.write, append: OBJECT_OP.append },
@@ -24,19 +24,21 @@ export const OBJECT_KINDS = {
 } as const satisfies Record<string, Record<string, number>>;
 export type ObjectKind = keyof typeof OBJECT_KINDS;
 
-/** Operations on single objects, each of which is judged by itself: one place an operation that may have taken effect. */
+/** Operations on independent objects, as columns. There is one entry per operation that may have taken effect. */
 export interface ObjectLog {
   kind: ObjectKind;
   count: number;
-  /** The object's number, by place, and its key, by that; without keys there is one object. */
+  /** The object that each operation acts on, as an index into `keys`. */
   object: Int32Array;
+  /** The key of each object. A log without keys has a single object. */
   keys: readonly ValueToken[];
+  /** An OBJECT_OP. */
   operation: Uint8Array;
-  /** What was found, written or expected; NaN: nothing. */
+  /** The value that was read, written or expected. NaN means nil. */
   value: Float64Array;
-  /** What a `cas` leaves. */
+  /** The value that a `cas` writes. */
   newValue: Float64Array;
-  /** Rows; `end` is -1 where nobody knows whether it has taken effect. */
+  /** The event indexes of the invoke and the completion. `end` is -1 if the outcome is unknown. */
   invoke: Int32Array;
   end: Int32Array;
   tokens: TokenTable;
@@ -44,12 +46,12 @@ export interface ObjectLog {
 
 const objectLogs = new WeakMap<History, ObjectLog>();
 
-/** Notes what the reader of an imported log has made of its operations. */
+/** Attaches the object operations that an importer extracted to its history. */
 export function setObjectLog(history: History, log: ObjectLog): void {
   objectLogs.set(history, log);
 }
 
-/** Undefined: the history has no operations on single objects. */
+/** Returns undefined if the history has no operations on single objects. */
 export function objectLogOf(history: History): ObjectLog | undefined {
   return objectLogs.get(history);
 }

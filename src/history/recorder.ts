@@ -1,21 +1,21 @@
 import type { NewEvent } from './event.js';
 import type { Header } from './header.js';
 
-/** Where the bytes of a history go. `write` keeps no reference to the chunk. */
+/** The destination for the bytes of a history. `write` must not keep a reference to the chunk. */
 export interface HistorySink {
   write(chunk: Uint8Array): void;
-  /** Everything written is safe after this; called once. */
+  /** Makes everything written durable. It is called once. */
   close(): void;
 }
 
 export interface Recorder {
-  /** Appends one event and returns its row. */
+  /** Appends one event and returns its index. */
   record(event: NewEvent): number;
-  /** Rows so far. */
+  /** The number of events recorded so far. */
   readonly count: number;
-  /** Writes what is buffered to the sink, without a checkpoint. */
+  /** Writes the buffered events to the sink, without a checkpoint. */
   flush(): void;
-  /** Writes the last checkpoint, which is the seal, and closes the sink. Nothing may be recorded after it. */
+  /** Writes the final checkpoint (the seal) and closes the sink. Nothing may be recorded afterward. */
   seal(outcome: { settled: boolean }): void;
 }
 

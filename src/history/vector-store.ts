@@ -1,16 +1,16 @@
 /**
- * Vectors of one width, each kept until it has been used as often as was said. Hot loops read `data` themselves, from
- * `place * width` on; `put` may replace it.
+ * A pool of reference-counted vectors of equal width. For speed, callers read `data` directly, starting at
+ * `slot * width`. `put` may replace `data` with a larger array.
  */
 export interface VectorStore<Vector extends Int32Array | Float64Array> {
   data: Vector;
-  /** Keeps a copy of what stands from `start` on in `source`, and answers its place. */
+  /** Copies a vector from `source`, starting at `start`, and returns its slot. It is freed after `uses` releases. */
   put(source: ArrayLike<number>, start: number, uses: number): number;
-  /** Counts one use less. */
+  /** Decrements the slot's reference count. */
   release(slot: number): void;
 }
 
-/** `ofLength` makes an empty array of vectors' elements. */
+/** `allocate` returns a zeroed array of the given length. */
 export function createVectorStore<Vector extends Int32Array | Float64Array>(
   width: number,
   allocate: (length: number) => Vector,

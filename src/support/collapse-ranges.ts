@@ -1,4 +1,4 @@
-/** Names as they are, but for four or more whole numbers that follow each other: `1..2500`. */
+/** Replaces each run of four or more consecutive integers with a range such as `1..2500`. Other names are unchanged. */
 export function collapseRanges(names: readonly string[]): string[] {
   const follows = (k: number) =>
     /^(0|[1-9]\d{0,14})$/.test(names[k - 1]!) && names[k] === `${Number(names[k - 1]) + 1}`;

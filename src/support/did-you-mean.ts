@@ -1,7 +1,7 @@
 /**
- * The legal word that somebody probably meant; undefined when none is near. Case does not count, nor do `-` and `_`.
- * Near means: its beginning, or at most a third of the letters away, by the optimal string alignment distance (insert, delete, replace,
- * swap two neighbours). Another number is another name, not a slip: n9 is not near to n1.
+ * Returns the candidate that the user most likely meant, or undefined if none is close. Case, `-`, `_` and spaces are ignored.
+ * A candidate is close if `word` is a prefix of it, or if their edit distance is at most a third of the word's length.
+ * Names that differ only in their digits are not typos, so n9 does not suggest n1.
  */
 export function didYouMean(word: string, candidates: readonly string[]): string | undefined {
   const given = normalize(word);
@@ -22,7 +22,7 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
 }
 
 const MAX_LENGTH = 100;
-/** So many letters tell what somebody began to say. */
+/** A shorter prefix is too ambiguous to suggest a completion. */
 const MIN_PREFIX_LENGTH = 4;
 
 function normalize(word: string): string {
@@ -33,6 +33,7 @@ function withoutDigits(word: string): string {
   return word.replace(/\d/g, '');
 }
 
+/** The optimal string alignment distance: insertions, deletions, substitutions and swaps of adjacent characters. */
 function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);

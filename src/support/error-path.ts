@@ -1,4 +1,7 @@
-/** Does something to an open file. What goes wrong with one does not say which it is; this adds it. */
+/**
+ * Runs `action` and adds `path` to any error that it throws. Errors from file descriptor operations do not name the
+ * file.
+ */
 export function withErrorPath<T>(path: string, action: () => T): T {
   try {
     return action();

@@ -1,4 +1,4 @@
-/** Groups things that have a name in common, in the order in which they come. */
+/** Groups items that share a name, directly or transitively. Groups and items keep their order of first appearance. */
 export function groupByOverlap<T>(
   items: readonly T[],
   namesOf: (item: T) => readonly string[],

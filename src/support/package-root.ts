@@ -2,15 +2,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The folder that holds package.json and specs/, whether this file runs from src/ or from dist/src/. */
+/** The directory that holds package.json and specs/, whether this file runs from src/ or from dist/. */
 export const PACKAGE_ROOT = findPackageRoot(dirname(fileURLToPath(import.meta.url)));
 
-/** Version of the tool. */
+/** The version of Touchstone. */
 export const VERSION: string = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')).version;
 
 /**
- * The compiled file of a source file, for what runs outside Jest's transform: worker threads and child processes.
- * `source` is relative to the package root: `src/nats/embedded-broker/worker.ts`.
+ * Returns the path of the compiled version of a source file. Worker threads and child processes need it, because they run
+ * outside Jest's transform. `source` is relative to the package root, such as `src/nats/embedded-broker/worker.ts`.
  */
 export function compiledEntry(source: string): string {
   return join(PACKAGE_ROOT, 'dist', source.replace(/\.ts$/, '.js'));
@@ -19,11 +19,11 @@ export function compiledEntry(source: string): string {
 function findPackageRoot(folder: string): string {
   const found = findFolderContaining('package.json', folder);
   if (found === undefined)
-    throw new Error('touchstone: no package.json above its own files; the installation is damaged');
+    throw new Error('touchstone: cannot find its package.json; the installation is broken, so reinstall it');
   return found;
 }
 
-/** The folder, or the nearest above it, that has an entry of this name. */
+/** Returns the closest directory, from `folder` upward, that contains a file or directory named `entry`. */
 export function findFolderContaining(entry: string, folder: string): string | undefined {
   if (existsSync(join(folder, entry))) return folder;
   const parent = dirname(folder);

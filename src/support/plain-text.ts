@@ -1,27 +1,30 @@
 import { constants, isUtf8 } from 'node:buffer';
 import { detectBinary } from './detect-binary.js';
 
-/** Bytes that are no text, or none that can be read without guessing. */
+/** Thrown if the input is not text, or if its encoding would have to be guessed. */
 export class NotTextError extends Error {
   constructor(
     readonly problem: string,
     readonly hint: string,
-    /** From 1; undefined where the whole file is meant. */
+    /** The 1-based line number, or undefined if the problem concerns the whole file. */
     readonly line?: number,
   ) {
     super(`${problem}; ${hint}`);
-    this.name = 'NoText';
+    this.name = 'NotTextError';
   }
 }
 
-/** The text that somebody typed, printed or pasted: the one way in for scenarios, inputs, outputs and logs. Throws NoText. */
+/**
+ * Decodes and cleans up text that a user provides. All scenarios, assignment files and logs go through it. Throws
+ * NotTextError.
+ */
 export function decodePlainText(bytes: Uint8Array): string {
   return stripFormatting(decodeText(bytes));
 }
 
 /**
- * The text in a file, as people and their programs save it: UTF-8, or UTF-16 as Windows' `>` writes it, with or without byte order
- * marks, its lines ended as anywhere. Throws NoText: of other encodings nobody can say which it is.
+ * Decodes UTF-8 or UTF-16 (which `>` produces on Windows), with or without byte order marks, and normalizes line endings.
+ * Throws NotTextError for other encodings, because they cannot be identified reliably.
  */
 export function decodeText(bytes: Uint8Array): string {
   const binary = detectBinary(bytes);
@@ -36,7 +39,11 @@ export function decodeText(bytes: Uint8Array): string {
       .slice(from, at + 30)
       .trim()
       .split('\n');
-    throw new NotTextError(`this is neither UTF-8 nor UTF-16: ${JSON.stringify(excerpt)}`, 'save it as UTF-8', line);
+    throw new NotTextError(
+      `the text is not valid UTF-8 or UTF-16: ${JSON.stringify(excerpt)}`,
+      'save it as UTF-8',
+      line,
+    );
   }
   return normalizeNewlines(text.replace(/^\ufeff+/, ''));
 }
@@ -45,7 +52,7 @@ function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
-  // Without a mark: of plain letters every second byte is 0.
+  // There is no byte order mark. In UTF-16, every second byte of ASCII text is 0.
   const zeros = [0, 0];
   const head = bytes.subarray(0, 512);
   for (const [at, byte] of head.entries()) if (byte === 0) zeros[at % 2]!++;
@@ -54,31 +61,31 @@ function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   return even > head.length / 4 && odd === 0 ? 'utf-16be' : 'utf-8';
 }
 
-/** Lines end in `\r\n` on Windows, in `\r` on old Macs, and in `\r\r\n` where a program wrote Windows' ends as text. */
+/** Converts `\r\n` (Windows), `\r` (old Macs) and `\r\r\n` (Windows line endings written in text mode) to `\n`. */
 function normalizeNewlines(text: string): string {
   return text.includes('\r') ? text.replace(/\r*\n|\r/g, '\n') : text;
 }
 
-/** What colours a terminal, and what takes no room. Joiners stay: they hold letters and pictures together. */
+/** ANSI escape sequences and zero-width characters. Joiners are kept, because scripts and emoji need them. */
 const INVISIBLE =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: those are what is looked for.
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match the escape character.
   /\u001b\[[0-?]*[ -/]*[@-~]|[\u00ad\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
 const UNICODE_SPACE = /(?! )\p{Zs}/gu;
 const FENCE = /^\s*```+\s*[\w.+-]*\s*$/;
 
 /**
- * A text without what terminals, chats, web pages and editors add to it: colours, letters that nobody sees, spaces that are none, and
- * the fences around blocks of code with all that is said around them. Every line stays on its line.
+ * Removes what terminals, chat tools, web pages and editors add to text: colors, invisible characters, and Markdown code
+ * fences together with the text outside them. Unicode spaces become ASCII spaces. Line numbers are preserved.
  */
 export function stripFormatting(text: string): string {
   return stripCodeFences(text.replace(INVISIBLE, '').replace(UNICODE_SPACE, ' '));
 }
 
-/** A time, a level or both, as loggers put them in front of a line. */
+/** A timestamp, a log level or both at the start of a line. */
 const LOG_PREFIX =
   /^\s*(?=\S)(?:\[?(?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?\]?[ \t]*)?(?:[[(]?(?:TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR)[\])]?[ \t:]+(?:-[ \t]+)?)?/;
 
-/** A text without what a logger has put in front of each of its lines; the same text where some line has nothing there. */
+/** Removes logger prefixes, but only if every non-blank line has one and there are at least two such lines. */
 export function stripLogPrefixes(text: string): string {
   const lines = text.split('\n');
   const nonBlank = lines.filter((line) => line.trim() !== '');
@@ -91,7 +98,7 @@ function stripCodeFences(text: string): string {
   const lines = text.split('\n');
   const fences = lines.flatMap((line, i) => (FENCE.test(line) ? [i] : []));
   const isNonBlank = (line: string): boolean => line.trim() !== '';
-  // Of one alone the other has not been copied along.
+  // A single fence counts only on the first or last non-blank line. Its partner was probably not copied.
   const startsWithOpeningFence = fences.length > 1 || fences[0] === lines.findIndex(isNonBlank);
   if (!startsWithOpeningFence && fences[0] !== lines.findLastIndex(isNonBlank)) return text;
   let isInside = !startsWithOpeningFence;
@@ -104,13 +111,18 @@ function stripCodeFences(text: string): string {
     .join('\n');
 }
 
-/** What is looked for, in UTF-8: that is far quicker than to write a large log again. The last one begins quotes and dashes, too. */
+/**
+ * Byte sequences that indicate that cleanup is needed. Searching for them is much faster than re-encoding a large log.
+ */
 const SUSPECT_SEQUENCES = ['\r', '\u001b', '```', '\u00a0', '\u00ad', '\u1680', '\u3000', '\ufeff'].map((sequence) =>
   Buffer.from(sequence),
 );
+/** The UTF-8 prefix of most invisible characters and Unicode spaces. It also matches typographic quotes and dashes. */
 const GENERAL_PUNCTUATION_PREFIX = Buffer.from([0xe2, 0x80]);
 
-/** The same text in UTF-8: the bytes themselves where nothing is odd about them. Throws NoText. */
+/**
+ * Like `decodePlainText`, but returns UTF-8 bytes. Returns `bytes` itself if no cleanup is needed. Throws NotTextError.
+ */
 export function toPlainUtf8(bytes: Buffer): Buffer {
   const isPlain = isUtf8(bytes) && detectEncoding(bytes) === 'utf-8' && detectBinary(bytes) === undefined;
   if (isPlain && ![...SUSPECT_SEQUENCES, GENERAL_PUNCTUATION_PREFIX].some((sequence) => bytes.includes(sequence)))

@@ -3,7 +3,9 @@ import type { Ajv, Options } from 'ajv';
 
 const load = createRequire(import.meta.url);
 
-/** A maker of whole validators. It is loaded when it is first needed, which takes as long as to check a short history. */
+/**
+ * Creates an Ajv instance. Ajv is loaded on first use, because loading it takes as long as checking a short history.
+ */
 export function createAjv(options: Options): Ajv {
   const { Ajv } = load('ajv') as typeof import('ajv');
   return new Ajv(options);
@@ -13,14 +15,14 @@ export function createAjv(options: Options): Ajv {
 type Schema = Readonly<Record<string, unknown>>;
 
 /**
- * A quick yes: whether a value surely satisfies a schema. "No" says nothing, not even that it does not: whoever has to know
- * asks a whole validator then. To make one takes longer than most of what a user asks for.
+ * A fast path for schema validation. True means that the value is valid. False is inconclusive, and the caller must then
+ * use Ajv. This avoids compiling an Ajv validator, which takes longer than most commands do.
  */
 export function isCertainlyValid(value: unknown, schema: Schema, root: Schema = schema): boolean {
   try {
     return satisfiesSchema(value, schema, root);
   } catch {
-    // The schema says what is not understood here, or is none.
+    // The schema is invalid or uses a feature that is not supported here.
     return false;
   }
 }
@@ -35,7 +37,10 @@ function satisfiesSchema(value: unknown, schema: Schema | boolean, root: Schema)
   return true;
 }
 
-/** What says nothing about the value by itself. No validator of ours looks at formats. */
+/**
+ * Keywords that do not constrain a value on their own. `format` is included because no validator in this project checks
+ * it.
+ */
 const ANNOTATIONS = new Set(
   '$schema $id $comment $defs title description examples default format then else'.split(' '),
 );
@@ -100,6 +105,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Compares two values. Throws if both are objects or arrays, which leaves deep equality to Ajv. */
 function scalarEquals(value: unknown, other: unknown): boolean {
   if (typeof value === 'object' && value !== null && typeof other === 'object' && other !== null) throw new Error();
   return value === other;
@@ -109,7 +115,7 @@ function areUnique(values: unknown[]): boolean {
   return values.every((value, index) => values.slice(0, index).every((other) => !scalarEquals(value, other)));
 }
 
-/** Keys of which neither `properties` nor `patternProperties` speaks. */
+/** Returns the keys that neither `properties` nor `patternProperties` covers. */
 function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
   const patterns = Object.keys(patternProperties as object).map((pattern) => new RegExp(pattern, 'u'));
   return Object.keys(value).filter(
@@ -117,7 +123,7 @@ function additionalKeys(value: Record<string, unknown>, { properties = {}, patte
   );
 }
 
-/** `#/$defs/NAME` in the same document. */
+/** Resolves a `#/$defs/NAME` reference within the same document. Throws on any other reference. */
 function resolveRef(pointer: string, root: Schema): Schema {
   const name = pointer.replace(/^#\/\$defs\//, '');
   const definitions = (root.$defs ?? {}) as Record<string, Schema>;

@@ -1,8 +1,8 @@
-/** Numbers of which every choice is tried, as long as these come to no more sums; beyond that only bounds are known. */
+/** Limits for the exact search. Beyond them, only the minimum and maximum sums are checked. */
 const MAX_NUMBERS = 64;
 const MAX_SUMS = 2 ** 16;
 
-/** Whether some choice of `numbers` adds up to `sum`; undefined: there are too many to say. */
+/** Whether some subset of `numbers` adds up to `sum`. Returns undefined if the search exceeds its limits. */
 export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean | undefined {
   let [min, max] = [0, 0];
   for (const number of numbers) {
@@ -19,7 +19,7 @@ export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean |
   return sums.has(sum);
 }
 
-/** What choices of `numbers` add up to, ascending; undefined: to more than `most` sums. */
+/** Returns the sums of all subsets of `numbers` in ascending order, or undefined if there are more than `maxSums`. */
 export function subsetSums(numbers: readonly number[], maxSums: number): number[] | undefined {
   const sums = new Set([0]);
   for (const number of numbers) {

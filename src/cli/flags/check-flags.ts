@@ -4,7 +4,7 @@ import { loadCheckers } from '../../app/checker-files.js';
 import { UsageError, unknownNameError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { LOG_FORMATS } from '../../history/import/formats.js';
-import type { ImportOptions } from '../../history/import/jepsen/read.js';
+import type { ImportOptions } from '../../history/import/options.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { parseIntegerFlag } from './numbers.js';
 import { parseRequirementFlags, type RequirementFlags } from './requirement-flags.js';

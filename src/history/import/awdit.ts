@@ -4,7 +4,7 @@ import { internKey } from '../transactions/version-table.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
 import { LogFormatError } from './log-format-error.js';
 import { readPlume } from './plume.js';
-import { type ScannedInteger, scanIntegerToken, skipWhitespace } from './scan-integer.js';
+import { type ScannedInteger, scanIntegerToken, skipLogWhitespace } from './scan-integer.js';
 import {
   addSessionOperation,
   beginSessionTransaction,
@@ -17,9 +17,9 @@ import { type LogSource, toHistoryError } from './source.js';
 import { rejectTruncatedNumber } from './truncated-number.js';
 
 /**
- * AWDIT's text formats: that of Plume, or its own, in which lines `r key value` and `w key value` stand in transactions
- * with a line of dashes between them, and these in sessions with a line of equals signs between them. A key that nobody
- * writes 0 to holds 0 at the start. Throws HistoryError.
+ * Reads a log in one of AWDIT's two text formats. One is Plume's. In the other, each line is `r key value` or
+ * `w key value`, a line of dashes separates transactions, and a line of equals signs separates sessions. If no
+ * transaction writes 0 to a key, 0 is its initial value. Throws HistoryError.
  */
 export function readAwdit(source: LogSource): History {
   if (/^\s*[rw]\(/.test(source.bytes.toString('latin1', 0, 4096))) return readPlume(source);
@@ -54,15 +54,15 @@ function readNativeFormat(source: LogSource): History {
   return finishSessionLog(log, source, 'awdit', { body });
 }
 
-/** What a line is: an operation, or what begins another transaction or session. */
+/** A line is an operation, or a separator that starts a new transaction or session. */
 const LINE_KIND = { read: 0, write: 1, transaction: 2, session: 3 } as const;
 
-/** The lines of the log that are not blank. */
+/** The non-blank lines of the log, as columns. `at` is the byte offset of each line. */
 interface Lines {
   count: number;
   at: Uint32Array;
   kind: Uint8Array;
-  /** Tokens. */
+  /** The key and the value, as tokens. */
   key: Float64Array;
   value: Float64Array;
 }
@@ -70,7 +70,7 @@ interface Lines {
 function scan({ bytes, size }: LogSource, tokens: TokenTable): Lines {
   const lines: Lines = { count: 0, ...createColumns(1024) };
   const scanned = { end: 0, token: 0 };
-  for (let p = skipWhitespace(bytes, 0, true); p < size; p = skipWhitespace(bytes, p, true)) {
+  for (let p = skipLogWhitespace(bytes, 0, true); p < size; p = skipLogWhitespace(bytes, p, true)) {
     const line = lines.count++;
     if (line === lines.at.length) grow(lines);
     lines.at[line] = p;
@@ -79,22 +79,22 @@ function scan({ bytes, size }: LogSource, tokens: TokenTable): Lines {
     if (c === 45 || c === 61) {
       lines.kind[line] = c === 45 ? LINE_KIND.transaction : LINE_KIND.session;
       while (bytes[p] === c) p++;
-    } else if ((c === 114 || c === 119) && skipWhitespace(bytes, p + 1, false) > p + 1) {
+    } else if ((c === 114 || c === 119) && skipLogWhitespace(bytes, p + 1, false) > p + 1) {
       lines.kind[line] = c === 119 ? LINE_KIND.write : LINE_KIND.read;
       p = readNumber(bytes, from, p + 1, tokens, scanned);
       lines.key[line] = scanned.token;
       p = readNumber(bytes, from, p, tokens, scanned);
       lines.value[line] = scanned.token;
     }
-    p = p === from ? p : skipWhitespace(bytes, p, false);
+    p = p === from ? p : skipLogWhitespace(bytes, p, false);
     if (p === from || (p < size && bytes[p] !== 10)) throw malformedError(bytes, from);
   }
   return lines;
 }
 
-/** Takes the number behind the blanks at `at`, and answers where it ends. */
+/** Reads whitespace followed by a non-negative integer, and returns the offset after it. */
 function readNumber(bytes: Buffer, line: number, at: number, tokens: TokenTable, scanned: ScannedInteger): number {
-  const from = skipWhitespace(bytes, at, false);
+  const from = skipLogWhitespace(bytes, at, false);
   const digits = from === at || bytes[from] === 45 ? 0 : scanIntegerToken(bytes, from, tokens, scanned);
   if (digits === 0 || digits > MAX_NUMBER_DIGITS) throw malformedError(bytes, line);
   return scanned.end;
@@ -103,8 +103,8 @@ function readNumber(bytes: Buffer, line: number, at: number, tokens: TokenTable,
 function malformedError(bytes: Buffer, at: number): LogFormatError {
   const newline = bytes.indexOf(10, at);
   const text = bytes.toString('utf8', at, Math.min(newline < 0 ? bytes.length - 1 : newline, at + 60)).trim();
-  const hint = 'expected r key value, w key value (whole numbers), a line of - or a line of =';
-  return new LogFormatError(at, `this is no operation: ${JSON.stringify(text.slice(0, 30))}`, hint);
+  const hint = 'expected "r key value" or "w key value" with integers, a line of "-", or a line of "="';
+  return new LogFormatError(at, `invalid operation ${JSON.stringify(text.slice(0, 30))}`, hint);
 }
 
 function createColumns(capacity: number): Omit<Lines, 'count'> {
@@ -132,7 +132,7 @@ function findKeysWrittenZero({ count, kind, key, value }: Lines): Set<number> {
   return keys;
 }
 
-/** Adds the operations of lines [first, end), if there are any; their text ends at `to`. */
+/** Adds the lines [first, end) as one transaction, unless the range is empty. Their text ends at offset `to`. */
 function addTransaction(
   log: SessionLog,
   source: LogSource,

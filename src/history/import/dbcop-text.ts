@@ -13,16 +13,15 @@ import {
 } from './session-log.js';
 import { type LogSource, toHistoryError } from './source.js';
 
-/** Whether a log begins like one of dbcop's text. */
+/** Whether the start of a log looks like dbcop's text format. */
 export function isDbcopText(head: string): boolean {
   return /^([ \t]*(\/\/[^\n]*)?\r?\n|[ \t]*-+[ \t]*\r?\n)*[ \t]*(\[\s*[A-Za-z0-9_]+(:=|==)|\/\/[^\n]*$)/.test(head);
 }
 
 /**
- * dbcop's text: transactions `[x:=1 y==2 z==?]`, with a `!` behind those that were aborted, in the order of their session;
- * lines of dashes between sessions; comments behind `//`. A read of `?`, or of 0 where nobody writes it, finds the
- * variable as it was at the start. Throws
- * HistoryError.
+ * Reads dbcop's text format. Transactions are written as `[x:=1 y==2 z==?]`, in session order, and a trailing `!` marks
+ * an aborted one. Lines of dashes separate sessions, and `//` starts a comment. A read of `?` returns the initial value,
+ * as does a read of 0 if no transaction writes 0 to that variable. Throws HistoryError.
  */
 export function readDbcopText(source: LogSource): History {
   const log = createSessionLog();
@@ -33,7 +32,7 @@ export function readDbcopText(source: LogSource): History {
       const newline = bytes.indexOf(10, at);
       const end = newline < 0 ? size : newline;
       if (end - at > MAX_LINE_BYTES)
-        throw new LogFormatError(at, 'this line is too long', `expected at most ${MAX_LINE_BYTES} bytes`);
+        throw new LogFormatError(at, 'line is too long', `the limit is ${MAX_LINE_BYTES} bytes`);
       const line = bytes.toString('latin1', at, end).replace(/\/\/.*$/s, '');
       if (/^\s*-+\s*$/.test(line)) session++;
       else parseLine(log, source, session, at, line);
@@ -91,7 +90,6 @@ function integerToken(digits: string, tokens: TokenTable): number {
 }
 
 function malformedError(at: number, text: string): LogFormatError {
-  const hint =
-    'expected transactions such as [x:=1 y==2 z==?], with a ! behind those that were aborted, or a line of dashes';
-  return new LogFormatError(at, `found ${JSON.stringify(text.slice(0, 30))}`, hint);
+  const hint = 'expected transactions such as [x:=1 y==2 z==?] (followed by ! if aborted), or a line of dashes';
+  return new LogFormatError(at, `unexpected ${JSON.stringify(text.slice(0, 30))}`, hint);
 }

@@ -30,18 +30,23 @@ import {
 import { type LogSource, toHistoryError } from './source.js';
 
 /**
- * dbcop's JSON: sessions of transactions `{"events": [...], "committed": true}` whose events are
- * `{"Write": {"variable": 0, "version": 1}}`, `{"Read": {"variable": 0, "version": null}}` (null, or 0 where nobody
- * writes it: the variable as it was at the start), in short `["w", 0, 1]` and `["r", 0, null]`, or, of its first version,
- * `{"write": true, "variable": 0, "value": 1, "success": true}`. The list of sessions stands alone or under "data". And its
- * text: see readDbcopText. Throws HistoryError.
+ * Reads a dbcop log in JSON or in text (see `readDbcopText`). Throws HistoryError.
+ *
+ * The JSON is a list of sessions, either at the top level or under "data". A session is a list of transactions such as
+ * `{"events": [...], "committed": true}`. An event has one of three forms:
+ *
+ * - `{"Write": {"variable": 0, "version": 1}}` or `{"Read": {"variable": 0, "version": null}}`;
+ * - `["w", 0, 1]` or `["r", 0, null]`;
+ * - `{"write": true, "variable": 0, "value": 1, "success": true}`, from the first dbcop release.
+ *
+ * A read of null returns the initial value, as does a read of 0 if no transaction writes 0 to that variable.
  */
 export function readDbcop(source: LogSource): History {
   const isText = isDbcopText(source.bytes.toString('latin1', 0, Math.min(source.size, 4096)));
   const history = isText ? readDbcopText(source) : readJson(source);
   const transactions = transactionsOf(history);
-  // How dbcop spells the start.
-  if (!('unsupported' in transactions)) treatZerosAsInitial(transactions, 'everywhere');
+  // dbcop uses 0 for the initial value.
+  if (!('unsupported' in transactions)) treatZerosAsInitial(transactions, 'always');
   return history;
 }
 
@@ -56,17 +61,17 @@ function readJson(source: LogSource): History {
         skipForm(lexer);
       });
       if (sessions < 0)
-        throw new LogFormatError(lexer.at, 'there is no "data" in it', 'expected the list of sessions under "data"');
+        throw new LogFormatError(lexer.at, 'the log has no "data" key', 'expected the list of sessions under "data"');
     }
     const isBareList = sessions < 0;
     if (!isBareList) lexer.at = sessions;
     enterList(lexer, 'the list of sessions');
     for (let session = 0; !tryLeaveList(lexer); session++) {
-      enterList(lexer, 'the list of transactions of a session');
+      enterList(lexer, "the list of a session's transactions");
       while (!tryLeaveList(lexer)) readTransaction(log, lexer, session, source);
     }
     if (isBareList && peekEdn(lexer) !== 0)
-      throw unexpectedFormError(lexer, 'the end of the log, after the list of sessions');
+      throw unexpectedFormError(lexer, 'the end of the log after the list of sessions');
     return finishSessionLog(log, source, 'dbcop', { body: (_, text) => ednMapToObject(text, true) });
   } catch (error) {
     throw toHistoryError(error, source);
@@ -79,14 +84,14 @@ function readTransaction(log: SessionLog, lexer: EdnLexer, session: number, sour
   let isCommitted: boolean | undefined;
   forEachKey(lexer, (key) => {
     if (key === KEY.events) events = lexer.at;
-    // `success` in logs of its first version.
+    // The first dbcop release writes `success` instead of `committed`.
     if (key === KEY.committed || key === KEY.success) isCommitted = readBoolean(lexer, NAMES[key]!);
     else skipForm(lexer);
   });
   if (events < 0 || isCommitted === undefined) {
     throw new LogFormatError(
       start,
-      `a transaction has no "${events < 0 ? 'events' : 'committed'}"`,
+      `transaction has no "${events < 0 ? 'events' : 'committed'}" key`,
       'expected {"events": [...], "committed": true}',
     );
   }
@@ -101,7 +106,7 @@ function readTransaction(log: SessionLog, lexer: EdnLexer, session: number, sour
     else if (event.isWrite) failed.push(event);
   }
   endSessionTransaction(log);
-  // As if they had been tried by themselves.
+  // Failed writes go into a separate, aborted transaction.
   if (failed.length > 0) {
     beginSessionTransaction(log, session, false, start, end);
     for (const event of failed) addEvent(log, event, source);
@@ -113,10 +118,10 @@ function readTransaction(log: SessionLog, lexer: EdnLexer, session: number, sour
 interface DbcopEvent {
   at: number;
   isWrite: boolean;
-  /** Tokens; NaN for null. */
+  /** The variable and the version are tokens. NaN means null. */
   variable: number;
   version: number;
-  /** Events of the first dbcop can have failed. */
+  /** In logs of the first dbcop release, individual events can fail. */
   succeeded: boolean;
 }
 
@@ -156,7 +161,7 @@ function readEvent(lexer: EdnLexer): DbcopEvent {
   if (!isComplete || (isWrite && Number.isNaN(version))) {
     const hint =
       'expected {"Write": {"variable": 0, "version": 1}} or {"Read": ...}, ["w", 0, 1] or ["r", 0, 1], or {"write": true, "variable": 0, "value": 1, "success": true}';
-    throw new LogFormatError(at, 'this is no event', hint);
+    throw new LogFormatError(at, 'invalid event', hint);
   }
   return { at, isWrite, variable, version: version!, succeeded };
 }
@@ -171,7 +176,7 @@ function readBoolean(lexer: EdnLexer, key: string): boolean {
   return word === 'true';
 }
 
-/** Takes a scalar; NaN stands for null. */
+/** Reads a scalar and returns its token, or NaN for null. */
 function readToken(lexer: EdnLexer, expected: string): number {
   const found = readEdnScalar(lexer);
   if (found === EDN_FORM.nil) return Number.NaN;
@@ -192,12 +197,12 @@ const NAMES = [
   'write',
 ] as const;
 const NAME_BYTES = NAMES.map((name) => Buffer.from(name));
-/** The numbers of the names. */
+/** The index of each name in NAMES. */
 const KEY = Object.fromEntries(NAMES.map((name, k) => [name, k])) as Record<(typeof NAMES)[number], number>;
 const KINDS = ['r', 'w'];
 const KIND_NAMES = KINDS.map((name) => Buffer.from(name));
 
-/** Takes the object at the cursor; `each` is called with a KEY (-1: another one) and the cursor before its value, and takes that. */
+/** Reads a JSON object. For each member, calls `onKey` with its KEY (-1 if unknown); `onKey` must consume the value. */
 function forEachKey(lexer: EdnLexer, onKey: (key: number) => void): void {
   if (peekEdn(lexer) !== 123) throw unexpectedFormError(lexer, 'an object');
   lexer.at++;

@@ -10,18 +10,20 @@ import { readDbcop } from './dbcop.js';
 import { isDbcopText } from './dbcop-text.js';
 import { detectNonLog } from './detect-non-log.js';
 import { convertToOperationMaps, isJepsenText } from './jepsen/history-text.js';
-import { type ImportOptions, readJepsen } from './jepsen/read.js';
+import { readJepsen } from './jepsen/read.js';
+import type { ImportOptions } from './options.js';
 import { readPlume } from './plume.js';
 import { isPipe, type LogSource, openLogSource, readLogHead, toHistoryError } from './source.js';
 import { rejectTruncatedNumber } from './truncated-number.js';
 
-/** A kind of log. */
+/** A log format that `check` can read. */
 interface LogFormat {
+  /** A one-line description, for help text. */
   says: string;
   read(source: LogSource, options: ImportOptions): History;
 }
 
-/** What goes to the screen tells exactly what was found. */
+/** Reads Jepsen's text formats. Its console output is exact: see `ObjectSemantics.isExact`. */
 function readHistoryText(source: LogSource, options: ImportOptions): History {
   const isExact = /jepsen\.util/.test(source.bytes.toString('latin1', 0, Math.min(source.size, 200)));
   try {
@@ -32,29 +34,32 @@ function readHistoryText(source: LogSource, options: ImportOptions): History {
   }
 }
 
-/** The formats of other tools' logs, by name. */
+/** The supported log formats, by their `--format` name. */
 export const LOG_FORMATS: Readonly<Record<string, LogFormat>> = {
   touchstone: {
-    says: 'histories of our own',
+    says: 'a Touchstone history',
     read: ({ bytes, size, name }) => parseHistory(bytes.subarray(0, size), name),
   },
   edn: {
-    says: 'Jepsen, Elle, Maelstrom: a list of operation maps, or one after the other',
+    says: 'Jepsen, Elle or Maelstrom operation maps in EDN',
     read: (source, options) => readJepsen(source, false, options),
   },
   text: {
-    says: "Jepsen's history.txt, and what it writes on the screen: process :type :f value, one a line",
+    says: "Jepsen's history.txt or console output: process :type :f value on each line",
     read: readHistoryText,
   },
-  json: { says: 'the same in JSON', read: (source, options) => readJepsen(source, true, options) },
-  plume: { says: 'Plume, PolySI: r(key,value,session,transaction), one a line', read: readPlume },
-  awdit: { says: "the same; and AWDIT's own: r key value, w key value, ---, ===", read: readAwdit },
-  dbcop: { says: "dbcop's JSON: sessions of transactions of events; and its text: [x:=1 y==2]", read: readDbcop },
+  json: {
+    says: 'Jepsen, Elle or Maelstrom operation maps in JSON',
+    read: (source, options) => readJepsen(source, true, options),
+  },
+  plume: { says: 'Plume or PolySI text: r(key,value,session,transaction) on each line', read: readPlume },
+  awdit: { says: 'AWDIT text: the plume format, or lines of r key value, w key value, --- and ===', read: readAwdit },
+  dbcop: { says: 'dbcop sessions, in JSON or as text such as [x:=1 y==2]', read: readDbcop },
 };
 
 /**
- * The history in a file of one of the FORMATS, or of the one that its beginning shows; `-` is standard input. Throws
- * HistoryError, and nothing else, on whatever is none.
+ * Reads a log in one of the LOG_FORMATS. If `format` is absent, it is detected from the start of the file. The path `-`
+ * means standard input. Invalid input always throws HistoryError.
  */
 export function readLog(path: string, format?: string, options: ImportOptions = {}): History {
   const history = readPathOrPipe(path, format, options);
@@ -72,11 +77,13 @@ function readPathOrPipe(path: string, format: string | undefined, options: Impor
 
 function readFile(path: string, format: string | undefined, options: ImportOptions): History {
   const chosen = format ?? detectLogFormat(readLogHead(path));
-  // Our own are read piece by piece.
+  // Touchstone histories are streamed instead of being loaded whole.
   return chosen === 'touchstone' ? readHistoryFile(path) : LOG_FORMATS[chosen]!.read(openLogSource(path), options);
 }
 
-/** Reads, and where that fails, and another format was asked for than the first bytes show, says so. */
+/**
+ * Calls `read`. If it fails and the file looks like a different format than the requested one, adds that to the hint.
+ */
 function withFormatHint(format: string | undefined, head: LogSource, read: () => History): History {
   try {
     return read();
@@ -84,7 +91,7 @@ function withFormatHint(format: string | undefined, head: LogSource, read: () =>
     const detected = format === undefined || !(error instanceof HistoryError) ? format : detectFormatOrUndefined(head);
     if (!(error instanceof HistoryError) || detected === undefined || detected === format) throw error;
     const { file, line, problem, hint, column } = error;
-    throw new HistoryError(file, line, problem, `${hint}; its beginning looks like --format ${detected}`, column);
+    throw new HistoryError(file, line, problem, `${hint}; the file looks like --format ${detected}`, column);
   }
 }
 
@@ -97,22 +104,24 @@ function detectFormatOrUndefined(head: LogSource): string | undefined {
   }
 }
 
-/** The format that a log's first bytes show. Throws HistoryError where they show none. */
+/** Detects the format from the first bytes of a log. Throws HistoryError if they match no format. */
 export function detectLogFormat(source: LogSource): string {
   const format = tryDetectLogFormat(source);
   if (format !== undefined) return format;
-  const problem = 'its beginning does not show what kind of log it is';
-  throw new HistoryError(source.name, undefined, problem, `say --format ${Object.keys(LOG_FORMATS).join(', ')}`);
+  const hint = `pass --format with one of: ${Object.keys(LOG_FORMATS).join(', ')}`;
+  throw new HistoryError(source.name, undefined, 'cannot detect the log format', hint);
 }
 
-/** The same; undefined where they show none. Throws HistoryError where they show that it is no log. */
+/**
+ * Like `detectLogFormat`, but returns undefined if no format matches. Still throws if the file is clearly not a log.
+ */
 export function tryDetectLogFormat({ name, bytes, size }: LogSource): string | undefined {
   const head = bytes.toString('latin1', 0, Math.min(size, 4096)).trimStart();
   const extension = extname(name.replace(/\.gz$/, ''));
   const notALog = detectBinary(bytes) ?? detectNonLog(head);
   if (notALog !== undefined) throw new HistoryError(name, undefined, ...notALog);
   if (head === '' && size <= 4096 && extension !== '.jsonl')
-    throw new HistoryError(name, undefined, 'it is empty', 'a log has at least one operation');
+    throw new HistoryError(name, undefined, 'the file is empty', 'a log must have at least one operation');
   if (/^\{[^\n]*"touchstone"\s*:\s*"history"/.test(head) || head === '') return 'touchstone';
   if (isJepsenText(head)) return 'text';
   if (isDbcopText(head)) return 'dbcop';

@@ -2,7 +2,9 @@ import type { Header } from '../header.js';
 import type { History, Kind, Process } from '../history.js';
 import { minimalHeader } from '../io/hand-written.js';
 
-/** Client events of an imported log, as columns that grow. Their texts stay where they are in the log. */
+/**
+ * The client events of an imported log, as growable columns. `start` and `length` locate each event's text in the log.
+ */
 export interface ImportedEvents {
   count: number;
   time: Float64Array;
@@ -14,12 +16,12 @@ export interface ImportedEvents {
   start: Uint32Array;
   length: Uint32Array;
   readonly processes: Process[];
-  /** By process: its events, and its operations, so far. */
+  /** By process: the number of events and the number of operations so far. */
   readonly positions: number[];
   readonly ops: number[];
 }
 
-/** Numbers of the kinds of events; those of completions are their OUTCOME and one. */
+/** The kind indexes of imported events. The kind of a completion is its TX_OUTCOME plus 1. */
 export const IMPORTED_KIND = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
 const KINDS: readonly Kind[] = Object.keys(IMPORTED_KIND).map((k) => ({ v: 'client', k }));
 
@@ -47,7 +49,10 @@ export function addImportedProcess(events: ImportedEvents, participant: string, 
   return events.processes.push({ participant, life, role: 'client' }) - 1;
 }
 
-/** Adds an event whose text stands in [from, to) of the log; `ref`: the row of its invoke, -1 if it is one. Answers its row. */
+/**
+ * Adds an event whose text is at [from, to) in the log, and returns its index. `ref` is its invoke, or -1 for an
+ * invoke.
+ */
 export function addImportedEvent(
   events: ImportedEvents,
   kind: number,
@@ -70,17 +75,17 @@ export function addImportedEvent(
   return row;
 }
 
-/** What stands in the header of an imported log, and how its texts are read. */
+/** The header of an imported history, and how to get the bodies of its events from the log. */
 export interface ImportDescription {
   header: Partial<Header>;
   bytes: Uint8Array;
-  /** What the event in the text says, as an object. */
+  /** Converts the text of an event to its body. */
   body(row: number, text: string): Record<string, unknown>;
-  /** The text, where it is not simply what stands at the row's place. */
+  /** Returns the text of an event. The default is the event's byte range in the log. */
   text?(row: number): string;
 }
 
-/** The history that the rows make: unsealed, without nodes. */
+/** Builds an unsealed history that has only clients and no nodes. */
 export function assembleImportedHistory(
   events: ImportedEvents,
   { header, bytes, body, text }: ImportDescription,
@@ -88,7 +93,7 @@ export function assembleImportedHistory(
   const { count, processes } = events;
   const participants = [...new Set(processes.map(({ participant }) => participant))];
   const numbers = new Map(participants.map((name, number) => [name, number]));
-  // Nobody writes to a history's columns, so that those without anything can be one and the same.
+  // Columns are never modified, so the unused ones can share an array.
   const absentIntegers = new Int32Array(count).fill(-1);
   const absentFloats = new Float64Array(count).fill(Number.NaN);
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -1,13 +1,13 @@
-/** What is wrong with a log at a place in its bytes, said where neither file nor line is known. See `asHistoryError`. */
+/** An error at a byte offset in an imported log. `toHistoryError` adds the file name, line and column. */
 export class LogFormatError extends Error {
   constructor(
-    /** Offset in bytes. */
+    /** The byte offset in the log. */
     readonly at: number,
     readonly problem: string,
-    /** What was expected, or how to mend it. */
+    /** What was expected, or how to fix the problem. */
     readonly hint: string,
   ) {
     super(problem);
-    this.name = 'LogProblem';
+    this.name = 'LogFormatError';
   }
 }

@@ -3,7 +3,7 @@ import { formatToken, type TokenTable } from '../transactions/tokens.js';
 import { createVersionTable, internKey } from '../transactions/version-table.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
 import { LogFormatError } from './log-format-error.js';
-import { scanIntegerToken, skipWhitespace } from './scan-integer.js';
+import { scanIntegerToken, skipLogWhitespace } from './scan-integer.js';
 import {
   addSessionOperation,
   beginSessionTransaction,
@@ -15,10 +15,9 @@ import {
 import { type LogSource, lineNumberAt, toHistoryError } from './source.js';
 
 /**
- * The text format of Plume, PolySI and AWDIT: an operation a line, `r(key,value,session,transaction)` or `w(...)`, all
- * whole numbers, those of a session in their order. A read of 0 finds the key as it was at the start; a transaction
- * that writes nothing but zeros, the first of its session, only spells that start out. Transaction -1 holds writes that were aborted. Throws
- * HistoryError.
+ * Reads the text format of Plume, PolySI and AWDIT. Each line is `r(key,value,session,transaction)` or `w(...)` with integer
+ * fields, in session order. A read of 0 returns the initial value. If the first transaction of a session writes only
+ * zeros, it only sets the initial state and is dropped. Transaction -1 holds aborted writes. Throws HistoryError.
  */
 export function readPlume(source: LogSource): History {
   try {
@@ -31,7 +30,7 @@ export function readPlume(source: LogSource): History {
   }
 }
 
-/** The operations of the log, in its order; numbers as tokens. */
+/** The operations in log order, as columns. `at` is a byte offset, and the four fields of an operation are tokens. */
 interface Lines {
   count: number;
   at: Uint32Array;
@@ -56,28 +55,28 @@ function scan({ bytes, size }: LogSource, tokens: TokenTable): Lines {
   };
   const scanned = { end: 0, token: 0 };
   const columns = [lines.key, lines.value, lines.session, lines.transaction];
-  for (let p = skipWhitespace(bytes, 0, true); p < size; p = skipWhitespace(bytes, p, true)) {
+  for (let p = skipLogWhitespace(bytes, 0, true); p < size; p = skipLogWhitespace(bytes, p, true)) {
     const line = lines.count++;
     lines.at[line] = p;
     const kind = bytes[p];
     if ((kind !== 114 && kind !== 119) || bytes[p + 1] !== 40)
-      throw malformedError(p, 'it begins with neither r( nor w(');
+      throw malformedError(p, 'it does not start with r( or w(');
     lines.isWrite[line] = kind === 119 ? 1 : 0;
     let at = p + 2;
     for (let field = 0; field < 4; field++) {
-      at = skipWhitespace(bytes, at, false);
+      at = skipLogWhitespace(bytes, at, false);
       const digits = scanIntegerToken(bytes, at, tokens, scanned);
-      if (digits === 0) throw malformedError(p, `its ${FIELDS[field]} is no whole number`);
-      if (digits > MAX_NUMBER_DIGITS) throw malformedError(p, `its ${FIELDS[field]} has ${digits} digits`);
+      if (digits === 0) throw malformedError(p, `the ${FIELDS[field]} is not an integer`);
+      if (digits > MAX_NUMBER_DIGITS) throw malformedError(p, `the ${FIELDS[field]} is too long (${digits} digits)`);
       columns[field]![line] = scanned.token;
       at = scanned.end;
-      at = skipWhitespace(bytes, at, false);
+      at = skipLogWhitespace(bytes, at, false);
       if (bytes[at] !== (field < 3 ? 44 : 41))
-        throw malformedError(p, `there is no ${field < 3 ? 'comma' : ')'} after its ${FIELDS[field]}`);
+        throw malformedError(p, `missing ${field < 3 ? 'comma' : ')'} after the ${FIELDS[field]}`);
       at++;
     }
-    p = skipWhitespace(bytes, at, false);
-    if (p < size && bytes[p] !== 10) throw malformedError(at, 'there is something behind the )');
+    p = skipLogWhitespace(bytes, at, false);
+    if (p < size && bytes[p] !== 10) throw malformedError(at, 'unexpected text after the )');
   }
   return lines;
 }
@@ -85,14 +84,10 @@ function scan({ bytes, size }: LogSource, tokens: TokenTable): Lines {
 const FIELDS = ['key', 'value', 'session', 'transaction'];
 
 function malformedError(at: number, detail: string): LogFormatError {
-  return new LogFormatError(
-    at,
-    `this is no operation: ${detail}`,
-    'expected r(key,value,session,transaction) or w(...)',
-  );
+  return new LogFormatError(at, `invalid operation: ${detail}`, 'expected r(key,value,session,transaction) or w(...)');
 }
 
-/** The lines of each transaction as a chain, transactions in the order of their first lines. */
+/** One linked list of lines per transaction. Transactions are ordered by their first line. */
 interface Chains {
   first: number[];
   last: number[];
@@ -106,12 +101,12 @@ function groupByTransaction(
 ): Chains {
   const chains: Chains = { first: [], last: [], next: new Int32Array(count).fill(-1) };
   const names = createVersionTable();
-  /** By number of a transaction's name. */
+  /** The chain of each transaction, indexed by its interned ID. */
   const chainOf: number[] = [];
   for (let line = 0; line < count; line++) {
     const name = transaction[line]!;
     const isAborted = name === ABORTED;
-    // Each aborted write stands for itself; what an aborted transaction read says nothing.
+    // Each aborted write becomes its own transaction. Aborted reads are ignored.
     if (isAborted && isWrite[line] === 0) continue;
     const number = isAborted ? -1 : internKey(names, name);
     const chain = chainOf[number];
@@ -124,12 +119,12 @@ function groupByTransaction(
     const before = chains.last[chain]!;
     if (session[before] !== session[line]) {
       const [first, here] = [session[before]!, session[line]!].map((token) => formatToken(tokens, token));
-      const other = `of ${first} in line ${lineNumberAt(source, at[before]!)}`;
-      const problem = `transaction ${formatToken(tokens, name)} is of session ${here} here, and ${other}`;
+      const other = `session ${first} on line ${lineNumberAt(source, at[before]!)}`;
+      const problem = `transaction ${formatToken(tokens, name)} is in session ${here} here, but in ${other}`;
       throw new LogFormatError(
         at[line]!,
         problem,
-        'a transaction has one session, and a name of its own in the whole log',
+        'a transaction belongs to one session, and its ID must be unique in the whole log',
       );
     }
     chains.next[before] = line;
@@ -147,7 +142,7 @@ function assemble(log: SessionLog, source: LogSource, lines: Lines, { first, las
   const seenSessions = new Set<number>();
   for (let chain = 0; chain < first.length; chain++) {
     const head = first[chain]!;
-    // Behind another transaction of its session it would be a write like any other, of a value that is no new one.
+    // Later in a session, a write of 0 would be an ordinary write of a value that is not unique.
     const mayBeInitializer = !seenSessions.has(session[head]!);
     seenSessions.add(session[head]!);
     if (mayBeInitializer && isInitializer(lines, head, next)) continue;
@@ -158,8 +153,8 @@ function assemble(log: SessionLog, source: LogSource, lines: Lines, { first, las
       const found = value[line]!;
       if (isWrite[line] === 1 && found === 0) {
         const hint =
-          '0 is what every key holds at the start, and only the first transaction of a session, of nothing but such writes, may spell that out';
-        throw new LogFormatError(at[line]!, `0 is written to ${formatToken(tokens, key[line]!)}`, hint);
+          '0 is the initial value of every key, so only the first transaction of a session may write it, and that transaction must do nothing else';
+        throw new LogFormatError(at[line]!, `0 is written to key ${formatToken(tokens, key[line]!)}`, hint);
       }
       const readsInitial = isWrite[line] === 0 && found === 0;
       addSessionOperation(

@@ -1,15 +1,15 @@
 import { type TokenTable, tokenOf, type ValueToken } from '../transactions/tokens.js';
 import { MAX_NUMBER_DIGITS } from './edn/numbers.js';
 
-/** Where a whole number ends that `takeWhole` took, and its token. Reused. */
+/** The reusable output of `scanIntegerToken`: the offset after the integer, and its token. */
 export interface ScannedInteger {
   end: number;
   token: ValueToken;
 }
 
 /**
- * Takes the whole number at `at`, exact however large. Answers how many digits it has: 0 if none stands there, more than
- * MOST_DIGITS if it has too many to be taken.
+ * Scans the integer at `at` without losing precision, and returns its number of digits. That is 0 if there is no integer.
+ * If it exceeds MAX_NUMBER_DIGITS, `scanned.token` is not valid.
  */
 export function scanIntegerToken(bytes: Buffer, at: number, tokens: TokenTable, scanned: ScannedInteger): number {
   const isNegative = bytes[at] === 45;
@@ -24,8 +24,8 @@ export function scanIntegerToken(bytes: Buffer, at: number, tokens: TokenTable, 
   return end - from;
 }
 
-/** Behind blanks, and line breaks too if so said. */
-export function skipWhitespace(bytes: Uint8Array, at: number, includeNewlines: boolean): number {
+/** Returns the offset after any spaces, tabs and carriage returns, and optionally newlines. */
+export function skipLogWhitespace(bytes: Uint8Array, at: number, includeNewlines: boolean): number {
   let p = at;
   for (let c = bytes[p]!; c === 32 || c === 9 || c === 13 || (includeNewlines && c === 10); c = bytes[++p]!);
   return p;

@@ -25,13 +25,14 @@ import { LogFormatError } from './log-format-error.js';
 import { type LogSource, lineNumberAt } from './source.js';
 
 /**
- * A log that tells, of each session, its transactions in their order, and nothing of time: the formats of the academic
- * checkers. Their definitions count the order of a session at every level. Each transaction becomes two events.
+ * A log under construction in one of the formats of the research checkers (Plume, AWDIT, dbcop). These list each
+ * session's transactions in order and have no real-time information. Their definitions enforce session order at every
+ * isolation level. Each transaction becomes an invoke event and a completion event.
  */
 export interface SessionLog {
   readonly draft: TransactionsDraft;
   readonly events: ImportedEvents;
-  /** Numbers of sessions by their names (tokens) in the log, and their processes. */
+  /** Maps the token of a session's ID in the log to its session number, which is also its process index. */
   readonly sessions: Map<number, number>;
 }
 
@@ -39,7 +40,7 @@ export function createSessionLog(): SessionLog {
   return { draft: createTransactionsDraft('register'), events: createImportedEvents(), sessions: new Map() };
 }
 
-/** Begins a transaction of the session of this name, whose text stands in [from, to) of the log. */
+/** Begins a transaction in the given session. Its text is at [from, to) in the log. */
 export function beginSessionTransaction(
   log: SessionLog,
   session: number,
@@ -60,7 +61,9 @@ export function beginSessionTransaction(
   beginTransaction(draft, number, outcome, invoke, completion);
 }
 
-/** Adds a read, or a write, of a value (a token; NaN: the key as it was at the start). Throws LogProblem at `at`. */
+/**
+ * Adds a read or a write. `value` is a token, or NaN for the initial value. Throws LogFormatError on a duplicate write.
+ */
 export function addSessionOperation(
   log: SessionLog,
   isWrite: boolean,
@@ -79,10 +82,10 @@ export function addSessionOperation(
   if (draft.duplicate === undefined) return;
   const { key: name, value: written, first } = draft.duplicate;
   const line = lineNumberAt(source, events.start[draft.invoked[first]!]!);
-  const hint = 'no value is written to a key twice, or nobody can say which write a read found';
+  const hint = 'values must be unique per key, so that each read identifies one write';
   throw new LogFormatError(
     at,
-    `value ${written} is written to key ${name} again, after the transaction of line ${line}`,
+    `value ${written} is written to key ${name} twice (first by the transaction on line ${line})`,
     hint,
   );
 }
@@ -91,14 +94,14 @@ export function endSessionTransaction(log: SessionLog): void {
   endTransaction(log.draft);
 }
 
-/** The history of the transactions so far. Throws LogProblem where there are none. */
+/** Builds the history. Throws LogFormatError if the log has no transactions. */
 export function finishSessionLog(
   log: SessionLog,
   source: LogSource,
   system: string,
   texts: Pick<ImportDescription, 'body' | 'text'>,
 ): History {
-  if (log.draft.count === 0) throw new LogFormatError(0, 'there are no transactions in it', 'expected at least one');
+  if (log.draft.count === 0) throw new LogFormatError(0, 'the log has no transactions', 'expected at least one');
   const checks = [{ name: 'serializability', options: {}, named: true }];
   const history = assembleImportedHistory(log.events, {
     header: { run: source.name, system, checks },

@@ -4,19 +4,19 @@ import { HistoryError } from '../io/errors.js';
 import { gunzipHistory, isGzip } from '../io/gzip.js';
 import { LogFormatError } from './log-format-error.js';
 
-/** A log as bytes in memory. Behind `size` stands a byte 0, which ends every scan. */
+/** A log loaded into memory. `bytes[size]` is 0, a sentinel that stops every scanning loop. */
 export interface LogSource {
   name: string;
   bytes: Buffer;
   size: number;
 }
 
-/** Bytes that a log may have: places in it are 32-bit numbers. */
+/** Byte offsets into a log are stored as 32-bit integers. */
 const MAX_LOG_BYTES = 2 ** 32 - 2;
-/** Bytes read at once. */
+/** The maximum size of one read system call. */
 const CHUNK_BYTES = 2 ** 26;
 
-/** Reads a file, gzipped or not; `-` reads standard input. Throws HistoryError. */
+/** Loads a plain or gzipped file. The path `-` means standard input. Throws HistoryError. */
 export function openLogSource(path: string): LogSource {
   if (path === '-') return createLogSource(readWholeStream(0, STANDARD_INPUT), STANDARD_INPUT);
   return withFile(path, (fd) => {
@@ -37,24 +37,24 @@ function withFile<T>(path: string, read: (fd: number) => T): T {
   } catch (error) {
     const { code, syscall, message } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;
-    const problem = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'this is a folder' : message;
+    const problem = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'this is a directory' : message;
     throw new HistoryError(
       path,
       undefined,
       problem,
-      'name the history.jsonl of a run, one written by hand, or a log of another tool',
+      'pass the history.jsonl of a run, a hand-written history, or a log from another tool',
     );
   } finally {
     if (fd !== undefined) closeSync(fd);
   }
 }
 
-/** Whether it can be read but once: standard input, or another pipe. */
+/** Whether the path is standard input or another pipe, which can be read only once. */
 export function isPipe(path: string): boolean {
   return path === '-' || withFile(path, (fd) => fstatSync(fd)).isFIFO();
 }
 
-/** The first few thousand bytes of a file, unpacked. Throws HistoryError. */
+/** Returns the first few kilobytes of a file, decompressed. Throws HistoryError. */
 export function readLogHead(path: string): LogSource {
   const head = withFile(path, (fd) => {
     const bytes = Buffer.alloc(HEAD_BYTES);
@@ -65,12 +65,14 @@ export function readLogHead(path: string): LogSource {
   return { name: path, bytes, size: bytes.length };
 }
 
-/** Where the last character begins, which may have been cut. */
+/**
+ * Returns the offset of the last character, which may be incomplete. For a short, complete file, returns its length.
+ */
 function startOfLastCharacter(bytes: Buffer): number {
   return bytes.length < HEAD_BYTES ? bytes.length : bytes.findLastIndex((byte) => (byte & 0xc0) !== 0x80);
 }
 
-/** What cannot be read is complained of by whoever reads the whole. */
+/** Ignores decoding errors, because they are reported when the whole file is read. */
 function tryNormalize(head: Buffer): Buffer {
   try {
     return toPlainUtf8(head);
@@ -82,7 +84,7 @@ function tryNormalize(head: Buffer): Buffer {
 
 const HEAD_BYTES = 2 ** 14;
 
-/** The source that these bytes, plain or gzipped, are. Throws HistoryError. */
+/** Creates a source from plain or gzipped bytes. Throws HistoryError. */
 export function createLogSource(given: Uint8Array, name: string): LogSource {
   const plain = isGzip(given) ? gunzipHistory(given, name, true) : given;
   const bytes = Buffer.allocUnsafe(plain.length + 1);
@@ -90,7 +92,7 @@ export function createLogSource(given: Uint8Array, name: string): LogSource {
   return terminateSource(bytes, name);
 }
 
-/** The source in bytes of which the last is room for the 0 behind it. */
+/** Normalizes the text and appends the 0 sentinel. The last byte of `given` is spare room for it. */
 function terminateSource(given: Buffer, name: string): LogSource {
   const content = given.subarray(0, -1);
   if (content.length > MAX_LOG_BYTES) throw tooLargeError(name);
@@ -109,7 +111,7 @@ function normalize(bytes: Buffer, name: string): Buffer {
   }
 }
 
-/** Says where in the file a problem is. */
+/** Converts a LogFormatError to a HistoryError with the file, line and column. Returns other errors unchanged. */
 export function toHistoryError(error: unknown, { name, bytes }: LogSource): unknown {
   if (!(error instanceof LogFormatError)) return error;
   return new HistoryError(
@@ -121,14 +123,14 @@ export function toHistoryError(error: unknown, { name, bytes }: LogSource): unkn
   );
 }
 
-/** In characters, from 1: bytes that go on with one do not count. */
+/** Returns the 1-based column in characters. UTF-8 continuation bytes do not count. */
 function columnNumberAt(bytes: Uint8Array, at: number): number {
   let column = 1;
   for (let p = at - 1; p >= 0 && bytes[p] !== 10; p--) if ((bytes[p]! & 0xc0) !== 0x80) column++;
   return column;
 }
 
-/** The number of a place's line, from 1. */
+/** Returns the 1-based line number of a byte offset. */
 export function lineNumberAt({ bytes }: LogSource, at: number): number {
   return 1 + countNewlines(bytes, at);
 }
@@ -139,7 +141,7 @@ function countNewlines(bytes: Uint8Array, end: number): number {
   return count;
 }
 
-/** A file's bytes, and room for one more. */
+/** Returns the contents of the file, followed by one spare byte. */
 function readWholeFile(fd: number, size: number, path: string): Buffer {
   if (size > MAX_LOG_BYTES) throw tooLargeError(path);
   const bytes = Buffer.allocUnsafe(size + 1);
@@ -166,5 +168,10 @@ function readWholeStream(fd: number, path: string): Buffer {
 }
 
 function tooLargeError(path: string): HistoryError {
-  return new HistoryError(path, undefined, `it has more than ${MAX_LOG_BYTES} bytes`, 'split it into several logs');
+  return new HistoryError(
+    path,
+    undefined,
+    `the log is larger than ${MAX_LOG_BYTES} bytes`,
+    'split it into several logs',
+  );
 }

@@ -2,8 +2,8 @@ import { LogFormatError } from './log-format-error.js';
 import type { LogSource } from './source.js';
 
 /**
- * Of a log that was cut off within a number nobody can see that: `:read 1` may have been `:read 12`. Throws LogProblem where the last
- * line does not end, and its number begins another one of the log.
+ * Guards against a text log that was truncated in the middle of a number: `:read 1` may have been `:read 12`. Throws
+ * LogFormatError if the log ends in a number, without a newline, and that number is a prefix of another one in the log.
  */
 export function rejectTruncatedNumber({ bytes, size }: LogSource): void {
   let from = size;
@@ -12,8 +12,8 @@ export function rejectTruncatedNumber({ bytes, size }: LogSource): void {
   const number = bytes.subarray(from, size);
   for (let at = bytes.indexOf(number); at >= 0 && at < from; at = bytes.indexOf(number, at + 1)) {
     if (isDigit(bytes[at - 1]) || !isDigit(bytes[at + number.length])) continue;
-    const problem = `the last line does not end, and ${number} may be the beginning of a longer number`;
-    throw new LogFormatError(from, problem, 'end it with a new line if it is whole, else take it away');
+    const problem = `the last line has no newline, so ${number} may be a truncated number`;
+    throw new LogFormatError(from, problem, 'add a newline if the line is complete, or delete the line');
   }
 }
 

@@ -2,12 +2,12 @@ import type { History } from '../history.js';
 
 const warningsByHistory = new WeakMap<History, readonly string[]>();
 
-/** Notes what a user must know of how a log was read: what was left out, what was taken for granted. */
+/** Attaches the importer's warnings, such as skipped operations and assumptions, to its history. */
 export function setImportWarnings(history: History, warnings: readonly string[]): void {
   warningsByHistory.set(history, warnings);
 }
 
-/** What the reader of an imported log has to say about it. */
+/** Returns the importer's warnings. The list is empty for a history that was not imported. */
 export function importWarningsOf(history: History): readonly string[] {
   return warningsByHistory.get(history) ?? [];
 }

@@ -1,40 +1,39 @@
 /**
- * Checkpoints: proof that the lines before them are as they were written. They find accidents (a changed byte, a lost
- * page, a cut file), not forgers: whoever can write the file can write its checkpoints.
+ * A checkpoint is a checksum of the lines before it. It detects accidental corruption, such as a changed byte, a lost page
+ * or truncation. It does not detect tampering, because an attacker who can edit the file can recompute the checkpoints.
  */
 
-/** A checkpoint follows at the latest after this many events ... */
-export const EVENTS_PER_BLOCK = 1000;
-/** ... or as soon as the block has this many bytes, so that a reader never needs to hold more. */
-export const BYTES_PER_BLOCK = 4 * 2 ** 20;
+/** The recorder writes a checkpoint after at most this many events. */
+export const EVENTS_PER_CHECKPOINT = 1000;
+/** It also writes one as soon as a block reaches this size, which bounds the buffer that a reader needs. */
+export const BYTES_PER_CHECKPOINT = 4 * 2 ** 20;
 
-/** How every checkpoint line begins; no event line does. */
+/** Every checkpoint line starts with this text, and no event line does. */
 export const CHECKPOINT_START = '{"checkpoint":';
 
 export interface HistoryCheckpoint {
-  /** Its number, from 1. */
+  /** The number of the checkpoint, counting from 1. */
   number: number;
-  /** Events in the file so far. */
+  /** The number of events before this line. */
   events: number;
-  /** SHA-256, lower-case hex, of every byte of the file before this line: a name for what was recorded so far. */
+  /** The SHA-256 of all bytes before this line, in lowercase hex. It identifies the history up to this point. */
   sha256: string;
-  /** Only on the last one, the seal: whether the system had settled. */
+  /** Present only in the last checkpoint (the seal): whether the system had settled. */
   settled?: boolean;
 }
 
-/**
- * A checkpoint line but for its last field. The one spelling: a reader accepts no other. `closed` ends it with the
- * CRC-32 (zlib's) of all bytes since the previous checkpoint line, or since the start of the file, up to there, so that
- * a checkpoint vouches for itself, too.
- */
+/** Formats a checkpoint line up to its `crc32` field. Readers accept only this exact format. */
 export function formatCheckpointPrefix({ number, events, sha256, settled }: HistoryCheckpoint): string {
   const seal = settled === undefined ? '' : `,"seal":true,"settled":${settled}`;
   return `${CHECKPOINT_START}${number},"events":${events},"sha256":"${sha256}"${seal}`;
 }
 
+/**
+ * Formats the end of a checkpoint line. The CRC-32 (as in zlib) covers all bytes from the end of the previous checkpoint,
+ * or from the start of the file, up to this suffix. It therefore also protects the checkpoint's other fields.
+ */
 export function formatCrcSuffix(crc32: number): string {
   return `,"crc32":"${crc32.toString(16).padStart(8, '0')}"}\n`;
 }
 
-/** Bytes of what `closed` adds. */
 export const CRC_SUFFIX_BYTES = formatCrcSuffix(0).length;

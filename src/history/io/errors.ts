@@ -1,14 +1,17 @@
-/** A history that cannot be read, or not be written: the user's to mend. Its message is complete: where, what, how. */
+/**
+ * A history cannot be read or written, and the user must fix it. The message gives the location, the problem and a
+ * hint.
+ */
 export class HistoryError extends Error {
   constructor(
-    /** The file, or what stands for it. */
+    /** The file name, or a label such as "standard input". */
     readonly file: string,
-    /** Line, from 1, or the first and last of a range. */
+    /** The 1-based line number, or an inclusive range of lines. */
     readonly line: number | readonly [first: number, last: number] | undefined,
     readonly problem: string,
-    /** What was expected, or how to mend it. */
+    /** What was expected, or how to fix the problem. */
     readonly hint: string,
-    /** Column, from 1, in characters. */
+    /** The 1-based column, in characters. */
     readonly column?: number,
   ) {
     super(`${file}${formatLines(line)}${column === undefined ? '' : `:${column}`}: ${problem}; ${hint}`);
@@ -16,14 +19,14 @@ export class HistoryError extends Error {
   }
 }
 
-/** What is wrong with the line at hand, said where the line's number is not known: a reader makes it a HistoryError. */
+/** An error in the current line. The parser converts it to a HistoryError by adding the file name and line number. */
 export class LineError extends Error {
   constructor(
     readonly problem: string,
     readonly hint: string,
   ) {
     super(problem);
-    this.name = 'LineProblem';
+    this.name = 'LineError';
   }
 }
 

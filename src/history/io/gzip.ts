@@ -6,7 +6,10 @@ export function isGzip(bytes: Uint8Array): boolean {
   return bytes[0] === 0x1f && bytes[1] === 0x8b;
 }
 
-/** Unpacks gzip; unless it must be whole, as far as it goes: the history is then torn. Throws HistoryError. */
+/**
+ * Decompresses gzip data. Truncated data yields a truncated history, unless `mustBeComplete` is set. Throws
+ * HistoryError.
+ */
 export function gunzipHistory(bytes: Uint8Array, name: string, mustBeComplete = false): Buffer {
   const finishFlush = mustBeComplete ? constants.Z_FINISH : constants.Z_SYNC_FLUSH;
   try {
@@ -14,18 +17,18 @@ export function gunzipHistory(bytes: Uint8Array, name: string, mustBeComplete = 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'Z_BUF_ERROR')
-      throw new HistoryError(name, undefined, 'its gzip data stop short', 'take another copy of the file');
+      throw new HistoryError(name, undefined, 'the gzip data is truncated', 'get a complete copy of the file');
     if (code === 'ERR_BUFFER_TOO_LARGE') throw gzipTooLargeError(name);
-    throw new HistoryError(name, undefined, `its gzip data are damaged (${message})`, 'take another copy of the file');
+    throw new HistoryError(name, undefined, `the gzip data is corrupt (${message})`, 'get an intact copy of the file');
   }
 }
 
 export function gzipTooLargeError(name: string): HistoryError {
-  const hint = 'unpack it with gunzip: plain files have no such limit';
+  const hint = 'decompress it with gunzip first, because uncompressed files have no such limit';
   return new HistoryError(
     name,
     undefined,
-    `it holds more than ${HISTORY_LIMITS.unpackedBytes} bytes when unpacked`,
+    `the file is larger than ${HISTORY_LIMITS.unpackedBytes} bytes when decompressed`,
     hint,
   );
 }

@@ -3,13 +3,15 @@ import { type Header, HISTORY_FORMAT, type SystemSpec } from '../header.js';
 import type { History } from '../history.js';
 import { parseHistory } from './read.js';
 
-/** An event as a test writes it: what an unsealed log may leave out can be left out. `t` in ns. */
+/** An event as a test writes it. It may omit the same fields as an unsealed history. `t` is in nanoseconds. */
 export type HandWrittenEvent = EventLine & { i?: number; t?: number };
 
 /**
- * A history of hand-written events, for tests: an unsealed log, read like any other. Of the header only what matters
- * need be given; without `nodes` and `clients` the clients are those of client events and all whose name is `c` and
- * digits, the nodes all others that do something. Throws HistoryError, with lines counted from 1, the header's.
+ * Builds an unsealed history from hand-written events, for tests. It goes through the normal parser, so it throws
+ * HistoryError with line numbers, where the header is line 1.
+ *
+ * Missing header fields get defaults. The default clients are the names in client events and all names like `c1`. The
+ * default nodes are all other names that appear in `node` or `from`.
  */
 export function historyFromEvents(header: Partial<Header>, events: readonly HandWrittenEvent[]): History {
   const clients = header.clients ?? clientsOf(events);
@@ -21,7 +23,7 @@ export function historyFromEvents(header: Partial<Header>, events: readonly Hand
   return parseHistory(Buffer.from(text.join('\n')), 'history');
 }
 
-/** A header of a system about which nothing is known. */
+/** Returns a valid header for a system with an empty spec. */
 export function minimalHeader(): Header {
   const spec: SystemSpec = {
     name: 'test',
@@ -53,7 +55,7 @@ export function minimalHeader(): Header {
   };
 }
 
-/** One line, its body as it is. */
+/** Formats an event as one line. The body is inserted verbatim. */
 function formatLine({ body, ...rest }: HandWrittenEvent): string {
   const line = JSON.stringify(rest);
   return body === undefined ? line : `${line.slice(0, -1)},"body":${Buffer.from(body as string).toString()}}`;

@@ -1,17 +1,19 @@
-/** What a history may be at most. A file beyond these is refused with its line, before it can exhaust anything. */
+/**
+ * Size limits for a history. The reader rejects a file that exceeds one, with a line number, before memory runs out.
+ */
 export const HISTORY_LIMITS = {
-  /** Bytes of an event line. A message has at most 1 MiB, and its claims and body are each a part of it. */
+  /** The length of an event line. A message has at most 1 MiB, and both its body and its claims come from it. */
   lineBytes: 8 * 2 ** 20,
   headerBytes: 64 * 2 ** 20,
-  /** Bytes between two checkpoints, the header included. */
+  /** The distance between two checkpoints. The first block includes the header. */
   blockBytes: 128 * 2 ** 20,
-  /** Nesting of objects and arrays. */
+  /** The nesting depth of objects and arrays. */
   depth: 128,
   participants: 100_000,
-  /** Lives of all participants together. */
+  /** The total number of incarnations. */
   processes: 1_000_000,
-  /** Names of kinds; names of message types. */
+  /** The number of distinct event kinds, and separately of message types. */
   names: 50_000,
-  /** Bytes of a gzipped history once unpacked. */
+  /** The size of a gzipped history after decompression. */
   unpackedBytes: 2 ** 32 - 1,
 } as const;

@@ -7,17 +7,17 @@ import { HISTORY_LIMITS } from './limits.js';
 import { createNormalizer } from './parser/normalize.js';
 import { createHistoryParser } from './parser/parser.js';
 
-/** Bytes read from a file at once. */
+/** The number of bytes to read from a file at a time. */
 const CHUNK_BYTES = 4 * 2 ** 20;
 const HEAD_BYTES = 2 ** 16;
 
 /**
- * The history in `bytes`, which must not be changed while the history is in use: bodies stay ranges of them. `name`
- * stands for the file in messages. Throws HistoryError, and nothing else, on whatever is no whole or torn history.
+ * Parses a history from plain or gzipped bytes. The history refers to `bytes`, so do not modify them while it is in use.
+ * `name` is the file name for error messages. A truncated history is accepted. Invalid input always throws HistoryError.
  */
 export function parseHistory(bytes: Uint8Array, name: string): History {
   const plain = normalizeBytes(isGzip(bytes) ? gunzipHistory(bytes, name) : bytes, name);
-  // Scanning needs a newline behind the last line.
+  // The scanner needs a newline after the last line.
   const terminated = plain[plain.length - 1] === 10 ? plain : Buffer.concat([plain, Buffer.from('\n')]);
   const buffer = Buffer.from(terminated.buffer, terminated.byteOffset, terminated.length);
   const parser = createHistoryParser(name, plain.length, buffer);
@@ -25,7 +25,7 @@ export function parseHistory(bytes: Uint8Array, name: string): History {
   return parser.finish();
 }
 
-/** The same bytes, or a copy where an editor has changed them. */
+/** Undoes changes to the encoding and line endings. Returns `bytes` itself if there are none. */
 function normalizeBytes(bytes: Uint8Array, name: string): Uint8Array {
   if (!isStreamable(bytes)) return reencode(bytes, name);
   if (bytes[0] !== 0xef && bytes[bytes.indexOf(10) - 1] !== 13) return bytes;
@@ -33,18 +33,21 @@ function normalizeBytes(bytes: Uint8Array, name: string): Uint8Array {
   return copy.subarray(0, createNormalizer()(copy, 0, copy.length));
 }
 
-/** Whether a file is in UTF-8, and its lines end as they should or as on Windows. */
+/** Whether a file is UTF-8 with Unix or Windows line endings and no code fence, so that it can be parsed in chunks. */
 function isStreamable(head: Uint8Array): boolean {
   const start = Buffer.from(head.subarray(0, 100)).toString('latin1');
   const needsDecoding = /^(\xff\xfe|\xfe\xff|\{\0|\0\{|\s*```)/.test(start);
   return !needsDecoding && (head.includes(10) || !head.includes(13));
 }
 
-/** What was saved in another form, or copied from a page. What vouches for the lines of a sealed history needs them as they were. */
+/**
+ * Converts a history that was saved in another encoding or copied from a web page. Text that starts with the header is
+ * only decoded, because the checksums need its lines unchanged.
+ */
 function reencode(bytes: Uint8Array, name: string): Uint8Array {
   try {
     const text = decodeText(bytes);
-    // The header comes first, and every other line stays on its line.
+    // Move the header to the first line, and keep all other lines at their original numbers.
     return Buffer.from(text.startsWith('{') ? text : stripFormatting(text).replace(/^(\s*\n)([^\n]*\n)/, '$2$1'));
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
@@ -52,7 +55,7 @@ function reencode(bytes: Uint8Array, name: string): Uint8Array {
   }
 }
 
-/** The history in a file, plain or gzipped, read piece by piece. Throws HistoryError. */
+/** Reads a plain or gzipped history file. A plain file is streamed in chunks. Throws HistoryError. */
 export function readHistoryFile(path: string): History {
   const fd = open(path);
   try {
@@ -97,8 +100,8 @@ function open(path: string): number {
 
 function unreadableFileError(path: string, error: Error): HistoryError {
   const code = (error as NodeJS.ErrnoException).code;
-  const problem = code === 'ENOENT' ? 'there is no such file' : code === 'EISDIR' ? 'this is a folder' : error.message;
-  return new HistoryError(path, undefined, problem, 'name the history.jsonl of a run, or one written by hand');
+  const problem = code === 'ENOENT' ? 'no such file' : code === 'EISDIR' ? 'this is a directory' : error.message;
+  return new HistoryError(path, undefined, problem, 'pass the history.jsonl of a run, or a hand-written history');
 }
 
 function readWholeFile(fd: number, size: number, path: string): Buffer {

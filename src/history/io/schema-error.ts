@@ -1,6 +1,8 @@
 import type { ErrorObject } from 'ajv';
 
-/** Where a document breaks its schema, as keys with dots between, '' for the whole; and in what way, with what is allowed there. */
+/**
+ * Converts an Ajv error to a dotted path ('' for the whole document) and a message that includes the allowed values.
+ */
 export function describeSchemaError({ keyword, instancePath, message, params }: ErrorObject): {
   path: string;
   message: string;

@@ -9,23 +9,24 @@ import {
 } from './field-scanner.js';
 
 /**
- * A quick yes off the bytes of a body: whether it surely satisfies a JSON Schema, and holds no numbers but whole safe ones. To
- * parse every body takes longer than all other judging. "No" says nothing: a schema may ask for more than a shape can say.
+ * A JSON Schema compiled for a fast check of unparsed bodies. Parsing every body would take longer than all other checks
+ * together. A match proves that the body satisfies the schema and that all its numbers are safe integers. A mismatch proves
+ * nothing, because a shape supports only part of JSON Schema.
  */
 export interface BodyShape {
-  /** Bits of the types that a value may have. */
+  /** A bit set of the allowed TYPES. */
   types: number;
-  /** The only values that will do, as JSON spells them. */
+  /** The values of `enum` or `const`, serialized as JSON. */
   choices: readonly Uint8Array[] | undefined;
   minimum: number;
   maximum: number;
   nonEmpty: boolean;
   pattern: RegExp | undefined;
-  /** Of an object: the keys that the schema names, the shape of each, and the bits of those that must be there. */
+  /** For objects: the keys that the schema names, the shape of each, and a bit set of the required ones. */
   keys: readonly Uint8Array[];
   properties: readonly BodyShape[];
   required: number;
-  /** Of what stands under other keys, and in a list; undefined: anything. */
+  /** The shapes of other properties and of array elements. Undefined allows any value. */
   additionalProperties: BodyShape | undefined;
   items: BodyShape | undefined;
   minItems: number;
@@ -52,10 +53,10 @@ interface Schema {
   description?: string;
 }
 
-/** Keys that the bits of `required` have room for. */
+/** The maximum number of keys that fit in the `required` bit set. */
 const MAX_KEYS = 30;
 
-/** The shape of a schema that is known to be valid. Nothing fits where it says what is not understood here. */
+/** Compiles a valid schema. If it uses an unsupported keyword, the resulting shape matches nothing. */
 export function compileShape(schema: object | boolean): BodyShape {
   const {
     type = [],
@@ -98,12 +99,12 @@ const QUOTE = 34;
 const COMMA = 44;
 const BACKSLASH = 92;
 
-/** Whether the value that begins at `from` surely has a shape. The bytes are known to be JSON. */
+/** Whether the value at `from` matches the shape. The bytes must be valid JSON. */
 export function matchesShape(shape: BodyShape, bytes: Uint8Array, from: number): boolean {
   return skipMatching(shape, bytes, from) >= 0;
 }
 
-/** Behind the value, if it fits; else -1. */
+/** Returns the offset after the value if it matches, or -1. */
 function skipMatching(shape: BodyShape, bytes: Uint8Array, from: number): number {
   const { types, choices } = shape;
   const first = bytes[from]!;
@@ -128,7 +129,7 @@ function skipMatchingString({ nonEmpty, pattern }: BodyShape, bytes: Uint8Array,
 }
 
 function skipMatchingObject(
-  { keys, properties: parts, additionalProperties: others = ANYTHING, required }: BodyShape,
+  { keys, properties, additionalProperties = ANYTHING, required }: BodyShape,
   bytes: Uint8Array,
   from: number,
 ): number {
@@ -136,11 +137,12 @@ function skipMatchingObject(
   let p = skipJsonSpace(bytes, from + 1);
   while (bytes[p] === QUOTE) {
     const start = ++p;
-    // With escapes, a key may be any of those that are named.
+    // Give up on an escaped key, because it could be any of the named keys.
     for (; bytes[p] !== QUOTE; p++) if (bytes[p] === BACKSLASH) return -1;
     const key = indexOfName(bytes, start, p, keys);
     if (key >= 0) missing &= ~(1 << key);
-    p = skipMatching(key < 0 ? others : parts[key]!, bytes, skipJsonSpace(bytes, skipJsonSpace(bytes, p + 1) + 1));
+    const valueStart = skipJsonSpace(bytes, skipJsonSpace(bytes, p + 1) + 1);
+    p = skipMatching(key < 0 ? additionalProperties : properties[key]!, bytes, valueStart);
     if (p < 0) return -1;
     p = skipComma(bytes, p);
   }
@@ -162,7 +164,7 @@ function skipMatchingArray(
   return count >= minItems && count <= maxItems ? p + 1 : -1;
 }
 
-/** From behind a value to the next one, or to the end of what holds them. */
+/** Advances from the end of a value to the next element or member, or to the closing bracket. */
 function skipComma(bytes: Uint8Array, from: number): number {
   const p = skipJsonSpace(bytes, from);
   return bytes[p] === COMMA ? skipJsonSpace(bytes, p + 1) : p;

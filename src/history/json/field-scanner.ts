@@ -1,8 +1,8 @@
 import type { History } from '../history.js';
 
 /**
- * JSON read off its bytes, without parsing it, for those who need a little of each of millions of bodies. It is known to
- * be valid, as the reader of histories has verified; `files/skip-json.ts` is for what nobody has verified.
+ * Extracts fields from JSON bytes without parsing them, for checkers that need a few fields from millions of bodies. The
+ * input must be valid JSON, which the history parser guarantees. For untrusted input, use io/parser/validate-json.ts.
  */
 
 const QUOTE = 34;
@@ -10,13 +10,13 @@ const COMMA = 44;
 const COLON = 58;
 const BACKSLASH = 92;
 
-/** Finds the same few fields in one body after another. */
+/** Locates a fixed set of fields in event bodies. */
 export interface FieldScanner {
-  /** Looks through the row's body; false where it has none. Tells where the values begin by `places`. */
+  /** Scans the body of an event and fills in `offsets`. Returns false if the event has no body. */
   scan(row: number): boolean;
-  /** By key: where in `bytes` the value of the body scanned last begins, or -1. Of a key that stands twice, the first. */
+  /** By key: the offset of its value in `bytes()`, or -1 if it is absent. For a duplicate key, the first one wins. */
   readonly offsets: Int32Array;
-  /** The bytes of the body scanned last. */
+  /** Returns the buffer that holds the most recently scanned body. */
   bytes(): Uint8Array;
 }
 
@@ -39,20 +39,20 @@ export function createFieldScanner(history: History, keys: readonly string[]): F
   };
 }
 
-/** Keys as `findFields` wants them. */
+/** Encodes keys as UTF-8 for `findFields`. */
 export function encodeKeys(...keys: readonly string[]): readonly Uint8Array[] {
   return keys.map((key) => new Uint8Array(Buffer.from(key)));
 }
 
 /**
- * Notes in `places` where in the object that begins at `from` the values of the keys `names` begin; -1 where they do not
- * stand. A key that is spelt with escapes is not found.
+ * Scans the object at `from` and sets `offsets[n]` to the offset of the value of `names[n]`, or to -1 if it is absent. A key
+ * that is written with escapes is not found.
  */
 export function findFields(bytes: Uint8Array, from: number, names: readonly Uint8Array[], offsets: Int32Array): void {
   for (let n = 0; n < offsets.length; n++) offsets[n] = -1;
   let remaining = names.length;
   let p = from + 1;
-  // Spaces are rare, so that they are looked for only where something else was expected.
+  // Whitespace is rare, so check for it only when the expected byte is not there.
   if (bytes[p] !== QUOTE) p = skipJsonSpace(bytes, p);
   while (bytes[p] === QUOTE) {
     const keyFrom = ++p;
@@ -74,7 +74,7 @@ export function findFields(bytes: Uint8Array, from: number, names: readonly Uint
   }
 }
 
-/** Which of the names stands in [from, to), or -1. */
+/** Returns the index of the name that equals `bytes[from, to)`, or -1. */
 export function indexOfName(bytes: Uint8Array, from: number, to: number, names: readonly Uint8Array[]): number {
   for (let n = 0; n < names.length; n++) {
     const name = names[n]!;
@@ -86,7 +86,7 @@ export function indexOfName(bytes: Uint8Array, from: number, to: number, names: 
   return -1;
 }
 
-/** The integer at `p`, or NaN where none stands there, or one beyond 2^53 - 1. */
+/** Returns the integer at `p`, or NaN if the value is not a safe integer or `p` is -1. */
 export function parseIntegerAt(bytes: Uint8Array, p: number): number {
   if (p < 0) return Number.NaN;
   const negative = bytes[p] === 45;
@@ -98,10 +98,10 @@ export function parseIntegerAt(bytes: Uint8Array, p: number): number {
   return negative ? -value : value;
 }
 
-/** The number that the four bytes of a little-endian word spell, or -1 unless all of them are digits. */
+/** Parses the four bytes of a little-endian word as a decimal number. Returns -1 unless all four are digits. */
 export function parseFourDigits(word: number): number {
   const digits = (word - 0x30303030) | 0;
-  // A byte below "0" has borrowed, and one above "9" overflows: either sets its highest bit.
+  // A byte below "0" borrows in the subtraction, and a byte above "9" overflows in the addition. Both set its top bit.
   if (((digits | (digits + 0x76767676)) & 0x80808080) !== 0) return -1;
   const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
   return (pairs & 255) * 100 + (pairs >>> 16);
@@ -111,7 +111,7 @@ function endsNumber(byte: number): boolean {
   return byte === COMMA || byte === 125 || byte === 93 || byte <= 32;
 }
 
-/** What `JSON.parse` makes of the value that begins at `p`; undefined where `p` is -1. */
+/** Parses the value at `p` with `JSON.parse`. Returns undefined if `p` is -1. */
 export function parseValueAt(bytes: Uint8Array, p: number): unknown {
   return p < 0 ? undefined : JSON.parse(sliceText(bytes, p, skipJsonValue(bytes, p)));
 }
@@ -121,7 +121,7 @@ export function sliceText(bytes: Uint8Array, from: number, to: number): string {
   return buffer.toString(undefined, from, to);
 }
 
-/** Whether these ASCII characters stand at `at`. */
+/** Whether the bytes at `at` match this ASCII text. */
 export function matchesAscii(bytes: Uint8Array, at: number, text: string): boolean {
   for (let k = 0; k < text.length; k++) if (bytes[at + k] !== text.charCodeAt(k)) return false;
   return true;
@@ -133,14 +133,14 @@ export function skipJsonSpace(bytes: Uint8Array, from: number): number {
   return p;
 }
 
-/** Behind the closing quote of the string that begins at `from`. */
+/** Returns the offset after the string that starts at `from`. */
 export function skipJsonString(bytes: Uint8Array, from: number): number {
   let p = from + 1;
   for (let byte = bytes[p]; byte !== QUOTE; byte = bytes[p]) p += byte === BACKSLASH ? 2 : 1;
   return p + 1;
 }
 
-/** Behind the value that begins at `from`. */
+/** Returns the offset after the value that starts at `from`. */
 export function skipJsonValue(bytes: Uint8Array, from: number): number {
   let p = from;
   let byte = bytes[p]!;

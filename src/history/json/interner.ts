@@ -1,18 +1,18 @@
 import { skipJsonString, sliceText } from './field-scanner.js';
 
 /**
- * Names and other spellings, each with a number in order of appearance. They are kept and found as bytes: no string is made
- * for one that was met before, and there may be more of them than a Map holds. Equal bytes have equal numbers.
+ * Assigns IDs to byte strings in order of first appearance. Equal bytes get the same ID. Unlike a Map, it creates no
+ * JavaScript string for a lookup and can hold more entries than a Map allows.
  */
 export interface Interner {
-  /** Open addressing; -1: free. */
+  /** An open-addressing hash table of IDs. -1 marks a free slot. */
   table: Int32Array;
   hashes: Int32Array;
-  /** count + 1 places in the arena. */
+  /** The bytes of entry `id` are `arena[starts[id], starts[id + 1])`. */
   starts: Float64Array;
   arena: Uint8Array;
   count: number;
-  /** The place behind the string that `stringAt` has read last. */
+  /** The offset after the string that `internJsonString` read last. */
   end: number;
 }
 
@@ -31,7 +31,7 @@ export function createInterner(): Interner {
 const FNV_OFFSET_BASIS = 0x811c9dc5 | 0;
 const FNV_PRIME = 0x01000193;
 
-/** The number of the bytes in [from, to). */
+/** Returns the ID of `bytes[from, to)`. */
 export function internBytes(interner: Interner, bytes: Uint8Array, from: number, to: number): number {
   let hash = FNV_OFFSET_BASIS;
   for (let k = from; k < to; k++) hash = Math.imul(hash ^ bytes[k]!, FNV_PRIME);
@@ -44,8 +44,8 @@ export function internText(interner: Interner, text: string): number {
 }
 
 /**
- * The number of the JSON string that begins at `from`, quotes included, by its one canonical spelling. `skip` answers where
- * one with escapes ends; in bytes that nobody has verified it has to throw where there is none.
+ * Returns the ID of the JSON string at `from`, including its quotes. Escapes are canonicalized first. `skip` finds the end of
+ * a string that has escapes; for untrusted input, it must throw if the string is invalid.
  */
 export function internJsonString(interner: Interner, bytes: Uint8Array, from: number, skip = skipJsonString): number {
   let p = from + 1;
@@ -115,10 +115,10 @@ function add(interner: Interner, bytes: Uint8Array, from: number, to: number, ha
   return id;
 }
 
-/** Names of one kind, for those who want their texts as well. */
+/** An interner for JSON strings that also keeps their decoded text in `list`. */
 export interface NameInterner {
   readonly list: string[];
-  /** The number of the name whose JSON string begins at `from`, a new one if need be; -1 where no string stands there. */
+  /** Interns the JSON string at `from` and returns its ID. Returns -1 if the value there is not a string. */
   at(bytes: Uint8Array, from: number): number;
 }
 

@@ -1,23 +1,23 @@
 /**
- * A JSON object that one of our own programs has said. What it says is at hand, so that nobody in this process has to parse
- * it; it is spelt when somebody wants its text. Nobody may change it.
+ * An immutable JSON object from an in-process program. It is serialized only when its text is needed, and code in the same
+ * process can read its fields without parsing.
  */
 export interface LazyJson {
-  /** Absent until somebody asks: see `textOf` and `fieldsOf`. One of them is always there. */
+  /** At least one of `text` and `fields` is set. `lazyJsonText` and `lazyJsonFields` compute the other on demand. */
   text: string | undefined;
   fields: Fields | undefined;
   /**
-   * About as many characters as its text has, where there is nothing in it but texts, truth values, whole safe numbers, and
-   * lists and objects of them; else -1, and only the text tells what it says.
+   * The approximate length of the text, if the object holds only strings, booleans, null, safe integers, and arrays and
+   * objects of those. Otherwise it is -1, and the text is authoritative.
    */
   readonly estimatedSize: number;
-  /** Whether there are neither lists nor objects in it. */
+  /** Whether the object has no nested arrays or objects. */
   readonly isFlat: boolean;
 }
 
 type Fields = Record<string, unknown>;
 
-/** `fields` is the caller's no more; what lies deeper in it still is. */
+/** Takes ownership of `fields`. Nested values are copied, so the caller may still modify those. */
 export function createLazyJson(fields: Fields): LazyJson {
   let isFlat = true;
   for (const key in fields) if (typeof fields[key] === 'object') isFlat = false;
@@ -31,13 +31,16 @@ export function lazyJsonText(json: LazyJson): string {
   return json.text;
 }
 
-/** The same object each time. */
+/** Returns the fields. Every call returns the same object, so do not modify it. */
 export function lazyJsonFields(json: LazyJson): Fields {
   json.fields ??= JSON.parse(json.text!) as Fields;
   return json.fields;
 }
 
-/** The same for somebody who may change what lies deeper in it, though none of its own fields. */
+/**
+ * Returns fields whose nested values the caller may modify. The top-level object may be shared and must not be
+ * modified.
+ */
 export function copyLazyJsonFields(json: LazyJson): Readonly<Fields> {
   return json.isFlat ? lazyJsonFields(json) : deepCopy(lazyJsonFields(json));
 }
@@ -53,10 +56,10 @@ function copyValue(value: unknown): unknown {
   return Array.isArray(value) ? value.map(copyValue) : deepCopy(value as Fields);
 }
 
-/** Deeper ones are left to JSON. */
+/** Objects nested deeper than this are serialized immediately. */
 const MAX_DEPTH = 32;
 
-/** See Spelt.weight. What has one comes out the same when it is spelt and parsed. */
+/** See `LazyJson.estimatedSize`. A non-negative result means that the object survives a JSON round trip unchanged. */
 function estimateObjectSize(fields: Fields, depth: number): number {
   let estimatedSize = 2;
   for (const key in fields) {

@@ -14,21 +14,26 @@ import { INITIAL_VERSION, type Transactions, UNKNOWN_VERSION } from './model.js'
 import { type LogScalar, tokenOf } from './tokens.js';
 import { internKey, internVersion } from './version-table.js';
 
-/** Collects transactions one by one. A value `null` is the key as it was at the start, `undefined` is not known. */
+/**
+ * Builds `Transactions` one transaction at a time. A value of `null` is the initial value, and `undefined` is unknown.
+ */
 export interface TransactionsBuilder {
   /**
-   * Begins a transaction of a session (numbered from 0) with its OUTCOME and the rows of its invoke and its completion
-   * (-1: it never ended). They come in the order of their completions, those that never ended last.
+   * Begins a transaction, given its session (numbered from 0), its TX_OUTCOME, and the event indexes of its invoke and its
+   * completion (-1 if it has none). Transactions must be added in completion order, with the incomplete ones last.
    */
   begin(session: number, outcome: number, invoked: number, completed: number): void;
-  /** A read. Where the model is `append`, only of what is not known. */
+  /** Adds a read. In the `append` model, use this only for a read with an unknown result. */
   read(key: LogScalar, value: LogScalar | null | undefined): void;
-  /** `append`: a read of a whole list. */
+  /** Adds a read of a whole list, in the `append` model. */
   readList(key: LogScalar, values: readonly LogScalar[]): void;
-  /** A write; `versioned`: of the version `value`, in place of the version `replaced`. */
+  /** Adds a write. In the `versioned` model, `value` is the new version and `replaced` is the previous one. */
   write(key: LogScalar, value: LogScalar | undefined, replaced?: LogScalar | null): void;
   end(): void;
-  /** The first write, by whatever transaction, of a value of a key that had been written before; not if `versioned`. */
+  /**
+   * Returns the first write that repeats an earlier value of its key. Duplicates are not tracked in the `versioned`
+   * model.
+   */
   duplicate(): DuplicateWrite | undefined;
   done(): Transactions;
 }
@@ -51,25 +56,26 @@ export function createTransactionsBuilder(
     begin(session, outcome, invoked, completed) {
       const completionOrder = completed < 0 ? Infinity : completed;
       if (completionOrder < last)
-        throw new Error(`transactions come in the order of completion: ${completed} came after ${last}`);
+        throw new Error(`transactions must be added in completion order, but ${completed} came after ${last}`);
       last = completionOrder;
       beginTransaction(draft, session, outcome, invoked, completed);
     },
     read(name, value) {
-      if (model === 'append' && value !== undefined) throw new Error('a list is read by readList');
+      if (model === 'append' && value !== undefined) throw new Error('use readList to read a list');
       const keyId = keyIdOf(name);
       addDraftRead(draft, keyId, versionIdOf(keyId, value));
     },
     readList(name, values) {
-      if (model !== 'append') throw new Error(`there are no lists in the model ${model}`);
+      if (model !== 'append') throw new Error(`the ${model} model has no lists`);
       beginListRead(draft, keyIdOf(name));
       for (const value of values) addListElement(draft, tokenOf(versions.tokens, value));
       endListRead(draft);
     },
     write(name, value, replaced) {
-      if (model !== 'versioned' && value === undefined) throw new Error(`a write has a value in the model ${model}`);
+      if (model !== 'versioned' && value === undefined)
+        throw new Error(`a write must have a value in the ${model} model`);
       const keyId = keyIdOf(name);
-      // The replaced version first: it is the older one.
+      // Intern the replaced version first, so that the older version gets the lower ID.
       const replacedVersion = versionIdOf(keyId, replaced);
       addDraftWrite(draft, keyId, versionIdOf(keyId, value), replacedVersion);
     },

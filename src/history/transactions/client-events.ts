@@ -1,10 +1,12 @@
 import type { History } from '../history.js';
 import { TX_OUTCOME } from './model.js';
 
-/** What a row means for a client's operation: its OUTCOME where it ends one, INVOKE where it begins one, else -1. */
+/** The code for an invoke. It differs from every TX_OUTCOME. */
 export const INVOKE_CODE = 3;
 
-/** By kind of event: see INVOKE. */
+/**
+ * Returns a code for each entry in `history.kinds`: its TX_OUTCOME for a completion, INVOKE_CODE for an invoke, or -1.
+ */
 export function clientEventCodes(history: History): Int8Array {
   return Int8Array.from(history.kinds, ({ v, k }) => {
     if (v !== 'client') return -1;
@@ -12,7 +14,7 @@ export function clientEventCodes(history: History): Int8Array {
   });
 }
 
-/** Numbers the processes of clients as sessions, in the order in which they are asked for. */
+/** Returns a function that assigns consecutive session numbers to client processes, in order of first use. */
 export function createSessionNumbering(history: History): (process: number) => number {
   const numbers = new Int32Array(history.processes.length).fill(-1);
   let count = 0;
@@ -22,7 +24,7 @@ export function createSessionNumbering(history: History): (process: number) => n
   };
 }
 
-/** Rows of invokes that no completion refers to, in order. */
+/** Returns the indexes of the invokes that never completed, in order. */
 export function findOpenInvokes(history: History, codes: Int8Array): number[] {
   const ended = new Uint8Array(history.length);
   for (let row = 0; row < history.length; row++) {

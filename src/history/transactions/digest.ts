@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Transactions } from './model.js';
 
 /**
- * Tells a log's transactions from those of any other: who did what when, and what it came to. The same log in another
- * format, or packed, has the same.
+ * Returns a SHA-256 of the transactions: their sessions, timing, operations and outcomes. It does not depend on the file
+ * format or on compression.
  */
 export function digestTransactions(log: Transactions): string {
   const hash = createHash('sha256').update(log.model);

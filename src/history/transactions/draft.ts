@@ -10,8 +10,8 @@ import {
 } from './version-table.js';
 
 /**
- * Transactions in the making: columns that grow. A record for functions to work on, for readers that add millions;
- * createTransactionsBuilder is the same for people.
+ * `Transactions` under construction, as growable columns. This low-level interface is for importers that add millions of
+ * operations. `createTransactionsBuilder` is a more convenient wrapper.
  */
 export interface TransactionsDraft {
   readonly model: Transactions['model'];
@@ -31,16 +31,19 @@ export interface TransactionsDraft {
   list: Int32Array;
   elements: number;
   lists: Int32Array;
-  /** By version: the transaction that wrote it, plus one. */
+  /** By version: the index of the transaction that wrote it, plus 1. */
   writer: Int32Array;
-  /** By key: where its longest list begins, and how long it is. The next one mostly begins alike. */
+  /**
+   * By key: the start in `lists` and the length of the longest list read so far. The next read usually shares its
+   * prefix.
+   */
   longestAt: Int32Array;
   longest: Int32Array;
-  /** The first write of something that had been written before. */
+  /** The first write that repeated an earlier value of its key. */
   duplicate: DuplicateWrite | undefined;
 }
 
-/** Two writes of one value of a key; the numbers of their transactions (which may be equal). */
+/** Two writes of the same value to the same key. `first` and `second` are transaction indexes and may be equal. */
 export interface DuplicateWrite {
   key: string;
   value: string;
@@ -75,7 +78,7 @@ export function createTransactionsDraft(model: Transactions['model']): Transacti
   };
 }
 
-/** Begins the next transaction; they come in the order of their completions, those that never ended (-1) last. */
+/** Begins the next transaction. Transactions must be added in completion order, with the incomplete ones (-1) last. */
 export function beginTransaction(
   draft: TransactionsDraft,
   session: number,
@@ -93,12 +96,15 @@ export function beginTransaction(
   draft.first[t + 1] = draft.operations;
 }
 
-/** A read of the version, of NOTHING or of what is UNKNOWN; of a list, see beginList. */
+/** Adds a read of a version, INITIAL_VERSION or UNKNOWN_VERSION. To read a list, use `beginListRead`. */
 export function addDraftRead(draft: TransactionsDraft, key: number, version: number): void {
   addOperation(draft, MICRO_OP.read, key, version);
 }
 
-/** A write of the version (UNKNOWN only if versioned), which replaced another one. Notes a write of what was written before. */
+/**
+ * Adds a write, and records it in `draft.duplicate` if it is the first duplicate. Only the `versioned` model uses
+ * `replaced` and allows UNKNOWN_VERSION.
+ */
 export function addDraftWrite(draft: TransactionsDraft, key: number, version: number, replaced: number): void {
   addOperation(draft, MICRO_OP.write, key, version);
   if (draft.model === 'versioned') {
@@ -116,7 +122,7 @@ export function addDraftWrite(draft: TransactionsDraft, key: number, version: nu
   }
 }
 
-/** A read of a list, whose elements follow by addElement. */
+/** Adds a read of a list. Follow it with `addListElement` for each element, and then `endListRead`. */
 export function beginListRead(draft: TransactionsDraft, key: number): void {
   addOperation(draft, MICRO_OP.read, key, INITIAL_VERSION);
   if (key >= draft.longest.length) {
@@ -126,7 +132,7 @@ export function beginListRead(draft: TransactionsDraft, key: number): void {
   }
 }
 
-/** The next element of the list that was begun last. */
+/** Appends an element to the current list read. */
 export function addListElement(draft: TransactionsDraft, value: ValueToken): void {
   const operation = draft.operations - 1;
   const key = draft.key[operation]!;
@@ -141,7 +147,6 @@ export function addListElement(draft: TransactionsDraft, value: ValueToken): voi
   draft.list[operation + 1] = at + 1;
 }
 
-/** After the last element of a list. */
 export function endListRead(draft: TransactionsDraft): void {
   const operation = draft.operations - 1;
   const key = draft.key[operation]!;
@@ -156,7 +161,7 @@ export function endTransaction(draft: TransactionsDraft): void {
   draft.first[draft.count] = draft.operations;
 }
 
-/** What was drafted, as columns: views of the draft's own, which is not to be used any more. */
+/** Returns the finished transactions. They share the draft's columns, so do not use the draft afterward. */
 export function finishTransactionsDraft(
   draft: TransactionsDraft,
   { hasRealTime, enforcesSessionOrder }: Pick<Transactions, 'hasRealTime' | 'enforcesSessionOrder'>,

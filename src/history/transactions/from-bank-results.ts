@@ -12,7 +12,6 @@ import {
   finishTransactionsDraft,
   type TransactionsDraft,
 } from './draft.js';
-import type { UnsupportedTransactions } from './from-history.js';
 import {
   consumeJsonByte,
   createJsonCursor,
@@ -21,25 +20,29 @@ import {
   readJsonScalar,
   skipCursorValue,
 } from './json-cursor.js';
+import type { UnsupportedTransactions } from './model.js';
 import { INITIAL_VERSION, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './model.js';
 import { tokenOf, type ValueToken } from './tokens.js';
 import { createVersionTable, internKey, internVersion } from './version-table.js';
 
-/** Why the results of a system's operations do not tell every version of an account; undefined if they do. */
+/** Returns the reason why a system's results do not show every version of an account, or undefined if they do. */
 export function whyVersionsAreMissing(spec: SystemSpec): string | undefined {
   if (spec.observation !== 'chain') {
-    return `${spec.name} does not tell versions of accounts: its observation model is ${spec.observation}`;
+    return `${spec.name} does not report account versions (its observation model is ${spec.observation})`;
   }
   if (spec.transit !== undefined) {
-    return `${spec.name} moves money in messages: accounts change while no operation is at work on them`;
+    return `${spec.name} moves money in messages, so accounts change outside of client operations`;
   }
   return undefined;
 }
 
 /**
- * Operations of banks under `chain`: each leg of an applied one is a read of the previous version and a write of the new
- * one; reads, refusals and the final dumps read what they tell. Of what failed or never ended the accounts are known. A
- * transfer that is asked for again, by its id, after an `info` is one transaction, from its first invoke on.
+ * Converts the operations of a bank with the `chain` observation model to transactions.
+ *
+ * - Each leg of an applied operation is a read of the previous version and a write of the new one.
+ * - Reads, refusals and the final read are reads of the versions that they return.
+ * - For an operation that failed or never completed, only the accounts are known.
+ * - A transfer that is retried with the same ID after an `info` is one transaction, which starts at the first invoke.
  */
 export function extractBankTransactions(history: History): Transactions | UnsupportedTransactions {
   const codes = clientEventCodes(history);
@@ -76,13 +79,13 @@ export function extractBankTransactions(history: History): Transactions | Unsupp
   return finishTransactionsDraft(draft, { hasRealTime: true, enforcesSessionOrder: false });
 }
 
-/** Operations that bear the id of an earlier one. */
+/** Identifies operations that reuse the transaction ID of an earlier operation. */
 interface Retries {
-  /** The `ok` tells what an earlier `ok` has told. */
+  /** Whether an earlier `ok` has the same transaction ID. */
   isRepeatedOk(ok: number): boolean;
-  /** The invoke of an `ok`, or that of the first operation of its id that ended in `info`. */
+  /** Returns the invoke of the first earlier attempt that ended in `info`, or else the invoke of this `ok`. */
   firstInvoke(ok: number): number;
-  /** An `info`, or an invoke without an end, whose id got an `ok` later. */
+  /** Whether this `info` or incomplete invoke has a transaction ID that also got an `ok`. */
   isResolved(row: number): boolean;
 }
 
@@ -125,7 +128,10 @@ function findRetries(history: History, codes: Int8Array): Retries {
 const LIST_KEYS = encodeKeys('legs', 'accounts');
 const listOffsets = new Int32Array(LIST_KEYS.length);
 
-/** Adds what an `ok` tells: legs, a dump, or one account. What has no version is passed over. */
+/**
+ * Adds the result of an `ok`: the legs of a transfer, a final read, or one account. Entries without a version are
+ * skipped.
+ */
 function addResult(draft: TransactionsDraft, cursor: JsonCursor, history: History, row: number): void {
   if (history.bodyLength(row) === 0) return;
   const bytes = history.bodyBytes(row);
@@ -149,7 +155,7 @@ function addResult(draft: TransactionsDraft, cursor: JsonCursor, history: Histor
 const ACCOUNT_STATE_KEYS = encodeKeys('account', 'version', 'previous');
 const accountStateOffsets = new Int32Array(ACCOUNT_STATE_KEYS.length);
 
-/** Adds the object at the cursor, `{account, version}`, with `previous` where it was written. */
+/** Adds the `{account, version}` object at the cursor as a read. If it also has `previous`, adds a read and a write. */
 function addAccountState(draft: TransactionsDraft, cursor: JsonCursor): void {
   const { versions } = draft;
   findFields(cursor.bytes, cursor.at, ACCOUNT_STATE_KEYS, accountStateOffsets);
@@ -165,18 +171,18 @@ function addAccountState(draft: TransactionsDraft, cursor: JsonCursor): void {
   } else addDraftRead(draft, key, versionIdOf(draft, key, version));
 }
 
-/** The token at a place, or NaN. */
+/** Returns the token of the scalar at `offset`, or NaN if there is none. */
 function scalarAt(cursor: JsonCursor, offset: number): ValueToken {
   cursor.at = offset;
   return offset >= 0 && readJsonScalar(cursor) === JSON_VALUE.scalar ? cursor.token : Number.NaN;
 }
 
-/** Version 0 is the account as it was at the start. */
+/** Version 0 is the initial state of the account. */
 function versionIdOf(draft: TransactionsDraft, key: number, version: number): number {
   return version === 0 ? INITIAL_VERSION : internVersion(draft.versions, key, version);
 }
 
-/** Adds the accounts that an operation would have written, as far as its invoke tells. */
+/** Adds reads and writes of unknown versions for the accounts that the invoke names. */
 function addAttempt(draft: TransactionsDraft, history: History, invoke: number): void {
   const { at, from = at, to, amount, tx } = history.body(invoke);
   if (typeof tx !== 'string' || amount === undefined) return;

@@ -1,24 +1,19 @@
 import type { History } from '../history.js';
 import { extractBankTransactions, whyVersionsAreMissing } from './from-bank-results.js';
 import { extractTxnTransactions, hasTxnOperations } from './from-txn-operations.js';
-import type { Transactions } from './model.js';
-
-/** Why the operations of a history cannot be judged as transactions. */
-export interface UnsupportedTransactions {
-  unsupported: string;
-}
+import type { Transactions, UnsupportedTransactions } from './model.js';
 
 const cache = new WeakMap<History, Transactions | UnsupportedTransactions>();
 
 /**
- * The client operations of a history as transactions, read once however many ask. Three kinds of histories have them:
+ * Returns the client operations of a history as transactions. The result is cached. There are three sources:
  *
- * - imported ones, whose reader has noted them (`noteTransactions`);
- * - operations `{"do":"txn","ops":[...]}` of micro-operations `["append", key, value]`, `["r", key, null]` and
- *   `["w", key, value]`, whose `ok` is `{"ops":[...]}`, the same with what the reads found: a list for appends (null: an
- *   empty one), a value or null for writes. Where every write tells versions, `ok` has `["w", key, version, replaced]` and
- *   `["r", key, version]`, and version 0 or null is the key as it was at the start;
- * - operations of banks under the observation model `chain`.
+ * - An imported log, whose importer has called `setTransactions`.
+ * - Operations `{"do":"txn","ops":[...]}` with the micro-operations `["append", key, value]`, `["r", key, null]` and
+ *   `["w", key, value]`. The `ok` is `{"ops":[...]}` with the reads filled in: a list for lists (null means empty), and a
+ *   value or null for registers. If writes report versions, the `ok` has `["w", key, version, replaced]` and
+ *   `["r", key, version]`, where version 0 or null is the initial state.
+ * - The operations of a bank with the `chain` observation model.
  */
 export function transactionsOf(history: History): Transactions | UnsupportedTransactions {
   let transactions = cache.get(history);
@@ -26,7 +21,7 @@ export function transactionsOf(history: History): Transactions | UnsupportedTran
   return transactions;
 }
 
-/** Notes what the reader of an imported log has made of its operations, or why nothing. */
+/** Attaches the transactions that an importer extracted to its history, or the reason why it has none. */
 export function setTransactions(history: History, transactions: Transactions | UnsupportedTransactions): void {
   cache.set(history, transactions);
 }

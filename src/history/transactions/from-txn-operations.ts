@@ -7,14 +7,14 @@ import {
   finishTransactionsDraft,
   type TransactionsDraft,
 } from './draft.js';
-import type { UnsupportedTransactions } from './from-history.js';
 import { readsUnwrittenNumber, treatZerosAsInitial } from './initial-values.js';
 import { createJsonCursor, type JsonCursor } from './json-cursor.js';
 import { addTxnOps, detectTxnModel, enterTxnOps, InvalidTransactionError } from './micro-operations.js';
+import type { UnsupportedTransactions } from './model.js';
 import { type Transactions, TX_OUTCOME } from './model.js';
 import { createTokenTable } from './tokens.js';
 
-/** Whether a client ever asks for `txn`. Histories are of one kind: the first few operations tell. */
+/** Whether clients invoke `txn` operations. A history has one workload, so only the first invokes are inspected. */
 export function hasTxnOperations(history: History): boolean {
   const codes = clientEventCodes(history);
   const cursor = createJsonCursor(createTokenTable());
@@ -29,7 +29,7 @@ export function hasTxnOperations(history: History): boolean {
 
 const MAX_INVOKES_INSPECTED = 1000;
 
-/** The operations `txn`; others are passed over. */
+/** Converts the `txn` operations to transactions. Other operations are ignored. */
 export function extractTxnTransactions(history: History): Transactions | UnsupportedTransactions {
   const codes = clientEventCodes(history);
   let currentRow = 0;
@@ -44,7 +44,7 @@ export function extractTxnTransactions(history: History): Transactions | Unsuppo
       if (!enterBodyOps(history, cursor, invoke, true)) return;
       beginTransaction(draft, sessionOf(history.process[invoke]!), outcome, invoke, completion);
       const requestOffset = cursor.at;
-      // What failed may have been told versions as well: that it made them nobody else may see.
+      // A failed transaction may also report the versions that it wrote. No other transaction may read those.
       const mayHaveResults = outcome === TX_OUTCOME.ok || (outcome === TX_OUTCOME.fail && draft.model === 'versioned');
       const hasResults = mayHaveResults && enterBodyOps(history, cursor, completion, false);
       if (hasResults) currentRow = completion;
@@ -65,7 +65,7 @@ export function extractTxnTransactions(history: History): Transactions | Unsuppo
     if (duplicateReason !== undefined) return { unsupported: duplicateReason };
     const transactions = finishTransactionsDraft(draft, { hasRealTime: true, enforcesSessionOrder: false });
     if (isCertain) return transactions;
-    treatZerosAsInitial(transactions, 'everywhere');
+    treatZerosAsInitial(transactions, 'always');
     return readsUnwrittenNumber(transactions) ? { unsupported: NO_ACKNOWLEDGED_WRITE } : transactions;
   } catch (error) {
     if (error instanceof InvalidTransactionError) return { unsupported: `${error.message} (event ${currentRow})` };
@@ -73,17 +73,17 @@ export function extractTxnTransactions(history: History): Transactions | Unsuppo
   }
 }
 
-/** Why versions cannot be told apart, or undefined. */
+/** Describes the draft's duplicate write, or returns undefined if it has none. */
 function describeDuplicateWrite({ duplicate, invoked }: TransactionsDraft): string | undefined {
   if (duplicate === undefined) return undefined;
   const { key, value, first, second } = duplicate;
   const where = `events ${invoked[first]} and ${invoked[second]}`;
-  return `${value} is written to ${key} twice (${where}), so that nobody can say which write a read found`;
+  return `value ${value} is written to key ${key} twice (${where}), so a read cannot identify its write`;
 }
 
-const NO_ACKNOWLEDGED_WRITE = 'no write was answered, so that nobody can say whether reads tell values or versions';
+const NO_ACKNOWLEDGED_WRITE = 'no write was acknowledged, so it is unknown whether reads return values or versions';
 
-/** What kind of history it is; not for sure where no answer to a write, and no list, says so. */
+/** Infers the model. It is certain only if the history has an acknowledged write or uses lists. */
 function detectModel(history: History, codes: Int8Array): { model: Transactions['model']; isCertain: boolean } {
   const cursor = createJsonCursor(createTokenTable());
   let requestedModel: Transactions['model'] | undefined;
@@ -98,7 +98,7 @@ function detectModel(history: History, codes: Int8Array): { model: Transactions[
   return { model: requestedModel ?? 'register', isCertain: requestedModel === 'append' };
 }
 
-/** Puts the cursor into the micro-operations of a row's body, if it has some. */
+/** Moves the cursor to the first micro-operation in the event's body. Returns false if the body has no `ops` array. */
 function enterBodyOps(history: History, cursor: JsonCursor, row: number, isInvoke: boolean): boolean {
   if (history.bodyLength(row) === 0) return false;
   cursor.bytes = history.bodyBytes(row);

@@ -1,14 +1,15 @@
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './model.js';
 
 /**
- * Takes reads of 0 for reads of the start, of keys that nobody writes 0 to; but not where a read finds nothing, if
- * `where` says so, for then that is how the log spells the start. Answers whether there were any.
+ * Treats reads of 0 as reads of the initial value, for keys that no transaction writes 0 to. Modifies `log` and returns
+ * whether anything changed. With `unless-nil-is-read`, it does nothing if a read returned nil, because such a log already
+ * uses nil for the initial value.
  */
-export function treatZerosAsInitial(log: Transactions, mode: 'everywhere' | 'where no read finds nothing'): boolean {
+export function treatZerosAsInitial(log: Transactions, mode: 'always' | 'unless-nil-is-read'): boolean {
   const { micro, version, valueName, model } = log;
   if (model !== 'register') return false;
   const isWritten = writtenVersions(log);
-  if (mode !== 'everywhere' && someOkRead(log, (found) => found === INITIAL_VERSION)) return false;
+  if (mode !== 'always' && someOkRead(log, (found) => found === INITIAL_VERSION)) return false;
   let changed = false;
   for (let op = 0; op < micro.length; op++) {
     const read = micro[op] === MICRO_OP.read ? version[op]! : -1;
@@ -19,13 +20,13 @@ export function treatZerosAsInitial(log: Transactions, mode: 'everywhere' | 'whe
   return changed;
 }
 
-/** Whether a transaction that took effect found a whole number that nobody wrote. */
+/** Whether a committed transaction read a non-negative integer that no transaction wrote. */
 export function readsUnwrittenNumber(log: Transactions): boolean {
   const isWritten = writtenVersions(log);
   return someOkRead(log, (found) => found >= 0 && isWritten[found] === 0 && /^\d+$/.test(log.valueName(found)));
 }
 
-/** By version: 1 if somebody wrote it, or tried to. */
+/** By version: 1 if any transaction wrote it, whatever the transaction's outcome. */
 export function writtenVersions({ micro, version, versions }: Transactions): Uint8Array {
   const isWritten = new Uint8Array(versions);
   for (let op = 0; op < micro.length; op++)

@@ -2,9 +2,9 @@ import type { TransactionsDraft } from './draft.js';
 import { internVersion } from './version-table.js';
 
 /**
- * Adds elements to the list that was begun last: those from `at` on, as long as they are integers from 0 to 2^53 - 1 with
- * blanks or commas between them. Answers the place where it stopped: before a `]`, or before what is none of that. The
- * hot loop of every log of lists: reads of a key mostly begin like the longest one before.
+ * The hot loop for list-append logs. It appends the elements from `at` on to the current list read, as long as they are
+ * integers from 0 to 2^53 - 1 separated by spaces or commas. Returns the offset of the `]` or of the first other element.
+ * Most reads of a key share a prefix with its longest earlier read, so each version is predicted from that list.
  */
 export function addIntegerElements(draft: TransactionsDraft, bytes: Uint8Array, at: number): number {
   const { versions } = draft;
@@ -26,7 +26,7 @@ export function addIntegerElements(draft: TransactionsDraft, bytes: Uint8Array, 
       value = value * 10 + c - 48;
       c = bytes[++p]!;
     }
-    // 32 blank, 44 comma, 93 closing bracket; a 0 before other digits says that they are not decimal.
+    // 32 is a space, 44 a comma and 93 a closing bracket. A leading zero means that the number is not decimal.
     const isPlain = p > start && (c === 32 || c === 44 || c === 93) && value <= Number.MAX_SAFE_INTEGER;
     if (!isPlain || (bytes[start] === 48 && p > start + 1)) {
       p = start;

@@ -3,14 +3,14 @@ import { internJsonString } from '../json/interner.js';
 import { type TokenTable, tokenOf, tokenOfBytes, type ValueToken } from './tokens.js';
 
 /**
- * A place in JSON that is known to be valid, for reading values of millions of small bodies as tokens, without an object
- * for each. Its functions move it on.
+ * A cursor over JSON that is known to be valid. It reads values as tokens, so that millions of small bodies can be
+ * processed without allocating objects.
  */
 export interface JsonCursor {
   readonly tokens: TokenTable;
   bytes: Uint8Array;
   at: number;
-  /** What `takeScalar` found last. */
+  /** The token of the last scalar that `readJsonScalar` read. */
   token: ValueToken;
 }
 
@@ -20,26 +20,26 @@ export function createJsonCursor(tokens: TokenTable): JsonCursor {
   return { tokens, bytes: new Uint8Array(0), at: 0, token: 0 };
 }
 
-/** Passes over blanks and answers the byte that stands there. */
+/** Skips whitespace and returns the next byte. */
 export function peekJson(cursor: JsonCursor): number {
   const { bytes } = cursor;
   cursor.at = skipJsonSpace(bytes, cursor.at);
   return bytes[cursor.at]!;
 }
 
-/** Passes over `c`, if it stands there. */
+/** Consumes the byte `c` if it is next, and returns whether it was. */
 export function consumeJsonByte(cursor: JsonCursor, c: number): boolean {
   if (peekJson(cursor) !== c) return false;
   cursor.at++;
   return true;
 }
 
-/** Passes over one value, whatever it is. */
+/** Skips one value of any kind. */
 export function skipCursorValue(cursor: JsonCursor): void {
   cursor.at = skipJsonValue(cursor.bytes, skipJsonSpace(cursor.bytes, cursor.at));
 }
 
-/** Takes a scalar; before an array or an object it stays where it is. Answers what was FOUND. */
+/** Returns the JSON_VALUE at the cursor. A scalar or null is consumed; an array or object is not. */
 export function readJsonScalar(cursor: JsonCursor): number {
   const c = peekJson(cursor);
   const { bytes, tokens, at: from } = cursor;
@@ -57,6 +57,7 @@ export function readJsonScalar(cursor: JsonCursor): number {
     value = value * 10 + digit;
     digit = bytes[++p]! - 48;
   }
+  // -2, 21 and 53 are ".", "E" and "e" minus "0".
   const isInteger = p > from && digit !== -2 && digit !== 21 && digit !== 53;
   if (!isInteger || value > Number.MAX_SAFE_INTEGER) return readOtherScalar(cursor, c);
   cursor.at = p;
@@ -64,13 +65,13 @@ export function readJsonScalar(cursor: JsonCursor): number {
   return JSON_VALUE.scalar;
 }
 
-/** A word, or a number with a sign, a fraction or an exponent, or a large one, which is kept as it is spelt. */
+/** Reads a literal, or a number that is negative, fractional, in exponent notation or very large. */
 function readOtherScalar(cursor: JsonCursor, c: number): number {
   const { bytes, tokens, at: from } = cursor;
   cursor.at = skipJsonValue(bytes, from);
   if (c === 110) return JSON_VALUE.null;
   const value = JSON.parse(sliceText(bytes, from, cursor.at)) as number | boolean;
-  // Beyond 2^53 it would be rounded.
+  // Keep a number beyond 2^53 as text, because it would be rounded.
   const isExact = Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER;
   cursor.token = isExact ? tokenOf(tokens, value) : tokenOfBytes(tokens, bytes, from, cursor.at);
   return JSON_VALUE.scalar;

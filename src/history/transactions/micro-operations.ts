@@ -19,14 +19,17 @@ import {
 import { INITIAL_VERSION, UNKNOWN_VERSION } from './model.js';
 import { internKey, internVersion } from './version-table.js';
 
-/** What a body that should hold micro-operations holds instead. */
+/** Thrown if a body contains a malformed micro-operation. */
 export class InvalidTransactionError extends Error {}
 
 const OPEN = 91;
 const CLOSE = 93;
 const COMMA = 44;
 
-/** Puts the cursor into the array of micro-operations of a body `{"do":"txn","ops":[...]}` or `{"ops":[...]}`, if it is one. */
+/**
+ * Moves the cursor into the `ops` array of `{"do":"txn","ops":[...]}` or `{"ops":[...]}`. Returns false for other
+ * bodies.
+ */
 export function enterTxnOps(cursor: JsonCursor, isInvoke: boolean): boolean {
   const { bytes, at } = cursor;
   const commonPrefix = isInvoke ? '{"do":"txn","ops":[' : '{"ops":[';
@@ -42,7 +45,7 @@ export function enterTxnOps(cursor: JsonCursor, isInvoke: boolean): boolean {
 const FIELDS = encodeKeys('ops', 'do');
 const offsets = new Int32Array(FIELDS.length);
 
-/** `versioned`, `append` or `register` by the first write from the cursor on, in or behind the array that it was put into; undefined where there is none. */
+/** Infers the model from the first write or list read at the cursor. Returns undefined if there is none. */
 export function detectTxnModel(cursor: JsonCursor): TransactionsDraft['model'] | undefined {
   let model: TransactionsDraft['model'] | undefined;
   while (model === undefined && consumeJsonByte(cursor, OPEN)) {
@@ -63,23 +66,25 @@ export function detectTxnModel(cursor: JsonCursor): TransactionsDraft['model'] |
 }
 
 /**
- * Adds the micro-operations of the array that the cursor was put into. `told`: they say what came of them; else they are
- * what was asked for, and reads, and the versions of versioned writes, are unknown. Throws NoTransaction.
+ * Adds the micro-operations at the cursor to the draft. Without `hasResults` they come from an invoke, so the results of
+ * reads and the versions of versioned writes are unknown. Throws InvalidTransactionError.
  */
 export function addTxnOps(draft: TransactionsDraft, cursor: JsonCursor, hasResults: boolean): void {
   if (consumeJsonByte(cursor, CLOSE)) return;
   do {
-    if (!consumeJsonByte(cursor, OPEN)) throw new InvalidTransactionError('a micro-operation is no array');
+    if (!consumeJsonByte(cursor, OPEN)) throw new InvalidTransactionError('a micro-operation is not an array');
     const kind = readOpKind(cursor);
     consumeJsonByte(cursor, COMMA);
     if (readJsonScalar(cursor) !== JSON_VALUE.scalar)
-      throw new InvalidTransactionError('a key is no string, number or boolean');
+      throw new InvalidTransactionError('a key is not a string, number or boolean');
     const key = internKey(draft.versions, cursor.token);
     const hasValue = consumeJsonByte(cursor, COMMA);
     if (kind === 'r') parseRead(draft, cursor, key, hasResults && hasValue);
     else if (kind === (draft.model === 'append' ? 'append' : 'w')) parseWrite(draft, cursor, key, hasResults, hasValue);
     else
-      throw new InvalidTransactionError(`a micro-operation is "${kind}", where others are of the kind ${draft.model}`);
+      throw new InvalidTransactionError(
+        `a "${kind}" micro-operation is not allowed in a log of ${draft.model} transactions`,
+      );
     while (!consumeJsonByte(cursor, CLOSE)) if (!consumeJsonByte(cursor, COMMA)) skipCursorValue(cursor);
   } while (consumeJsonByte(cursor, COMMA));
 }
@@ -94,7 +99,7 @@ function readOpKind(cursor: JsonCursor): string {
       : matchesAscii(bytes, at, '"append"')
         ? 'append'
         : '';
-  if (kind === '') throw new InvalidTransactionError('a micro-operation is none of "append", "r" and "w"');
+  if (kind === '') throw new InvalidTransactionError('a micro-operation must start with "append", "r" or "w"');
   cursor.at += kind.length + 2;
   return kind;
 }
@@ -110,7 +115,7 @@ function parseRead(draft: TransactionsDraft, cursor: JsonCursor, key: number, ha
       addDraftRead(draft, key, INITIAL_VERSION);
       return;
     }
-    if (valueType !== JSON_VALUE.array) throw new InvalidTransactionError('a read of a list tells no list');
+    if (valueType !== JSON_VALUE.array) throw new InvalidTransactionError('the result of a list read is not a list');
     beginListRead(draft, key);
     cursor.at = addIntegerElements(draft, cursor.bytes, cursor.at + 1);
     if (!consumeJsonByte(cursor, CLOSE)) {
@@ -144,7 +149,7 @@ function parseWrite(
   addDraftWrite(draft, key, internVersion(draft.versions, key, value), replaced);
 }
 
-/** The start of a key is `null`, and version 0 where versions are told. */
+/** Returns the version for the scalar just read. `null` is the initial version, as is 0 in the `versioned` model. */
 function readVersion(draft: TransactionsDraft, cursor: JsonCursor, key: number, valueType: number): number {
   if (valueType === JSON_VALUE.null) return INITIAL_VERSION;
   if (valueType !== JSON_VALUE.scalar) throw new InvalidTransactionError(NOT_A_SCALAR);
@@ -152,4 +157,4 @@ function readVersion(draft: TransactionsDraft, cursor: JsonCursor, key: number, 
   return internVersion(draft.versions, key, cursor.token);
 }
 
-const NOT_A_SCALAR = 'a value is no string, number or boolean';
+const NOT_A_SCALAR = 'a value is not a string, number or boolean';

@@ -1,32 +1,32 @@
 import { writtenVersions } from './initial-values.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './model.js';
 
-/** A log in which what was there before it began counts as the start of its keys; and a read that shows that there was. */
+/** A log in which values that existed before it began are treated as the initial state of their keys. */
 export interface PreloadedLog {
   log: Transactions;
-  /** `x = 700` */
+  /** One such value, for messages: `x = 700`. */
   example: string;
 }
 
 /**
- * The log as it is if its keys held something when it began: what was read, and what nobody wrote. Undefined where there is
- * no such read, or none that can be of the start.
+ * Reinterprets a log under the assumption that keys had values before it began. A value that was read but never written
+ * becomes the initial state of its key, if all reads agree on it. Returns undefined if there is no such value.
  *
- *     a: r x 700, w x 1    b: r x 1       x was 700 at the start
- *     a: r x 700           b: r x 800     one of the two was not
- *     a: r x [7 8 1]       b: r x [7 8]   so was the list [7 8]
+ *     a: r x 700, w x 1    b: r x 1       x was initially 700
+ *     a: r x 700           b: r x 800     the reads disagree, so nothing is assumed
+ *     a: r x [7 8 1]       b: r x [7 8]   x was initially [7 8] (1 was appended)
  */
 export function assumePreloaded(log: Transactions): PreloadedLog | undefined {
   const { count, first, micro, key, keys, outcome, version, versions, list, lists } = log;
   const isWritten = writtenVersions(log);
-  /** What a read found that nobody wrote, from the beginning on. */
+  /** Returns the leading versions of a read's result that no transaction wrote. */
   const unwrittenPrefix = (op: number): readonly number[] => {
     if (list === undefined) return version[op]! >= 0 && isWritten[version[op]!] === 0 ? [version[op]!] : [];
     const elements = lists!.subarray(list[op]!, list[op + 1]!);
     const end = elements.findIndex((v) => isWritten[v] === 1);
     return [...elements.subarray(0, end < 0 ? elements.length : end)];
   };
-  /** By key: what it held at the start; null: what was read contradicts itself. */
+  /** By key: its initial versions, or null if the reads disagree. */
   const initialValues = new Map<number, readonly number[] | null>();
   const lastWriter = new Int32Array(keys).fill(-1);
   for (let t = 0; t < count; t++) {
@@ -36,7 +36,7 @@ export function assumePreloaded(log: Transactions): PreloadedLog | undefined {
       if (micro[op] === MICRO_OP.write) lastWriter[k] = t;
       if (micro[op] === MICRO_OP.write || version[op]! < INITIAL_VERSION) continue;
       const found = unwrittenPrefix(op);
-      // A register tells of its start only where nothing was written since.
+      // A register read reveals the initial state only if it does not follow a write.
       if (list === undefined && found.length === 0 && (version[op] !== INITIAL_VERSION || lastWriter[k] === t))
         continue;
       const initial = initialValues.get(k);
@@ -73,7 +73,9 @@ function rebaseLists(log: Transactions, isInitial: Uint8Array): Transactions {
   return { ...log, version, list, lists: lists.subarray(0, end) };
 }
 
-/** Why nobody can judge a log whose keys may have held something: `read` is what Transactions.assumes. */
+/**
+ * Explains why a log cannot be checked until the user states whether it was preloaded. `read` is `assumedInitialValue`.
+ */
 export function describeAmbiguousInitialValue(read: string): string {
-  return `nobody wrote ${read}: if it was there before the log began, say --preloaded, and --no-preloaded if nothing was`;
+  return `a read returned ${read}, which no transaction wrote; pass --preloaded if keys had values before the log began, or --no-preloaded if they did not`;
 }

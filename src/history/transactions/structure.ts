@@ -1,22 +1,23 @@
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './model.js';
 
-/** How micro-operations stand to each other within their transactions. */
+/** How the micro-operations within each transaction relate to each other. */
 export interface TransactionStructure {
   /** By micro-operation: its transaction. */
   owner: Int32Array;
-  /** By micro-operation: the last write of its key before it in its transaction, or -1. */
+  /** By micro-operation: the latest earlier write to the same key in the same transaction, or -1. */
   ownBefore: Int32Array;
-  /** By micro-operation: 1 for a write after which its transaction writes the key again. */
+  /** By micro-operation: 1 for a write that its own transaction later overwrites. */
   overwritten: Uint8Array;
   /**
-   * By micro-operation: the version of others that a read of an `ok` transaction found, or NOTHING; NONE where it tells of no
-   * others, and for writes; INTERNAL where it contradicts what its transaction wrote before. Of a list, that is the last
-   * element before its reader's own.
+   * By micro-operation: the version that a read in an `ok` transaction observed from outside that transaction, or
+   * INITIAL_VERSION. For a list, this is the last element before the transaction's own appends.
    */
   found: Int32Array;
 }
 
+/** In `found`: a write, a read with an unknown result, or a read that returns only the transaction's own write. */
 export const NO_EXTERNAL_READ = -3;
+/** In `found`: a read that contradicts an earlier write in the same transaction. */
 export const INTERNAL_ANOMALY = -4;
 
 export function computeTransactionStructure(log: Transactions): TransactionStructure {

@@ -1,19 +1,24 @@
 import { createTransactionsBuilder } from './builder.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './model.js';
 
-/** What counts of what the members tell. */
+/** Selects which observations of the member transactions to keep. */
 interface ObservationFilter {
-  /** Whether it counts what a micro-operation found or replaced. */
+  /** Whether to keep the version that a micro-operation read or replaced. */
   keepsResult(operation: number): boolean;
-  /** Of a version that no member wrote: whether somebody unknown did; undefined: it is known who. */
+  /**
+   * For a version that no member wrote: true adds a stand-in writer, false keeps it unwritten, and undefined drops
+   * reads of it.
+   */
   hasUnknownWriter(version: number): boolean | undefined;
 }
 
 /**
- * Some transactions of a log as a log of their own, in which each value is called by the number of its version in the whole,
- * and nobody tells of what others wrote; whoever is unknown is a transaction by himself. Nor is there what somebody wrote of
- * which nobody was told the version. An order of the whole, without the others, is one of the part: so a level that the part
- * breaks is broken by the whole.
+ * Extracts some transactions into a separate log, in which each value is its version ID in the original. Reads of versions
+ * that other transactions wrote become unknown, and writes of unknown versions are dropped. Each version with an unknown
+ * writer gets an `info` transaction of its own.
+ *
+ * Any valid order of the full log, restricted to the members, is valid for the sub-log. So if the sub-log violates an
+ * isolation level, the full log does too.
  */
 export function extractSubLog(log: Transactions, members: readonly number[], filter?: ObservationFilter): Transactions {
   const { first, micro, key, version, replaced, list, lists } = log;

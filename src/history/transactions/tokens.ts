@@ -1,30 +1,30 @@
 import { createInterner, type Interner, internBytes, internedText, internText } from '../json/interner.js';
 
 /**
- * A token stands for what a log gives as a key or a value, in one number: a safe integer for itself; anything else
- * (strings, keywords, larger integers, fractions, booleans) as the number of its spelling and a half. Equal tokens are
- * equal things. A string is spelt as JSON spells it, quotes included, so that "5" is not 5.
+ * Encodes a key or value from a log as one number. A safe integer is its own token. Any other value (a string, keyword,
+ * large integer, fraction or boolean) is the interned ID of its canonical text, plus 0.5. Equal tokens mean equal values.
+ * The canonical text of a string includes its JSON quotes, so "5" differs from 5.
  */
 export type ValueToken = number;
 
-/** What JSON or EDN can give as a key or a value, but null. */
+/** A non-null key or value from JSON or EDN. */
 export type LogScalar = number | bigint | string | boolean;
 
 export type TokenTable = Interner;
 
 export const createTokenTable: () => TokenTable = createInterner;
 
-/** The token of what is spelt in [from, to): no safe integer, and in its one canonical spelling. */
+/** Returns the token for `bytes[from, to)`, which must be canonical text and not a safe integer. */
 export function tokenOfBytes(tokens: TokenTable, bytes: Uint8Array, from: number, to: number): ValueToken {
   return internBytes(tokens, bytes, from, to) + 0.5;
 }
 
-/** The same for a text. */
+/** Like `tokenOfBytes`, for a string. */
 export function tokenOfText(tokens: TokenTable, text: string): ValueToken {
   return internText(tokens, text) + 0.5;
 }
 
-/** Its one canonical spelling. */
+/** Returns the canonical text of a token. */
 export function tokenText(tokens: TokenTable, token: ValueToken): string {
   return Number.isInteger(token) ? String(token) : internedText(tokens, token - 0.5);
 }
@@ -37,7 +37,7 @@ export function tokenOf(tokens: TokenTable, value: LogScalar): ValueToken {
   return tokenOfText(tokens, typeof value === 'string' ? JSON.stringify(value) : String(value));
 }
 
-/** As people would write it: a string without its quotes, unless it could be taken for something else. */
+/** Formats a token for messages. The quotes of a string are omitted unless that would make it ambiguous. */
 export function formatToken(tokens: TokenTable, token: ValueToken): string {
   if (Number.isInteger(token)) return String(token);
   const text = tokenText(tokens, token);
@@ -46,7 +46,7 @@ export function formatToken(tokens: TokenTable, token: ValueToken): string {
   return isPlain ? inner : text;
 }
 
-/** Mixes a token, and a number before it, into 32 bits. */
+/** Returns a 32-bit hash of a seed and a token. */
 export function hashToken(seed: number, token: ValueToken): number {
   const doubled = token * 2;
   const low = doubled | 0;

@@ -1,31 +1,33 @@
 import { createTokenTable, formatToken, hashToken, type TokenTable, type ValueToken } from './tokens.js';
 
 /**
- * The keys of a history and the values that each took, with dense numbers: a version is a (key, value). Open addressing
- * over typed columns; the tables hold numbers only and are compared through the columns.
+ * Assigns dense IDs to keys and to versions, which are (key, value) pairs. The hash tables use open addressing and hold only
+ * IDs. Entries are compared through the typed columns.
  */
 export interface VersionTable {
   readonly tokens: TokenTable;
+  /** The hash table of key IDs. */
   keyTable: Int32Array;
-  /** By key: what the log calls it. */
+  /** By key: its token in the log. */
   keyToken: Float64Array;
   keys: number;
-  /** Numbers of the keys that are small integers, plus one. */
+  /** A direct lookup for keys that are small integers. It holds the key ID plus 1. */
   readonly smallKeys: Int32Array;
+  /** The hash table of version IDs. */
   table: Int32Array;
   /**
-   * By key: its versions by value, plus one, for the values 0 .. rows[key] - 1: `pool[rowAt[key] + value]`. Most logs
-   * count the values of a key from 1, and those need no hashing.
+   * A direct lookup for small integer values. Each key has a row, and `pool[rowAt[key] + value]` is the version ID plus 1
+   * for values below `rowLength[key]`. Most logs count the values of a key up from 1, so they need no hashing.
    */
   pool: Int32Array;
   pooled: number;
   rowAt: Int32Array;
   rowLength: Int32Array;
-  /** By version. */
+  /** By version: its key and its value. */
   keyOf: Int32Array;
   value: Float64Array;
   count: number;
-  /** How many of them are in the table. */
+  /** The number of versions in the hash table. */
   hashed: number;
 }
 
@@ -50,7 +52,7 @@ export function createVersionTable(): VersionTable {
   };
 }
 
-/** The number of a key. */
+/** Returns the ID of a key. */
 export function internKey(versions: VersionTable, token: ValueToken): number {
   if (token >= 0 && token < SMALL_KEYS && token === (token | 0)) {
     const known = versions.smallKeys[token]!;
@@ -70,7 +72,7 @@ export function internKey(versions: VersionTable, token: ValueToken): number {
   }
 }
 
-/** The number of the version that is this value of the key. */
+/** Returns the ID of the version that has this key and value. */
 export function internVersion(versions: VersionTable, key: number, value: ValueToken): number {
   const length = versions.rowLength[key]!;
   if (value >= 0 && value < length * 2 + INITIAL_ROW_LENGTH && value === (value | 0)) {
@@ -84,10 +86,9 @@ export function internVersion(versions: VersionTable, key: number, value: ValueT
   return internByHash(versions, key, value);
 }
 
-/** Room of a key's first row. */
 const INITIAL_ROW_LENGTH = 8;
 
-/** Makes a key's row reach a value: it moves to the pool's end, twice as long. */
+/** Extends a key's row to include `value`. The row moves to the end of the pool and at least doubles in length. */
 function growRow(versions: VersionTable, key: number, value: number): void {
   const before = versions.rowLength[key]!;
   const length = Math.max(before * 2, value + 1, INITIAL_ROW_LENGTH);
@@ -96,7 +97,7 @@ function growRow(versions: VersionTable, key: number, value: number): void {
   }
   const from = versions.rowAt[key]!;
   versions.pool.copyWithin(versions.pooled, from, from + before);
-  // What was met beyond the row's end before now belongs into it.
+  // Values that were hashed earlier may now be within the row, so copy them in.
   if (versions.hashed > 0) {
     for (let v = before; v < length; v++) versions.pool[versions.pooled + v] = findByHash(versions, key, v) + 1;
   }

@@ -5,42 +5,44 @@ import { canonicalEdnNumber, MAX_NUMBER_DIGITS } from './numbers.js';
 import { canonicalEdnCharacter, parseEdnString, parseJsonStringLiteral } from './strings.js';
 
 /**
- * A place in EDN (https://github.com/edn-format/edn) or in JSON. The two differ little: in JSON a colon stands between a
- * key and its value, in EDN it begins a keyword. Commas are blanks, as in EDN. The functions move the place on, and throw
- * LogProblem on what is neither.
+ * A cursor over EDN (https://github.com/edn-format/edn) or JSON. One lexer handles both, because the main difference is
+ * the colon: in JSON it separates a key from its value, and in EDN it starts a keyword. Commas count as whitespace in
+ * both. The functions in this module advance the cursor and throw LogFormatError on invalid input.
  */
 export interface EdnLexer {
   readonly bytes: Uint8Array;
-  /** Behind the last byte; there stands a byte 0. */
+  /** The length of the input. `bytes[end]` must be 0. */
   readonly end: number;
   readonly isJson: boolean;
   readonly tokens: TokenTable;
+  /** The offset of the cursor. */
   at: number;
-  /** What `takeScalar` found last, and where it began. */
+  /** The token and the start offset of the last scalar that `readEdnScalar` read. */
   token: ValueToken;
   from: number;
-  /** How many `#_` are at work. */
+  /** The nesting depth of the `#_` and `^` forms that are being skipped. */
   discardDepth: number;
 }
 
+/** What `readEdnScalar` found. `close` is a closing bracket, and `end` is the end of the input. */
 export const EDN_FORM = { scalar: 0, nil: 1, list: 2, map: 3, set: 4, close: 5, end: 6 } as const;
 
 export function createEdnLexer(bytes: Uint8Array, end: number, isJson: boolean, tokens: TokenTable): EdnLexer {
   return { bytes, end, isJson, tokens, at: 0, token: 0, from: 0, discardDepth: 0 };
 }
 
-/** By byte: 1 a blank, 2 the end of a word. */
+/** Flags for each byte value: 1 means whitespace, and 2 means that it ends a word. */
 const BYTE_CLASS = new Uint8Array(256);
 for (const c of [9, 10, 11, 12, 13, 32, 44]) BYTE_CLASS[c] = 3;
 for (const c of '()[]{}";') BYTE_CLASS[c.charCodeAt(0)] = 2;
 BYTE_CLASS[0] = 2;
 
-/** Whether a keyword or another word cannot go on with this byte. */
+/** Whether this byte ends a keyword, symbol or number. */
 export function endsWord(c: number): boolean {
   return BYTE_CLASS[c] !== 0;
 }
 
-/** Passes over blanks, comments, `#_` and what it discards, metadata and tags; answers the byte that stands there, 0 at the end. */
+/** Skips whitespace, comments, `#_` forms, metadata and tags. Returns the next byte, or 0 at the end of the input. */
 export function peekEdn(lexer: EdnLexer): number {
   const { bytes } = lexer;
   let p = lexer.at;
@@ -54,7 +56,7 @@ export function peekEdn(lexer: EdnLexer): number {
       : c;
 }
 
-/** The same, but it stays before a tag. */
+/** Like `peekEdn`, but stops before a tag. */
 export function peekKeepingTag(lexer: EdnLexer): number {
   const { bytes } = lexer;
   let p = lexer.at;
@@ -68,12 +70,12 @@ export function peekKeepingTag(lexer: EdnLexer): number {
       : c;
 }
 
-/** Takes a scalar; before a list, a map, a set and whatever closes one it stays where it is. Answers what was FOUND. */
+/** Returns the EDN_FORM at the cursor. A scalar or nil is consumed; an opening or closing bracket is not. */
 export function readEdnScalar(lexer: EdnLexer): number {
   const c = peekEdn(lexer);
   const { bytes } = lexer;
   lexer.from = lexer.at;
-  // Small integers, the usual case.
+  // Fast path for small integers.
   let p = lexer.at;
   let value = 0;
   let digit = c - 48;
@@ -82,7 +84,7 @@ export function readEdnScalar(lexer: EdnLexer): number {
     digit = bytes[++p]! - 48;
   }
   const isSmall = p > lexer.at && BYTE_CLASS[digit + 48] !== 0 && value <= Number.MAX_SAFE_INTEGER;
-  // 010 is octal, or nothing.
+  // A leading zero means octal in EDN and is invalid in JSON.
   if (isSmall && (c !== 48 || p === lexer.at + 1)) {
     lexer.at = p;
     lexer.token = value;
@@ -91,21 +93,22 @@ export function readEdnScalar(lexer: EdnLexer): number {
   return readOtherScalar(lexer, c);
 }
 
-/** Passes over one form, whatever it is. */
+/** Skips one form of any kind. */
 export function skipForm(lexer: EdnLexer): void {
   if (peekEdn(lexer) === 91 && skipPlainList(lexer)) return;
-  // What is discarded stands in the middle of another form.
+  // A discarded form can occur while an outer call is using the shared stack.
   const stack = lexer.discardDepth === 0 ? sharedStack : new Uint8Array(MAX_DEPTH + 1);
   let depth = 0;
   do {
     let c = peekEdn(lexer);
     if (c === 0) throw truncatedError(lexer);
-    // A set.
+    // `#{` opens a set.
     if (c === 35 && lexer.bytes[lexer.at + 1] === 123) c = lexer.bytes[++lexer.at]!;
     if (c === 34) skipString(lexer);
     else if (c === 91 || c === 123 || c === 40) {
       stack[depth++] = c === 40 ? 41 : c + 2;
-      if (depth === MAX_DEPTH) throw new LogFormatError(lexer.at, `nested deeper than ${MAX_DEPTH}`, 'no log is');
+      if (depth === MAX_DEPTH)
+        throw new LogFormatError(lexer.at, 'nesting is too deep', `the limit is ${MAX_DEPTH} levels`);
       lexer.at++;
     } else if (c === 93 || c === 125 || c === 41) {
       const closing = depth === 0 ? undefined : stack[--depth]!;
@@ -117,7 +120,10 @@ export function skipForm(lexer: EdnLexer): void {
   } while (depth > 0);
 }
 
-/** Passes over a list of nothing but lists, words, numbers and strings: the usual case. Stays where there is anything else. */
+/**
+ * Fast path: skips a vector that holds only vectors, words, numbers and strings. Otherwise returns false and does not
+ * move.
+ */
 function skipPlainList(lexer: EdnLexer): boolean {
   const { bytes } = lexer;
   let p = lexer.at;
@@ -126,7 +132,7 @@ function skipPlainList(lexer: EdnLexer): boolean {
     const byteClass = PLAIN_LIST_CLASS[bytes[p++]!]!;
     if (byteClass === 0) continue;
     if (byteClass === 3) {
-      // A string without escapes is as good.
+      // Of the special bytes, only a string without escapes is handled here.
       if (bytes[p - 1] !== 34) return false;
       let c = bytes[p]!;
       while (c !== 34 && c !== 92 && c !== 0) c = bytes[++p]!;
@@ -142,7 +148,7 @@ function skipPlainList(lexer: EdnLexer): boolean {
   return true;
 }
 
-/** By byte: 1 opens a list, 2 closes one, 3 needs more care. */
+/** The class of each byte value: 1 opens a vector, 2 closes one, and 3 needs special handling. */
 const PLAIN_LIST_CLASS = new Uint8Array(256);
 PLAIN_LIST_CLASS[91] = 1;
 PLAIN_LIST_CLASS[93] = 2;
@@ -151,14 +157,14 @@ for (const c of '(){}";#\\\0') PLAIN_LIST_CLASS[c.charCodeAt(0)] = 3;
 const MAX_DEPTH = 1000;
 const sharedStack = new Uint8Array(MAX_DEPTH + 1);
 
-/** Takes the opening bracket of a list; throws where there is none. */
+/** Consumes the opening bracket of a list or vector. Throws if there is none. */
 export function enterList(lexer: EdnLexer, expected: string): void {
   const c = peekEdn(lexer);
   if (c !== 91 && (c !== 40 || lexer.isJson)) throw unexpectedFormError(lexer, expected);
   lexer.at++;
 }
 
-/** Takes the closing bracket of a list, if it stands there. Throws where the log ends, or a map does. */
+/** Consumes the closing bracket of a list or vector if it is next. Throws at `}` or at the end of the input. */
 export function tryLeaveList(lexer: EdnLexer): boolean {
   const c = peekKeepingTag(lexer);
   if (c === 93 || c === 41) {
@@ -170,7 +176,7 @@ export function tryLeaveList(lexer: EdnLexer): boolean {
   return false;
 }
 
-/** Passes over the colon between a key and its value, in JSON. */
+/** Consumes the colon between a key and its value in JSON. Does nothing in EDN. */
 export function skipColon(lexer: EdnLexer): void {
   if (!lexer.isJson) return;
   if (peekEdn(lexer) !== 58) throw unexpectedFormError(lexer, 'a colon');
@@ -181,7 +187,7 @@ export function lexerText({ bytes }: EdnLexer, from: number, to: number): string
   return sliceText(bytes, from, to);
 }
 
-/** What stands there instead of what was expected. */
+/** Creates an error that quotes the text at the cursor. */
 export function unexpectedFormError(lexer: EdnLexer, expected: string): LogFormatError {
   const c = peekEdn(lexer);
   if (c === 0) return truncatedError(lexer);
@@ -189,18 +195,17 @@ export function unexpectedFormError(lexer: EdnLexer, expected: string): LogForma
   while (end - lexer.at < 30 && end < lexer.end && lexer.bytes[end] !== 10) end++;
   return new LogFormatError(
     lexer.at,
-    `found ${JSON.stringify(lexerText(lexer, lexer.at, end))}`,
+    `unexpected ${JSON.stringify(lexerText(lexer, lexer.at, end))}`,
     `expected ${expected}`,
   );
 }
 
 function truncatedError(lexer: EdnLexer): LogFormatError {
-  const hint = 'it seems to have been cut off; take a whole copy';
-  return new LogFormatError(lexer.end, 'the log ends in the middle of something', hint);
+  return new LogFormatError(lexer.end, 'unexpected end of the log', 'the file looks truncated, so get a complete copy');
 }
 
 function checkEndOfInput(lexer: EdnLexer): number {
-  if (lexer.at < lexer.end) throw new LogFormatError(lexer.at, 'there is a byte 0', 'logs are text');
+  if (lexer.at < lexer.end) throw new LogFormatError(lexer.at, 'unexpected NUL byte', 'a log must be a text file');
   return 0;
 }
 
@@ -215,7 +220,7 @@ function peekAfterDispatch(lexer: EdnLexer, keepsTags: boolean): number {
     else if (c !== 35) return c === 0 ? checkEndOfInput(lexer) : c;
     else if (bytes[lexer.at + 1] === 95) discard(lexer, 2);
     else if (keepsTags || bytes[lexer.at + 1] === 123 || bytes[lexer.at + 1] === 35) {
-      // A set, or a symbolic value such as ##NaN.
+      // Stop at a set, at a symbolic value such as ##NaN, or at a tag that must be kept.
       return c;
     } else {
       lexer.at++;
@@ -224,16 +229,16 @@ function peekAfterDispatch(lexer: EdnLexer, keepsTags: boolean): number {
   }
 }
 
-/** Passes over a form that counts for nothing, and over the `#_` or `^` before it. */
+/** Skips a `#_` or `^` prefix of the given length and the form after it. */
 function discard(lexer: EdnLexer, length: number): void {
   if (++lexer.discardDepth > MAX_DISCARD_DEPTH)
-    throw new LogFormatError(lexer.at, 'too many #_ or ^ in a row', 'no log has them');
+    throw new LogFormatError(lexer.at, 'too many nested #_ or ^ prefixes', `the limit is ${MAX_DISCARD_DEPTH}`);
   lexer.at += length;
   skipForm(lexer);
   lexer.discardDepth--;
 }
 
-/** How deep `#_` or `^` may stand in what another one discards. */
+/** The maximum nesting of `#_` and `^` prefixes. */
 export const MAX_DISCARD_DEPTH = 100;
 
 function readOtherScalar(lexer: EdnLexer, c: number): number {
@@ -259,13 +264,13 @@ function readOtherScalar(lexer: EdnLexer, c: number): number {
   return readWord(lexer, lexerText(lexer, lexer.from, lexer.at));
 }
 
-/** Of a key or a value: it may have to be shown. Throws LogProblem if what ends here has more bytes. */
+/** Throws LogFormatError if the key or value from `from` to the cursor is too large to include in a message. */
 export function validateValueSize({ at }: EdnLexer, from: number): void {
   if (at - from <= MAX_VALUE_BYTES) return;
   throw new LogFormatError(
     from,
-    `there is a key or a value of ${at - from} bytes`,
-    `expected at most ${MAX_VALUE_BYTES}`,
+    `key or value is too large (${at - from} bytes)`,
+    `the limit is ${MAX_VALUE_BYTES} bytes`,
   );
 }
 
@@ -281,8 +286,8 @@ function readWord(lexer: EdnLexer, word: string): number {
   if (isNumber && word.length > MAX_NUMBER_DIGITS) {
     throw new LogFormatError(
       lexer.from,
-      `there is a number of ${word.length} digits`,
-      `expected at most ${MAX_NUMBER_DIGITS}`,
+      `number is too long (${word.length} digits)`,
+      `the limit is ${MAX_NUMBER_DIGITS} digits`,
     );
   }
   const value = lexer.isJson ? parseJsonWord(word, isNumber) : isNumber ? canonicalEdnNumber(word) : parseEdnWord(word);
@@ -290,12 +295,12 @@ function readWord(lexer: EdnLexer, word: string): number {
     lexer.at = lexer.from;
     throw unexpectedFormError(lexer, 'a value');
   }
-  // A number in its one spelling, not a string.
+  // A string here is the canonical text of a number or symbol, not a string value.
   lexer.token = typeof value === 'string' ? tokenOfText(lexer.tokens, value) : tokenOf(lexer.tokens, value);
   return EDN_FORM.scalar;
 }
 
-/** Beyond 2^53 a number would be rounded, and a fraction stays as it is spelt. */
+/** Integers are parsed exactly. A non-integer literal beyond 2^53 is kept as text, because it would be rounded. */
 function parseJsonWord(word: string, isNumber: boolean): bigint | number | string | undefined {
   if (!isNumber) return word === 'true' || word === 'false' ? word : undefined;
   if (/^-?(?:0|[1-9]\d*)$/.test(word)) return BigInt(word);
@@ -303,13 +308,13 @@ function parseJsonWord(word: string, isNumber: boolean): bigint | number | strin
   return Math.abs(Number(word)) <= Number.MAX_SAFE_INTEGER ? Number(word) : word;
 }
 
-/** A symbol, `true` and `false`, `##NaN`; a character in its one spelling. */
+/** Returns a character literal in canonical form, and any other word (a symbol, a boolean, `##NaN`) unchanged. */
 function parseEdnWord(word: string): string | undefined {
   if (word === '') return undefined;
   return word.startsWith('\\') ? canonicalEdnCharacter(word.slice(1)) : word;
 }
 
-/** In EDN also a character, `\\(`, whatever it is. */
+/** Skips a word. An EDN character literal such as `\(` counts as a word, even if the character is a delimiter. */
 function skipWord(lexer: EdnLexer): void {
   const { bytes } = lexer;
   let p = lexer.at;
@@ -329,13 +334,13 @@ function readString(lexer: EdnLexer, isPlain: boolean): void {
   const text = lexerText(lexer, lexer.from, lexer.at);
   const value = lexer.isJson ? parseJsonStringLiteral(text) : parseEdnString(text);
   if (value === undefined) {
-    const hint = `expected one like \\n or \\u00e4${lexer.isJson ? ', and no line breaks or tabs as they are' : ''}`;
-    throw new LogFormatError(lexer.from, 'there is a string with an escape that nobody knows', hint);
+    const hint = `expected escapes such as \\n or \\u00e4${lexer.isJson ? ', and no unescaped line breaks or tabs' : ''}`;
+    throw new LogFormatError(lexer.from, 'string has an invalid escape', hint);
   }
   lexer.token = tokenOf(lexer.tokens, value);
 }
 
-/** Answers whether there was no escape in it. */
+/** Skips a string, which in EDN may span lines. Returns true if it has no escapes or control characters. */
 function skipString(lexer: EdnLexer): boolean {
   const { bytes } = lexer;
   let p = lexer.at + 1;

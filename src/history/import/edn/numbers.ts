@@ -1,7 +1,8 @@
 /**
- * Numbers of EDN in one spelling each, so that equal ones (as Clojure's `=` has it) are spelt alike: an integer, however
- * written (`+5`, `5N`, `0x5`, `8r5`, `05`), is a bigint; a ratio in lowest terms, `1/2`; a double such as `1.0`; an exact
- * decimal such as `1.5M`. 1, 1.0 and 1M are three different things. `undefined`: this is no number.
+ * Returns the canonical form of an EDN number, or undefined if `word` is not a number. Two numbers have the same form
+ * exactly if Clojure's `=` considers them equal, so 1, 1.0 and 1M all differ. An integer in any notation (`+5`, `5N`,
+ * `0x5`, `8r5`, `05`) becomes a bigint. Other numbers become text: a ratio in lowest terms (`1/2`), a double (`1.0`) or an
+ * exact decimal (`1.5M`).
  */
 export function canonicalEdnNumber(word: string): bigint | string | undefined {
   const integer = INTEGER.exec(word);
@@ -16,10 +17,10 @@ export function canonicalEdnNumber(word: string): bigint | string | undefined {
   return /^-?\d+$/.test(text) ? `${text}.0` : text;
 }
 
-/** Digits of numbers that are read: the time to take in more grows as their square. */
+/** The maximum length of a number. Parsing takes time quadratic in the number of digits. */
 export const MAX_NUMBER_DIGITS = 2000;
 
-/** Sign, then digits in decimal, in hexadecimal, in octal, or a radix and its digits. */
+/** Captures the sign, and then decimal, hexadecimal or octal digits, or a radix and its digits. */
 const INTEGER = /^([+-]?)(?:(0|[1-9]\d*)|0[xX]([0-9A-Fa-f]+)|0([0-7]+)|([2-9]|[12]\d|3[0-6])[rR]([0-9A-Za-z]+))N?$/;
 
 function parseInteger([, sign, decimal, hexadecimal, octal, radix, digits]: RegExpExecArray): bigint | undefined {

@@ -1,4 +1,4 @@
-/** What a string of JSON, in its quotes, says; undefined if it is none. */
+/** Parses a quoted JSON string. Returns undefined if it is invalid. */
 export function parseJsonStringLiteral(text: string): string | undefined {
   try {
     return JSON.parse(text) as string;
@@ -7,7 +7,7 @@ export function parseJsonStringLiteral(text: string): string | undefined {
   }
 }
 
-/** The same for EDN, whose strings may have line breaks in them, and octal escapes. */
+/** Parses a quoted EDN string, which may contain line breaks and octal escapes. Returns undefined if it is invalid. */
 export function parseEdnString(text: string): string | undefined {
   let isValid = true;
   const value = text
@@ -24,7 +24,10 @@ export function parseEdnString(text: string): string | undefined {
 
 const ESCAPES: Record<string, string> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\' };
 
-/** The one spelling of a character of EDN, of which what stands behind the backslash is given; undefined if it is none. */
+/**
+ * Returns the canonical form of an EDN character, given the text after the backslash. Returns undefined if it is
+ * invalid.
+ */
 export function canonicalEdnCharacter(name: string): string | undefined {
   const code = /^u([0-9A-Fa-f]{4})$/.exec(name)?.[1] ?? /^o([0-3]?[0-7]{1,2})$/.exec(name)?.[1];
   const named: string | undefined = CHARACTERS[name];

@@ -11,19 +11,21 @@ import {
   skipForm,
 } from './lexer.js';
 
-/** Levels of nesting that are shown. */
+/** Forms nested deeper than this are kept as text. */
 const MAX_DEPTH = 20;
 
 /**
- * A form of EDN or JSON as JavaScript has it, for people to see: keywords become strings, what has no counterpart its
- * text. Throws LogProblem.
+ * Converts an EDN or JSON form to a JavaScript value for display. Keywords become strings, and forms without a JavaScript
+ * equivalent are kept as text. Throws LogFormatError.
  */
 export function ednToJs(text: string, isJson: boolean): unknown {
   const bytes = Buffer.from(`${text}\0`);
   return readForm(createEdnLexer(bytes, bytes.length - 1, isJson, createTokenTable()), 0);
 }
 
-/** The same for a map: `{text}` where it is none, or odd somewhere that no reader looks. */
+/**
+ * Converts a map to an object. Returns `{text}` if it is not a map, or is malformed in a part that the importers skip.
+ */
 export function ednMapToObject(text: string, isJson: boolean): Record<string, unknown> {
   try {
     const value = ednToJs(text, isJson);

@@ -17,9 +17,9 @@ import {
 } from './lexer.js';
 
 /**
- * Takes whatever stands there as a key or a value, and answers its token, NaN for nil. Two things have one token if and
- * only if Clojure's `=` says that they are equal: lists are vectors, the order of sets and maps is nothing, a tag is part
- * of the thing, metadata is not. Throws LogProblem where nothing stands, saying `what` was expected.
+ * Reads any form as a key or a value and returns its token, or NaN for nil. Two values have the same token exactly if
+ * Clojure's `=` considers them equal: lists equal vectors, sets and maps are unordered, tags matter, and metadata does not.
+ * Throws LogFormatError, which mentions `expected`, if there is no value at the cursor.
  */
 export function readEdnValue(lexer: EdnLexer, expected: string): ValueToken {
   if (peekKeepingTag(lexer) === 35 && !lexer.isJson) return readCompound(lexer, expected);
@@ -39,13 +39,12 @@ function readCompound(lexer: EdnLexer, expected: string): ValueToken {
   return tokenOfText(lexer.tokens, canonicalize(lexer, expected, 0));
 }
 
-/** How deep values may be nested. */
 const MAX_DEPTH = MAX_DISCARD_DEPTH;
 
-/** Takes a thing and answers its one spelling. */
+/** Reads a value and returns its canonical text. */
 function canonicalize(lexer: EdnLexer, expected: string, depth: number): string {
   if (depth > MAX_DEPTH)
-    throw new LogFormatError(lexer.at, `a value is nested deeper than ${MAX_DEPTH}`, 'no log has that');
+    throw new LogFormatError(lexer.at, 'value is nested too deeply', `the limit is ${MAX_DEPTH} levels`);
   const c = peekKeepingTag(lexer);
   if (c === 35 && !lexer.isJson) {
     const next = lexer.bytes[lexer.at + 1];
@@ -65,7 +64,7 @@ function canonicalize(lexer: EdnLexer, expected: string, depth: number): string 
   throw unexpectedFormError(lexer, expected);
 }
 
-/** What stands in the brackets at the cursor, each in its spelling. */
+/** Reads a list, vector or set and returns the canonical text of each element. */
 function canonicalizeElements(lexer: EdnLexer, depth: number): string[] {
   const isBraced = lexer.bytes[lexer.at] === 123;
   const elements: string[] = [];
@@ -116,7 +115,7 @@ function canonicalizeTagged(lexer: EdnLexer, expected: string, depth: number): s
   return `${tag} ${tag === '#inst' ? canonicalizeInstant(form) : form}`;
 }
 
-/** An instant as milliseconds, where it is told to no more than that. */
+/** Converts an instant to UTC with millisecond precision. An instant with finer precision is left unchanged. */
 function canonicalizeInstant(form: string): string {
   const parts = /^"(\d{4})(?:-(\d\d)(?:-(\d\d)(T[\d:.]*)?)?)?(Z|[+-]\d\d:\d\d)?"$/.exec(form);
   if (parts === null) return form;

@@ -19,16 +19,16 @@ import { canonicalEdnNumber } from '../edn/numbers.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
 import { LogFormatError } from '../log-format-error.js';
+import type { JepsenBankOptions } from '../options.js';
 import type { LogSource } from '../source.js';
 import { setImportWarnings } from '../warnings.js';
 import { readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
-import type { JepsenBankOptions } from './read.js';
 import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
 
 /**
- * A log of Jepsen's bank: `:f :transfer :value {:from 0 :to 1 :amount 5}`, and `:f :read` whose `ok` has a map of all
- * balances, or the list of them. As a history, a read's `ok` is `{do: 'read', balances: {...}}`. Throws LogProblem.
+ * Reads a log of Jepsen's bank workload. A transfer is `:f :transfer :value {:from 0 :to 1 :amount 5}`. The `ok` of a
+ * `:read` has all balances in a map or a list, and becomes `{do: 'read', balances: {...}}`. Throws LogFormatError.
  */
 export function readJepsenBank(source: LogSource, isJson: boolean, options: JepsenBankOptions): History {
   const tokens = createTokenTable();
@@ -48,11 +48,15 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
       if (bankOperationOf(tokens, f) === 'read') {
         if (outcome !== TX_OUTCOME.ok) return;
         if (resultOffset < 0)
-          throw new LogFormatError(events.start[completion]!, 'an ok read has no :value', 'expected the balances');
+          throw new LogFormatError(
+            events.start[completion]!,
+            'the :ok of a read has no :value',
+            'expected the balances',
+          );
         lexer.at = resultOffset;
         validateBalances(lexer);
       } else if (value < 0 || source.bytes[value] !== 123) {
-        const problem = 'a transfer does not say who pays whom';
+        const problem = 'the :value of a transfer is not a map';
         throw new LogFormatError(events.start[openInvoke]!, problem, 'expected :value {:from 0 :to 1 :amount 5}');
       } else {
         lexer.at = value + 1;
@@ -78,19 +82,19 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
   });
   setTransactions(history, {
     unsupported:
-      'no read of a bank of transfers and balances says which transfers it has seen; without --level its money is judged',
+      "reads in Jepsen's bank workload do not show which transfers they reflect; omit --level to check the balances",
   });
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'read or transfer'));
+  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'reads or transfers'));
   return history;
 }
 
-/** What a bank's operation of this `:f` is. */
+/** Returns the bank operation that the token of `:f` names, if any. */
 export function bankOperationOf(tokens: TokenTable, f: number): 'read' | 'transfer' | undefined {
   const name = f === NO_TOKEN ? '' : formatToken(tokens, f).replace(/^:/, '');
   return name === 'read' || name === 'transfer' ? name : undefined;
 }
 
-/** The rest of a map. */
+/** Checks that the rest of a map is well formed. */
 function validateMapEntries(lexer: EdnLexer): void {
   while (peekEdn(lexer) !== 125) {
     skipForm(lexer);
@@ -99,7 +103,10 @@ function validateMapEntries(lexer: EdnLexer): void {
   }
 }
 
-/** Balances are whole numbers below 2^53, decimals of nothing behind the point included, or nil. */
+/**
+ * Checks that every balance is nil or an integer below 2^53. Decimals without a fraction, such as 2.00M, count as
+ * integers.
+ */
 function validateBalances(lexer: EdnLexer): void {
   const found = readEdnScalar(lexer);
   lexer.at = lexer.from;
@@ -115,11 +122,11 @@ function validateBalances(lexer: EdnLexer): void {
     if (balance === EDN_FORM.scalar && Number.isSafeInteger(parseBalance(tokenText(lexer.tokens, lexer.token))))
       continue;
     lexer.at = lexer.from;
-    throw unexpectedFormError(lexer, 'a balance: a whole number below 2^53');
+    throw unexpectedFormError(lexer, 'a balance (an integer below 2^53)');
   }
 }
 
-/** 5 for `5`, and for the decimal `5M`, as databases answer it; else NaN. */
+/** Parses an integer such as `5`, or a decimal such as `5M`, which some databases return. Otherwise returns NaN. */
 function parseBalance(text: string): number {
   return /^-?\d+M?$/.test(text) ? Number(text.replace('M', '')) : Number.NaN;
 }

@@ -12,30 +12,35 @@ import { LogFormatError } from '../log-format-error.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { createOperationMap, NO_TOKEN, type OperationMap, readNextOperation } from './operation-map.js';
 
-/** What is known of a process: the life it is in, and the operation that it does or did last. */
+/** The state of a Jepsen process: its current incarnation, and its current or most recent operation. */
 export interface JepsenClient {
   name: string;
-  /** The process of the history that this life is. */
+  /** The index of the current incarnation in `History.processes`. */
   process: number;
   life: number;
-  /** Row of the open invoke, IDLE, or BESIDE. */
+  /** The event index of the open invoke, or IDLE or SKIPPED. */
   openInvoke: number;
-  /** Where the open invoke stands. */
+  /** The byte offset of the invoke. */
   at: number;
-  /** Where the invoke's `:value` begins, -1 if there is none, and its `:f`. */
+  /** The byte offset of the invoke's `:value`, or -1 if it has none. */
   value: number;
+  /** The token of the invoke's `:f`. */
   f: number;
   /** The token of the invoke's `:key`. */
   key: number;
-  /** Whether an `info` has ended the life. */
+  /** Whether an `info` ended the current incarnation. */
   endedByInfo: boolean;
 }
 
-/** What a client does that does nothing, or something that is left out. */
+/** The client has no open operation. */
 const IDLE = -1;
+/** The client's open operation is not part of the checked workload. */
 const SKIPPED = -2;
 
-/** An operation that is over: with its OUTCOME, the row of its completion (-1: none) and where that one's `:value` begins. */
+/**
+ * Called when an operation ends, with its TX_OUTCOME, the index of its completion event (-1 if it has none), and the
+ * byte offset of the completion's `:value`.
+ */
 export type OnOperationEnd = (
   client: JepsenClient,
   outcome: number,
@@ -44,19 +49,16 @@ export type OnOperationEnd = (
   events: ImportedEvents,
 ) => void;
 
-/** How a log tells when operations began. */
+/** Passing this to `readClientOperations` allows logs that contain only completions. */
 export interface InvokePresence {
-  /**
-   * Whether completions alone will do, of which nobody knows when they began: where the log has no `:invoke` at all, each is
-   * taken for its own, and this becomes false.
-   */
+  /** Set to false if the log has no `:invoke` at all. Each completion then also serves as its own invoke. */
   hasInvokes: boolean;
 }
 
 /**
- * Takes the operations of clients that are of the judged kind (`isJudged`, asked of each invoke) as rows, and calls `onEnd`
- * for each at its end; for those that never ended, after all others. Everybody who invokes is a client, but the nemesis.
- * A process whose operation ended in `info` goes on as another life. Throws LogProblem where the log tells what cannot be.
+ * Reads the client operations whose invoke satisfies `isIncluded`, and calls `onEnd` as each one completes. Operations
+ * that never complete are passed to `onEnd` last. Every process except the nemesis is a client. A process that continues
+ * after an `info` starts a new incarnation. Throws LogFormatError if the log is inconsistent.
  */
 export function readClientOperations(
   source: LogSource,
@@ -108,14 +110,17 @@ export function readClientOperations(
   if (clients.size === 0) {
     throw new LogFormatError(
       0,
-      'no client does anything in it',
-      'expected operations of a :process that is no nemesis',
+      'the log has no client operations',
+      'expected operations from a :process other than the nemesis',
     );
   }
   return events;
 }
 
-/** Whether the nemesis does it, or somebody who is no whole number and just says something, as Jepsen's own threads do. */
+/**
+ * Whether the operation comes from the nemesis, or is an `:info` notice from a non-numeric process such as Jepsen's own
+ * threads.
+ */
 export function isNonClientOperation(op: OperationMap, client: JepsenClient | undefined, tokens: TokenTable): boolean {
   if (op.process === NO_TOKEN || Number.isInteger(op.process)) return false;
   if (op.type === IMPORTED_KIND.info && (client === undefined || client.openInvoke === IDLE)) return true;
@@ -128,10 +133,10 @@ function isNemesis({ process }: OperationMap, tokens: TokenTable): boolean {
 
 function validateTypeAndIndex(op: OperationMap, lastIndex: number): void {
   if (op.type < 0)
-    throw new LogFormatError(op.start, 'an operation has no :type', 'expected :invoke, :ok, :fail or :info');
+    throw new LogFormatError(op.start, 'operation has no :type', 'expected :invoke, :ok, :fail or :info');
   if (op.index < lastIndex) {
-    const hint = 'operations stand in the order in which they happened';
-    throw new LogFormatError(op.start, `:index is ${op.index}, after ${lastIndex}`, hint);
+    const hint = 'operations must be listed in the order in which they happened';
+    throw new LogFormatError(op.start, `:index decreases from ${lastIndex} to ${op.index}`, hint);
   }
 }
 
@@ -158,8 +163,8 @@ function newClient(events: ImportedEvents, tokens: TokenTable, op: OperationMap)
 function beginOperation(source: LogSource, events: ImportedEvents, client: JepsenClient, op: OperationMap): void {
   if (client.openInvoke !== IDLE) {
     const line = lineNumberAt(source, client.at);
-    const problem = `${formatProcess(client)} invokes while its operation of line ${line} is open`;
-    throw new LogFormatError(op.start, problem, 'a process does one thing at a time');
+    const problem = `${formatProcess(client)} invokes an operation while its operation on line ${line} is still open`;
+    throw new LogFormatError(op.start, problem, 'a process can have only one open operation');
   }
   if (client.endedByInfo) {
     client.process = addImportedProcess(events, client.name, ++client.life);
@@ -174,27 +179,27 @@ function beginOperation(source: LogSource, events: ImportedEvents, client: Jepse
 function validateCompletion(client: JepsenClient, op: OperationMap, tokens: TokenTable): void {
   if (client.openInvoke === IDLE) throw missingInvokeError({ name: client.name, at: op.start });
   if (client.f !== op.f) {
-    const [invoked, completed] = [client.f, op.f].map((f) => (f === NO_TOKEN ? 'nothing' : formatToken(tokens, f)));
+    const [invoked, completed] = [client.f, op.f].map((f) => (f === NO_TOKEN ? 'nil' : formatToken(tokens, f)));
     throw new LogFormatError(
       op.start,
-      `${formatProcess(client)} invoked ${invoked} and completes ${completed}`,
-      'both have the same :f',
+      `${formatProcess(client)} invoked ${invoked} but completes ${completed}`,
+      'a completion must have the same :f as its invoke',
     );
   }
 }
 
-/** A completion of a process of this name. */
+/** A completion without an invoke: the name of its process and its byte offset. */
 interface OrphanCompletion {
   name: string;
   at: number;
 }
 
 function missingInvokeError({ name, at }: OrphanCompletion): LogFormatError {
-  const hint = 'every completion follows its :invoke, which tells when the operation began; or no operation has one';
-  return new LogFormatError(at, `${formatProcess({ name })} completes what it never invoked`, hint);
+  const hint = 'either every completion must follow its :invoke, or the log must have no :invoke at all';
+  return new LogFormatError(at, `${formatProcess({ name })} completes an operation that it never invoked`, hint);
 }
 
-/** The first operation of a client, if that is a completion. */
+/** Returns the first client operation in the log if it is a completion. */
 function findLeadingCompletion(source: LogSource, isJson: boolean, tokens: TokenTable): OrphanCompletion | undefined {
   const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
   const op = createOperationMap();
@@ -206,5 +211,5 @@ function findLeadingCompletion(source: LogSource, isJson: boolean, tokens: Token
 }
 
 export function formatProcess({ name }: Pick<JepsenClient, 'name'>): string {
-  return name === 'p' ? 'a process without a name' : `process ${name.replace(/^p(?=[\d-])/, '')}`;
+  return name === 'p' ? 'an unnamed process' : `process ${name.replace(/^p(?=[\d-])/, '')}`;
 }

@@ -4,12 +4,12 @@ import type { LogSource } from '../source.js';
 const LINE =
   /^(?:.*\bjepsen\.util\s+-\s+)?(\S+)[ \t]+(:?(?:invoke|ok|fail|info))[ \t]+(\S+)[ \t]*((?:[^\t])*)(?:\t(.*))?$/;
 
-/** Whether a log begins as Jepsen's history.txt does, or as what Jepsen writes on the screen: `0  :invoke  :read  nil`. */
+/** Whether the start of a log looks like Jepsen's history.txt or console output: `0  :invoke  :read  nil`. */
 export function isJepsenText(head: string): boolean {
   return /^(?:.*\bjepsen\.util\s+-\s+)?[^\s{([;#]+[ \t]+:(invoke|info)[ \t]+:/.test(head);
 }
 
-/** The same log as operation maps, each on its own line. Throws LogProblem at a line that is no operation. */
+/** Converts a text log to EDN operation maps, preserving line numbers. Throws LogFormatError at an invalid line. */
 export function convertToOperationMaps(source: LogSource): LogSource {
   const lines = source.bytes.toString('utf8', 0, source.size).split('\n');
   let at = 0;
@@ -22,8 +22,8 @@ export function convertToOperationMaps(source: LogSource): LogSource {
     if (match === null)
       throw new LogFormatError(
         from,
-        'this line is no operation',
-        'expected a process, :invoke, :ok, :fail or :info, :f and a value',
+        'invalid operation',
+        'expected a process, a type (:invoke, :ok, :fail or :info), an :f and a value',
       );
     const [, process, type, f, value, error] = match;
     const errorField = error === undefined || error === '' ? '' : `, :error ${JSON.stringify(error)}`;

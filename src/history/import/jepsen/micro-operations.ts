@@ -26,7 +26,7 @@ import { readEdnValue } from '../edn/values.js';
 import { LogFormatError } from '../log-format-error.js';
 import { matchKeyword } from './operation-map.js';
 
-/** Numbers of the functions of micro-operations. */
+/** The micro-operation functions, as indexes into FUNCTIONS. */
 const READ = 0;
 const WRITE = 1;
 const APPEND = 2;
@@ -35,17 +35,17 @@ const FUNCTIONS: readonly Uint8Array[] = ['r', 'w', 'append', 'read', 'write'].m
 const EXPECTED_LIST = 'a list of micro-operations';
 const EXPECTED_MICRO_OP = 'a micro-operation, such as [:r 3 nil]';
 
-/** Takes the function of a micro-operation, if one stands there; else stays, and -1. */
+/** Consumes the function of a micro-operation and returns it. Returns -1 if there is none at the cursor. */
 function matchFunction(lexer: EdnLexer): number {
   const index = matchKeyword(lexer, FUNCTIONS);
-  // `:read` and `:write` are as good.
+  // `:read` and `:write` are aliases for `:r` and `:w`.
   return index > APPEND ? index - 3 : index;
 }
 
 /**
- * Adds the micro-operations of a transaction, `[[:append 3 1] [:r 4 nil] ...]`: as they were asked for at `asked`, and
- * as they were answered at `told`, which must be the same with its reads filled in; undefined: nobody knows. Throws
- * LogProblem.
+ * Adds the micro-operations of a transaction such as `[[:append 3 1] [:r 4 nil]]` to the draft. `request` is positioned
+ * at the value of the invoke. `result` is positioned at the value of the `ok`, which must be the same with the reads filled
+ * in. Without `result`, the reads are unknown. Throws LogFormatError.
  */
 export function addJepsenMicroOps(draft: TransactionsDraft, request: EdnLexer, result: EdnLexer | undefined): void {
   const start = result?.at ?? 0;
@@ -56,11 +56,12 @@ export function addJepsenMicroOps(draft: TransactionsDraft, request: EdnLexer, r
     const token = readKey(request);
     const key = internKey(draft.versions, token);
     if (result !== undefined) {
-      if (tryLeaveList(result)) throw mismatchError(result, start, 'has fewer micro-operations');
+      if (tryLeaveList(result)) throw mismatchError(result, start, 'has fewer micro-operations than its invoke');
       const at = result.at;
-      if (readFunction(result, draft) !== micro) throw mismatchError(result, at, 'has another function here');
+      if (readFunction(result, draft) !== micro)
+        throw mismatchError(result, at, 'has a different function than its invoke');
       if (readKey(result) !== token)
-        throw mismatchError(result, at, `has another key than ${formatToken(request.tokens, token)} here`);
+        throw mismatchError(result, at, `has a different key than its invoke (${formatToken(request.tokens, token)})`);
     }
     if (micro === READ) {
       if (result === undefined) addDraftRead(draft, key, UNKNOWN_VERSION);
@@ -71,20 +72,23 @@ export function addJepsenMicroOps(draft: TransactionsDraft, request: EdnLexer, r
       if (result !== undefined) {
         const at = result.at;
         if (readWrittenValue(result) !== value)
-          throw mismatchError(result, at, `writes another value than ${formatToken(request.tokens, value)}`);
+          throw mismatchError(
+            result,
+            at,
+            `writes a different value than its invoke (${formatToken(request.tokens, value)})`,
+          );
       }
     }
     skipRestOfList(request);
     if (result !== undefined) skipRestOfList(result);
   }
   if (result !== undefined && !tryLeaveList(result))
-    throw mismatchError(result, result.at, 'has more micro-operations');
+    throw mismatchError(result, result.at, 'has more micro-operations than its invoke');
 }
 
 /**
- * Verifies that what a transaction wrote, as the completion at `told` of one that did not end well has it, was asked for at
- * `asked`: else nobody knows what it may have written. Stays silent if there are no micro-operations, or fewer of them.
- * Throws LogProblem.
+ * Checks that the writes in a `fail` or `info` completion match those of its invoke. Otherwise it would be unclear what
+ * the transaction may have written. The completion may have fewer micro-operations, or none. Throws LogFormatError.
  */
 export function validateCompletionWrites(request: EdnLexer, result: EdnLexer): void {
   if (!looksLikeTransaction(result)) return;
@@ -99,11 +103,11 @@ export function validateCompletionWrites(request: EdnLexer, result: EdnLexer): v
     const micro = matchFunction(result);
     if (micro === WRITE || micro === APPEND) {
       requestEnded ||= tryLeaveList(request);
-      if (requestEnded) throw mismatchError(result, start, 'has more writes');
+      if (requestEnded) throw mismatchError(result, start, 'has more writes than its invoke');
       enterList(request, EXPECTED_MICRO_OP);
       const isSame = matchFunction(request) === micro && readKey(request) === readKey(result);
       if (!isSame || readWrittenValue(request) !== readWrittenValue(result))
-        throw mismatchError(result, at, 'writes something else');
+        throw mismatchError(result, at, 'has a different write than its invoke');
       skipRestOfList(request);
     } else {
       requestEnded ||= tryLeaveList(request);
@@ -113,7 +117,7 @@ export function validateCompletionWrites(request: EdnLexer, result: EdnLexer): v
   }
 }
 
-/** What kind of history has such micro-operations; undefined if they can be of any. The cursor stands before the list. */
+/** Infers the model from the list of micro-operations at the cursor. Returns undefined if they fit either model. */
 export function detectJepsenModel(lexer: EdnLexer): 'append' | 'register' | undefined {
   let model: 'append' | 'register' | undefined;
   enterList(lexer, EXPECTED_LIST);
@@ -131,7 +135,7 @@ export function detectJepsenModel(lexer: EdnLexer): 'append' | 'register' | unde
   return model;
 }
 
-/** Whether a list of micro-operations stands there. Stays. */
+/** Whether a list of micro-operations is at the cursor. Does not move the cursor. */
 export function looksLikeTransaction(lexer: EdnLexer): boolean {
   const start = lexer.at;
   let isTransaction = readEdnScalar(lexer) === EDN_FORM.list;
@@ -151,13 +155,13 @@ export function looksLikeTransaction(lexer: EdnLexer): boolean {
 function readFunction(lexer: EdnLexer, draft: TransactionsDraft): number {
   enterList(lexer, EXPECTED_MICRO_OP);
   const micro = matchFunction(lexer);
-  if (micro < 0) throw unexpectedFormError(lexer, 'the function of a micro-operation: :r, :w or :append');
+  if (micro < 0) throw unexpectedFormError(lexer, ':r, :w or :append');
   if (micro !== READ && (micro === APPEND) !== (draft.model === 'append')) {
     const others = draft.model === 'append' ? 'lists' : 'registers';
     throw new LogFormatError(
       lexer.at,
-      `a micro-operation on a ${micro === APPEND ? 'list' : 'register'} in a log of ${others}`,
-      'a log is of one kind',
+      `${micro === APPEND ? 'list' : 'register'} operation in a log of ${others}`,
+      'a log cannot mix lists and registers',
     );
   }
   return micro;
@@ -168,7 +172,6 @@ function readKey(lexer: EdnLexer): number {
   return Number.isNaN(key) ? tokenOfText(lexer.tokens, 'nil') : key;
 }
 
-/** Takes a value that was written. */
 function readWrittenValue(lexer: EdnLexer): number {
   const from = lexer.at;
   const value = readEdnValue(lexer, EXPECTED_WRITTEN_VALUE);
@@ -177,7 +180,7 @@ function readWrittenValue(lexer: EdnLexer): number {
   throw unexpectedFormError(lexer, EXPECTED_WRITTEN_VALUE);
 }
 
-const EXPECTED_WRITTEN_VALUE = 'the value that is written, which is not nil';
+const EXPECTED_WRITTEN_VALUE = 'a non-nil value to write';
 
 function parseRead(draft: TransactionsDraft, lexer: EdnLexer, key: number): void {
   const c = peekKeepingTag(lexer);
@@ -211,15 +214,15 @@ function readElement(lexer: EdnLexer): number {
   throw unexpectedFormError(lexer, EXPECTED_ELEMENT);
 }
 
-const EXPECTED_ELEMENT = 'an element of the list, or ]';
+const EXPECTED_ELEMENT = 'a list element or ]';
 
-/** Passes over whatever else there is in a micro-operation. */
+/** Skips any remaining elements and the closing bracket. */
 function skipRestOfList(lexer: EdnLexer): void {
   while (!tryLeaveList(lexer)) skipForm(lexer);
 }
 
 function mismatchError(lexer: EdnLexer, at: number, difference: string): LogFormatError {
   const found = lexerText(lexer, at, Math.min(at + 40, lexer.end)).split('\n')[0];
-  const hint = 'a completion holds the micro-operations of its invoke, with its reads filled in';
-  return new LogFormatError(at, `this completion ${difference}: ${found}`, hint);
+  const hint = 'a completion must repeat the micro-operations of its invoke, with the reads filled in';
+  return new LogFormatError(at, `completion ${difference}: ${found}`, hint);
 }

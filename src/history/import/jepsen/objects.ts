@@ -14,25 +14,25 @@ import { type JepsenClient, readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
 
-/** Workloads that are known and not judged, by an `:f` that only they have. */
+/** Workloads that are recognized but not supported, by an `:f` that is specific to them. */
 const UNSUPPORTED_WORKLOADS: Record<string, string> = {
-  add: 'a set or a counter',
+  add: 'a counter (or a set without reads)',
   inc: 'a counter',
   increment: 'a counter',
-  drain: 'a queue that is drained',
-  generate: 'unique ids',
-  send: 'a log of messages',
-  poll: 'a log of messages',
+  drain: 'a queue with :drain',
+  generate: 'unique IDs',
+  send: 'a message log',
+  poll: 'a message log',
 };
 
-/** The kind of object that an operation of this `:f` belongs to; `read` alone says nothing. */
+/** Returns the kind of object that has this `:f`. Returns undefined for `read`, which many workloads have. */
 export function objectKindOf(tokens: TokenTable, f: ValueToken): ObjectKind | undefined {
   const name = functionNameOf(tokens, f);
   if (name === 'read') return undefined;
   return (Object.keys(OBJECT_KINDS) as ObjectKind[]).find((kind) => Object.hasOwn(OBJECT_KINDS[kind], name));
 }
 
-/** What an operation of this `:f` is of that no checker judges yet. */
+/** Returns the name of the unsupported workload that this `:f` belongs to, if any. */
 export function unsupportedWorkloadOf(tokens: TokenTable, f: ValueToken): string | undefined {
   return UNSUPPORTED_WORKLOADS[functionNameOf(tokens, f)];
 }
@@ -41,15 +41,18 @@ function functionNameOf(tokens: TokenTable, f: ValueToken): string {
   return f === NO_TOKEN ? '' : formatToken(tokens, f).replace(/^:/, '');
 }
 
-/** How a log is meant where tools differ. */
+/** How to interpret results whose meaning differs between tools. */
 export interface ObjectSemantics {
-  /** A register read as `nil` held nothing, and a `cas` that failed found another value; else neither says anything. */
+  /**
+   * If true, a read of `nil` means that the register was empty, and a failed `cas` means that it held a different
+   * value. If false, both are ignored.
+   */
   isExact: boolean;
 }
 
 /**
- * A log of registers, maps of texts, locks or queues: operations such as `:write 5`, `:cas [5 6]`, `:acquire`, `:enqueue 5`, or
- * `:put` with a `:key`. Values of `jepsen.independent` are pairs of a key and the value. Throws LogProblem.
+ * Reads a log of registers, string maps, locks or queues. Its operations look like `:write 5`, `:cas [5 6]`, `:acquire`,
+ * `:enqueue 5`, or `:put` with a `:key`. With `jepsen.independent`, each value is a [key value] pair. Throws LogFormatError.
  */
 export function readJepsenObjects(
   source: LogSource,
@@ -61,7 +64,7 @@ export function readJepsenObjects(
   const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
   const skipped: SkippedOperations = new Map();
   const functions: Record<string, number> = OBJECT_KINDS[kind];
-  /** By the token of `:f`. */
+  /** Caches the OBJECT_OP for each `:f` token. */
   const operationByToken = new Map<ValueToken, number | undefined>();
   const operationOf = (f: ValueToken): number | undefined => {
     if (!operationByToken.has(f)) operationByToken.set(f, functions[functionNameOf(tokens, f)]);
@@ -76,16 +79,16 @@ export function readJepsenObjects(
     return false;
   }
 
-  /** The key and the value at a place of the log. */
+  /** Reads the key and the values from the `:value` at byte offset `at`. */
   function readArguments(at: number, isCas: boolean): { key: ValueToken; value: ValueToken; newValue: ValueToken } {
     const empty = { key: Number.NaN, value: Number.NaN, newValue: Number.NaN };
     if (at < 0) return empty;
     lexer.at = at;
     hasKeys ??= kind === 'register' && isKeyedValue(lexer, isCas);
     if (!hasKeys && !isCas) return { ...empty, value: readEdnValue(lexer, 'a value') };
-    enterList(lexer, hasKeys ? 'a key and a value' : 'the value expected and the one to put in its place');
+    enterList(lexer, hasKeys ? 'a [key value] pair' : 'an [old new] pair for :cas');
     const key = hasKeys ? readEdnValue(lexer, 'a key') : Number.NaN;
-    if (hasKeys && isCas) enterList(lexer, 'the value expected and the one to put in its place');
+    if (hasKeys && isCas) enterList(lexer, 'an [old new] pair for :cas');
     const value = readEdnValue(lexer, 'a value');
     const newValue = isCas ? readEdnValue(lexer, 'a value') : Number.NaN;
     return { key, value, newValue };
@@ -99,12 +102,12 @@ export function readJepsenObjects(
     (client, outcome, completion, resultOffset) => {
       const operation = operationOf(client.f)!;
       const isRead = operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue;
-      // A dequeue of which nobody knows may have taken something; a read changes nothing.
+      // A dequeue with an unknown outcome may have removed an element. An unsuccessful read has no effect.
       if (isRead && outcome !== TX_OUTCOME.ok && !(operation === OBJECT_OP.dequeue && outcome === TX_OUTCOME.info))
         return;
       if (outcome === TX_OUTCOME.fail && !(isExact && operation === OBJECT_OP.cas)) return;
       const { key, value, newValue } = readArguments(isRead ? resultOffset : client.value, operation === OBJECT_OP.cas);
-      // Elsewhere nil says that nobody knows what was found.
+      // Unless the log is exact, nil means that the result is unknown.
       if (operation === OBJECT_OP.read && Number.isNaN(value) && !isExact) return;
       const recordedOperation = outcome === TX_OUTCOME.fail ? OBJECT_OP['failed-cas'] : operation;
       const end = outcome === TX_OUTCOME.info ? -1 : completion;
@@ -117,9 +120,9 @@ export function readJepsenObjects(
     bytes: source.bytes,
     body: (_, text) => displayFields(ednMapToObject(text, isJson)),
   });
-  setTransactions(history, { unsupported: `operations on a ${kind} are no transactions` });
+  setTransactions(history, { unsupported: `operations on a ${kind} are not transactions` });
   setObjectLog(history, draft.done());
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, `operation on a ${kind}`));
+  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, `${kind} operations`));
   return history;
 }
 
@@ -127,7 +130,9 @@ function keyOf({ key }: JepsenClient): ValueToken {
   return key === NO_TOKEN ? Number.NaN : key;
 }
 
-/** Whether the value that stands here is a pair with a key: a list where none can be, or two in one where one can. */
+/**
+ * Whether the value at the cursor includes a key: `[key value]` for a read or write, or `[key [old new]]` for a `cas`.
+ */
 function isKeyedValue(lexer: EdnLexer, isCas: boolean): boolean {
   const { at } = lexer;
   try {

@@ -13,29 +13,29 @@ import {
 import { readEdnValue } from '../edn/values.js';
 import { LogFormatError } from '../log-format-error.js';
 
-/** One operation map of a Jepsen history, as found; reused for every one. */
+/** The fields of one Jepsen operation map. One instance is reused for the whole log. */
 export interface OperationMap {
-  /** Its place in the bytes; -1: none was taken yet. */
+  /** The byte range of the map. `start` is -1 before the first operation is read. */
   start: number;
   end: number;
-  /** ROW of `:type`; -1: there is none. */
+  /** The IMPORTED_KIND for `:type`, or -1 if it is absent. */
   type: number;
-  /** The token of `:f`, NONE where it is absent or nil. */
+  /** The token of `:f`, or NO_TOKEN if it is absent or nil. */
   f: number;
-  /** The token of `:process`, NONE where it is absent or nil. */
+  /** The token of `:process`, or NO_TOKEN if it is absent or nil. */
   process: number;
-  /** The token of `:key`, NONE where it is absent or nil. */
+  /** The token of `:key`, or NO_TOKEN if it is absent or nil. */
   key: number;
-  /** Where `:value` begins; -1: absent or nil. */
+  /** The byte offset of `:value`, or -1 if it is absent or nil. */
   value: number;
-  /** NaN: absent. */
+  /** `time` and `index` are NaN if they are absent. */
   time: number;
   index: number;
-  /** Whether the operations stand in one list. */
+  /** Whether the whole log is enclosed in one vector or list. */
   isList: boolean;
 }
 
-/** No token: half a number below zero. */
+/** Marks an absent value. No real token equals it, because non-integer tokens are positive. */
 export const NO_TOKEN = -0.5;
 
 export function createOperationMap(): OperationMap {
@@ -58,7 +58,7 @@ const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const NAMES: readonly Uint8Array[] = KEYS.map((key) => Buffer.from(key));
 const TYPE_NAMES: readonly Uint8Array[] = TYPES.map((type) => Buffer.from(type));
 
-/** Takes the next operation of whomever; false: there is none. The log is one vector or list, or one map after the other. */
+/** Reads the next operation of any process into `op`. Returns false at the end of the log. */
 export function readNextOperation(lexer: EdnLexer, op: OperationMap): boolean {
   if (op.start < 0) {
     const c = peekEdn(lexer);
@@ -77,7 +77,7 @@ export function readNextOperation(lexer: EdnLexer, op: OperationMap): boolean {
   }
   if (op.isList) {
     lexer.at++;
-    if (peekEdn(lexer) !== 0) throw unexpectedFormError(lexer, 'the end of the log, after the list of its operations');
+    if (peekEdn(lexer) !== 0) throw unexpectedFormError(lexer, 'the end of the log after the list of operations');
   }
   return false;
 }
@@ -87,14 +87,14 @@ function isTruncation(error: unknown, lexer: EdnLexer): boolean {
 }
 
 function truncatedOperationError({ start }: OperationMap): LogFormatError {
-  const hint = 'it seems to have been cut off; take a whole copy, or take this operation away';
+  const hint = 'the file looks truncated, so get a complete copy or delete this operation';
   return new LogFormatError(start, 'the log ends in the middle of this operation', hint);
 }
 
-/** Takes the map at the cursor. Keys that it does not know are passed over, whatever they hold. */
+/** Reads the map at the cursor. Unknown keys and their values are skipped. */
 function readOperation(lexer: EdnLexer, op: OperationMap): void {
   if (peekEdn(lexer) !== 123)
-    throw unexpectedFormError(lexer, 'an operation: a map with :process, :type, :f and :value');
+    throw unexpectedFormError(lexer, 'an operation (a map with :process, :type, :f and :value)');
   op.start = lexer.at;
   op.type = -1;
   op.f = op.process = op.key = NO_TOKEN;
@@ -108,7 +108,11 @@ function readOperation(lexer: EdnLexer, op: OperationMap): void {
       if (c === 0 || c === 93) throw unexpectedFormError(lexer, 'a key or }');
       skipForm(lexer);
     } else if ((seen & (1 << key)) !== 0) {
-      throw new LogFormatError(op.start, `an operation has two :${KEYS[key]}`, 'no map has a key twice');
+      throw new LogFormatError(
+        op.start,
+        `operation has a duplicate key :${KEYS[key]}`,
+        'each key may appear only once',
+      );
     }
     seen |= key < 0 ? 0 : 1 << key;
     skipColon(lexer);
@@ -126,19 +130,20 @@ function readOperation(lexer: EdnLexer, op: OperationMap): void {
   lexer.at++;
   op.end = lexer.at;
   if (op.end - op.start > MAX_OPERATION_BYTES) {
-    const problem = `an operation has ${op.end - op.start} bytes`;
-    throw new LogFormatError(op.start, problem, `expected at most ${MAX_OPERATION_BYTES}, so that it can be shown`);
+    const problem = `operation is too large (${op.end - op.start} bytes)`;
+    throw new LogFormatError(op.start, problem, `the limit is ${MAX_OPERATION_BYTES} bytes`);
   }
 }
 
+/** A larger operation could not be converted to a string for display. */
 const MAX_OPERATION_BYTES = 2 ** 28;
 
-/** Takes the keyword or string that stands there, if it is one of these, and answers its number; else stays, and -1. */
+/** If the keyword or string at the cursor is in `names`, consumes it and returns its index. Otherwise returns -1. */
 export function matchKeyword(lexer: EdnLexer, names: readonly Uint8Array[]): number {
   const { bytes } = lexer;
   const opening = peekEdn(lexer);
   if (opening !== 34 && (opening !== 58 || lexer.isJson)) return -1;
-  // Some converters leave the colon of a keyword in the string that it becomes.
+  // Some EDN-to-JSON converters keep the colon of a keyword in the string.
   const start = lexer.at + (opening === 34 && bytes[lexer.at + 1] === 58 ? 2 : 1);
   const first = bytes[start];
   for (let k = 0; k < names.length; k++) {
@@ -174,13 +179,13 @@ function readField(lexer: EdnLexer, op: OperationMap, key: number): void {
   else if (key === 6) op.key = token;
   else if (Number.isInteger(token)) op[key === 4 ? 'time' : 'index'] = token;
   else if (token !== NO_TOKEN && key === 5) {
-    // A time that is no number of nanoseconds is only not shown: the order of operations is that of the log.
+    // Only `:index` must be an integer. A non-integer `:time` is ignored, because the log's order is what counts.
     const problem = `:index is ${lexerText(lexer, at, Math.min(lexer.at, at + 30))}`;
-    throw new LogFormatError(at, problem, 'expected a whole number');
+    throw new LogFormatError(at, problem, 'expected an integer');
   }
 }
 
-/** The number in a string of digits: some write names of processes so. */
+/** Returns the number in a quoted string of digits, such as "12". Some tools write process numbers this way. */
 function parseDigitString({ bytes, at }: EdnLexer, from: number): number | undefined {
   if (bytes[from] !== 34 || at - from > 17 || at - from < 3) return undefined;
   let value = 0;

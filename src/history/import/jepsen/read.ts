@@ -3,6 +3,7 @@ import type { ObjectKind } from '../../object-log.js';
 import { createTokenTable } from '../../transactions/tokens.js';
 import { createEdnLexer } from '../edn/lexer.js';
 import type { LogFormatError } from '../log-format-error.js';
+import type { ImportOptions } from '../options.js';
 import { type LogSource, toHistoryError } from '../source.js';
 import { bankOperationOf, readJepsenBank } from './bank.js';
 import { isNonClientOperation } from './clients.js';
@@ -12,25 +13,13 @@ import { createOperationMap, readNextOperation } from './operation-map.js';
 import { looksLikeSet, readJepsenSet, setOperationOf } from './sets.js';
 import { readJepsenTransactions, unsupportedOperationError } from './transactions.js';
 
-/** What a log does not tell of its test. */
-export interface JepsenBankOptions {
-  /** Jepsen's :total-amount; absent: what the first read adds up to. */
-  totalAmount?: number;
-  /** Jepsen's :negative-balances?. */
-  negativeBalances?: boolean;
-}
-
-/** What a log does not tell. */
-export interface ImportOptions extends JepsenBankOptions {
-  /** Whether keys held something before the log began. Absent: nobody knows. */
-  preloaded?: boolean;
-}
-
 /**
- * Histories of Jepsen, Elle and Maelstrom: operation maps `{:process 0, :type :invoke, :f :txn, :value [...], :index 0,
- * :time 0}` in one vector or list, or one after the other; in EDN or in JSON. Read are transactions of lists
- * (`:append`, `:r`) and of registers (`:w`, `:r`), `bank`, sets, and operations on single objects. What the nemesis does is passed
- * over; operations of clients that are of another kind are left out, with a remark. Throws HistoryError.
+ * Reads a history from Jepsen, Elle or Maelstrom, in EDN or JSON. It is a sequence of operation maps such as
+ * `{:process 0, :type :invoke, :f :txn, :value [...], :index 0, :time 0}`, optionally enclosed in a vector or list.
+ *
+ * The supported workloads are transactions on lists (`:append`, `:r`) or registers (`:w`, `:r`), bank, set, and operations
+ * on single objects. Nemesis operations are ignored. Client operations from other workloads are skipped with a warning.
+ * Throws HistoryError.
  */
 export function readJepsen(source: LogSource, isJson: boolean, options: ImportOptions = {}, isExact = false): History {
   try {
@@ -45,7 +34,7 @@ export function readJepsen(source: LogSource, isJson: boolean, options: ImportOp
   }
 }
 
-/** What is in the log, by the first operations that tell. Throws LogProblem where it is nothing that is read here. */
+/** Detects the workload from the first operations that identify it. Throws LogFormatError if it is not supported. */
 function detectWorkload(
   source: LogSource,
   isJson: boolean,
@@ -58,7 +47,7 @@ function detectWorkload(
   let hasBalances = false;
   let hasValues = false;
   const setOperations = new Set<string>();
-  /** Of the first operation that is of no kind that is known. */
+  /** The error for the first unrecognized operation. */
   let problem: LogFormatError | undefined;
   while (readNextOperation(lexer, op)) {
     if (isNonClientOperation(op, undefined, tokens)) continue;

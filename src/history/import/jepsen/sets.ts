@@ -27,23 +27,24 @@ import {
 } from './skipped-operations.js';
 import { duplicateWriteError } from './transactions.js';
 
-/** What an operation does to a set. */
+/** Returns the set operation that the token of `:f` names, if any. */
 export function setOperationOf(tokens: TokenTable, f: ValueToken): 'add' | 'read' | undefined {
   const name = Number.isNaN(f) ? '' : formatOperationFunction(tokens, f).replace(/^:/, '');
   return name === 'add' || name === 'read' ? name : undefined;
 }
 
-/** Whether all elements of a set stand there: `#{1 2}` or `[1 2]`. Stays. */
+/** Whether a set, vector or list is at the cursor, such as `#{1 2}` or `[1 2]`. Does not consume it. */
 export function looksLikeSet(lexer: EdnLexer): boolean {
   const c = peekKeepingTag(lexer);
   return c === 91 || c === 40 || (c === 35 && lexer.bytes[lexer.at + 1] === 123);
 }
 
 /**
- * A log of a set: `:add 5`, and `:read` of all that is in it. Each element is a register that is written once, and whoever
- * reads the set reads all of them that anybody had asked to add by then. Throws LogProblem.
+ * Reads a log of the set workload, where `:add 5` adds an element and `:read` returns all of them. Each element is modeled
+ * as a register that is written once. A `:read` reads the registers of all elements whose `:add` was invoked so far.
+ * Throws LogFormatError.
  *
- *     :add 1, then :add 2, then :read #{1}     w 1, then w 2, then r 1 and r 2, of which the latter is stale
+ * For example, `:add 1`, `:add 2`, `:read #{1}` becomes `w 1`, `w 2`, and a transaction `r 1, r 2` whose `r 2` is stale.
  */
 export function readJepsenSet(source: LogSource, isJson: boolean): History {
   const draft = createTransactionsDraft('register');
@@ -54,7 +55,7 @@ export function readJepsenSet(source: LogSource, isJson: boolean): History {
   const added = new Set<ValueToken>();
   const readElement = (at: number): ValueToken => {
     lexer.at = at;
-    return readEdnValue(lexer, 'the element that is added');
+    return readEdnValue(lexer, 'the element to add');
   };
 
   function isIncluded(op: OperationMap): boolean {
@@ -86,7 +87,7 @@ export function readJepsenSet(source: LogSource, isJson: boolean): History {
       if (draft.duplicate !== undefined) throw duplicateWriteError(source, draft, events);
     },
   );
-  // That nothing is lost is a matter of time: an element has to be there from the answer on.
+  // Detecting a lost element requires real-time order: it must be present once its add is acknowledged.
   const checks = [{ name: 'serializability', options: { level: 'strict-serializable' }, named: true }];
   const history = assembleImportedHistory(events, {
     header: { run: source.name, system: 'jepsen set', checks },
@@ -97,13 +98,13 @@ export function readJepsenSet(source: LogSource, isJson: boolean): History {
     },
   });
   setTransactions(history, finishTransactionsDraft(draft, { hasRealTime: true, enforcesSessionOrder: false }));
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'operation on a set'));
+  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'set operations'));
   return history;
 }
 
 function readElements(lexer: EdnLexer, at: number): Set<ValueToken> {
   lexer.at = at;
-  if (!looksLikeSet(lexer)) throw unexpectedFormError(lexer, 'all elements of the set, such as [1 2]');
+  if (!looksLikeSet(lexer)) throw unexpectedFormError(lexer, 'the elements of the set, such as [1 2]');
   lexer.at += lexer.bytes[lexer.at] === 35 ? 2 : 1;
   const elements = new Set<ValueToken>();
   for (let c = peekKeepingTag(lexer); c !== 93 && c !== 41 && c !== 125; c = peekKeepingTag(lexer))

@@ -2,7 +2,7 @@ import { formatToken, type TokenTable } from '../../transactions/tokens.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 
-/** Operations of clients that are of another kind than what is judged, by the token of their `:f`. */
+/** The client operations outside the checked workload: their count and first byte offset, by the token of `:f`. */
 export type SkippedOperations = Map<number, { count: number; first: number }>;
 
 export function countSkippedOperation(skipped: SkippedOperations, { f, start }: OperationMap): void {
@@ -11,7 +11,9 @@ export function countSkippedOperation(skipped: SkippedOperations, { f, start }: 
   else entry.count++;
 }
 
-/** What there is to tell people of them, as a sentence; nothing where there are none. `what` they are not: "transaction". */
+/**
+ * Returns one warning that lists the skipped operations, or none. `expectedKind` is a plural, such as "transactions".
+ */
 export function skippedOperationWarnings(
   skipped: SkippedOperations,
   source: LogSource,
@@ -20,16 +22,16 @@ export function skippedOperationWarnings(
 ): string[] {
   if (skipped.size === 0) return [];
   const descriptions = [...skipped].slice(0, MAX_LISTED).map(([f, { count, first }]) => {
-    const where = count === 1 ? 'in line' : 'from line';
+    const where = count === 1 ? 'line' : 'first on line';
     return `${count} ${formatOperationFunction(tokens, f)} (${where} ${lineNumberAt(source, first)})`;
   });
-  if (skipped.size > MAX_LISTED) descriptions.push(`operations of ${skipped.size - MAX_LISTED} other kinds`);
-  return [`left out what is no ${expectedKind}: ${descriptions.join(', ')}`];
+  if (skipped.size > MAX_LISTED) descriptions.push(`and ${skipped.size - MAX_LISTED} more kinds`);
+  return [`skipped operations that are not ${expectedKind}: ${descriptions.join(', ')}`];
 }
 
 const MAX_LISTED = 4;
 
-/** An operation's `:f` as people write it. */
+/** Formats the `:f` of an operation for a message. */
 export function formatOperationFunction(tokens: TokenTable, f: number): string {
   return f === NO_TOKEN ? 'operations without :f' : formatToken(tokens, f);
 }

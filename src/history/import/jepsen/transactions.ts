@@ -16,6 +16,7 @@ import { createEdnLexer, type EdnLexer } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
 import { LogFormatError } from '../log-format-error.js';
+import type { ImportOptions } from '../options.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { setImportWarnings } from '../warnings.js';
 import {
@@ -28,7 +29,6 @@ import {
 import { addJepsenMicroOps, looksLikeTransaction, validateCompletionWrites } from './micro-operations.js';
 import { unsupportedWorkloadOf } from './objects.js';
 import type { OperationMap } from './operation-map.js';
-import type { ImportOptions } from './read.js';
 import {
   countSkippedOperation,
   formatOperationFunction,
@@ -36,7 +36,7 @@ import {
   skippedOperationWarnings,
 } from './skipped-operations.js';
 
-/** A log of transactions over lists or registers; operations of another kind are left out. Throws LogProblem. */
+/** Reads a log of transactions on lists or registers. Other operations are skipped. Throws LogFormatError. */
 export function readJepsenTransactions(
   source: LogSource,
   isJson: boolean,
@@ -65,7 +65,7 @@ export function readJepsenTransactions(
     endTransaction(draft);
     if (draft.duplicate !== undefined) throw duplicateWriteError(source, draft, events);
   };
-  const events = readClientOperations(source, isJson, tokens, filter.isJudged, onEnd, invokePresence);
+  const events = readClientOperations(source, isJson, tokens, filter.isIncluded, onEnd, invokePresence);
   const checks: CheckRequest[] = [{ name: 'serializability', options: {}, named: true }];
   const history = assembleImportedHistory(events, {
     header: { run: source.name, system: 'jepsen', checks },
@@ -76,8 +76,8 @@ export function readJepsenTransactions(
     hasRealTime: invokePresence.hasInvokes,
     enforcesSessionOrder: false,
   });
-  const treatedZerosAsInitial = treatZerosAsInitial(transactions, 'where no read finds nothing');
-  // A list is there when somebody appends to it; a register mostly was before.
+  const treatedZerosAsInitial = treatZerosAsInitial(transactions, 'unless-nil-is-read');
+  // A list usually starts empty, but a register often has a value before the test begins.
   const rebased = preloaded === undefined && model === 'register' ? assumePreloaded(transactions) : undefined;
   setTransactions(
     history,
@@ -85,20 +85,24 @@ export function readJepsenTransactions(
   );
   setImportWarnings(history, [
     ...(invokePresence.hasInvokes ? [] : [NO_INVOKES_WARNING]),
-    ...skippedOperationWarnings(filter.leftOut, source, tokens, 'transaction'),
-    ...(treatedZerosAsInitial ? ['0, which nobody writes, was taken for what keys hold at the start'] : []),
+    ...skippedOperationWarnings(filter.skipped, source, tokens, 'transactions'),
+    ...(treatedZerosAsInitial
+      ? ['no transaction writes 0, so reads of 0 are treated as reads of the initial value']
+      : []),
   ]);
   return history;
 }
 
 const NO_INVOKES_WARNING =
-  'it has no :invoke, so that real time is unknown: only the operations of one process are known to follow each other';
+  'the log has no :invoke operations, so real-time order is unknown and only the order within each process is used';
 
-/** Which operations are transactions: those of every `:f` that a list of micro-operations was seen of. */
+/**
+ * Selects the transactions. Once an `:f` is seen with a list of micro-operations, all its operations are transactions.
+ */
 function createTransactionFilter(value: EdnLexer, tokens: TokenTable) {
   const transactions = new Set<number>();
   const skipped: SkippedOperations = new Map();
-  /** By `:f` that is left out: where its first value stands. */
+  /** By skipped `:f`: the byte offset of its first non-nil value. */
   const firstSkippedValue = new Map<number, number>();
 
   function isIncluded(op: OperationMap): boolean {
@@ -108,7 +112,7 @@ function createTransactionFilter(value: EdnLexer, tokens: TokenTable) {
       const before = firstSkippedValue.get(op.f);
       if (before !== undefined) throw unsupportedOperationError(before, op.f, tokens);
       transactions.add(op.f);
-      // Those without a value were transactions of nothing.
+      // Earlier operations with this `:f` had no value. They were empty transactions, so do not warn about them.
       skipped.delete(op.f);
       return true;
     }
@@ -117,36 +121,31 @@ function createTransactionFilter(value: EdnLexer, tokens: TokenTable) {
     return false;
   }
 
-  return { isJudged: isIncluded, leftOut: skipped };
+  return { isIncluded, skipped };
 }
 
-/** Why an operation's value, which stands there, is none of a transaction. */
+/** Creates the error for an operation whose value, at byte offset `at`, is not a transaction. */
 export function unsupportedOperationError(at: number, f: number, tokens: TokenTable): LogFormatError {
   const workload = unsupportedWorkloadOf(tokens, f);
   if (workload !== undefined)
-    return new LogFormatError(
-      at,
-      `this is the workload of ${workload}, which is not judged`,
-      'specs/logs.md says what is',
-    );
-  const problem = `the :value of an operation ${formatOperationFunction(tokens, f)} is no list of micro-operations`;
-  const hint =
-    'expected transactions such as [[:append 3 1] [:r 4 nil]] or [[:w 3 1] [:r 4 nil]], or transfers of a bank';
+    return new LogFormatError(at, `unsupported workload: ${workload}`, 'see specs/logs.md for the supported workloads');
+  const problem = `the :value of ${formatOperationFunction(tokens, f)} is not a list of micro-operations`;
+  const hint = 'expected transactions such as [[:append 3 1] [:r 4 nil]] or [[:w 3 1] [:r 4 nil]], or bank transfers';
   return new LogFormatError(at, problem, hint);
 }
 
 function validateValuesPresent(client: JepsenClient, resultOffset: number, at: number): void {
   if (client.value >= 0 && resultOffset < 0) {
-    const hint = 'expected the micro-operations with what was read';
-    throw new LogFormatError(at, `an ok operation of ${formatProcess(client)} has no :value`, hint);
+    const hint = 'expected the micro-operations, with the results of the reads';
+    throw new LogFormatError(at, `the :ok of ${formatProcess(client)} has no :value`, hint);
   }
   if (client.value < 0 && resultOffset >= 0) {
-    const problem = `the :invoke of this operation of ${formatProcess(client)} has no :value`;
-    throw new LogFormatError(at, problem, 'expected the micro-operations that are asked for');
+    const problem = `the :ok of ${formatProcess(client)} has a :value, but its :invoke does not`;
+    throw new LogFormatError(at, problem, 'expected the micro-operations in the :invoke');
   }
 }
 
-/** Why a value that is written again makes a log that nobody can judge. */
+/** Creates the error for the draft's duplicate write, which makes the log impossible to check. */
 export function duplicateWriteError(
   source: LogSource,
   { duplicate, invoked }: TransactionsDraft,
@@ -157,15 +156,14 @@ export function duplicateWriteError(
     number,
     number,
   ];
-  const problem = `value ${value} is written to key ${key} again, after line ${lineNumberAt(source, earlier)}`;
-  return new LogFormatError(
-    later,
-    problem,
-    'no value is written to a key twice, or nobody can say which write a read found',
-  );
+  const problem = `value ${value} is written to key ${key} twice (first on line ${lineNumberAt(source, earlier)})`;
+  return new LogFormatError(later, problem, 'values must be unique per key, so that each read identifies one write');
 }
 
-/** What of an operation's map is worth a line; its index, where the log counts otherwise than we do. */
+/**
+ * Returns the fields of an operation that are worth displaying. `index` is included only if it differs from the event
+ * index.
+ */
 function displayFields(map: Record<string, unknown>, row: number): Record<string, unknown> {
   const { process: _process, type: _type, index, time: _time, ...rest } = map;
   return typeof index === 'number' && index !== row ? { index, ...rest } : rest;

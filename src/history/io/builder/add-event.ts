@@ -9,13 +9,16 @@ import { classifyEvent, EventClass } from './event-class.js';
 import { addClientEventRow, addDeliverEvent, addOtherEvent, addPublication } from './event-handlers.js';
 import { type ColumnBuilder, EVENT_SOURCES, hasEventKey, MAX_INT32, missingKeyError } from './state.js';
 
-/** Makes room for this many rows. Called now and then, with an estimate, it saves growing step by step. */
+/** Grows the columns to hold `count` events. Calling this with an estimate of the total avoids repeated growth. */
 export function reserveRows(builder: ColumnBuilder, count: number): void {
   const capacity = Math.ceil(count / ROWS_PER_CLEAR) * ROWS_PER_CLEAR;
   if (capacity > builder.columns.capacity) growColumns(builder.columns, capacity);
 }
 
-/** Adds the line; `bytes` are those that it was scanned from. Throws LineProblem. */
+/**
+ * Validates `builder.line` and appends it as the next event. `bytes` is the buffer it was scanned from. Throws
+ * LineError.
+ */
 export function addScannedEvent(builder: ColumnBuilder, bytes: Uint8Array): void {
   const { line, columns, count: row } = builder;
   const { present } = line;
@@ -32,7 +35,7 @@ export function addScannedEvent(builder: ColumnBuilder, bytes: Uint8Array): void
   else if (eventClass <= EventClass.Complete) addClientEventRow(builder, row, eventClass);
   else addOtherEvent(builder, row, eventClass);
 
-  // The order matters: see Texts.
+  // Store `why` first. The store maps each event to its last chunk, which must be the one that holds the body.
   if ((present & (1 << K.WHY)) !== 0) builder.texts.storeWhy(bytes, line.whyStart, line.whyEnd, row);
   if ((present & (1 << K.BODY)) !== 0) {
     columns.bodyLength[row] = line.bodyEnd - line.bodyStart;
@@ -54,7 +57,7 @@ const CLAIM_KEYS =
   (1 << K.CLOCK) |
   (1 << K.TX);
 
-/** The fields that mean the same on every line. Rows are blank to begin with. */
+/** Copies the fields that have the same meaning for every kind of event. The row has already been cleared. */
 function addClaims(line: ScannedLine, columns: EventColumns, row: number): void {
   const { present, numbers, names } = line;
   if ((present & (1 << K.SEEN)) !== 0) columns.seen[row] = Math.min(numbers[K.SEEN]!, MAX_INT32);
@@ -68,18 +71,19 @@ function addClaims(line: ScannedLine, columns: EventColumns, row: number): void 
   if ((present & (1 << K.TX)) !== 0) columns.tx[row] = line.tx;
 }
 
-/** Checks `i` and `t`, and answers the time. */
+/** Validates `i` and `t`, and returns the event's time. */
 function validateIndexAndTime(builder: ColumnBuilder, row: number): number {
   const { present, numbers } = builder.line;
   const previous = row > 0 ? builder.columns.time[row - 1]! : 0;
   if ((present & (1 << K.I)) !== 0) {
     const i = numbers[K.I]!;
-    if (i !== row) throw new LineError(`"i" is ${i}`, `expected ${row}: they count from 0 without gaps`);
+    if (i !== row)
+      throw new LineError(`"i" is ${i}`, `expected ${row}, because events are numbered from 0 without gaps`);
   } else if (builder.strict) throw missingKeyError(K.I);
   if ((present & (1 << K.T)) !== 0) {
     const t = numbers[K.T]!;
     if (t < previous)
-      throw new LineError(`"t" is ${t}, before the ${previous} of the line above`, 'time never steps back');
+      throw new LineError(`"t" is ${t}, but the previous event has ${previous}`, 'time must not decrease');
     return t;
   }
   if (builder.strict) throw missingKeyError(K.T);
@@ -106,7 +110,7 @@ function addKind(builder: ColumnBuilder, v: number, k: number, pair: number): nu
   }
   const name = builder.kindNames.list[k]!;
   if (!ID_PATTERN.test(name)) {
-    const hint = 'expected a kind such as "send": a-z, 0-9 and -, at most 32';
+    const hint = 'expected a kind such as "send" (at most 32 characters from a-z, 0-9 and -)';
     throw new LineError(`"k" is ${JSON.stringify(name)}`, hint);
   }
   while (kindIds.length <= pair) kindIds.push(-1);

@@ -18,7 +18,7 @@ export interface HistoryParts {
   texts: TextStore;
 }
 
-/** The history that the reader's parts make. */
+/** Wraps the finished columns and name tables in the `History` interface. */
 export function assembleHistory(parts: HistoryParts): History {
   const { header, length, ending, kinds, processes, types, participants, transactions, columns, texts } = parts;
   trimColumns(columns, length);
@@ -52,7 +52,7 @@ export function assembleHistory(parts: HistoryParts): History {
   };
 }
 
-/** Answers the number of a name, or -1. */
+/** Returns a function that maps a name to its index, or to -1 if it is unknown. */
 function createNameLookup({ list }: NameTable): (name: string) => number {
   const numbers = new Map(list.map((name, number) => [name, number]));
   return (name) => numbers.get(name) ?? -1;

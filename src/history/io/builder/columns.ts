@@ -1,4 +1,4 @@
-/** The columns of a history while it is read: they grow, and are cut to size in the end. See History for what each holds. */
+/** The growable columns of a history that is being read. See `History` for the meaning of each column. */
 export interface EventColumns {
   capacity: number;
   time: Float64Array;
@@ -15,7 +15,7 @@ export interface EventColumns {
   inReplyTo: Float64Array;
   clock: Float64Array;
   tx: Float64Array;
-  /** Where the body lies in its chunk of the body store, and its length; 0: there is none. */
+  /** The body's offset in its TextStore chunk, and its length. The length is 0 if the event has no body. */
   bodyStart: Uint32Array;
   bodyLength: Uint32Array;
 }
@@ -44,7 +44,9 @@ export function createEventColumns(capacity: number): EventColumns {
   };
 }
 
-/** Makes room for `capacity` rows. Room that is never used costs no memory: the system hands out pages when touched. */
+/**
+ * Grows the columns to `capacity` rows. Unused capacity costs no memory, because the OS allocates pages on first use.
+ */
 export function growColumns(columns: EventColumns, capacity: number): void {
   for (const name of columnNames(columns)) {
     const old = columns[name];
@@ -55,10 +57,10 @@ export function growColumns(columns: EventColumns, capacity: number): void {
   columns.capacity = capacity;
 }
 
-/** Rows that are made blank at once. */
+/** The number of rows that `clearRows` initializes at once. */
 export const ROWS_PER_CLEAR = 2048;
 
-/** Makes the rows [from, from + BLANK_ROWS) blank: absent in every column but time, kind and the body's. */
+/** Fills ROWS_PER_CLEAR rows with the "missing" value, in every column except `time`, `kind` and the body's. */
 export function clearRows(columns: EventColumns, from: number): void {
   const to = Math.min(from + ROWS_PER_CLEAR, columns.capacity);
   for (const column of [columns.process, columns.position, columns.seq, columns.seen, columns.claimedSeq]) {
@@ -68,14 +70,14 @@ export function clearRows(columns: EventColumns, from: number): void {
   for (const column of [columns.msgId, columns.inReplyTo, columns.clock]) column.fill(Number.NaN, from, to);
 }
 
-/** Cuts the columns to `length` rows. */
+/** Shortens the columns to `length` rows, without copying. */
 export function trimColumns(columns: EventColumns, length: number): void {
   for (const name of columnNames(columns)) {
     (columns as unknown as Record<string, unknown>)[name] = columns[name].subarray(0, length);
   }
 }
 
-/** Bytes that the columns take for each event. */
+/** Returns the memory that the columns use per event. */
 export function bytesPerEvent(): number {
   const columns = createEventColumns(0);
   return columnNames(columns).reduce((sum, name) => sum + columns[name].BYTES_PER_ELEMENT, 0);

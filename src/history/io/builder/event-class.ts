@@ -1,6 +1,8 @@
 import { type EventSourceName, NODE_KINDS } from '../../event.js';
 
-/** What is done with an event, by its kind. The order groups them: client events, others, deliver, publications. */
+/**
+ * Selects the handler for an event. `addScannedEvent` relies on the order: client events first, and publications last.
+ */
 export const EventClass = {
   Invoke: 0,
   Complete: 1,

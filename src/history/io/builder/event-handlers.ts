@@ -6,9 +6,9 @@ import { currentIncarnation, findProcess, getOrCreateProcess } from './incarnati
 import { findRequest, trackMessageId } from './reply-index.js';
 import { type ColumnBuilder, hasEventKey, MAX_INT32, missingKeyError } from './state.js';
 
-// What each kind of event must say, and what it refers to. All throw LineProblem.
+// One handler per event class. Each validates the required fields, resolves references, and throws LineError.
 
-/** invoke, ok, fail, info. */
+/** Handles `invoke`, `ok`, `fail` and `info`. */
 export function addClientEventRow(builder: ColumnBuilder, row: number, eventClass: EventClass): void {
   const { columns, incarnations, nodeCount } = builder;
   const process = eventProcess(builder);
@@ -25,17 +25,20 @@ function addInvoke(builder: ColumnBuilder, row: number, process: number, partici
   const { columns, incarnations } = builder;
   const open = incarnations.openInvoke[process]!;
   if (open >= 0) {
-    const problem = `${formatIncarnation(builder, process)} invokes while its operation ${columns.seq[open]} is open`;
-    throw new LineError(problem, 'expected its ok, fail or info first');
+    const problem = `${formatIncarnation(builder, process)} invokes an operation while operation ${columns.seq[open]} is still open`;
+    throw new LineError(problem, 'expected an ok, fail or info first');
   }
   if (incarnations.endedByInfo[process]) {
-    const problem = `${formatIncarnation(builder, process)} invokes after an info`;
-    throw new LineError(problem, 'after an info a client goes on as its next life');
+    const problem = `${formatIncarnation(builder, process)} invokes an operation after an info`;
+    throw new LineError(problem, 'after an info, a client must continue with the next "life"');
   }
   const last = incarnations.lastOp[participantId] ?? 0;
   const op = hasEventKey(builder, K.OP) ? readCounter(builder, K.OP) : defaultOrThrow(builder, K.OP, last + 1);
   if (op <= last)
-    throw new LineError(`"op" is ${op}, the last one of this client was ${last}`, 'operations count upwards');
+    throw new LineError(
+      `"op" is ${op}, but this client's previous "op" was ${last}`,
+      'operation numbers must increase',
+    );
   incarnations.lastOp[participantId] = op;
   incarnations.openInvoke[process] = row;
   columns.seq[row] = op;
@@ -45,12 +48,15 @@ function addCompletion(builder: ColumnBuilder, row: number, process: number): vo
   const { columns, incarnations } = builder;
   const open = incarnations.openInvoke[process]!;
   if (open < 0) {
-    throw new LineError(`${formatIncarnation(builder, process)} has no operation open`, 'expected an invoke before it');
+    throw new LineError(
+      `${formatIncarnation(builder, process)} has no open operation`,
+      'expected an invoke before this event',
+    );
   }
   const expected = columns.seq[open]!;
   const op = hasEventKey(builder, K.OP) ? readCounter(builder, K.OP) : defaultOrThrow(builder, K.OP, expected);
   if (op !== expected) {
-    const problem = `"op" is ${op}, but operation ${expected} of ${formatIncarnation(builder, process)} is open`;
+    const problem = `"op" is ${op}, but the open operation of ${formatIncarnation(builder, process)} is ${expected}`;
     throw new LineError(problem, `expected ${expected}`);
   }
   columns.seq[row] = expected;
@@ -59,7 +65,7 @@ function addCompletion(builder: ColumnBuilder, row: number, process: number): vo
   if (builder.kinds[columns.kind[row]!]!.k === 'info') incarnations.endedByInfo[process] = true;
 }
 
-/** send, garbled and node events. */
+/** Handles publications, the events that a process itself publishes: `send`, `garbled` and local events. */
 export function addPublication(builder: ColumnBuilder, row: number, eventClass: EventClass): void {
   const { columns, incarnations, line } = builder;
   const process = eventProcess(builder);
@@ -75,7 +81,7 @@ export function addPublication(builder: ColumnBuilder, row: number, eventClass: 
   else if (eventClass !== EventClass.Malformed) {
     const participantId = incarnations.participant[process]!;
     if (participantId >= builder.nodeCount) throw undeclaredError(builder, participantId, 'nodes');
-    // A recv of what was never delivered is its node's lie and no mistake of the log.
+    // A `recv` of a message that was never delivered is a bug in the node. The history itself is still valid.
     if (eventClass === EventClass.Recv && hasEventKey(builder, K.DELIVERY))
       columns.ref[row] = incarnations.delivered[process]![line.numbers[K.DELIVERY]! - 1] ?? -1;
   }
@@ -116,7 +122,7 @@ export function addDeliverEvent(builder: ColumnBuilder, row: number): void {
   delivered.push(row);
 }
 
-/** hold, drop, faults, the run's own events, and kinds that nobody knows. */
+/** Handles `hold`, `drop`, fault events, disk and run events, and unknown kinds. */
 export function addOtherEvent(builder: ColumnBuilder, row: number, eventClass: EventClass): void {
   const { columns, line } = builder;
   let isKnown = hasEventKey(builder, K.NODE);
@@ -128,14 +134,14 @@ export function addOtherEvent(builder: ColumnBuilder, row: number, eventClass: E
     if (!isKnown) throw missingKeyError(K.NODE);
     const receiver = line.names[K.NODE - K.FIRST_NAME_KEY]!;
     columns.ref[row] = findSend(builder, receiver);
-    // A message may be lost because there is nobody of that name.
+    // A message may be dropped because its destination does not exist.
     isKnown = isParticipant(builder, receiver);
   }
-  // ... or no life of it.
+  // The destination may also exist but be down. A recorded event then has no `life`.
   if (isKnown && (hasEventKey(builder, K.LIFE) || !builder.strict)) columns.process[row] = eventProcess(builder);
 }
 
-/** The process whose event this is. */
+/** Returns the process that the current line's `node` and `life` identify. */
 function eventProcess(builder: ColumnBuilder): number {
   const { incarnations } = builder;
   const participantId = requireParticipant(builder, K.NODE);
@@ -148,12 +154,12 @@ function eventProcess(builder: ColumnBuilder): number {
   );
 }
 
-/** The participant under `key`, who must be one that the header or the run knows. */
+/** Returns the participant that the field `key` names. It must be declared in the header, or be the harness. */
 function requireParticipant(builder: ColumnBuilder, key: number): number {
   if (!hasEventKey(builder, key)) throw missingKeyError(key);
   const participantId = builder.line.names[key - K.FIRST_NAME_KEY]!;
   if (isParticipant(builder, participantId)) return participantId;
-  const problem = `"${K.EVENT_KEYS[key]}" is ${JSON.stringify(builder.participants.list[participantId])}, whom the header does not know`;
+  const problem = `"${K.EVENT_KEYS[key]}" is ${JSON.stringify(builder.participants.list[participantId])}, which is not declared in the header`;
   throw new LineError(problem, 'add it to the header\'s "nodes" or "clients"');
 }
 
@@ -161,7 +167,7 @@ function isParticipant(builder: ColumnBuilder, participantId: number): boolean {
   return participantId < builder.declaredCount || builder.participants.list[participantId] === HARNESS;
 }
 
-/** The row of the send that `from`, `fromLife` and `fromSeq` name. */
+/** Returns the index of the send that `from`, `fromLife` and `fromSeq` identify. */
 function findSend(builder: ColumnBuilder, receiver: number): number {
   const { columns, incarnations } = builder;
   const from = requireParticipant(builder, K.FROM);
@@ -176,41 +182,43 @@ function findSend(builder: ColumnBuilder, receiver: number): number {
   if ((eventClass === EventClass.Send || eventClass === EventClass.Malformed) && columns.to[row] === receiver)
     return row;
 
-  const message = `message ${seq} of ${builder.participants.list[from]} in life ${life}`;
-  if (row < 0) throw new LineError(`${message} was not sent before`, EARLIER_SEND_HINT);
+  const message = `message ${seq} from ${builder.participants.list[from]} (incarnation ${life})`;
+  if (row < 0) throw new LineError(`${message} has not been sent`, EARLIER_SEND_HINT);
   if (eventClass !== EventClass.Send && eventClass !== EventClass.Malformed) {
-    throw new LineError(`${message} is row ${row}, which is no send`, EARLIER_SEND_HINT);
+    throw new LineError(`${message} refers to event ${row}, which is not a send`, EARLIER_SEND_HINT);
   }
-  const to = builder.participants.list[columns.to[row]!] ?? 'nobody';
+  const to = builder.participants.list[columns.to[row]!] ?? 'no destination';
   throw new LineError(`${message} was sent to ${to}`, `expected a message to ${builder.participants.list[receiver]}`);
 }
 
-const EARLIER_SEND_HINT = 'expected the coordinates of an earlier send';
+const EARLIER_SEND_HINT = '"from", "fromLife" and "fromSeq" must identify an earlier send';
 
-/** What stands for a key that is missing; only a log that the recorder did not write may miss it. */
+/**
+ * Returns the default for a missing key. Throws if there is none or the history is sealed, where no key may be omitted.
+ */
 function defaultOrThrow(builder: ColumnBuilder, key: number, fallback: number | undefined): number {
   if (builder.strict || fallback === undefined) throw missingKeyError(key);
   return fallback;
 }
 
-/** A number that counts something. */
+/** Returns the value of a counter field, which must be a positive 32-bit integer. */
 function readCounter(builder: ColumnBuilder, key: number): number {
   const value = builder.line.numbers[key]!;
   if (value >= 1 && value <= MAX_INT32) return value;
-  throw new LineError(`"${K.EVENT_KEYS[key]}" is ${value}`, 'it counts from 1, to at most 2^31 - 1');
+  throw new LineError(`"${K.EVENT_KEYS[key]}" is ${value}`, 'expected an integer from 1 to 2^31 - 1');
 }
 
 function gapError(builder: ColumnBuilder, key: number, found: number, last: number, process: number): LineError {
-  const problem = `"${K.EVENT_KEYS[key]}" is ${found}, the last one of ${formatIncarnation(builder, process)} was ${last}`;
-  return new LineError(problem, `expected ${last + 1}: they count without gaps`);
+  const problem = `"${K.EVENT_KEYS[key]}" is ${found}, but the previous one for ${formatIncarnation(builder, process)} was ${last}`;
+  return new LineError(problem, `expected ${last + 1}, because the numbers must be consecutive`);
 }
 
 function undeclaredError(builder: ColumnBuilder, participantId: number, list: 'nodes' | 'clients'): LineError {
-  const problem = `${builder.participants.list[participantId]} is not among the header's ${list}`;
+  const problem = `${builder.participants.list[participantId]} is not in the header's "${list}"`;
   return new LineError(problem, `add it to "${list}", or correct "v" or "node"`);
 }
 
 function formatIncarnation(builder: ColumnBuilder, process: number): string {
-  const { participant: participantId, life } = builder.incarnations.processes[process]!;
-  return `${participantId} in life ${life}`;
+  const { participant, life } = builder.incarnations.processes[process]!;
+  return `${participant} (incarnation ${life})`;
 }

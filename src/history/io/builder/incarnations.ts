@@ -3,32 +3,33 @@ import { LineError } from '../errors.js';
 import { HISTORY_LIMITS } from '../limits.js';
 import type { NameTable } from '../parser/name-table.js';
 
-/** What is known of each life while a history is read; the index is the process's. */
+/** The state of each incarnation while a history is read. Arrays are indexed by process unless noted otherwise. */
 export interface IncarnationTable {
   readonly processes: Process[];
-  /** Participant of a process. */
+  /** The participant's index in `names`. */
   readonly participant: number[];
-  /** Events of its own so far. */
+  /** The number of own events so far. */
   readonly positions: number[];
-  /** Rows of its publications (send, garbled, node event), and of its deliveries. */
+  /** The event indexes of the process's publications (`send`, `garbled`, local events) and of its deliveries. */
   readonly published: number[][];
   readonly delivered: number[][];
-  /** Clients: row of the open invoke or -1, number of the last operation. */
+  /** For clients: the index of the open invoke, or -1. */
   readonly openInvoke: number[];
-  /** Clients: whether an `info` has ended it. */
+  /** For clients: whether an `info` ended this incarnation. */
   readonly endedByInfo: boolean[];
-  /** By participant: the latest life that was spoken of, its process, and the number of a client's last operation. */
+  /** By participant: the highest incarnation number seen, its process, and (for a client) the last operation number. */
   readonly latestLife: number[];
   readonly latestProcess: number[];
   readonly lastOp: number[];
-  /** By participant: how many lives were spoken of. */
+  /** By participant: the number of incarnations seen. */
   readonly incarnationCounts: number[];
+  /** Maps `participant/life` to a process. */
   readonly byLife: Map<string, number>;
   readonly names: NameTable;
   readonly nodeCount: number;
 }
 
-/** `names`: all participants, the `nodes` nodes first. */
+/** `names` holds all participants. The first `nodeCount` of them are nodes. */
 export function createIncarnationTable(names: NameTable, nodeCount: number): IncarnationTable {
   return {
     processes: [],
@@ -48,7 +49,7 @@ export function createIncarnationTable(names: NameTable, nodeCount: number): Inc
   };
 }
 
-/** The process of a participant's life, which begins to exist when it is first spoken of. */
+/** Returns the process for an incarnation of a participant, and creates it on first use. */
 export function getOrCreateProcess(incarnations: IncarnationTable, participant: number, life: number): number {
   if (incarnations.latestLife[participant] === life) return incarnations.latestProcess[participant]!;
   const key = `${participant}/${life}`;
@@ -56,7 +57,7 @@ export function getOrCreateProcess(incarnations: IncarnationTable, participant: 
   if (process === undefined) {
     process = incarnations.processes.length;
     if (process >= HISTORY_LIMITS.processes) {
-      throw new LineError(`more than ${HISTORY_LIMITS.processes} lives`, 'that is more than a history may have');
+      throw new LineError('too many incarnations', `the limit is ${HISTORY_LIMITS.processes}`);
     }
     incarnations.byLife.set(key, process);
     const role = participant < incarnations.nodeCount ? 'node' : 'client';
@@ -76,13 +77,15 @@ export function getOrCreateProcess(incarnations: IncarnationTable, participant: 
   return process;
 }
 
-/** The process of a life that was spoken of before, or -1. */
+/** Returns the process for an incarnation that has been seen before, or -1. */
 export function findProcess(incarnations: IncarnationTable, participant: number, life: number): number {
   if (incarnations.latestLife[participant] === life) return incarnations.latestProcess[participant]!;
   return incarnations.byLife.get(`${participant}/${life}`) ?? -1;
 }
 
-/** The life that an event belongs to where a hand-written line does not say: the latest; a client's `info` ends its own. */
+/**
+ * Returns the default `life` for a hand-written line: the latest incarnation, or the next one if an `info` ended it.
+ */
 export function currentIncarnation(incarnations: IncarnationTable, participant: number): number {
   const latest = incarnations.latestLife[participant];
   if (latest === undefined) return 1;

@@ -2,17 +2,22 @@ import type { EventColumns } from './columns.js';
 import type { IncarnationTable } from './incarnations.js';
 
 /**
- * Which message does a reply answer? The send with the msg_id that it names, from the participant that it goes to, if
- * the replying life has got it. Most replies answer one of the last deliveries; for the others there is a hash table
- * of rows, made when first needed, whose keys are read back from the columns.
+ * Matches replies to requests. The request is the send whose `msg_id` equals the reply's `in_reply_to`, whose sender is
+ * the reply's destination, and which was delivered to the replying incarnation.
+ *
+ * Most requests are among the last few deliveries. For the others, a hash table of `deliver` events is built on demand.
+ * It stores only event indexes and reads the keys from the columns.
  */
 export interface ReplyIndex {
-  /** Rows of delivers; -1: free. */
+  /** The indexes of `deliver` events. -1 marks a free slot. */
   table: Int32Array;
   count: number;
-  /** Rows below this are in the table. */
+  /** All events before this index have been added to the table. */
   indexedRows: number;
-  /** By process: the last msgId it sent, to whom (a set of bits), and whether no receiver ever got one twice from it. */
+  /**
+   * By process: its highest msgId, the receivers of that msgId (a bit set), and whether it never sent one receiver the
+   * same msgId twice.
+   */
   readonly lastId: number[];
   readonly lastTo: number[];
   readonly hasUniqueIds: boolean[];
@@ -22,10 +27,10 @@ export function createReplyIndex(): ReplyIndex {
   return { table: new Int32Array(1024).fill(-1), count: 0, indexedRows: 0, lastId: [], lastTo: [], hasUniqueIds: [] };
 }
 
-/** How many deliveries to look back before the table is asked. */
+/** The number of recent deliveries to search before using the hash table. */
 const LOOK_BACK = 16;
 
-/** Notes a send with a msgId: while a life counts its ids upwards, no two of its messages to one receiver share one. */
+/** Updates `hasUniqueIds` for a send. As long as a process's IDs increase, no receiver can get the same ID twice. */
 export function trackMessageId(index: ReplyIndex, process: number, to: number, msgId: number): void {
   const { lastId, lastTo, hasUniqueIds } = index;
   const last = lastId[process];
@@ -40,9 +45,9 @@ export function trackMessageId(index: ReplyIndex, process: number, to: number, m
 }
 
 /**
- * The row of the send with this msgId from `sender` that `process` has got before `row`, or -1. Of several from one
- * life the first that came. Lives of one sender may use the same msgId again: where sends of two lives came, nobody
- * can say which is answered, and it is none.
+ * Returns the index of the send from `sender` with this msgId that was delivered to `process` before `row`, or -1. If one
+ * incarnation sent several, the first one delivered wins. If several incarnations of the sender used the msgId, the match
+ * is ambiguous and the result is -1.
  */
 export function findRequest(
   index: ReplyIndex,
@@ -68,10 +73,10 @@ export function findRequest(
   return lookUp(index.table, process, sender, msgId, columns, incarnations.participant);
 }
 
-/** Puts the delivers below `end` into the table, as far as their sends have a msgId. */
+/** Adds the `deliver` events before `end` to the table, if their messages have a msgId. */
 function indexDeliveries(index: ReplyIndex, end: number, columns: EventColumns, participant: readonly number[]): void {
   for (let row = index.indexedRows; row < end; row++) {
-    // Holds and drops refer to sends, too; a deliver is what has a number and no position.
+    // `hold` and `drop` also refer to sends. Only a `deliver` has a `seq` but no `position`.
     const send = columns.ref[row]!;
     if (send < 0 || columns.seq[row]! < 0 || columns.position[row]! >= 0 || Number.isNaN(columns.msgId[send]!))
       continue;
@@ -106,7 +111,7 @@ function lookUp(
   }
 }
 
-/** False when the same life's msgId is there already. */
+/** Returns false if the table already has this msgId for the same sending and receiving incarnations. */
 function insert(table: Int32Array, row: number, columns: EventColumns, participant: readonly number[]): boolean {
   const mask = table.length - 1;
   const send = columns.ref[row]!;

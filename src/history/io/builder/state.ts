@@ -14,26 +14,31 @@ import { createReplyIndex, type ReplyIndex } from './reply-index.js';
 import type { TextStore } from './text-store.js';
 
 /**
- * A history in the making: what its lines have said so far. A record for functions to work on, no closures: engines
- * specialize closures to the first reader that runs, and the second one is slow.
+ * The state of a history that is being built. It is a plain record, not a closure, for speed: V8 specializes closures for
+ * the first history that is read, which makes the second one slow.
  */
 export interface ColumnBuilder {
   readonly header: Header;
-  /** Whether the recorder wrote it. Other logs may leave out what can be numbered; what they say is verified, too. */
+  /**
+   * True for a recorded history, which must have every field. Other histories may omit counters, but any given are
+   * validated.
+   */
   readonly strict: boolean;
-  /** Participants: first the nodes, then the clients, then others. */
+  /** The nodes, then the clients, then any other names that events mention. */
   readonly participants: NameTable;
   readonly nodeCount: number;
+  /** The number of nodes and clients in the header. */
   readonly declaredCount: number;
   readonly types: NameTable;
   readonly sources: NameTable;
   readonly kindNames: NameTable;
   readonly transactions: TransactionIdTable;
-  /** Where the scanner puts a line before `addRow` takes it. */
+  /** The scanner fills this in, and `addScannedEvent` consumes it. */
   readonly line: ScannedLine;
   readonly kinds: Kind[];
-  /** By vantage and name of a kind: its number. By number: what is done with it. */
+  /** Maps a (source, kind name) pair to its index in `kinds`. */
   readonly kindIds: number[];
+  /** The class of each entry in `kinds`. */
   readonly eventClasses: EventClass[];
   readonly columns: EventColumns;
   readonly incarnations: IncarnationTable;
@@ -50,7 +55,7 @@ export function createColumnBuilder(header: Header, texts: TextStore): ColumnBui
   for (const name of [...header.nodes, ...header.clients]) internName(participants, name);
   const types = createNameTable('message types', HISTORY_LIMITS.names);
   const kindNames = createNameTable('kinds', HISTORY_LIMITS.names);
-  const sources = createNameTable('vantages', 64);
+  const sources = createNameTable('event sources', 64);
   for (const v of EVENT_SOURCES) internName(sources, v);
   const transactions = createTransactionIdTable();
   const tables = { v: sources, k: kindNames, node: participants, to: participants, type: types, from: participants };
@@ -76,11 +81,11 @@ export function createColumnBuilder(header: Header, texts: TextStore): ColumnBui
   };
 }
 
-/** Whether the line at hand has this key. */
+/** Whether the current line has this key. */
 export function hasEventKey(builder: ColumnBuilder, key: number): boolean {
   return (builder.line.present & (1 << key)) !== 0;
 }
 
 export function missingKeyError(key: number): LineError {
-  return new LineError(`"${K.EVENT_KEYS[key]}" is missing`, 'every event of this kind has it');
+  return new LineError(`"${K.EVENT_KEYS[key]}" is missing`, 'it is required for this kind of event');
 }

@@ -1,30 +1,29 @@
 import { sliceText } from '../../json/field-scanner.js';
 
 /**
- * The bytes that stay bytes: bodies, and the few `why`. Either the whole file is in memory and they are ranges of it,
- * or they are copied out of each piece of the file as it passes by.
+ * Holds the unparsed bytes of bodies and `why` fields. If the whole file is in memory, the store only records ranges of it.
+ * Otherwise it copies the bytes into its own chunks as the file is streamed.
  */
 export interface TextStore {
-  /** Keeps [from, to) of `bytes` for `row`, and answers where it begins in the store's current chunk. */
+  /** Stores `bytes[from, to)` as the body of event `row`, and returns its offset in the current chunk. */
   store(bytes: Uint8Array, from: number, to: number, row: number): number;
   storeWhy(bytes: Uint8Array, from: number, to: number, row: number): void;
-  /** The bytes in which what was kept for `row` lies. */
+  /** Returns the chunk that holds the body of event `row`. */
   chunk(row: number): Uint8Array;
-  /** The text of `length` bytes at `start`, kept for `row`. */
+  /** Decodes `length` bytes at offset `start` in the chunk of event `row`. */
   text(row: number, start: number, length: number): string;
   why(row: number): string;
 }
 
-/** Bytes of a chunk that is copied into. */
 const CHUNK_BYTES = 4 * 2 ** 20;
 
-/** `whole`: the bytes that hold everything, and to which all ranges refer; absent: what is kept is copied. */
+/** If `wholeFile` is given, all ranges refer to it and nothing is copied. */
 export function createTextStore(wholeFile?: Uint8Array): TextStore {
   const chunks: Uint8Array[] = wholeFile === undefined ? [] : [wholeFile];
-  /** The first row of each chunk. */
+  /** The index of the first event in each chunk. */
   const firstRows: number[] = wholeFile === undefined ? [] : [0];
   let used = 0;
-  /** The chunk that was asked for last, and the rows whose bodies it holds. */
+  /** The most recently requested chunk, and the range of events whose bodies it holds. */
   let cached: Uint8Array = new Uint8Array(0);
   let cachedFrom = 0;
   let cachedTo = 0;
@@ -38,7 +37,7 @@ export function createTextStore(wholeFile?: Uint8Array): TextStore {
     const length = to - from;
     let chunk = chunks[chunks.length - 1];
     if (chunk === undefined || used + length > chunk.length) {
-      // Text is cut from a Buffer without a view for each piece.
+      // Use a Buffer, so that `sliceText` can decode a range without creating a view.
       chunk = Buffer.alloc(Math.max(CHUNK_BYTES, length));
       chunks.push(chunk);
       firstRows.push(row);
@@ -82,7 +81,7 @@ export function createTextStore(wholeFile?: Uint8Array): TextStore {
   };
 }
 
-/** The last place of an ascending list that is not above `value`, or -1. */
+/** Returns the last index in an ascending list whose element is at most `value`, or -1. */
 function lastIndexAtMost(list: readonly number[], value: number): number {
   let low = 0;
   let high = list.length;

@@ -8,9 +8,9 @@ import {
   type HistoryCheckpoint,
 } from '../checkpoint.js';
 
-/** A block of lines and the checkpoint that closes it, as places in the bytes at hand. */
+/** A block is a run of lines followed by a checkpoint. This locates the checkpoint in the current buffer. */
 export interface CheckpointBlock {
-  /** Where the checkpoint line begins, and the place after its newline. */
+  /** The offset of the checkpoint line, and the offset after its newline. */
   checkpoint: number;
   end: number;
 }
@@ -24,13 +24,15 @@ export function isCheckpointAt(bytes: Buffer, at: number): boolean {
   return bytes.compare(START, 0, START.length, at, Math.min(at + START.length, bytes.length)) === 0;
 }
 
-/** The block from `from` that the next whole checkpoint line before `to` closes, or undefined. */
+/**
+ * Finds the end of the block that starts at `from`. Returns undefined if there is no complete checkpoint before `to`.
+ */
 export function findCheckpointBlock(bytes: Buffer, from: number, to: number): CheckpointBlock | undefined {
   const at = isCheckpointAt(bytes, from) ? from : bytes.indexOf(NEWLINE_THEN_CHECKPOINT, from) + 1;
   return at === 0 && from !== 0 ? undefined : completeCheckpointAt(bytes, at, to);
 }
 
-/** The place after the last whole checkpoint line in [from, to), or `from` when there is none. */
+/** Returns the offset after the last complete checkpoint line in [from, to), or `from` if there is none. */
 export function endOfBlocks(bytes: Buffer, from: number, to: number): number {
   for (let before = to; ; ) {
     before = bytes.lastIndexOf(NEWLINE_THEN_CHECKPOINT, before);
@@ -43,7 +45,7 @@ export function endOfBlocks(bytes: Buffer, from: number, to: number): number {
   return (isCheckpointAt(bytes, from) && completeCheckpointAt(bytes, from, to)?.end) || from;
 }
 
-/** Whether the last line of [from, to) is a whole checkpoint but for its newline. */
+/** Whether [from, to) ends with a checkpoint that lacks only its newline. */
 export function endsInCheckpoint(bytes: Buffer, from: number, to: number): boolean {
   const at = bytes.lastIndexOf(10, to - 1) + 1;
   return (
@@ -60,8 +62,8 @@ function completeCheckpointAt(bytes: Buffer, at: number, to: number): Checkpoint
 }
 
 /**
- * The block's checkpoint, or undefined when the block or its checkpoint is not as it was written. `number` is the one
- * that is due. The SHA-256 is not computed again: whatever an accident changes, the CRC-32 finds.
+ * Returns the block's checkpoint, or undefined if the block is corrupt or the checkpoint has the wrong number. Only the
+ * CRC-32 is verified. It is enough to detect accidental corruption, so the SHA-256 is not recomputed.
  */
 export function verifyBlock(
   bytes: Buffer,
@@ -76,7 +78,7 @@ export function verifyBlock(
   return formatCrcSuffix(crc) === bytes.toString('latin1', end - CRC_SUFFIX_BYTES, end) ? found : undefined;
 }
 
-/** A checkpoint in its one spelling, or undefined. */
+/** Parses a checkpoint line. Returns undefined unless it has exactly the format that the recorder writes. */
 function parseCheckpoint(line: string): HistoryCheckpoint | undefined {
   try {
     const { checkpoint: number, events, sha256, settled } = JSON.parse(line);

@@ -11,8 +11,8 @@ import { describeSchemaError } from '../schema-error.js';
 import { validateJsonValue } from './validate-json.js';
 
 /**
- * The header in [from, to) of `bytes`, a line with its newline, checked against specs/history.schema.json. Throws
- * LineProblem on whatever is no header, or one of a later format.
+ * Parses the header line at [from, to), including its newline, and validates it against specs/history.schema.json. Throws
+ * LineError if it is invalid or has a newer format.
  */
 export function parseHeader(bytes: Uint8Array, from: number, to: number): Header {
   if (bytes[from] !== 123) throw notAHistoryError();
@@ -23,8 +23,8 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
   if (header.touchstone !== 'history') throw notAHistoryError();
   if (Number.isInteger(header.format) && header.format > GROUPED_HISTORY_FORMAT) {
     throw new LineError(
-      `this is a history of format ${header.format}, written by version ${header.tool}`,
-      `this version reads formats ${HISTORY_FORMAT} and ${GROUPED_HISTORY_FORMAT}; read it with that one`,
+      `the history has format ${header.format} and was written by version ${header.tool}`,
+      `this version reads only formats ${HISTORY_FORMAT} and ${GROUPED_HISTORY_FORMAT}, so use the version that wrote it`,
     );
   }
   const schema = historySchema();
@@ -36,7 +36,7 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
   const seen = new Set<string>();
   const duplicate = names.find((name) => seen.size === seen.add(name).size);
   if (duplicate !== undefined) {
-    throw new LineError(`the header names ${duplicate} twice`, 'nodes and clients all have names of their own');
+    throw new LineError(`the header lists ${duplicate} twice`, 'node and client names must be unique');
   }
   const problem = validateGroups(header);
   if (problem !== undefined) throw new LineError(...problem);
@@ -45,21 +45,21 @@ export function parseHeader(bytes: Uint8Array, from: number, to: number): Header
 
 function notAHistoryError(): LineError {
   return new LineError(
-    'this is no history',
-    'its first line should be a header that begins with {"touchstone":"history"',
+    'not a Touchstone history',
+    'the first line must be a header that starts with {"touchstone":"history"',
   );
 }
 
 function invalidHeaderError(error: ErrorObject, header: object): LineError {
   const { path, message } = describeSchemaError(error);
-  // Who writes one by hand leaves out several keys at once.
+  // Ajv reports only the first missing key, but a hand-written header often lacks several.
   const required =
     path === '' && error.keyword === 'required' ? (historySchema().$defs.header!.required as string[]) : [];
   const otherMissing = required.filter((key) => !Object.hasOwn(header, key) && key !== error.params.missingProperty);
-  const more = otherMissing.length === 0 ? '' : `, and ${otherMissing.map((key) => `'${key}'`).join(', ')}`;
+  const more = otherMissing.length === 0 ? '' : ` (also missing: ${otherMissing.map((key) => `'${key}'`).join(', ')})`;
   return new LineError(
-    `the header is not right: ${path === '' ? 'it' : JSON.stringify(path)} ${message}${more}`,
-    'specs/history.schema.json says what a header holds',
+    `invalid header: ${path === '' ? 'it' : JSON.stringify(path)} ${message}${more}`,
+    'see specs/history.schema.json for the header format',
   );
 }
 
@@ -78,8 +78,9 @@ function historySchema(): HistorySchema {
 
 let cachedValidator: ValidateFunction | undefined;
 
-/** Compiled when a header looks wrong: it takes longer than to read most histories. */
+/** Compiles the validator on first use. That takes longer than reading most histories, so valid headers avoid it. */
 function headerValidator(schema: HistorySchema): ValidateFunction {
-  cachedValidator ??= createAjv({ allowUnionTypes: true }).addSchema(schema).getSchema(`${schema.$id}#/$defs/header`)!;
+  // Some sections of the schema only document their keys and have no `type`, which `strictTypes` would warn about.
+  cachedValidator ??= createAjv({ strictTypes: false }).addSchema(schema).getSchema(`${schema.$id}#/$defs/header`)!;
   return cachedValidator;
 }

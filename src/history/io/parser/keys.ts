@@ -1,6 +1,6 @@
-/** The keys of an event line, and how to tell them apart quickly. */
+/** The keys of an event line, and a fast way to recognize them. */
 
-/** Every key that a reader knows. Its place here is its number; integers first, then names, then the rest. */
+/** All known keys. A key's index is its ID. Integer fields come first, then interned names, then the rest. */
 export const EVENT_KEYS = [
   'i',
   't',
@@ -29,7 +29,7 @@ export const EVENT_KEYS = [
   'raw',
 ] as const;
 
-// The same numbers as constants, for engines do not look through an object. A test holds them to the list.
+// The key IDs are separate constants because V8 does not inline object properties. A test checks them against the list.
 export const I = 0;
 export const T = 1;
 export const LIFE = 2;
@@ -44,6 +44,7 @@ export const FROM_LIFE = 10;
 export const FROM_SEQ = 11;
 export const OP = 13;
 export const FAULT = 14;
+/** The ID of the first key whose value is an interned name. */
 export const FIRST_NAME_KEY = 15;
 export const V = 15;
 export const K = 16;
@@ -56,14 +57,15 @@ export const WHY = 22;
 export const BODY = 23;
 export const RAW = 24;
 
-/** Bytes of `"key":` by number of key. */
+/** The length of `"key":`, by key ID. */
 export const KEY_LENGTHS = Uint8Array.from(EVENT_KEYS, (key) => key.length + 3);
-/** The most bytes that `keyAt` looks at. */
+/** The maximum number of bytes that `matchEventKey` reads. */
 export const KEY_LOOKAHEAD = 13;
 
 /**
- * The number of the key if `"key":`, without spaces, stands at `p`, else -1. Compares words of four bytes: the first
- * three bytes behind the quote tell all keys apart but those that begin with `from`. `view` must reach KEY_REACH bytes.
+ * Returns the ID of the key if `"key":` is at `p` without spaces, or -1. It compares four bytes at a time. The three bytes
+ * after the opening quote identify every key, except those that start with `from`. `view` must have KEY_LOOKAHEAD bytes
+ * from `p` on.
  */
 export function matchEventKey(view: DataView, p: number): number {
   const first = view.getUint32(p + 1, true);
@@ -80,7 +82,7 @@ export function matchEventKey(view: DataView, p: number): number {
   return last === 0 && view.getUint8(p) === 34 ? key : -1;
 }
 
-/** Three words of each key's bytes behind its opening quote, `":` included, and which of their bits count. */
+/** For each key, the bytes of `key":` as three 32-bit words, and masks for the bits that are used. */
 const WORDS = new Int32Array(EVENT_KEYS.length * 3);
 const MASKS = new Int32Array(EVENT_KEYS.length * 3);
 for (const [key, name] of EVENT_KEYS.entries()) {
@@ -90,7 +92,7 @@ for (const [key, name] of EVENT_KEYS.entries()) {
   }
 }
 
-/** A multiplier under which the first three bytes of all keys fall into different slots. */
+/** A multiplier that makes the hash of the first three bytes collision-free. */
 const MULTIPLIER = findMultiplier();
 const TABLE = new Uint8Array(256);
 for (const key of keysWithDistinctPrefix()) TABLE[slotOf(key, MULTIPLIER)] = key;

@@ -2,11 +2,11 @@ import { createInterner, type Interner, internedText, internJsonString } from '.
 import { LineError } from '../errors.js';
 import { validateJsonString } from './validate-json.js';
 
-/** A small set of names, each with a number in order of appearance. */
+/** Interns a small set of names. IDs are assigned in order of first appearance. */
 export interface NameTable {
   readonly list: string[];
   readonly interner: Interner;
-  /** Short names seen lately, by a hash of their words: first word, second word, number; see `shortNameAt`. */
+  /** A hash cache of recent short names. Each slot holds the name as two 32-bit words, and then its ID plus 1. */
   readonly recent: Int32Array;
   readonly limit: number;
   readonly label: string;
@@ -14,14 +14,14 @@ export interface NameTable {
 
 const RECENT_SLOTS = 64;
 
-/** `what` are they, for the message when there are more than `limit`. */
+/** `label` is a plural noun for the error message if there are more than `limit` names. */
 export function createNameTable(label: string, limit: number): NameTable {
   return { list: [], interner: createInterner(), recent: new Int32Array(RECENT_SLOTS * 3), limit, label };
 }
 
 /**
- * The number of the name that stands at `p` and ends, with a quote, within eight bytes, if it was met lately; else -1.
- * `view` must show eight bytes from `p` on. Answers `number * 8 + length`.
+ * Looks up the name at `p` in the cache. Its closing quote must be within eight bytes, and `view` must have eight bytes
+ * from `p` on. Returns `id * 8 + length`, or -1 if the name is longer or not cached.
  */
 export function findRecentShortName(names: NameTable, view: DataView, p: number): number {
   let first = view.getUint32(p, true) | 0;
@@ -45,24 +45,27 @@ export function findRecentShortName(names: NameTable, view: DataView, p: number)
   return known > 0 && recent[at] === first && recent[at + 1] === second ? (known - 1) * 8 + length : -1;
 }
 
-/** The number of the name whose string begins at `at`; `names.spellings.end` is behind it. Throws LineProblem. */
+/**
+ * Interns the JSON string at `at` and returns its ID. `names.interner.end` is set to the offset after it. Throws
+ * LineError.
+ */
 export function internNameAt(names: NameTable, bytes: Uint8Array, at: number): number {
   const { list, interner, limit, label } = names;
   const id = internJsonString(interner, bytes, at, validateJsonString);
   if (id === list.length) {
-    if (id >= limit) throw new LineError(`more than ${limit} ${label}`, 'this is more than a history may have');
+    if (id >= limit) throw new LineError(`too many ${label}`, `the limit is ${limit}`);
     list.push(JSON.parse(internedText(interner, id)));
   }
   cacheShortName(names, bytes, at + 1, interner.end - 1, id);
   return id;
 }
 
-/** The number of a name given as text. */
+/** Interns a name and returns its ID. */
 export function internName(names: NameTable, text: string): number {
   return internNameAt(names, Buffer.from(JSON.stringify(text)), 0);
 }
 
-/** Remembers a name of at most seven bytes for `shortNameAt`. */
+/** Caches a name for `findRecentShortName` if it has at most seven bytes. */
 function cacheShortName(names: NameTable, bytes: Uint8Array, from: number, to: number, id: number): void {
   if (to - from > 7) return;
   let first = 0;
@@ -77,7 +80,7 @@ function cacheShortName(names: NameTable, bytes: Uint8Array, from: number, to: n
   names.recent[at + 2] = id + 1;
 }
 
-/** Not 0 where one of the word's bytes is a quote; the lowest bit that is set tells the first. */
+/** Returns nonzero if any byte of the word is a quote. The lowest set bit is in the first such byte. */
 function quoteMask(word: number): number {
   const x = word ^ 0x22222222;
   return (x - 0x01010101) & ~x & 0x80808080;

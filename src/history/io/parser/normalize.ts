@@ -1,7 +1,7 @@
 /**
- * What editors do to a text file without being asked, undone, so that a history reads as it was written: a byte order
- * mark in front, and line ends of Windows. Takes the file piece by piece, cleans [from, to) in place and answers where
- * it ends now. JSON has no carriage return within strings, so whichever stands in such a file is of a line's end.
+ * Creates a function that removes what editors add to a file: a byte order mark and Windows line endings. This restores
+ * the bytes that the checksums cover. Call it on each chunk in order. It edits [from, to) in place and returns the new end.
+ * JSON strings cannot contain a raw carriage return, so it is safe to remove all of them.
  */
 export function createNormalizer(): (bytes: Buffer, from: number, to: number) => number {
   let isFirst = true;

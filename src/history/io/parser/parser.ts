@@ -11,25 +11,25 @@ import { parseHeader } from './header-line.js';
 import { lineTooLongError, scanEventLine } from './scan-line.js';
 import { scanRecordedLine } from './scan-recorded.js';
 
-/** Reads a history piece by piece. */
+/** A streaming parser for a history. */
 export interface HistoryParser {
   /**
-   * Takes what it can of [from, to) and answers where it stopped; the rest must come again, with more behind it. At
-   * `to` a newline must stand, though it is none of the history's. `last`: nothing comes after this.
+   * Parses as much of [from, to) as possible and returns the offset where it stopped. The caller must pass the rest again,
+   * followed by more data. `bytes[to]` must be a newline, as a sentinel. `isLast` marks the end of the input.
    */
   parse(bytes: Buffer, from: number, to: number, isLast: boolean): number;
   finish(): History;
 }
 
 /**
- * `size`: bytes of all pieces together. `whole`: all of them, when they stay in memory. A sealed history is taken
- * block by block, each verified before anything that was read in it is believed; others line by line.
+ * Creates a parser for an input of `size` bytes. Pass `wholeFile` if the input stays in memory. A sealed history is parsed
+ * block by block, and a block's contents count only after its checksum matches. An unsealed one is parsed line by line.
  */
 export function createHistoryParser(name: string, size: number, wholeFile?: Uint8Array): HistoryParser {
   const texts = createTextStore(wholeFile);
   let builder: ColumnBuilder | undefined;
   let header: Header | LineError | undefined;
-  /** Number of the next line, from 1. */
+  /** The 1-based number of the next line. */
   let lineNumber = 1;
   let ending: History['ending'] = 'torn';
   let checkpoints = 0;
@@ -39,16 +39,15 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     throw new HistoryError(name, line, problem, hint);
   }
 
-  /** Looks at the header, which in a sealed history is not believed before its block is verified. */
+  /**
+   * Parses the header and returns false if more input is needed. An error is kept for later, because the cause may be a
+   * corrupt block.
+   */
   function peekHeader(bytes: Buffer, from: number, to: number, isLast: boolean): boolean {
     const newline = bytes.indexOf(10, from);
     if (bytes[from] === 123 && (newline >= to || newline - from > HISTORY_LIMITS.headerBytes)) {
       if (to - from > HISTORY_LIMITS.headerBytes) {
-        fail(
-          1,
-          `its first line has more than ${HISTORY_LIMITS.headerBytes} bytes`,
-          'that is more than a header may have',
-        );
+        fail(1, 'the header line is too long', `the limit is ${HISTORY_LIMITS.headerBytes} bytes`);
       }
       if (!isLast) return false;
     }
@@ -69,7 +68,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     return bytes.indexOf(10, from) + 1;
   }
 
-  /** Takes whole lines. */
+  /** Parses complete lines, without checkpoints. */
   function parseLines(bytes: Buffer, from: number, to: number): void {
     let p = from;
     if (builder === undefined) p = acceptHeader(bytes, p);
@@ -92,6 +91,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     recordProgress(to - from);
   }
 
+  /** Estimates the total number of events from the bytes read so far, and grows the columns to fit. */
   function recordProgress(bytes: number): void {
     bytesDone += bytes;
     const { count, columns } = builder!;
@@ -99,7 +99,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
   }
 
   function parseBlocks(bytes: Buffer, from: number, until: number, isLast: boolean): number {
-    // A seal whose newline alone is missing has all that was recorded before it.
+    // A seal that lacks only its final newline still proves that the history is complete.
     const to = isLast && endsInCheckpoint(bytes, from, until) ? until + 1 : until;
     const end = endOfBlocks(bytes, from, to);
     let p = from;
@@ -107,7 +107,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     if (ending === 'sealed') {
       for (; p < to; p = bytes.indexOf(10, p) + 1) {
         if (!isBlank(bytes, p))
-          fail(lineNumber, 'there is something after the seal', 'the seal is the last line of a history');
+          fail(lineNumber, 'unexpected data after the seal', 'the seal must be the last line of a history');
       }
       return until;
     }
@@ -117,13 +117,15 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
       fail(
         lineNumber,
         `no checkpoint in ${HISTORY_LIMITS.blockBytes} bytes`,
-        'a sealed history has one every 1,000 events',
+        'a sealed history must have a checkpoint at least every 1,000 events',
       );
     }
     return isLast ? until : p;
   }
 
-  /** Takes a block and verifies it; a line that makes no sense in a block that is damaged is nobody's mistake. */
+  /**
+   * Parses and verifies one block. If a line is invalid and the checksum does not match, reports corruption instead.
+   */
   function parseBlock(bytes: Buffer, from: number, end: number): number {
     const first = lineNumber;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -132,7 +134,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
       if (builder === undefined) p = acceptHeader(bytes, p);
       const { line } = builder!;
       for (; !isCheckpointAt(bytes, p); lineNumber++) {
-        // The checkpoint that is to come is longer than what scanRecorded looks at behind a line.
+        // A checkpoint follows, and it is longer than the 16 bytes that scanRecordedLine may read past the line.
         const next = scanRecordedLine(bytes, view, p, line);
         p = next >= 0 ? next : scanEventLine(bytes, view, p, line);
         addScannedEvent(builder!, bytes);
@@ -153,7 +155,10 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     return block.end;
   }
 
-  /** What stands behind the last checkpoint of a torn history: nothing vouches for it, but a tear has one place. */
+  /**
+   * Parses the lines after the last checkpoint of a truncated history. No checksum covers them, but truncation can
+   * affect only the last line, so any other error is corruption.
+   */
   function parseTornTail(bytes: Buffer, from: number, to: number): void {
     if (to === from) return;
     const end = bytes.lastIndexOf(10, to - 1) + 1;
@@ -165,7 +170,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     const lines = countLines(bytes, from, end);
     if (isSealWithCorruptNewline(bytes.subarray(from, to))) failCorrupt(first, first + lines);
     try {
-      if (!isUtf8(bytes.subarray(from, end))) fail(first, 'this is not UTF-8', 'histories are UTF-8');
+      if (!isUtf8(bytes.subarray(from, end))) fail(first, 'invalid UTF-8', 'a history must be encoded in UTF-8');
       parseLines(bytes, from, end);
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
@@ -173,7 +178,10 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     }
   }
 
-  /** Whether only the last byte, the newline of the seal, was changed: that is no tear. */
+  /**
+   * Whether the tail is a valid seal whose final newline was changed to another byte. That is corruption, not
+   * truncation.
+   */
   function isSealWithCorruptNewline(tail: Uint8Array): boolean {
     const repaired = Buffer.from(tail);
     repaired[repaired.length - 1] = 10;
@@ -182,14 +190,14 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
   }
 
   function failCorrupt(first: number, last: number, detail = ''): never {
-    const hint = 'these lines are not what the recorder wrote; take another copy of the file';
-    return fail([first, last], `lines ${first} to ${last} are damaged${detail}`, hint);
+    const hint = 'they differ from what was recorded, so get an intact copy of the file';
+    return fail([first, last], `lines ${first} to ${last} are corrupt${detail}`, hint);
   }
 
-  /** Takes lines of a history that was written by hand or imported. */
+  /** Parses the lines of a hand-written or imported history. */
   function parseUnsealed(bytes: Buffer, from: number, to: number, isLast: boolean): number {
     if (to === from) return from;
-    // The last line may go without a newline of its own.
+    // The last line need not end with a newline.
     const end = isLast && to > from ? (bytes[to - 1] === 10 ? to : to + 1) : bytes.lastIndexOf(10, to - 1) + 1;
     if (to - Math.max(end, from) > HISTORY_LIMITS.lineBytes)
       fail(lineNumber, lineTooLongError().problem, lineTooLongError().hint);
@@ -197,7 +205,7 @@ export function createHistoryParser(name: string, size: number, wholeFile?: Uint
     if (!isUtf8(bytes.subarray(from, end))) {
       for (let p = from; p < end; lineNumber++) {
         const next = bytes.indexOf(10, p) + 1;
-        if (!isUtf8(bytes.subarray(p, next))) fail(lineNumber, 'this is not UTF-8', 'histories are UTF-8');
+        if (!isUtf8(bytes.subarray(p, next))) fail(lineNumber, 'invalid UTF-8', 'a history must be encoded in UTF-8');
         p = next;
       }
     }
@@ -224,7 +232,7 @@ function countLines(bytes: Buffer, from: number, to: number): number {
   return lines;
 }
 
-/** Whether there is nothing but space before the next newline. */
+/** Whether there is only whitespace before the next newline. */
 function isBlank(bytes: Buffer, from: number): boolean {
   let p = from;
   while (bytes[p] === 32 || bytes[p] === 9 || bytes[p] === 13) p++;

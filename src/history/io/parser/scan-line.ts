@@ -17,29 +17,30 @@ import {
 } from './keys.js';
 import { findRecentShortName, internNameAt, type NameTable } from './name-table.js';
 import { internTransactionIdAt, type TransactionIdTable } from './transaction-ids.js';
-import { invalidJsonError, validateJsonString, validateJsonValue } from './validate-json.js';
+import { invalidJsonError, skipInlineSpace, validateJsonString, validateJsonValue } from './validate-json.js';
 
-/** One line, as found; reused for every line. Only what `present` has a bit for is this line's. */
+/** The fields of one event line. One instance is reused for all lines, so only the fields in `present` are valid. */
 export interface ScannedLine {
+  /** A bit set of the key IDs on this line. */
   present: number;
-  /** Integers by number of key. */
+  /** The integer fields, by key ID. */
   readonly numbers: Float64Array;
-  /** Numbers of names by number of key - FIRST_NAME, each in its own set. */
+  /** The IDs of the interned names, indexed by key ID minus FIRST_NAME_KEY. */
   readonly names: Int32Array;
   tx: number;
-  /** Byte ranges of the values, quotes and braces included. */
+  /** The byte ranges of `body` and `why`, including braces and quotes. */
   bodyStart: number;
   bodyEnd: number;
   whyStart: number;
   whyEnd: number;
-  /** The sets of names, by number of key - FIRST_NAME. */
+  /** The table for each name field, indexed like `names`. */
   readonly nameTables: readonly NameTable[];
   readonly transactions: TransactionIdTable;
-  /** What scanRecorded remembers. */
+  /** For `scanRecordedLine`: the key that last followed each key, by event kind. */
   readonly nextKeyCache: Uint8Array;
 }
 
-/** So many kinds have a memory of their own in `follows`. */
+/** The number of event kinds that have their own entries in `nextKeyCache`. Further kinds share them. */
 export const CACHED_KINDS = 64;
 
 export function createScannedLine(
@@ -64,35 +65,35 @@ export function createScannedLine(
 const SIGNED_KEYS = (1 << MSG_ID) | (1 << IN_REPLY_TO) | (1 << CLOCK);
 
 /**
- * Scans one line, strictly: one JSON object with every key at most once, known keys of the right type. Unknown keys
- * are skipped (they stay in the file). A newline must follow in `b`, and `view` must show the same bytes; answers the
- * place after the newline. Throws LineProblem.
+ * Scans one line into `line` and returns the offset after its newline. The line must be one valid JSON object, and each
+ * known key must appear at most once and have the right type. Unknown keys are skipped. `bytes` must contain a newline
+ * after `at`, and `view` must cover the same bytes. Throws LineError.
  */
 export function scanEventLine(bytes: Uint8Array, view: DataView, at: number, line: ScannedLine): number {
   const lastFastOffset = view.byteLength - KEY_LOOKAHEAD;
   let present = 0;
-  let p = bytes[at] === 123 ? at : skipBlank(bytes, at);
+  let p = bytes[at] === 123 ? at : skipInlineSpace(bytes, at);
   if (bytes[p] !== 123) throw invalidJsonError(bytes, p, 'a JSON object');
   p++;
-  if (bytes[p] !== 34) p = skipBlank(bytes, p);
+  if (bytes[p] !== 34) p = skipInlineSpace(bytes, p);
   while (bytes[p] !== 125) {
     let key = p <= lastFastOffset ? matchEventKey(view, p) : -1;
     if (key >= 0) p += KEY_LENGTHS[key]!;
     else {
-      if (bytes[p] !== 34) throw invalidJsonError(bytes, p, 'a key in quotes');
+      if (bytes[p] !== 34) throw invalidJsonError(bytes, p, 'a quoted key');
       const end = validateJsonString(bytes, p);
       key = EVENT_KEYS.indexOf(JSON.parse(sliceText(bytes, p, end)));
-      p = skipBlank(bytes, end);
+      p = skipInlineSpace(bytes, end);
       if (bytes[p] !== 58) throw invalidJsonError(bytes, p, 'a colon');
       p++;
     }
-    if (bytes[p]! <= 32) p = skipBlank(bytes, p);
+    if (bytes[p]! <= 32) p = skipInlineSpace(bytes, p);
     if (key < 0) {
       p = validateJsonValue(bytes, p);
     } else {
       const bit = 1 << key;
       if ((present & bit) !== 0) {
-        throw new LineError(`"${EVENT_KEYS[key]}" stands there twice`, 'an event has every key at most once');
+        throw new LineError(`duplicate key "${EVENT_KEYS[key]}"`, 'each key may appear only once in an event');
       }
       present |= bit;
       if (key < FIRST_NAME_KEY) p = scanIntegerField(bytes, p, line.numbers, key);
@@ -100,17 +101,17 @@ export function scanEventLine(bytes: Uint8Array, view: DataView, at: number, lin
       else p = scanTextField(bytes, p, key, line);
     }
     let c = bytes[p];
-    if (c !== 44 && c !== 125) c = bytes[(p = skipBlank(bytes, p))];
+    if (c !== 44 && c !== 125) c = bytes[(p = skipInlineSpace(bytes, p))];
     if (c === 125) break;
     if (c !== 44) throw invalidJsonError(bytes, p, 'a comma or }');
     p++;
     if (bytes[p] !== 34) {
-      p = skipBlank(bytes, p);
-      if (bytes[p] !== 34) throw invalidJsonError(bytes, p, 'a key in quotes');
+      p = skipInlineSpace(bytes, p);
+      if (bytes[p] !== 34) throw invalidJsonError(bytes, p, 'a quoted key');
     }
   }
   p++;
-  if (bytes[p] !== 10) p = skipBlank(bytes, p);
+  if (bytes[p] !== 10) p = skipInlineSpace(bytes, p);
   if (bytes[p] === 13) p++;
   if (bytes[p] !== 10) throw invalidJsonError(bytes, p, 'the end of the line');
   if (p - at > HISTORY_LIMITS.lineBytes) throw lineTooLongError();
@@ -119,19 +120,10 @@ export function scanEventLine(bytes: Uint8Array, view: DataView, at: number, lin
 }
 
 export function lineTooLongError(): LineError {
-  return new LineError(
-    `the line has more than ${HISTORY_LIMITS.lineBytes} bytes`,
-    'that is more than an event may have',
-  );
+  return new LineError('the line is too long', `the limit is ${HISTORY_LIMITS.lineBytes} bytes`);
 }
 
-function skipBlank(bytes: Uint8Array, at: number): number {
-  let p = at;
-  while (bytes[p] === 32 || bytes[p] === 9) p++;
-  return p;
-}
-
-/** The common case, digits and no sign; the rest goes the careful way. */
+/** Scans an integer into `out[slot]`. This is the fast path for positive values; `scanAnyInteger` handles the rest. */
 export function scanIntegerField(bytes: Uint8Array, at: number, out: Float64Array, slot: number): number {
   let p = at;
   let c = bytes[p]!;

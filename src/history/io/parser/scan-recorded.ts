@@ -23,13 +23,16 @@ const KEY_ORDER = [
   ...['delivery', 'from', 'fromLife', 'fromSeq', 'copy', 'op', 'fault', 'why', 'body', 'raw'],
 ];
 
-/** By place in ORDER: the first words of `,"key":`, and which bits of the second and third count. */
+/** By index in KEY_ORDER: the bytes of `,"key":` as three 32-bit words, with masks for the second and third. */
 const FIRST_WORD = new Int32Array(KEY_ORDER.length);
 const SECOND_WORD = new Int32Array(KEY_ORDER.length);
 const SECOND_MASK = new Int32Array(KEY_ORDER.length);
 const THIRD_WORD = new Int32Array(KEY_ORDER.length);
 const THIRD_MASK = new Int32Array(KEY_ORDER.length);
-/** The number of the key, how many bytes `,"key":` has (by 32), and whether that is more than eight (by 1024). */
+/**
+ * By index in KEY_ORDER: the key ID in bits 0-4, the length of `,"key":` in bits 5-9, and bit 10 if that length exceeds
+ * 8.
+ */
 const KEY_INFO = new Int32Array(KEY_ORDER.length);
 for (const [n, key] of KEY_ORDER.entries()) {
   const bytes = Buffer.from(`,"${key}":`);
@@ -43,12 +46,12 @@ for (const [n, key] of KEY_ORDER.entries()) {
 const LINE_START = Buffer.from('{"i"').readInt32LE();
 
 /**
- * Scans a line that is spelled as the recorder spells it: no spaces, keys in its order. Answers like `scanLine`, or -1
- * where the line is spelled in another way and `scanLine` must see to it. Sixteen bytes must follow the line in `b`.
- * Throws LineProblem where a value is not what its key needs.
+ * The fast path of `scanEventLine`, for lines in the recorder's exact format: no spaces, and keys in KEY_ORDER. Returns the
+ * offset after the line, or -1 if the format differs and the caller must use `scanEventLine`. At least 16 bytes must follow
+ * the line in `bytes`. Throws LineError if a value has the wrong type.
  *
- * Lines of one kind mostly have the same keys: `line.follows` remembers which key came after which, so that one
- * comparison that processors foresee takes the place of a search.
+ * Events of one kind usually have the same keys. `line.nextKeyCache` predicts each key from the previous one, which replaces
+ * a search with one predictable comparison.
  */
 export function scanRecordedLine(bytes: Uint8Array, view: DataView, at: number, line: ScannedLine): number {
   if (view.getInt32(at, true) !== LINE_START || bytes[at + 4] !== 58 || bytes[at + 5]! <= 32) return -1;
@@ -92,7 +95,7 @@ export function scanRecordedLine(bytes: Uint8Array, view: DataView, at: number, 
   return p + 2;
 }
 
-/** The place in ORDER, after `place`, of the key with these first words, or -1. */
+/** Returns the first index in KEY_ORDER after `orderIndex` whose key starts with these two words, or -1. */
 function searchKey(first: number, second: number, orderIndex: number): number {
   for (let n = orderIndex + 1; n < FIRST_WORD.length; n++) {
     if (FIRST_WORD[n] === first && ((SECOND_WORD[n]! ^ second) & SECOND_MASK[n]!) === 0) return n;

@@ -3,13 +3,14 @@ import { createInterner, type Interner, internBytes, internedText } from '../../
 import { LineError } from '../errors.js';
 
 /**
- * Transaction ids as numbers. Most are `<client>-<digits>`, which needs no table: the key is the client's number and
- * the digits. Others are interned. Two ids have equal keys exactly when they are equal. All are kept as JSON spells them.
+ * Maps transaction IDs to numeric keys. Two IDs have the same key exactly if they are equal. Most IDs have the form
+ * `<client>-<digits>`; their key combines the interned prefix with the number, so they need no entry of their own. Other
+ * IDs are interned whole. All text is stored with JSON escapes.
  */
 export interface TransactionIdTable {
   readonly prefixes: Interner;
   readonly others: Interner;
-  /** Prefixes as texts, of those that have been asked for. */
+  /** A cache of the decoded prefixes. */
   readonly clients: string[];
 }
 
@@ -20,7 +21,7 @@ export function createTransactionIdTable(): TransactionIdTable {
   return { prefixes: createInterner(), others: createInterner(), clients: [] };
 }
 
-/** The key of the id whose JSON string stands in [from, to). */
+/** Returns the key for the transaction ID in the JSON string at [from, to). */
 export function internTransactionIdAt(table: TransactionIdTable, bytes: Uint8Array, from: number, to: number): number {
   for (let p = from; p < to; p++) {
     if (bytes[p] !== 92) continue;
@@ -49,13 +50,12 @@ function internCanonicalId(table: TransactionIdTable, bytes: Uint8Array, from: n
   if (!canonical || dash <= from || bytes[dash] !== 45) return internBytes(table.others, bytes, from, to);
   const prefix = internBytes(table.prefixes, bytes, from, dash);
   if (prefix >= MAX_PREFIXES) {
-    const problem = `more than ${MAX_PREFIXES} clients in transaction ids`;
-    throw new LineError(problem, 'this is more than a history may have');
+    throw new LineError('too many distinct prefixes in transaction IDs', `the limit is ${MAX_PREFIXES}`);
   }
   return (prefix + 1) * PREFIX_UNIT + number;
 }
 
-/** The id of a key. */
+/** Returns the transaction ID for a key, or '' for -1. */
 export function transactionIdOfKey(table: TransactionIdTable, key: number): string {
   if (!(key >= 0)) return '';
   const prefix = Math.floor(key / PREFIX_UNIT);

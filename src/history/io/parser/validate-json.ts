@@ -2,9 +2,12 @@ import { sliceText } from '../../json/field-scanner.js';
 import { LineError } from '../errors.js';
 import { HISTORY_LIMITS } from '../limits.js';
 
-/** Strict JSON, passed over byte by byte. The bytes must hold a newline behind the value: it ends every loop. */
+/**
+ * A strict JSON validator for untrusted lines. It builds no values. The input must have a newline after the value, which
+ * stops every loop. For JSON that is already validated, json/field-scanner.ts has faster functions without these checks.
+ */
 
-/** The place after the JSON value at `at`. Throws LineProblem where it is none, or nested too deeply. */
+/** Returns the offset after the JSON value at `at`. Throws LineError if it is invalid or nested too deeply. */
 export function validateJsonValue(bytes: Uint8Array, at: number): number {
   let p = at;
   let depth = 0;
@@ -13,12 +16,12 @@ export function validateJsonValue(bytes: Uint8Array, at: number): number {
     if (c === 34) p = validateJsonString(bytes, p);
     else if (c === 123 || c === 91) {
       if (depth === HISTORY_LIMITS.depth) {
-        throw new LineError(`nested deeper than ${HISTORY_LIMITS.depth}`, 'that is more than an event may be');
+        throw new LineError('JSON is nested too deeply', `the limit is ${HISTORY_LIMITS.depth} levels`);
       }
       closers[depth++] = c + 2;
-      p = skipSpace(bytes, p + 1);
+      p = skipInlineSpace(bytes, p + 1);
       if (bytes[p] !== c + 2) {
-        if (c === 123) p = skipKey(bytes, skipSpace(bytes, skipPlainMembers(bytes, p)));
+        if (c === 123) p = skipKey(bytes, skipInlineSpace(bytes, skipPlainMembers(bytes, p)));
         continue;
       }
       depth--;
@@ -28,11 +31,11 @@ export function validateJsonValue(bytes: Uint8Array, at: number): number {
 
     for (;;) {
       if (depth === 0) return p;
-      p = skipSpace(bytes, p);
+      p = skipInlineSpace(bytes, p);
       const next = bytes[p];
       if (next === 44) {
-        p = skipSpace(bytes, p + 1);
-        if (closers[depth - 1] === 125) p = skipKey(bytes, skipSpace(bytes, skipPlainMembers(bytes, p)));
+        p = skipInlineSpace(bytes, p + 1);
+        if (closers[depth - 1] === 125) p = skipKey(bytes, skipInlineSpace(bytes, skipPlainMembers(bytes, p)));
         break;
       }
       if (next !== closers[depth - 1])
@@ -44,8 +47,8 @@ export function validateJsonValue(bytes: Uint8Array, at: number): number {
 }
 
 /**
- * Passes over members of an object as long as each is a key without escapes, a natural number, and a comma, without
- * spaces: the place of the first one that is not. Clocks are full of them.
+ * Fast path for vector clocks: skips object members of the form `"key":123,` without escapes or spaces. Returns the offset
+ * of the first member that has another form.
  */
 function skipPlainMembers(bytes: Uint8Array, at: number): number {
   let p = at;
@@ -64,41 +67,42 @@ function skipPlainMembers(bytes: Uint8Array, at: number): number {
   return p;
 }
 
-/** The place after the string whose opening quote is at `at`. */
+/** Returns the offset after the string whose opening quote is at `at`. Throws LineError if it is invalid. */
 export function validateJsonString(bytes: Uint8Array, at: number): number {
   let p = at + 1;
   for (;;) {
     const c = bytes[p]!;
     if (c === 34) return p + 1;
-    if (c < 32) throw invalidJsonError(bytes, p, 'the end of a string');
+    if (c < 32) throw invalidJsonError(bytes, p, 'a closing quote');
     if (c === 92) p = skipEscape(bytes, p);
     else p++;
   }
 }
 
-/** What stands there instead of what was expected. */
+/** Creates an error that quotes the text at `at`. */
 export function invalidJsonError(bytes: Uint8Array, at: number, expected: string): LineError {
   const c = bytes[at];
-  let found = 'the line ends';
+  let found = 'end of line';
   if (c !== undefined && c !== 10 && c !== 13) {
     let end = at + 1;
     while (end - at < 12 && bytes[end]! >= 32 && bytes[end] !== 44) end++;
     found = JSON.stringify(sliceText(bytes, at, end));
   }
-  return new LineError(`this is not JSON: ${found}`, `expected ${expected}`);
+  return new LineError(`invalid JSON: unexpected ${found}`, `expected ${expected}`);
 }
 
-/** The closing bytes of the objects and arrays that are open. */
+/** A stack of the closing brackets of the currently open objects and arrays. */
 const closers = new Uint8Array(HISTORY_LIMITS.depth);
 
 function skipKey(bytes: Uint8Array, at: number): number {
-  if (bytes[at] !== 34) throw invalidJsonError(bytes, at, 'a key in quotes');
-  const colon = skipSpace(bytes, validateJsonString(bytes, at));
+  if (bytes[at] !== 34) throw invalidJsonError(bytes, at, 'a quoted key');
+  const colon = skipInlineSpace(bytes, validateJsonString(bytes, at));
   if (bytes[colon] !== 58) throw invalidJsonError(bytes, colon, 'a colon');
-  return skipSpace(bytes, colon + 1);
+  return skipInlineSpace(bytes, colon + 1);
 }
 
-function skipSpace(bytes: Uint8Array, at: number): number {
+/** Skips spaces and tabs. It stops at a newline, which ends the event. */
+export function skipInlineSpace(bytes: Uint8Array, at: number): number {
   let p = at;
   while (bytes[p] === 32 || bytes[p] === 9) p++;
   return p;
@@ -113,7 +117,7 @@ function skipEscape(bytes: Uint8Array, at: number): number {
   }
   // " \ / b f n r t
   if (c === 34 || c === 92 || c === 47 || c === 98 || c === 102 || c === 110 || c === 114 || c === 116) return at + 2;
-  throw invalidJsonError(bytes, at, 'an escape of JSON');
+  throw invalidJsonError(bytes, at, 'a valid JSON escape');
 }
 
 function isHex(c: number): boolean {

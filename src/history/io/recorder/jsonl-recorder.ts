@@ -1,19 +1,21 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { CreateRecorder, Recorder } from '../../recorder.js';
-import { BYTES_PER_BLOCK, EVENTS_PER_BLOCK, formatCheckpointPrefix, formatCrcSuffix } from '../checkpoint.js';
+import { BYTES_PER_CHECKPOINT, EVENTS_PER_CHECKPOINT, formatCheckpointPrefix, formatCrcSuffix } from '../checkpoint.js';
 import { createEventLineWriter } from './line-writer.js';
 
-/** Bytes that may wait for the sink. */
+/** The recorder flushes to the sink once this many bytes are buffered. */
 const FLUSH_THRESHOLD_BYTES = 2 ** 20;
 
 /**
- * Records a history: the header, one line an event, a checkpoint at the latest every 1,000 events, and a seal.
+ * Creates a recorder that writes JSON Lines: the header, one line per event, a checkpoint at least every 1,000 events, and
+ * a seal. The same header, events and times always produce the same bytes.
  *
- * `now` gives nanoseconds since the start of the run; should it ever step back, the event gets the time of the one
- * before it. The same header, events and times give the same bytes. `record` throws RangeError on an event that no
- * line can hold (a fraction, a body of several lines) and Error after `seal`; both are mistakes of the caller. A claim
- * that is no safe integer is left out of the line; an order claim that cannot be true is written as 2^31 - 1.
+ * `now` returns nanoseconds since the start of the run. If it goes backward, the event gets the previous event's time.
+ *
+ * `record` throws on a bug in the caller: RangeError if an event cannot be written (a fractional counter, a multi-line
+ * body), and Error after `seal`. Bad values from nodes never throw: a claim that is not a safe integer is omitted, and an
+ * impossible `seen` or `claimedSeq` is written as 2^31 - 1.
  */
 export const createRecorder: CreateRecorder = (header, sink, now) => {
   const lines = createEventLineWriter();
@@ -25,7 +27,7 @@ export const createRecorder: CreateRecorder = (header, sink, now) => {
   let checkpoints = 0;
   let sealed = false;
 
-  /** Hands the waiting bytes of the current block to the sink. */
+  /** Writes the buffered part of the current block to the sink. */
   function flush(): void {
     if (lines.size() === 0) return;
     const chunk = lines.written();
@@ -54,18 +56,19 @@ export const createRecorder: CreateRecorder = (header, sink, now) => {
   const recorder: Mutable<Recorder> = {
     count: 0,
     record(event) {
-      if (sealed) throw new Error('this history is sealed; nothing more can be recorded');
+      if (sealed) throw new Error('cannot record an event: the history is sealed');
       const t = Math.floor(now());
       if (t > time) time = t;
       lines.event(recorder.count, time, event);
       const row = recorder.count++;
-      if (++blockEvents === EVENTS_PER_BLOCK || blockBytes + lines.size() >= BYTES_PER_BLOCK) writeCheckpoint();
+      if (++blockEvents === EVENTS_PER_CHECKPOINT || blockBytes + lines.size() >= BYTES_PER_CHECKPOINT)
+        writeCheckpoint();
       else if (lines.size() >= FLUSH_THRESHOLD_BYTES) flush();
       return row;
     },
     flush,
     seal({ settled }) {
-      if (sealed) throw new Error('this history is sealed already');
+      if (sealed) throw new Error('the history is already sealed');
       sealed = true;
       writeCheckpoint(settled);
       sink.close();
@@ -74,5 +77,5 @@ export const createRecorder: CreateRecorder = (header, sink, now) => {
   return recorder;
 };
 
-/** What only its maker may change. */
+/** Removes `readonly`, so that the recorder can update its own `count`. */
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };

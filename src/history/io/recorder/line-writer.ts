@@ -2,22 +2,25 @@ import type { NewEvent } from '../../event.js';
 import { lazyJsonText } from '../../json/lazy-json.js';
 import { writeAscii, writeJsonInteger, writeJsonString } from './write-json.js';
 
-/** Spells events as lines, straight into bytes: the hot path of every run, so no object and no string is made. */
+/**
+ * Serializes events directly into a byte buffer. This is the hot path of every run, so it allocates no objects or
+ * strings.
+ */
 export interface EventLineWriter {
-  /** Appends a line. `i` is the event's index, `t` nanoseconds since the start. Throws RangeError on an impossible event. */
+  /** Appends the event with index `i` at `t` nanoseconds since the start. Throws RangeError if the event is invalid. */
   event(i: number, t: number, event: NewEvent): void;
-  /** Appends text as it is. */
+  /** Appends text verbatim. */
   text(text: string): void;
-  /** The bytes since the last `clear`; valid until the next call. */
+  /** Returns the bytes written since the last `clear`. They are valid only until the next call to the writer. */
   written(): Uint8Array;
   size(): number;
   clear(): void;
 }
 
-/** What an order claim (`seen`, `claimedSeq`) is recorded as when it is no number that could be true. */
+/** The value recorded for a `seen` or `claimedSeq` that is out of range or not an integer. */
 export const IMPOSSIBLE_CLAIM = 2 ** 31 - 1;
 
-/** Room for everything in a line but its strings. */
+/** An upper bound on the length of a line, excluding its strings. */
 const MAX_FIXED_BYTES = 1024;
 
 export function createEventLineWriter(): EventLineWriter {
@@ -79,15 +82,17 @@ function writeEvent(out: Buffer, at: number, i: number, t: number, event: NewEve
   return p;
 }
 
-/** A number that the recorder vouches for. */
+/** Writes a number that comes from the harness. It must be a non-negative safe integer. */
 function writeCounter(out: Buffer, at: number, key: string, value: number): number {
   if (!(Number.isSafeInteger(value) && value >= 0)) {
-    throw new RangeError(`${key.slice(2, -2)} of an event is ${value}; expected an integer from 0 to 2^53 - 1`);
+    throw new RangeError(`event field ${key.slice(2, -2)} is ${value}; expected an integer from 0 to 2^53 - 1`);
   }
   return writeJsonInteger(out, writeAscii(out, at, key), value);
 }
 
-/** A number that a node claims. One that is no safe integer is left out: the body has it as it came. */
+/**
+ * Writes a number that comes from a node. If it is not a safe integer, it is omitted; the body still has the original.
+ */
 function writeClaim(out: Buffer, at: number, key: string, value: number): number {
   return Number.isSafeInteger(value) ? writeJsonInteger(out, writeAscii(out, at, key), value) : at;
 }
@@ -109,7 +114,7 @@ function writeBody(out: Buffer, at: number, value: string | Uint8Array): number 
     end += out.write(value, start);
     newline = value.includes('\n');
   } else {
-    // Bodies are short; a loop is faster than two native calls.
+    // Bodies are short, so one loop is faster than two native calls.
     for (let k = 0; k < value.length; k++) {
       const byte = value[k]!;
       if (byte === 10) newline = true;
@@ -117,12 +122,12 @@ function writeBody(out: Buffer, at: number, value: string | Uint8Array): number 
     }
   }
   if (newline || out[start] !== 123 || out[end - 1] !== 125) {
-    throw new RangeError('the body of an event is not one JSON object on one line');
+    throw new RangeError('an event body must be one JSON object on a single line');
   }
   return end;
 }
 
-/** An upper bound of the bytes of a line's strings: an escaped code unit has six. */
+/** Returns an upper bound on the bytes that the event's strings need. An escaped code unit takes six bytes. */
 function maxStringBytes(event: NewEvent): number {
   let units = event.v.length + event.k.length;
   if (event.node !== undefined) units += event.node.length;

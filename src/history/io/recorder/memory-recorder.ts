@@ -13,15 +13,15 @@ import type { ScannedLine } from '../parser/scan-line.js';
 import { internTransactionId } from '../parser/transaction-ids.js';
 import { IMPOSSIBLE_CLAIM } from './line-writer.js';
 
-/** A recorder that keeps no file: what it was told is there to be read when it is sealed. */
+/** A recorder that writes no file. After it is sealed, `history` returns what was recorded. */
 export interface MemoryRecorder extends Recorder {
-  /** The history, as a reader of its file would find it. Throws HistoryError where it would. */
+  /** Returns the same history that parsing the equivalent file would, and throws the same HistoryError. */
   history(): History;
 }
 
 /**
- * Records straight into the columns of a history: no line is written, and none is read again. The reader's own rules put
- * every event in its place; a test holds the two ways against each other.
+ * Creates a recorder that fills the columns of a history directly, without serializing and parsing lines. It uses the
+ * parser's column builder, and a test checks that both paths produce the same history.
  */
 export function createMemoryRecorder(header: Header, now: () => number): MemoryRecorder {
   const builder = createColumnBuilder(header, NULL_TEXT_STORE);
@@ -32,7 +32,7 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
   let firstError: HistoryError | undefined;
 
   const recorder = {
-    // No getter: engines would keep it, and with it the whole run, until they tidy up all their memory.
+    // Not a getter: V8 would retain the getter, and with it the whole run, until the next full garbage collection.
     count: 0,
     record(event: NewEvent) {
       time = Math.max(time, Math.floor(now()));
@@ -45,7 +45,7 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
         addScannedEvent(builder, NO_BYTES);
       } catch (error) {
         if (!(error instanceof LineError)) throw error;
-        // A node may be at work, and would be blamed.
+        // Defer the error. Throwing now could unwind through a node's code and be reported as that node's failure.
         firstError = new HistoryError(header.run, row + 2, error.problem, error.hint);
       }
       return row;
@@ -100,7 +100,7 @@ function createBodyAccessors(bodies: readonly NewEvent['body'][]): BodyAccessors
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Bodies and reasons stay with the recorder. */
+/** A store that keeps nothing. The recorder holds the bodies and reasons itself. */
 const NULL_TEXT_STORE: TextStore = {
   store: () => 0,
   storeWhy() {},
@@ -109,9 +109,9 @@ const NULL_TEXT_STORE: TextStore = {
   why: () => '',
 };
 
-/** The numbers of names and transactions, by their texts. */
+/** Caches the interned IDs of names and transactions by their text. */
 interface IdCache {
-  /** By number of key - FIRST_NAME. */
+  /** Indexed by key ID minus FIRST_NAME_KEY. */
   names: readonly Map<string, number>[];
   transactions: Map<string, number>;
 }
@@ -121,7 +121,7 @@ function createIdCache({ line }: ColumnBuilder): IdCache {
   return { names: line.nameTables.map((table) => byTable.get(table)!), transactions: new Map() };
 }
 
-/** Puts an event where a scanner would put its line. */
+/** Fills `builder.line` from an event, as the scanner would from its serialized line. */
 function fillLine({ line }: ColumnBuilder, ids: IdCache, row: number, time: number, event: NewEvent): void {
   line.numbers[K.I] = row;
   line.numbers[K.T] = time;
@@ -149,7 +149,7 @@ function fillLine({ line }: ColumnBuilder, ids: IdCache, row: number, time: numb
   line.present |= 1 << K.TX;
 }
 
-/** A claim that is no safe number stays in the body alone. */
+/** Omits a value that is not a safe integer, as the line writer does. */
 function setNumber(line: ScannedLine, key: number, value: number | undefined): void {
   if (value === undefined || !Number.isSafeInteger(value)) return;
   line.numbers[key] = value;

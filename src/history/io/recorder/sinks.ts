@@ -4,20 +4,19 @@ import { withErrorPath } from '../../../support/error-path.js';
 import type { HistorySink } from '../../recorder.js';
 import { HistoryError } from '../errors.js';
 
-/** Bytes of the history in one member of a gzip file. */
+/** The number of uncompressed bytes per gzip member. */
 const GZIP_MEMBER_BYTES = 4 * 2 ** 20;
 
 /**
- * A sink that is a new file, written synchronously and synced when closed. With `gzip` it is a series of gzip
- * members, which every gunzip reads as one file. Throws HistoryError when the file exists, and what
- * the machine says where it cannot be written.
+ * Creates a sink that writes a new file synchronously and syncs it on close. With `gzip`, the file is a sequence of gzip
+ * members, which gunzip reads as one stream. Throws HistoryError if the file exists, and passes on other system errors.
  */
 export function fileSink(path: string, options: { gzip?: boolean } = {}): HistorySink {
   const file = { fd: createFile(path), path };
   return options.gzip ? gzipSink(file) : plainSink(file);
 }
 
-/** A sink in memory. `bytes` joins what was written so far; they are the bytes a file would hold. */
+/** Creates an in-memory sink. `bytes` returns everything written so far, exactly as a file would hold it. */
 export function memorySink(): HistorySink & { bytes(): Uint8Array } {
   let chunks: Uint8Array[] = [];
   return {
@@ -75,8 +74,8 @@ function createFile(path: string): number {
     return openSync(path, 'wx');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    const why = 'it exists already; a history is never overwritten';
-    throw new HistoryError(path, undefined, `cannot create this history: ${why}`, 'name a file that does not exist');
+    const hint = 'choose a new file name, because a history is never overwritten';
+    throw new HistoryError(path, undefined, 'the file already exists', hint);
   }
 }
 

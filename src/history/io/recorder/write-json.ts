@@ -1,12 +1,12 @@
-/** Bytes of JSON, written at a place and answered with the place after it: small functions that engines inline. */
+/** Each function writes JSON at offset `at` and returns the offset after it. They are small so that V8 inlines them. */
 
-/** Text of our own: ASCII that needs no escape. */
+/** Writes ASCII text verbatim, without escaping. */
 export function writeAscii(out: Uint8Array, at: number, text: string): number {
   for (let k = 0; k < text.length; k++) out[at + k] = text.charCodeAt(k);
   return at + text.length;
 }
 
-/** A JSON string. A text with anything but plain ASCII takes the slow way. */
+/** Writes a JSON string. Text that needs escapes or is not ASCII falls back to `JSON.stringify`. */
 export function writeJsonString(out: Buffer, at: number, text: string): number {
   let p = at;
   out[p++] = 34;
@@ -19,7 +19,7 @@ export function writeJsonString(out: Buffer, at: number, text: string): number {
   return p;
 }
 
-/** A safe integer in decimal. */
+/** Writes a safe integer in decimal. */
 export function writeJsonInteger(out: Uint8Array, at: number, n: number): number {
   let p = at;
   let rest = n;
@@ -43,7 +43,7 @@ function writeDigits(out: Uint8Array, at: number, n: number, digits: number): nu
   return at + digits;
 }
 
-/** Of an integer from 0 to 2^31 - 1. */
+/** `n` must be an integer from 0 to 2^31 - 1. */
 function countDigits(n: number): number {
   if (n < 10_000) return n < 100 ? (n < 10 ? 1 : 2) : n < 1000 ? 3 : 4;
   if (n < 10_000_000) return n < 100_000 ? 5 : n < 1_000_000 ? 6 : 7;
