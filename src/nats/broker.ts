@@ -2,45 +2,50 @@ import type { NatsCredentials } from './client.js';
 import type { BrokerClientError } from './client-error.js';
 import { eventSubject, inSubject, outSubject } from './subjects.js';
 
-/** Who will speak over it: the broker lets each life of each node say what is its own, and no more. */
+/** The participants of a run. The broker restricts each incarnation of each node to its own subjects. */
 export interface BrokerPlan {
-  /** Second word of all subjects of the run. */
+  /** The run's id, which is the second token of all of its subjects. */
   run: string;
   nodes: readonly string[];
 }
 
-/** A broker while a run lasts. */
+/** The NATS broker of one run. */
 export interface Broker {
   readonly kind: 'embedded' | 'server' | 'url';
-  /** Without credentials. */
+  /** The URL, without credentials. */
   readonly url: string;
-  /** Whether the broker keeps everybody to its own subjects, or has to trust them. */
+  /** Whether the broker restricts each client to its own subjects, or clients must be trusted. */
   readonly identities: 'enforced' | 'trusted';
-  /** For the harness, which may do everything. Undefined: the broker asks for none. */
+  /** The harness's credentials, which have all permissions. Undefined if the broker requires no login. */
   readonly harness: NatsCredentials | undefined;
-  /** For one life of a node; resolves when they are good to log in with. */
+  /** Returns the credentials of one incarnation of a node. Resolves once the broker accepts them. */
   credentialsFor(node: string, incarnation: number): Promise<NatsCredentials | undefined>;
-  /** Breaks the connections of all nodes at once, as a broker does that is started anew. Absent: it cannot be told to. */
+  /** Drops the connections of all nodes, as a broker restart would. Absent if this broker does not support it. */
   disconnectNodes?(): void;
-  /** What clients did wrong, as far as this broker lets it be seen; `url` sees nothing. `user` is `<node>.<life>`. */
+  /**
+   * Reports client errors that this broker can observe; a `url` broker observes none. `user` is `<node>.<incarnation>`.
+   */
   onClientError(listener: (clientError: BrokerClientError) => void): void;
-  /** The broker ended by itself, or never was: a sentence. */
+  /** Reports that the broker stopped unexpectedly or failed to start. */
   onCrash(listener: (problem: string) => void): void;
   stop(): Promise<void>;
 }
 
-/** The name under which a life of a node logs in. */
+/** Returns the user name with which an incarnation of a node logs in. */
 export function incarnationUser(node: string, incarnation: number): string {
   return `${node}.${incarnation}`;
 }
 
-/** Node and life of a user; undefined for the harness and for nobody. */
+/**
+ * Parses a name from `incarnationUser`; `life` is the incarnation. Returns undefined for other users, such as the
+ * harness.
+ */
 export function parseIncarnationUser(user: string): { node: string; life: number } | undefined {
   const match = /^([^.]+)\.([1-9][0-9]*)$/.exec(user);
   return match === null ? undefined : { node: match[1]!, life: Number(match[2]) };
 }
 
-/** All that a life may do: publish under its own subjects, and listen to its own. */
+/** Returns an incarnation's permissions: it may publish and subscribe only to its own subjects. */
 export function incarnationPermissions(
   run: string,
   node: string,

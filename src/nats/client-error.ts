@@ -1,9 +1,9 @@
-/** What a broker saw a client do wrong. `user` is '' when the client never said who it is. */
+/** A protocol or permission error by a broker's client. `user` is '' if the client never logged in. */
 export interface BrokerClientError {
   kind: 'publish-refused' | 'subscribe-refused' | 'oversize' | 'slow-consumer' | 'protocol-error' | 'login-refused';
   user: string;
-  /** What it tried to publish or subscribe to. */
+  /** The subject that the client tried to publish or subscribe to. */
   subject?: string;
-  /** One line for people. */
+  /** A one-line description. If `user` is set, it is a predicate that follows the client's name. */
   detail: string;
 }

@@ -1,14 +1,14 @@
 import { connect as dial, type ErrorCode, Events, type Msg, type NatsConnection, NatsError } from 'nats';
 
-/** The one place that knows the `nats` package: what this project needs of a NATS client, and nothing else. */
+/** A minimal NATS client. This is the only module that uses the `nats` package. */
 
 export interface NatsCredentials {
   user: string;
-  /** Absent: the user is a token. */
+  /** If absent, `user` is a token. */
   password?: string;
 }
 
-/** A message as it came. `data` is a view that stays valid. `headerText` and `isNoResponders` read its headers. */
+/** A received message. `data` is a view that remains valid. Use `headerText` and `isNoResponders` for its headers. */
 export type NatsMessage = Pick<Msg, 'subject' | 'reply' | 'data' | 'headers'>;
 
 export interface NatsSubscription {
@@ -17,37 +17,39 @@ export interface NatsSubscription {
 
 export interface NatsClient {
   publish(subject: string, data: Uint8Array | string, headers?: EncodedHeaders, reply?: string): void;
-  /** Callbacks of all subscriptions come in the order in which the broker sent the messages. */
+  /** The callbacks of all subscriptions run in the order in which the broker sent the messages. */
   subscribe(subject: string, callback: (message: NatsMessage) => void): NatsSubscription;
-  /** Resolves when the broker has handled all that was published before, and all it sent before has been handed over. */
+  /**
+   * Resolves once the broker has processed all earlier publications, and all its earlier messages have been delivered.
+   */
   flush(): Promise<void>;
-  /** Largest payload, with headers, that the broker takes. */
+  /** Returns the largest payload, including headers, that the broker accepts. */
   maxPayload(): number;
-  /** What version the broker says it is. */
+  /** Returns the version that the broker advertises. */
   version(): string;
-  /** Called once when the connection is over, unless `close` was called before; `why` is for people. */
+  /** Calls the listener once when the connection ends, unless `close` was called first. `reason` is human-readable. */
   onEnd(listener: (reason: string) => void): void;
-  /** Called for each complaint of the broker that leaves the connection open: refused permissions. */
+  /** Calls the listener for each broker error that leaves the connection open, such as a permission violation. */
   onServerError(listener: (error: string) => void): void;
-  /** Sends what is pending and closes. */
+  /** Flushes pending messages and closes the connection. */
   close(): Promise<void>;
 }
 
-/** Headers as they travel, made by `headerBytes`. */
+/** Message headers in wire format. `encodeHeaders` creates them. */
 export interface EncodedHeaders {
   readonly text: string;
   encode(): Uint8Array;
 }
 
-/** Headers from their lines, each behind a CR LF: `\r\nTs-Seq: 1\r\nTs-Seen: 4`. Names and values are ASCII. */
+/** Encodes header lines, each preceded by CR LF: `\r\nTs-Seq: 1\r\nTs-Seen: 4`. Names and values must be ASCII. */
 export function encodeHeaders(lines: string): EncodedHeaders {
   const text = `NATS/1.0${lines}\r\n\r\n`;
   return { text, encode: () => Buffer.from(text, 'latin1') };
 }
 
 /**
- * Connects once and never again: a connection that breaks has ended. `credentials` are handed over separately, since
- * the package takes none from a URL. Rejects with one sentence that names the URL.
+ * Connects to a broker. The client never reconnects. `credentials` is a separate argument because the `nats` package
+ * ignores credentials in a URL. Rejects with an error that names the URL.
  */
 export async function connectNats(
   url: string,
@@ -61,10 +63,10 @@ export async function connectNats(
       name,
       reconnect: false,
       timeout: 10_000,
-      // A broker that has hung is given up after half a minute.
+      // Give up on an unresponsive broker after about 30 seconds.
       pingInterval: 10_000,
       maxPingOut: 2,
-      // The package takes a server without TLS otherwise, and tells it the password in clear.
+      // Without this option, the package would accept a server without TLS and send it the password in cleartext.
       ...(url.startsWith('tls:') && { tls: {} }),
       ...loginOf(credentials),
     });
@@ -82,7 +84,7 @@ export async function connectNats(
     for (const listener of endListeners) listener(reason);
   }
 
-  /** Rejects when the connection is over, for those who wait for an answer. */
+  /** Rejects when the connection closes, so that callers waiting for the broker do not hang. */
   const closed = connection.closed().then(() => {
     throw new Error(`the connection to ${url} is closed`);
   });
@@ -111,12 +113,12 @@ export async function connectNats(
     subscribe(subject, callback) {
       return connection.subscribe(subject, {
         callback(error, message) {
-          // A refused subscription is reported as a complaint too.
+          // A rejected subscription is also reported through `onServerError`.
           if (error) return;
           try {
             callback(message);
           } catch (thrown) {
-            // The package would print it, and go deaf.
+            // Rethrow outside the package, which would log the exception and stop delivering messages.
             setImmediate(() => {
               throw thrown;
             });
@@ -126,7 +128,7 @@ export async function connectNats(
     },
     flush: () => Promise.race([connection.flush(), closed]),
     maxPayload: () => connection.info?.max_payload ?? 0,
-    version: () => connection.info?.version ?? 'of an unknown version',
+    version: () => connection.info?.version ?? 'unknown version',
     onEnd(listener) {
       if (ended !== undefined) setImmediate(listener, ended);
       else endListeners.push(listener);
@@ -146,10 +148,12 @@ function loginOf(credentials: NatsCredentials | undefined): { user?: string; pas
   return password === undefined ? { token: user } : { user, pass: password };
 }
 
-/** What the package has inside: it makes four pieces of each message, and joins them again. */
+/**
+ * Private API of the package, used to send a whole frame. Its own `publish` builds four buffers and concatenates them.
+ */
 type ConnectionInternals = NatsConnection & { protocol: { sendCommand(frame: Uint8Array): void } };
 
-/** A publication with headers, as it travels. */
+/** Encodes a publication with headers as an HPUB frame. */
 function encodeHpub(subject: string, headers: string, data: Uint8Array | string): Buffer {
   const length = typeof data === 'string' ? Buffer.byteLength(data) : data.length;
   const start = `HPUB ${subject} ${headers.length} ${headers.length + length}\r\n${headers}`;
@@ -162,13 +166,13 @@ function encodeHpub(subject: string, headers: string, data: Uint8Array | string)
   return frame;
 }
 
-/** What the package keeps of a message. Its own map of headers costs more to make than all the rest of a delivery. */
+/** Private fields of the package's messages. Building its header map costs more than the rest of a delivery. */
 interface MessageInternals {
   _rdata?: Uint8Array;
   _msg?: { hdr?: number };
 }
 
-/** The headers of a message as one text, each behind a CR LF: `NATS/1.0\r\nTs-Seq: 1\r\n\r\n`; '' without headers. */
+/** Returns a message's raw headers, such as `NATS/1.0\r\nTs-Seq: 1\r\n\r\n`, or '' if it has none. */
 export function headerText(message: NatsMessage): string {
   const { _rdata: bytes, _msg: frame } = message as MessageInternals;
   if (bytes !== undefined && typeof frame?.hdr === 'number') {
@@ -182,15 +186,15 @@ export function headerText(message: NatsMessage): string {
     .join('')}\r\n`;
 }
 
-/** Whether it is the broker's answer that nobody listens to what was published. */
+/** Whether a message is the broker's "no responders" status, sent when a request has no subscribers. */
 export function isNoResponders(message: NatsMessage): boolean {
   return message.data.length === 0 && message.headers?.code === 503;
 }
 
 function describeError(error: unknown): string {
   const text = error instanceof NatsError ? `${error.code} ${error.message}` : (error as Error).message;
-  if (/CONNECTION_REFUSED/.test(text)) return 'nothing answers there; is the server running?';
-  if (/SERVER_OPT_NA/.test(text)) return 'it offers no TLS, which tls:// asks for';
-  if (/AUTHORIZATION/i.test(text)) return 'it refused the user name or password';
+  if (/CONNECTION_REFUSED/.test(text)) return 'connection refused; is the server running?';
+  if (/SERVER_OPT_NA/.test(text)) return 'the server does not support TLS, which tls:// requires';
+  if (/AUTHORIZATION/i.test(text)) return 'the server rejected the user name or password';
   return text;
 }

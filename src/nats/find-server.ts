@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Path of the `nats-server` to use: NATS_SERVER_BIN, or the first one on PATH; undefined when there is none. */
+/** Returns the path of `nats-server`: NATS_SERVER_BIN if set, else the first on PATH. Undefined if there is none. */
 export function findNatsServer(environment: NodeJS.ProcessEnv = process.env): string | undefined {
   const configured = environment.NATS_SERVER_BIN;
   if (configured !== undefined && configured !== '') return isExecutable(configured) ? configured : undefined;

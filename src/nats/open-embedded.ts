@@ -3,7 +3,7 @@ import { type Broker, type BrokerPlan, incarnationPermissions, incarnationUser }
 import type { NatsCredentials } from './client.js';
 import { startEmbeddedBroker } from './embedded-broker/start.js';
 
-/** The broker of a run that brings its own: started in a worker thread, each life let in with its own user. */
+/** Starts the embedded broker for a run. Each incarnation of a node gets its own user, created on demand. */
 export async function openEmbeddedBroker(plan: BrokerPlan): Promise<Broker> {
   const harness = { user: 'harness', password: randomBytes(16).toString('hex') };
   const broker = await startEmbeddedBroker({ users: [{ ...harness, backpressure: true }] });

@@ -20,12 +20,12 @@ import {
 
 const START_TIMEOUT_MS = 10_000;
 const STOP_TIMEOUT_MS = 2000;
-/** How long a refusal may take until it is told. */
+/** How long to wait for the probe's permission violation to be reported. */
 const PROBE_TIMEOUT_MS = 5000;
 
 /**
- * Starts a real nats-server for one run, on a free loopback port, with a user for each life of each node. Rejects with
- * a sentence when none is found or it does not come up.
+ * Starts a real nats-server for one run, on a free loopback port, with a user for each incarnation of each node. Rejects
+ * if no nats-server is found or it fails to start.
  */
 export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
   const program = findNatsServer();
@@ -50,7 +50,7 @@ export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
   const exited = new Promise<void>((resolve) => {
     const onExit = () => {
       if (server.pid !== undefined) releaseGroup(server.pid);
-      if (stopping === undefined) for (const listener of crashListeners) listener(`nats-server ended: ${lastLine}`);
+      if (stopping === undefined) for (const listener of crashListeners) listener(`nats-server exited: ${lastLine}`);
       resolve();
     };
     server.once('exit', onExit);
@@ -92,7 +92,7 @@ export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
         const credentials = users.incarnations.get(incarnationUser(node, incarnation));
         if (credentials !== undefined) return credentials;
         throw new Error(
-          `a nats-server knows ${MAX_INCARNATIONS_PER_NODE} lives of each node, and none for life ${incarnation} of ${node}`,
+          `cannot start incarnation ${incarnation} of ${node}: a run on nats-server supports at most ${MAX_INCARNATIONS_PER_NODE} incarnations per node`,
         );
       },
       onClientError: (listener) => void errorListeners.push(listener),
@@ -106,8 +106,8 @@ export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
 }
 
 /**
- * Has something refused, and rejects unless that is told: where the log of a nats-server has taken a form that nobody here
- * can read, a node could speak for another unseen.
+ * Causes a permission violation on purpose and rejects unless the monitor reports it. If this nats-server's log format
+ * were unknown to the monitor, a node could try to impersonate another without being reported.
  */
 async function probePermissionMonitor(
   url: string,
@@ -128,11 +128,11 @@ async function probePermissionMonitor(
   errorListeners.length = 0;
   if (wasReported) return;
   throw new Error(
-    `this nats-server (${version}) does not say in a known form whom it refuses what, so that a node that speaks for another would go unseen; use the embedded broker, or a nats-server from 2.9 to 2.15`,
+    `this nats-server (${version}) logs permission violations in an unknown format, so a node that tries to impersonate another would go unreported; use the embedded broker, or nats-server 2.9 to 2.15`,
   );
 }
 
-/** The server writes a file with its addresses once it listens. */
+/** Waits for the ports file that the server writes once it is listening, and returns the server's URL. */
 async function waitForAddress(folder: string, server: ChildProcess, lastLine: () => string): Promise<string> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   while (performance.now() < deadline && server.exitCode === null && server.pid !== undefined) {
@@ -141,10 +141,10 @@ async function waitForAddress(folder: string, server: ChildProcess, lastLine: ()
     if (address !== undefined) return address;
     await new Promise((resolve) => setTimeout(resolve, 10));
   }
-  throw new Error(`nats-server did not start: ${lastLine() || 'it said nothing'}`);
+  throw new Error(`nats-server did not start: ${lastLine() || 'it printed no output'}`);
 }
 
-/** Undefined while the file is not complete. */
+/** Returns undefined while the file is incomplete. */
 function firstAddress(text: string): string | undefined {
   try {
     return (JSON.parse(text) as { nats?: string[] }).nats?.[0];
@@ -156,6 +156,6 @@ function firstAddress(text: string): string | undefined {
 function describeMissingServer(): string {
   const configured = process.env.NATS_SERVER_BIN;
   if (configured !== undefined && configured !== '')
-    return `NATS_SERVER_BIN names "${configured}", which is no program that can be run`;
-  return 'no nats-server was found on PATH; install one, name it in NATS_SERVER_BIN, or use the embedded broker';
+    return `NATS_SERVER_BIN is set to "${configured}", which is not an executable file`;
+  return 'nats-server was not found on PATH; install it, set NATS_SERVER_BIN to its path, or use the embedded broker';
 }

@@ -3,8 +3,8 @@ import type { Broker } from './broker.js';
 import { connectNats } from './client.js';
 
 /**
- * A broker that is there already: of a list, the first server that answers. All lives share its credentials, so who says what is
- * taken on trust, and what its server refuses or cuts off is not seen.
+ * Uses an existing broker: the first reachable server in the list. All nodes share its credentials, so their identities
+ * are trusted. The harness cannot see this broker's permission violations or disconnects.
  */
 export async function openUrlBroker({ servers, credentials }: BrokerAddress): Promise<Broker> {
   return {

@@ -3,8 +3,8 @@ import { rmSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * The process groups and temporary folders that this program made. None outlives it: what is guarded is killed or
- * removed when it exits, and when it is killed itself, a reaper that waits at the other end of a pipe does it.
+ * Cleans up the process groups and temporary folders that this program creates. On a normal exit, the program kills
+ * and removes them itself. If the program is killed, a reaper process at the other end of a pipe does it.
  */
 
 const alive = new Set<number>();
@@ -12,8 +12,8 @@ const folders = new Set<string>();
 let reaper: ChildProcess | undefined;
 
 /**
- * Reads "+ group" and "- group", "d folder" and "r folder" (it was removed); when the pipe closes, ends the groups that
- * are left, then removes the folders. POSIX sh, to start in no time.
+ * Reads "+ group" and "- group" to add and remove a group, and "d folder" and "r folder" to add and remove a folder. When
+ * the pipe closes, it kills the remaining groups and deletes the remaining folders. It is POSIX sh so that it starts fast.
  */
 const REAPER_SCRIPT = `
 groups= folders=
@@ -29,47 +29,47 @@ done
 for one in $groups; do kill -9 "-$one" 2>/dev/null; done
 for one in $folders; do rm -rf "$one"; done`;
 
-/** Starts to watch over a group, by the process id of its leader. */
+/** Ensures that a process group, identified by its leader's pid, is killed when this program ends. */
 export function guardGroup(group: number): void {
   alive.add(group);
   sendToReaper(`+ ${group}\n`);
 }
 
-/** The group is gone. Must be told at once, since its number may be given away again. */
+/** Stops guarding a group. Call it as soon as the group has exited, because its id may be reused. */
 export function releaseGroup(group: number): void {
   alive.delete(group);
   sendToReaper(`- ${group}\n`);
 }
 
-/** Makes sure that a temporary folder goes when this program does. */
+/** Ensures that a temporary folder is removed when this program ends. */
 export function guardFolder(folder: string): void {
   folders.add(folder);
   if (isShellSafe(folder)) sendToReaper(`d ${folder}\n`);
 }
 
-/** Removes a folder that was guarded. */
+/** Removes a guarded folder now. */
 export function removeGuardedFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   folders.delete(folder);
   if (isShellSafe(folder)) sendToReaper(`r ${folder}\n`);
 }
 
-/** Whether a shell takes the path as it is; one of another kind is only looked after by ourselves. */
+/** Whether a path needs no shell quoting. The reaper does not get other paths, so only a normal exit removes them. */
 const isShellSafe = (path: string) => /^[\w./-]+$/.test(path);
 
-/** Sends a signal to all of a group; nothing happens when nobody of it is left. */
+/** Sends a signal to every process in a group. Does nothing if the group no longer exists. */
 export function signalGroup(group: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-group, signal);
   } catch {
-    // Nobody is left.
+    // The group has already exited.
   }
 }
 
 function sendToReaper(line: string): void {
   if (reaper === undefined) {
     reaper = spawn('/bin/sh', ['-c', REAPER_SCRIPT], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-    // It waits for us, and we do not wait for it.
+    // The reaper waits for this process, so it must not keep this process alive.
     reaper.unref();
     (reaper.stdin as Socket).unref();
     reaper.on('error', () => {});

@@ -1,23 +1,23 @@
 import { type BrokerPlan, incarnationPermissions, incarnationUser } from './broker.js';
 import type { NatsCredentials } from './client.js';
 
-/** Lives of one node that a nats-server knows beforehand: its users are fixed when it starts. */
+/** A nats-server's users are fixed at startup, so this many are created in advance for each node. */
 export const MAX_INCARNATIONS_PER_NODE = 100;
 
-/** Name of the account that a run's users share, and of the one that hears what happens to their connections. */
+/** The NATS account of the run's users, and the system account, which receives their connection events. */
 export const RUN_ACCOUNT = 'RUN';
 const SYSTEM_ACCOUNT = 'SYS';
 
 export interface ServerUsers {
   harness: NatsCredentials;
   system: NatsCredentials;
-  /** May do nothing at all. */
+  /** A user without any permissions, for testing that violations are reported. */
   probe: NatsCredentials;
   /** By user name. */
   incarnations: Map<string, NatsCredentials>;
 }
 
-/** Users for the harness and for every life; `password` makes a fresh one at each call. */
+/** Creates the users for a run. `newPassword` must return a fresh password on each call. */
 export function createServerUsers(plan: BrokerPlan, newPassword: () => string): ServerUsers {
   const incarnations = new Map<string, NatsCredentials>();
   for (const node of plan.nodes) {
@@ -35,8 +35,8 @@ export function createServerUsers(plan: BrokerPlan, newPassword: () => string): 
 }
 
 /**
- * The configuration of a nats-server for one run: a loopback socket on a port of its choice, which it tells in a file,
- * and nobody may do more than the run needs. Its format is a superset of JSON.
+ * Returns the nats-server configuration for one run, as JSON (a subset of the server's format). The server listens on a free
+ * loopback port, which it writes to a file in `folder`. Each user has only the permissions that the run needs.
  */
 export function formatServerConfig(plan: BrokerPlan, users: ServerUsers, folder: string): string {
   const incarnations = plan.nodes.flatMap((node) =>
@@ -54,7 +54,7 @@ export function formatServerConfig(plan: BrokerPlan, users: ServerUsers, folder:
     max_payload: 8 * 1024 * 1024,
     max_pending: 256 * 1024 * 1024,
     max_subscriptions: 10_000,
-    // A node that is stopped for a while is not cut off.
+    // Long enough that a paused node is not disconnected.
     write_deadline: '60s',
     accounts: {
       [SYSTEM_ACCOUNT]: { users: [users.system] },

@@ -1,23 +1,23 @@
 import type { BrokerClientError } from './client-error.js';
 import { RUN_ACCOUNT } from './server-config.js';
 
-/** What a nats-server of ours tells about its clients: in its log, and in the events of its system account. */
+/** Detects client errors on a nats-server that was started for the run, from its log and its system events. */
 
-/** Subjects of the events that tell of new connections and of ended ones. */
+/** The subjects of the system events for opened and closed connections. */
 export const CONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.CONNECT`;
 export const DISCONNECT_EVENTS_SUBJECT = `$SYS.ACCOUNT.${RUN_ACCOUNT}.DISCONNECT`;
 
-/** Puts together who was refused what: the log gives the number of a connection, and an event says whose it is. */
+/** Attributes permission violations to users. The log gives the connection id, and a connect event gives its user. */
 export interface PermissionMonitor {
-  /** A line of the log. */
+  /** Handles a line of the server's log. */
   onLogLine(line: string): void;
-  /** The payload of an event of a new connection. */
+  /** Handles the payload of a connect event. */
   onConnectEvent(payload: Uint8Array): void;
 }
 
 export function createPermissionMonitor(report: (clientError: BrokerClientError) => void): PermissionMonitor {
   const users = new Map<number, string>();
-  /** Refusals of connections whose event has not come yet. */
+  /** Violations by connections whose connect event has not arrived yet. */
   const early = new Map<number, PermissionViolation[]>();
   return {
     onLogLine(line) {
@@ -45,16 +45,19 @@ interface PermissionViolation {
 }
 
 /**
- * `[7] 2026/01/31 12:00:00.000000 [ERR] 127.0.0.1:5 - cid:6 - "v1:py:n1" - Publish Violation - User "n1.1", Subject "a"`, and
- * since 2.12 `... - "v1:py:n1" - "RUN/user:n1.1" - Publish Violation - Subject "a"`. A connection's own name stands in between;
- * a percent sign in it garbles the words behind it, but not the number before it.
+ * Parses a log line that reports a permission violation. The format changed in nats-server 2.12:
+ *
+ *     [7] 2026/01/31 12:00:00.000000 [ERR] 127.0.0.1:5 - cid:6 - "v1:py:n1" - Publish Violation - User "n1.1", Subject "a"
+ *     ... - cid:6 - "v1:py:n1" - "RUN/user:n1.1" - Publish Violation - Subject "a"
+ *
+ * A percent sign in the connection's name corrupts the text after the name, but not the connection id before it.
  */
 function parseViolation(line: string): PermissionViolation | undefined {
   const match = /^[^"]* - cid:(\d+) - .* - (Publish|Subscription) Violation\b(.*)$/.exec(line);
   if (match === null) return undefined;
   const [, connection, operation, rest] = match as unknown as [string, string, string, string];
   const subject = /\bSubject "([^"]*)"/.exec(rest)?.[1];
-  const target = subject === undefined ? 'where it may not' : `to "${subject}"`;
+  const target = subject === undefined ? 'to a forbidden subject' : `to "${subject}"`;
   const clientError: PermissionViolation['clientError'] =
     operation === 'Publish'
       ? { kind: 'publish-refused', detail: `tried to publish ${target}` }
@@ -62,12 +65,13 @@ function parseViolation(line: string): PermissionViolation | undefined {
   return { connection: Number(connection), clientError: { ...clientError, ...(subject !== undefined && { subject }) } };
 }
 
-/** What an event of the system account reveals; undefined when a connection ended in peace. */
+/** Returns the client error that a disconnect event reveals, or undefined if the connection closed normally. */
 export function parseDisconnectError(payload: Uint8Array): BrokerClientError | undefined {
   const event = parseEvent(payload);
   const user = event.client?.user ?? '';
   const reason = event.reason ?? '';
-  if (/^Slow Consumer/.test(reason)) return { kind: 'slow-consumer', user, detail: 'was cut off as a slow consumer' };
+  if (/^Slow Consumer/.test(reason))
+    return { kind: 'slow-consumer', user, detail: 'was disconnected as a slow consumer' };
   if (/Payload/.test(reason)) return { kind: 'oversize', user, detail: 'announced a payload above the limit' };
   if (/Protocol Violation|Parse|Control Line/.test(reason))
     return { kind: 'protocol-error', user, detail: `sent bytes that are not the NATS protocol (${reason})` };

@@ -1,33 +1,34 @@
 /**
- * The subjects of a run: `ts.<run>.<in|out|ev>.<node>.<incarnation>[.<dest>]`. A node is given its own, complete, and
- * the broker lets it use these alone, so that the subject says who speaks, whatever the payload claims.
+ * The subjects of a run have the form `ts.<run>.<in|out|ev>.<node>.<incarnation>[.<dest>]`. Each node is given its own
+ * subjects, and the broker restricts it to them. The subject therefore identifies the sender, whatever the payload says.
  */
 
+/** A parsed subject on which a node publishes a message (`out`) or a local event (`ev`). `life` is the incarnation. */
 export type NodeSubject =
   | { kind: 'out'; node: string; life: number; to: string }
   | { kind: 'ev'; node: string; life: number };
 
-/** Where a life reads its messages. */
+/** Returns the subject on which an incarnation receives messages. */
 export function inSubject(run: string, node: string, incarnation: number): string {
   return `ts.${run}.in.${node}.${incarnation}`;
 }
 
-/** What a life publishes messages under: it appends `.<dest>`. */
+/** Returns the prefix of the subjects on which an incarnation sends messages. The node appends `.<dest>`. */
 export function outSubject(run: string, node: string, incarnation: number): string {
   return `ts.${run}.out.${node}.${incarnation}`;
 }
 
-/** Where a life reports its local events. */
+/** Returns the subject on which an incarnation reports local events. */
 export function eventSubject(run: string, node: string, incarnation: number): string {
   return `ts.${run}.ev.${node}.${incarnation}`;
 }
 
-/** What the harness listens to: every message of every life, and every event. */
+/** Returns the patterns that the harness subscribes to, which match all messages and events from nodes. */
 export function nodeSubjectPatterns(run: string): string[] {
   return [`ts.${run}.out.*.*.*`, `ts.${run}.ev.*.*`];
 }
 
-/** Who said a thing, by its subject; undefined for a subject that no node of this run may use. */
+/** Identifies the sender of a publication. Returns undefined for a subject that no node of this run may publish to. */
 export function parseNodeSubject(run: string, subject: string): NodeSubject | undefined {
   const tokens = subject.split('.');
   if (tokens[0] !== 'ts' || tokens[1] !== run) return undefined;

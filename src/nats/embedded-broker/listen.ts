@@ -5,23 +5,26 @@ import type { BrokerUser, EmbeddedBrokerOptions } from './options.js';
 import { createBrokerRouter } from './router.js';
 import { openBrokerSession } from './session.js';
 
-/** A broker that listens, in whatever thread it was started. */
+/** The embedded broker, as seen from the thread that runs it. */
 export interface ListeningBroker {
   port: number;
   addUser(user: BrokerUser): void;
-  /** Forgets a user and ends its connections. */
+  /** Removes a user and closes its connections. */
   removeUser(name: string): void;
-  /** Ends all connections but those of one user. */
+  /** Closes all connections except those of one user. */
   disconnectAllExcept(name: string): void;
   close(): Promise<void>;
 }
 
 const HOST = '127.0.0.1';
 
-/** Clients read features off the version, as if it were a nats-server's: core NATS with headers, as of 2.9. */
+/**
+ * Clients infer the supported features from the version. This broker offers core NATS with headers, like nats-server
+ * 2.9.
+ */
 const ADVERTISED_VERSION = '2.9.10';
 
-/** Starts to listen on a loopback socket. Rejects when the port is taken. */
+/** Starts the broker on a loopback socket. Rejects if the port is in use. */
 export function listenAsBroker(
   options: EmbeddedBrokerOptions,
   report: (clientError: BrokerClientError) => void,

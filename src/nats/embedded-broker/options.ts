@@ -1,32 +1,32 @@
 import type { SubjectPermission } from './permissions.js';
 
-/** Who may speak, and of what. */
+/** A user of the embedded broker, with its permissions. */
 export interface BrokerUser {
   user: string;
   password: string;
   publish?: SubjectPermission;
   subscribe?: SubjectPermission;
-  /** Never cut off for being slow: who publishes faster than this user reads waits. */
+  /** Never disconnect this user as a slow consumer. Pause the clients that publish to it instead. */
   backpressure?: boolean;
 }
 
 export interface EmbeddedBrokerOptions {
-  /** 0: a free one. */
+  /** 0 selects a free port. */
   port: number;
-  /** Without users and token everybody may come in and do everything. */
+  /** If there are no users and no token, any client may connect and has all permissions. */
   users: readonly BrokerUser[];
-  /** A token that lets anybody in, with all permissions. */
+  /** A token that grants all permissions. */
   token?: string;
   maxPayload: number;
   maxControlLine: number;
-  /** Bytes that may wait for a client before it is cut off. */
+  /** Bytes that may be queued for a client before it is disconnected as a slow consumer. */
   maxPending: number;
-  /** Subscriptions of one connection. */
+  /** The limit per connection. */
   maxSubscriptions: number;
-  /** Milliseconds until CONNECT must have come, where it is asked for. */
+  /** Milliseconds within which a client must send CONNECT, if a login is required. */
   authTimeout: number;
   pingInterval: number;
-  /** Pings that may stay unanswered. */
+  /** Unanswered pings before a client is disconnected as stale. */
   maxPingsOut: number;
 }
 

@@ -1,29 +1,29 @@
 import type { CloseReason } from './protocol.js';
 
-/** What a client can say. Subjects, queues and ids are Latin-1 strings of their bytes, so that nothing is lost. */
+/** Handlers for a client's commands. Subjects, queues and ids are decoded as Latin-1, which preserves every byte. */
 export interface NatsCommandHandlers {
   connect(json: string): void;
   /** The payload is chunk[start, start + size), of which the first `headerSize` bytes are headers; CR LF follows. */
   publish(subject: string, reply: string, chunk: Buffer, start: number, headerSize: number, size: number): void;
   subscribe(subject: string, queue: string, sid: string): void;
-  /** `max` 0: at once. */
+  /** A `max` of 0 unsubscribes immediately. */
   unsubscribe(sid: string, max: number): void;
   ping(): void;
   pong(): void;
-  /** The stream makes no sense from here on; nothing more is read from it. */
+  /** The input is invalid. The parser ignores everything after it. */
   failed(reason: CloseReason): void;
 }
 
 export interface NatsParser {
   push(chunk: Buffer): void;
-  /** Until it is set to false, only CONNECT may come. */
+  /** While true, any command other than CONNECT is an authorization error. */
   connectOnly: boolean;
-  /** Ignores everything that comes. */
+  /** Makes the parser ignore all further input. */
   stop(): void;
 }
 
 export interface NatsParserLimits {
-  /** Bytes of a line's arguments. */
+  /** The maximum length of a command's arguments, in bytes. */
   maxControlLine: number;
   maxPayload: number;
 }
@@ -35,7 +35,7 @@ const TAB = 9;
 
 type Verb = 'PUB' | 'HPUB' | 'SUB' | 'UNSUB' | 'PING' | 'PONG' | 'CONNECT' | 'INFO' | '+OK' | '-ERR';
 
-/** By first letter; P is decided by the second one. */
+/** Verbs by first letter. Verbs that start with P are looked up by their second letter in `P_VERBS`. */
 const VERB_BY_LETTER: Readonly<Record<string, Verb>> = {
   H: 'HPUB',
   S: 'SUB',
@@ -48,22 +48,22 @@ const VERB_BY_LETTER: Readonly<Record<string, Verb>> = {
 const P_VERBS: Readonly<Record<string, Verb>> = { U: 'PUB', I: 'PING', O: 'PONG' };
 
 /**
- * Reads a client's bytes in whatever pieces they come. What is wrong is found as early as nats-server finds it: a
- * verb at its first wrong letter, an oversized payload at its announcement, a wrong length at the byte after it.
+ * Creates an incremental parser for the NATS client protocol. It detects errors as early as nats-server does: a bad verb
+ * at its first wrong letter, an oversized payload at its declared size, and a wrong size at the byte after the payload.
  *
- * It is milder in what no client library sends: a second CR before the LF counts as a blank, a size that was written with leading
- * zeros is passed on without them, and nobody looks into the INFO of a client. There are no gateways, so subjects that begin
- * with _GR_ or _R_ are like others.
+ * It is more lenient about input that no client library sends: a second CR before the LF counts as whitespace, leading
+ * zeros in a size are dropped, and the contents of a client's INFO are ignored. There are no gateways, so subjects that
+ * start with _GR_ or _R_ are not special.
  */
 export function createNatsParser(limits: NatsParserLimits, handlers: NatsCommandHandlers): NatsParser {
   let stopped = false;
-  /** The beginning of a line whose end has not come yet. */
+  /** The start of a line whose end has not arrived yet. */
   let partialLine: Buffer | undefined;
-  /** A PUB or HPUB whose payload has not come yet, with the parts that have. */
+  /** A PUB or HPUB whose payload is incomplete. `parts` holds the bytes received so far. */
   let awaited: { subject: string; reply: string; headerSize: number; size: number } | undefined;
   let parts: Buffer[] = [];
   let receivedBytes = 0;
-  /** Starts and ends of a line's arguments. */
+  /** The start and end offsets of a line's arguments. */
   const starts = new Int32Array(4);
   const ends = new Int32Array(4);
 
@@ -98,7 +98,7 @@ export function createNatsParser(limits: NatsParserLimits, handlers: NatsCommand
     return 0;
   }
 
-  /** Reads the command at `at` and returns where the next one begins; -1: its line is not complete. */
+  /** Parses the command at `offset`. Returns the offset of the next command, or -1 if the line is incomplete. */
   function parseCommand(chunk: Buffer, offset: number): number {
     const first = upper(chunk[offset]!);
     if (parser.connectOnly && first !== 'C') return fail('authorization');
@@ -129,7 +129,7 @@ export function createNatsParser(limits: NatsParserLimits, handlers: NatsCommand
     return lineEnd + 1;
   }
 
-  /** Splits a line at blanks, in one pass, and hands the command over or begins to wait for its payload. */
+  /** Splits the arguments in one pass, and then calls the handler or starts waiting for the payload. */
   function parseArguments(chunk: Buffer, from: number, verb: 'PUB' | 'HPUB' | 'SUB' | 'UNSUB'): number {
     while (from < chunk.length && isBlank(chunk[from]!)) from++;
     let count = 0;
@@ -182,7 +182,7 @@ export function createNatsParser(limits: NatsParserLimits, handlers: NatsCommand
     return next === chunk.length ? next : next + parsePayload(chunk.subarray(next));
   }
 
-  /** Takes what belongs to the awaited payload and its CR LF from the beginning of a chunk; returns how much it was. */
+  /** Consumes bytes of the awaited payload and its CR LF from the start of a chunk. Returns how many it consumed. */
   function parsePayload(chunk: Buffer): number {
     const { subject, reply, headerSize, size } = awaited!;
     const missing = size + 2 - receivedBytes;
@@ -213,7 +213,7 @@ function upper(byte: number): string {
 
 const LETTERS = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte).toUpperCase());
 
-/** A decimal number of at most nine digits; -1 for anything else, as in nats-server. */
+/** Parses a decimal number of at most nine digits. Returns -1 for anything else, like nats-server. */
 function parseNumber(chunk: Buffer, start: number, end: number): number {
   if (end === start || end - start > 9) return -1;
   let value = 0;

@@ -1,14 +1,14 @@
 import { hasWildcard, patternCovers } from './subject-table.js';
 
-/** Patterns of subjects. Absent: everything is allowed, nothing denied. What is denied wins. */
+/** Lists of subject patterns. Without `allow`, every subject is allowed. `deny` takes precedence over `allow`. */
 export interface SubjectPermission {
   allow?: readonly string[];
   deny?: readonly string[];
 }
 
 /**
- * Whether a subject, or every subject of a pattern, is allowed, and none of it is denied outright. nats-server takes the pattern
- * for a subject here, so that who may hear a.* gets a.> as well, and with it a.b.c. That is more than was allowed.
+ * Whether a subject or a whole pattern is allowed and not entirely denied. This is stricter than nats-server, which matches
+ * the pattern as if it were a subject: there, a user who is allowed a.* may also subscribe to a.> and so receive a.b.c.
  */
 export function isSubjectAllowed(permission: SubjectPermission | undefined, subject: string): boolean {
   if (permission === undefined) return true;
@@ -16,7 +16,7 @@ export function isSubjectAllowed(permission: SubjectPermission | undefined, subj
   return !(permission.deny ?? []).some((rule) => patternCovers(rule, subject));
 }
 
-/** Whether some messages of an allowed subscription must still be kept from it: a denied part of its wildcard. */
+/** Whether an allowed wildcard subscription may match denied subjects, so that its messages must be filtered. */
 export function needsDenyFilter(permission: SubjectPermission | undefined, pattern: string): boolean {
   return (permission?.deny ?? []).length > 0 && hasWildcard(pattern);
 }

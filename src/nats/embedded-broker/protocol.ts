@@ -1,6 +1,8 @@
-/** The NATS client protocol as text, in the words of nats-server, which clients match on. */
+/**
+ * Constants of the NATS client protocol. Error texts are exactly those of nats-server, because clients match on them.
+ */
 
-/** What is answered before the connection is closed. Some endings are answered with the closing alone. */
+/** The message sent before closing a connection, by reason. For some reasons the broker closes without a message. */
 export const CLOSE_MESSAGES = {
   'unknown-operation': `-ERR 'Unknown Protocol Operation'\r\n`,
   'control-line': `-ERR 'maximum control line exceeded'\r\n`,
@@ -16,17 +18,17 @@ export const CLOSE_MESSAGES = {
   shutdown: '',
 } as const;
 
-/** Why a connection was ended by the broker. */
+/** Why the broker closed a connection. */
 export type CloseReason = keyof typeof CLOSE_MESSAGES;
 
 export const NATS_OK = '+OK\r\n';
 export const NATS_PING = 'PING\r\n';
 export const NATS_PONG = 'PONG\r\n';
 
-/** The status that tells a requester at once that nobody listens: a message of headers only. */
+/** The headers-only status message that is sent to a requester when its subject has no subscribers. */
 export const NO_RESPONDERS = Buffer.from('NATS/1.0 503\r\n\r\n\r\n', 'latin1');
 
-/** Complaints after which the connection goes on. */
+/** The errors below leave the connection open. */
 export const formatPublishViolation = (subject: string) =>
   `-ERR 'Permissions Violation for Publish to ${quoteLikeGo(subject)}'\r\n`;
 export const formatSubscribeViolation = (subject: string, queue: string) =>
@@ -34,7 +36,7 @@ export const formatSubscribeViolation = (subject: string, queue: string) =>
     ? `-ERR 'Permissions Violation for Subscription to ${quoteLikeGo(subject)}'\r\n`
     : `-ERR 'Permissions Violation for Subscription to ${quoteLikeGo(subject)} using queue ${quoteLikeGo(queue)}'\r\n`;
 
-/** As Go quotes a string of these bytes: what nobody can see, and what is no UTF-8, in hexadecimal. */
+/** Quotes a string of bytes as Go does: control characters and invalid UTF-8 become hexadecimal escapes. */
 function quoteLikeGo(bytes: string): string {
   const isText = !Buffer.from(bytes, 'latin1').toString('utf8').includes('\uFFFD');
   const escapeChar = (char: string): string => {
@@ -48,7 +50,7 @@ export const TOO_MANY_SUBSCRIPTIONS = `-ERR 'maximum subscriptions exceeded'\r\n
 export const INVALID_SUBJECT = `-ERR 'Invalid Subject'\r\n`;
 export const INVALID_PUBLISH_SUBJECT = `-ERR 'Invalid Publish Subject'\r\n`;
 
-/** What a client says of itself in CONNECT. Before it, and for fields it leaves out, nats-server's defaults. */
+/** A client's CONNECT options. nats-server's defaults apply before CONNECT and to omitted fields. */
 export interface NatsConnectOptions {
   verbose: boolean;
   pedantic: boolean;
@@ -59,9 +61,9 @@ export interface NatsConnectOptions {
   pass: string;
   auth_token: string;
   name: string;
-  /** Version of the client's side of the protocol: 0 or 1. */
+  /** The client's protocol version: 0 or 1. */
   protocol: number;
-  /** A name of one of the server's accounts, of which there are none here. */
+  /** The name of a NATS account. This broker has no accounts. */
   account: string;
 }
 
@@ -82,8 +84,8 @@ export const DEFAULT_CONNECT: Readonly<NatsConnectOptions> = {
 const FIELDS = new Map(Object.keys(DEFAULT_CONNECT).map((name) => [name.toLowerCase(), name]));
 
 /**
- * Reads the argument of CONNECT; undefined when it is no JSON object or a field has the wrong type. Names count in any case, and
- * what is left out stays as it was `before`.
+ * Parses the argument of CONNECT. Returns undefined if it is not a JSON object or a field has the wrong type. Field names
+ * are case-insensitive, and omitted fields keep their values from `before`.
  */
 export function parseConnectOptions(
   text: string,

@@ -2,50 +2,27 @@ import type { BrokerClientError } from '../client-error.js';
 import type { BrokerUser, EmbeddedBrokerOptions } from './options.js';
 import { isSubjectAllowed } from './permissions.js';
 import { NO_RESPONDERS } from './protocol.js';
-import type { BrokerSession } from './session.js';
+import type { BrokerSession, BrokerSubscription, PublishedMessage } from './session-interface.js';
 import { createSubjectTable } from './subject-table.js';
 
-export interface BrokerSubscription {
-  session: BrokerSession;
-  subject: string;
-  queue: string;
-  sid: string;
-  /** Messages after which it ends; 0: never. */
-  max: number;
-  delivered: number;
-  closed: boolean;
-  /** Part of what it matches is denied to its user. */
-  filtered: boolean;
-}
-
-/** What all sessions share: who may come in, who listens to what, and who has something to be flushed. */
+/** The state that all sessions share: the users, the subscriptions, and the sessions that need a flush. */
 export interface BrokerRouter {
   readonly options: EmbeddedBrokerOptions;
   readonly users: Map<string, BrokerUser>;
   readonly sessions: Set<BrokerSession>;
   subscribe(subscription: BrokerSubscription): void;
   unsubscribe(subscription: BrokerSubscription): void;
-  /** Hands a message to all that listen. The bytes are copied before it returns. */
+  /** Delivers a message to all matching subscriptions. The bytes are copied before the call returns. */
   publish(from: BrokerSession, message: PublishedMessage): void;
   /** Flushes this session at the end of this turn of the event loop. */
   flushSoon(session: BrokerSession): void;
   report(clientError: BrokerClientError): void;
 }
 
-export interface PublishedMessage {
-  subject: string;
-  reply: string;
-  /** chunk[start, start + size) is headers and payload; CR LF follows in the chunk. */
-  chunk: Buffer;
-  start: number;
-  headerSize: number;
-  size: number;
-}
-
-/** Who gets the messages of one subject. Worked out once and kept until a subscription comes or goes. */
+/** The recipients for one subject. Routes are cached until a subscription is added or removed. */
 interface Route {
   plain: BrokerSubscription[];
-  /** One member of each gets it; `turn` goes round. */
+  /** One member of each queue group receives the message, in round-robin order. */
   queues: { members: BrokerSubscription[]; turn: number }[];
 }
 

@@ -18,29 +18,12 @@ import {
   parseConnectOptions,
   TOO_MANY_SUBSCRIPTIONS,
 } from './protocol.js';
-import type { BrokerRouter, BrokerSubscription, PublishedMessage } from './router.js';
+import type { BrokerRouter } from './router.js';
+import type { BrokerSession, BrokerSubscription } from './session-interface.js';
 import { isLiteralSubject, isValidPattern } from './subject-table.js';
 import { createSocketWriteBuffer } from './write-buffer.js';
 
-/** One connection of a client. */
-export interface BrokerSession {
-  readonly user: BrokerUser | undefined;
-  readonly echoes: boolean;
-  readonly wantsNoResponders: boolean;
-  /** Puts a message on its way to the client. */
-  send(from: BrokerSession, to: BrokerSubscription, message: PublishedMessage): void;
-  /** Ends a subscription. */
-  unsubscribe(subscription: BrokerSubscription): void;
-  flush(): void;
-  /** Called at every ping interval. */
-  ping(): void;
-  end(reason: CloseReason): void;
-  /** Reads nothing more from this client until `release` is called. */
-  pauseReading(): void;
-  resumeReading(): void;
-}
-
-/** Bytes that may wait for a patient client before those who publish to it have to wait, and when they go on. */
+/** For a user with `backpressure`: publishers are paused above HIGH_WATER queued bytes and resumed below LOW_WATER. */
 const HIGH_WATER = 8 * 1024 * 1024;
 const LOW_WATER = 1024 * 1024;
 
@@ -98,7 +81,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
     flush: writeBuffer.flush,
     ping() {
       if (ended) return;
-      // Who speaks is there, whether it answers pings or not.
+      // A client that has sent any data is alive, even if it does not reply to pings.
       if (hasReceivedData) {
         hasReceivedData = false;
         return;
@@ -111,7 +94,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
       if (ended) return;
       ended = true;
       parser.stop();
-      // A client that does not read is not waited for.
+      // Do not wait to flush to a client that is not reading.
       if (reason === 'slow-consumer') {
         writeBuffer.discard();
         socket.destroy();
@@ -131,7 +114,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
     },
   };
 
-  /** Says something to the client that it has brought about itself, however little it reads. */
+  /** Sends a response to one of the client's own commands. Unread responses count toward the slow-consumer limit. */
   function respond(line: string): void {
     writeBuffer.writeText(line);
     if (!ended && user?.backpressure !== true) disconnectIfSlow();
@@ -140,14 +123,15 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
   function disconnectIfSlow(): void {
     const pending = writeBuffer.pending();
     if (pending <= options.maxPending) return;
-    reportError('slow-consumer', `was cut off with ${pending} bytes waiting for it`);
+    reportError('slow-consumer', `was disconnected as a slow consumer with ${pending} bytes queued`);
     session.end('slow-consumer');
   }
 
   const parser = createNatsParser(options, {
     connect(json) {
       const given = parseConnectOptions(json, connect);
-      if (given === undefined) return fail('wrong-arguments', 'sent a CONNECT that is no JSON object of its kind');
+      if (given === undefined)
+        return fail('wrong-arguments', 'sent a CONNECT whose argument is not a valid options object');
       if (given.protocol < 0 || given.protocol > 1) return session.end('client-protocol');
       if (given.account !== '') return session.end('authorization');
       if (needsLogin()) {
@@ -155,7 +139,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
         const known = claimed !== undefined && claimed.password === given.pass;
         const byToken = options.token !== undefined && given.auth_token === options.token;
         if (!known && !byToken) {
-          const detail = `somebody tried to log in as "${given.user}" and was refused`;
+          const detail = `a client failed to log in as "${given.user}"`;
           router.report({ kind: 'login-refused', user: '', detail });
           return session.end('authorization');
         }
@@ -168,7 +152,8 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
       acknowledge();
     },
     publish(subject, reply, chunk, start, headerSize, size) {
-      if (headerSize > 0 && !connect.headers) return fail('wrong-arguments', 'sent headers without announcing them');
+      if (headerSize > 0 && !connect.headers)
+        return fail('wrong-arguments', 'sent headers without enabling them in CONNECT');
       if (connect.pedantic && !isLiteralSubject(subject)) respond(INVALID_PUBLISH_SUBJECT);
       if (!mayPublish(subject)) {
         respond(formatPublishViolation(subject));
@@ -188,7 +173,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
       if (!subscriptions.has(sid)) {
         if (subscriptions.size >= options.maxSubscriptions) {
           respond(TOO_MANY_SUBSCRIPTIONS);
-          reportError('subscribe-refused', `has ${subscriptions.size} subscriptions and wanted one more`, subject);
+          reportError('subscribe-refused', `exceeded the limit of ${subscriptions.size} subscriptions`, subject);
           return;
         }
         const filtered = needsDenyFilter(user?.subscribe, subject);
@@ -214,13 +199,13 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
       if (reason === 'oversize')
         reportError('oversize', `announced a payload above the limit of ${options.maxPayload} bytes`);
       else if (reason === 'authorization')
-        router.report({ kind: 'login-refused', user: '', detail: 'somebody spoke without logging in' });
+        router.report({ kind: 'login-refused', user: '', detail: 'a client sent a command before logging in' });
       else reportError('protocol-error', `sent bytes that are not the NATS protocol (${reason})`);
       session.end(reason);
     },
   });
 
-  /** What this user may publish to, remembered: programs publish to few subjects. */
+  /** Caches the publish permission by subject. A client typically uses only a few subjects. */
   const publishable = new Map<string, boolean>();
   function mayPublish(subject: string): boolean {
     if (user?.publish === undefined) return true;
@@ -276,7 +261,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
     hasReceivedData = true;
     parser.push(chunk);
   });
-  // A client that has closed its side has said all it had to say, and nothing more will reach it.
+  // Treat a half-close by the client as the end of the session: flush what is queued, and deliver nothing new.
   socket.on('end', () => {
     parser.stop();
     close();
@@ -289,7 +274,7 @@ export function openBrokerSession(socket: Socket, router: BrokerRouter, info: st
   return session;
 }
 
-/** Subjects are kept as Latin-1 strings of their bytes; people read them as UTF-8. */
+/** Converts a subject, which is stored as Latin-1, to UTF-8 for display. */
 function toUtf8(subject: string): string {
   return Buffer.from(subject, 'latin1').toString('utf8');
 }

@@ -4,24 +4,24 @@ import type { BrokerClientError } from '../client-error.js';
 import { type BrokerUser, DEFAULT_BROKER_OPTIONS, type EmbeddedBrokerOptions } from './options.js';
 import type { BrokerWorkerMessage, BrokerWorkerRequest } from './worker.js';
 
-/** The embedded broker, seen from the main thread. */
+/** The embedded broker, as seen from the main thread. */
 export interface EmbeddedBroker {
   /** `nats://127.0.0.1:port`. */
   readonly url: string;
   readonly port: number;
   /** Resolves when the user can log in. */
   addUser(user: BrokerUser): Promise<void>;
-  /** Forgets a user and ends its connections. */
+  /** Removes a user and closes its connections. */
   removeUser(name: string): Promise<void>;
-  /** Breaks all connections but those of one user. */
+  /** Closes all connections except those of one user. */
   disconnectAllExcept(user: string): Promise<void>;
   onClientError(listener: (clientError: BrokerClientError) => void): void;
-  /** Called when the broker ends without having been told to. */
+  /** Calls the listener if the broker stops unexpectedly. */
   onCrash(listener: (problem: string) => void): void;
   stop(): Promise<void>;
 }
 
-/** Starts our own core-NATS broker in a worker thread, on a loopback socket. Rejects when the port is taken. */
+/** Starts the embedded core-NATS broker in a worker thread, on a loopback socket. Rejects if the port is in use. */
 export function startEmbeddedBroker(options: Partial<EmbeddedBrokerOptions> = {}): Promise<EmbeddedBroker> {
   const entry = compiledEntry('src/nats/embedded-broker/worker.ts');
   const worker = new Worker(entry, { workerData: { ...DEFAULT_BROKER_OPTIONS, ...options } });
@@ -38,13 +38,13 @@ export function startEmbeddedBroker(options: Partial<EmbeddedBrokerOptions> = {}
     return new Promise((resolve) => {
       const id = ++lastRequestId;
       pendingRequests.set(id, resolve);
-      worker.postMessage({ id, command: command } satisfies BrokerWorkerRequest);
+      worker.postMessage({ id, command } satisfies BrokerWorkerRequest);
     });
   }
 
   function handleExit(problem: string): void {
     if (exitMessage !== undefined) return;
-    exitMessage = `the embedded broker ended: ${problem}`;
+    exitMessage = `the embedded broker stopped: ${problem}`;
     for (const resolve of pendingRequests.values()) resolve();
     pendingRequests.clear();
     if (stopping === undefined) for (const listener of crashListeners) listener(exitMessage);
@@ -56,7 +56,7 @@ export function startEmbeddedBroker(options: Partial<EmbeddedBrokerOptions> = {}
       reject(new Error(exitMessage));
     };
     worker.on('error', (error) => end(error.message));
-    worker.on('exit', () => end('its thread is gone'));
+    worker.on('exit', () => end('its worker thread exited'));
     worker.on('message', (message: BrokerWorkerMessage) => {
       if ('clientError' in message) for (const listener of errorListeners) listener(message.clientError);
       else if ('done' in message) {

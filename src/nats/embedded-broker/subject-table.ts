@@ -1,12 +1,12 @@
 /**
- * Who listens to what. Subjects are words joined by dots; in a pattern `*` stands for one word and a last `>` for one
- * or more. A trie over words, walked level by level.
+ * Maps subject patterns to items. A subject is a list of words joined by dots. In a pattern, `*` matches one word and a
+ * final `>` matches one or more. The table is a trie of words, which `match` walks level by level.
  */
 export interface SubjectTable<Item> {
   add(pattern: string, item: Item): void;
-  /** Does nothing when the item is not there. */
+  /** Does nothing if the item is absent. */
   remove(pattern: string, item: Item): void;
-  /** All items whose pattern matches, each once for each of its patterns. The array is fresh. */
+  /** Returns a new array of the items whose pattern matches. An item appears once per matching pattern. */
   match(subject: string): Item[];
   readonly size: number;
 }
@@ -85,18 +85,18 @@ export function createSubjectTable<Item>(): SubjectTable<Item> {
   };
 }
 
-/** A pattern that may be subscribed to: no empty word, and `>` only as the last one. */
+/** Whether a pattern is valid for a subscription: no word is empty, and `>` appears only as the last word. */
 export function isValidPattern(subject: string): boolean {
   const words = subject.split('.');
   return words.every((word, i) => word !== '' && (word !== '>' || i === words.length - 1));
 }
 
-/** A subject that may be published to: no empty word and no wildcard. */
+/** Whether a subject is valid for publishing: no word is empty or a wildcard. */
 export function isLiteralSubject(subject: string): boolean {
   return subject.split('.').every((word) => word !== '' && word !== '>' && word !== '*');
 }
 
-/** Whether everything that `narrow` (a pattern or a subject) matches is matched by `wide` too. */
+/** Whether `wide` matches every subject that `narrow` (a pattern or a subject) matches. */
 export function patternCovers(wide: string, narrow: string): boolean {
   const wider = wide.split('.');
   const narrower = narrow.split('.');
@@ -108,7 +108,6 @@ export function patternCovers(wide: string, narrow: string): boolean {
   return wider.length === narrower.length;
 }
 
-/** Whether a pattern has a wildcard in it. */
 export function hasWildcard(pattern: string): boolean {
   return !isLiteralSubject(pattern);
 }

@@ -3,7 +3,7 @@ import type { BrokerClientError } from '../client-error.js';
 import { type ListeningBroker, listenAsBroker } from './listen.js';
 import type { BrokerUser, EmbeddedBrokerOptions } from './options.js';
 
-/** Entry of the worker thread in which the embedded broker lives, and what it and the main thread say to each other. */
+/** The entry point of the embedded broker's worker thread, and the messages that it exchanges with the main thread. */
 
 export type BrokerWorkerRequest = {
   id: number;

@@ -1,26 +1,26 @@
 import type { Socket } from 'node:net';
 
 /**
- * What is on its way to one client. Everything said within a turn of the event loop leaves in one write, and while a
- * write is under way the next one grows.
+ * Buffers the output to one client. Everything written in one turn of the event loop goes out in a single socket write.
+ * While a write is in flight, new output accumulates for the next one.
  */
 export interface SocketWriteBuffer {
   writeText(line: string): void;
-  /** A line and a payload with its CR LF, which stand behind each other in `chunk`. The bytes are copied. */
+  /** Appends `line` and then chunk[start, end), which holds a payload and its CR LF. The bytes are copied. */
   writeMessage(line: string, chunk: Buffer, start: number, end: number): void;
-  /** Bytes that have not left this process. */
+  /** Returns the number of bytes that are buffered or in flight. */
   pending(): number;
-  /** Writes what has gathered, unless a write is under way. */
+  /** Writes the buffered bytes, unless a write is in flight. */
   flush(): void;
-  /** Writes what has gathered, whatever is under way: nothing will be said after it. */
+  /** Writes the buffered bytes even if a write is in flight. Use it just before closing the socket. */
   finish(): void;
-  /** Forgets what is pending. */
+  /** Drops the buffered bytes. */
   discard(): void;
 }
 
 const BLOCK_SIZE = 64 * 1024;
 
-/** `dirty` is called when there is something to flush; `wrote` whenever what was under way has left. */
+/** `onDirty` is called when the buffer becomes non-empty, and `onDrained` when a write completes. */
 export function createSocketWriteBuffer(socket: Socket, onDirty: () => void, onDrained: () => void): SocketWriteBuffer {
   const fullBlocks: Buffer[] = [];
   let block: Buffer = Buffer.allocUnsafe(1024);
@@ -28,7 +28,7 @@ export function createSocketWriteBuffer(socket: Socket, onDirty: () => void, onD
   let buffered = 0;
   let inFlight = 0;
 
-  /** Makes room for `bytes` in one piece. */
+  /** Ensures that the current block has `bytes` of contiguous free space. */
   function reserve(bytes: number): void {
     if (buffered === 0) onDirty();
     buffered += bytes;
@@ -46,7 +46,7 @@ export function createSocketWriteBuffer(socket: Socket, onDirty: () => void, onD
     if (buffered === 0) return;
     if (used > 0) fullBlocks.push(block.subarray(0, used));
     inFlight += buffered;
-    // What is left of the block serves the next lines; bytes already handed over are never touched again.
+    // Reuse the rest of the block. Bytes that were passed to the socket are never modified.
     block = block.subarray(used);
     used = 0;
     buffered = 0;
