@@ -5,14 +5,14 @@ import type { LogCommand } from '../paxos/accept-log.js';
 import type { TransactionStore } from '../paxos/participant.js';
 import { accountsOfCluster, type ClusterBankConfig } from './config.js';
 
-/** A payment, as a client asks for it. */
+/** A transfer as the client requested it. */
 export interface TransferCommand extends LogCommand {
   from: string;
   to: string;
   amount: number;
 }
 
-/** One account as a payment has left it. */
+/** The state of one account after a transfer. `previous` is its version before the transfer. */
 export interface TransferLeg {
   account: string;
   previous: number;
@@ -20,11 +20,14 @@ export interface TransferLeg {
   balance: number;
 }
 
-/** One cluster's accounts. Each is the list of what has changed it, so that whoever is given a copy can tell of it all. */
+/**
+ * One cluster's accounts. Each keeps its list of changes, so that a node that installs a checkpoint can report them
+ * all.
+ */
 export interface ClusterAccounts extends TransactionStore<Body> {
   names: readonly string[];
   read(account: string): { version: number; balance: number };
-  /** Changes of payments that may still be aborted: they are in no balance. */
+  /** Returns the changes on hold for prepared transfers. No balance includes them. */
   held(): { tx: string; account: string; change: number }[];
 }
 
@@ -48,7 +51,7 @@ export function createClusterAccounts(
     balance: balances.get(account) ?? initialBalance,
   });
 
-  /** What a payment makes of an account of this cluster. */
+  /** Computes the state of a local account after a change, without applying it. */
   function legOf(account: string, change: number): TransferLeg {
     const { version, balance } = read(account);
     return { account, previous: version, version: version + 1, balance: balance + change };
@@ -64,7 +67,7 @@ export function createClusterAccounts(
     return leg;
   }
 
-  /** The account of this cluster that a payment to or from another one changes, and how. */
+  /** Returns this cluster's side of a cross-cluster transfer: the debit or the credit. */
   function localChangeOf({ from, to, amount }: TransferCommand): { account: string; change: number } {
     return own.has(from) ? { account: from, change: -amount } : { account: to, change: amount };
   }
@@ -100,7 +103,8 @@ export function createClusterAccounts(
     abort(command) {
       const { tx } = command;
       if (held.delete(tx)) node.record('release', { tx, account: localChangeOf(command as TransferCommand).account });
-      return errorBody('abort', `payment ${tx} was aborted: another one held its receiver, or no vote came in time`);
+      // This reply is stored in checkpoints, so changing its length changes the simulated disk events of a seed.
+      return errorBody('abort', `transfer ${tx} was aborted: an account was locked, or a vote did not come in time`);
     },
     refuse(command) {
       const { tx, from } = command as TransferCommand;
@@ -112,7 +116,7 @@ export function createClusterAccounts(
       const missing = state.changes.flatMap(([account, all]) =>
         all.slice(read(account).version).map((change) => ({ account, ...change })),
       );
-      // What was held here and is told no more was given up, unless it has been carried out.
+      // A hold that is in neither the checkpoint's holds nor its changes belongs to an aborted transfer.
       const known = new Set([...state.held.map(([tx]) => tx), ...missing.map(({ tx }) => tx)]);
       for (const [tx, { account }] of held) if (!known.has(tx)) node.record('release', { tx, account });
       for (const { tx, account, change } of missing) post(tx, account, change);

@@ -2,22 +2,22 @@ import type { Group } from '../../history/header.js';
 import type { EventFields } from '../../node-api/message.js';
 import { ConfigError } from '../system.js';
 
-/** What every node receives in `init`. */
+/** The configuration that every node of paxos-bank and shard-bank receives in `init`. */
 export interface ClusterBankConfig {
-  /** The clusters: their nodes, and the items that each of these holds a copy of. */
+  /** The clusters by name, each with its nodes and the accounts that they replicate. */
   groups: Record<string, Group>;
-  /** What every item holds at the start, in minor units. */
+  /** Initial balance of every account, in minor units. */
   initialBalance: number;
-  /** Time between two signs of life of a leader, in ms. */
+  /** Interval between a leader's heartbeats. */
   heartbeatMs: number;
-  /** How long the others wait for one at least, in ms, before they choose a new leader. */
+  /** Minimum election timeout. */
   patienceMs: number;
-  /** Entries of the log from one checkpoint to the next, at least. */
+  /** Minimum number of log entries between checkpoints. */
   checkpointEvery: number;
 }
 
 const DEFAULTS = { items: 9000, initialBalance: 10, heartbeatMs: 50, patienceMs: 250, checkpointEvery: 100 };
-/** Nodes of a cluster, unless a scenario says how many clusters there are. */
+/** Nodes per cluster, unless the scenario sets `clusters`. */
 const DEFAULT_CLUSTER_SIZE = 3;
 
 const integerSchema = (description: string, defaultValue: number | undefined, minimum: number, maximum: number) => ({
@@ -34,27 +34,22 @@ export const CLUSTER_BANK_CONFIG_SCHEMA = {
   additionalProperties: false,
   properties: {
     clusters: integerSchema(
-      'Into how many clusters nodes and items are divided; default: clusters of three nodes.',
+      'Number of clusters among which the nodes and accounts are divided. Default: one cluster per three nodes.',
       undefined,
       1,
       100,
     ),
-    items: integerSchema('How many items there are; they are called 1, 2 and so on.', DEFAULTS.items, 1, 100_000),
-    initialBalance: integerSchema(
-      'What every item holds at the start, in minor units.',
-      DEFAULTS.initialBalance,
-      0,
-      1e9,
-    ),
-    heartbeatMs: integerSchema('Time between two signs of life of a leader, in ms.', DEFAULTS.heartbeatMs, 1, 60_000),
+    items: integerSchema('Number of accounts. They are named 1, 2 and so on.', DEFAULTS.items, 1, 100_000),
+    initialBalance: integerSchema('Initial balance of every account, in minor units.', DEFAULTS.initialBalance, 0, 1e9),
+    heartbeatMs: integerSchema("Interval between a leader's heartbeats, in ms.", DEFAULTS.heartbeatMs, 1, 60_000),
     patienceMs: integerSchema(
-      'How long a node waits for one at least, in ms, before it stands for leader.',
+      'Minimum time that a node waits for a heartbeat before it starts an election, in ms.',
       DEFAULTS.patienceMs,
       2,
       600_000,
     ),
     checkpointEvery: integerSchema(
-      'Entries of the log from one checkpoint to the next, at least.',
+      'Minimum number of log entries between checkpoints.',
       DEFAULTS.checkpointEvery,
       1,
       1e6,
@@ -62,24 +57,24 @@ export const CLUSTER_BANK_CONFIG_SCHEMA = {
   },
 };
 
-/** A node looks whether it has heard of a leader after twice its patience at most; when it has, it stands at the next look. */
+/** The longest idle time before an election: up to two ticks of the election timer, each at most twice `patienceMs`. */
 export function clusterBankMaxSilence({ patienceMs }: ClusterBankConfig): number {
   return 4 * patienceMs;
 }
 
-/** Fills in defaults, and divides nodes and items among the clusters. Throws ConfigError where they cannot be. */
+/** Fills in defaults and divides the nodes and accounts among the clusters. Throws ConfigError for invalid values. */
 export function configureClusterBank(given: Record<string, unknown>, nodes: readonly string[]): ClusterBankConfig {
   const defaults = { ...DEFAULTS, clusters: Math.max(1, Math.floor(nodes.length / DEFAULT_CLUSTER_SIZE)) };
   const { clusters, items, ...rest } = { ...defaults, ...given };
   if (nodes.length < clusters)
     throw new ConfigError(
-      `${nodes.length} nodes cannot make ${clusters} clusters: give every cluster a node at least, better three`,
+      `cannot divide ${nodes.length} nodes into ${clusters} clusters: each cluster needs at least one node, and three to survive a crash`,
       ['clusters'],
     );
-  if (items < clusters) throw new ConfigError(`${items} items cannot be divided among ${clusters} clusters`, ['items']);
+  if (items < clusters) throw new ConfigError(`cannot divide ${items} accounts among ${clusters} clusters`, ['items']);
   if (rest.patienceMs < 2 * rest.heartbeatMs)
     throw new ConfigError(
-      `patienceMs must be twice heartbeatMs at least (${2 * rest.heartbeatMs}): else leaders are replaced for one lost message`,
+      `patienceMs must be at least twice heartbeatMs (${2 * rest.heartbeatMs}), or one lost heartbeat would trigger an election`,
       ['patienceMs'],
     );
   const groups = Object.fromEntries(
@@ -95,20 +90,20 @@ export function configureClusterBank(given: Record<string, unknown>, nodes: read
   return { groups, ...rest };
 }
 
-/** Every item, with what it holds at the start. */
+/** Returns the initial balance of every account. */
 export function clusterBankBalances({ groups, initialBalance }: ClusterBankConfig): Record<string, number> {
   return Object.fromEntries(
     Object.values(groups).flatMap((group) => accountsOfCluster(group).map((account) => [account, initialBalance])),
   );
 }
 
-/** The items of a cluster, in the order of their numbers. */
+/** Returns a cluster's accounts in numeric order. */
 export function accountsOfCluster({ accounts: [range] }: Group): string[] {
   const [first, last] = range!.split('..').map(Number) as [number, number];
   return Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
 }
 
-/** Finds the cluster that holds an item; undefined: there is no such item. */
+/** Returns a function that finds the cluster of an account, or undefined if the account does not exist. */
 export function createClusterLookup({ groups }: ClusterBankConfig): (account: string) => string | undefined {
   const ranges = Object.entries(groups).map(([name, { accounts }]) => ({
     name,
@@ -120,20 +115,20 @@ export function createClusterLookup({ groups }: ClusterBankConfig): (account: st
   };
 }
 
-/** Says what is wrong with a question about a payment or an item, whoever is asked; undefined: nothing. */
+/** Validates requests to node `id`. Each check returns the error text, or undefined if the request is valid. */
 export function createRequestValidator(id: string, config: ClusterBankConfig) {
   const clusterOf = createClusterLookup(config);
   return {
     checkTransfer({ tx, from, to, amount }: EventFields): string | undefined {
-      if (typeof tx !== 'string' || tx === '') return 'a transfer needs a tx';
-      if (!Number.isSafeInteger(amount) || Number(amount) <= 0) return 'the amount must be a positive whole number';
+      if (typeof tx !== 'string' || tx === '') return 'a transfer requires a tx';
+      if (!Number.isSafeInteger(amount) || Number(amount) <= 0) return 'the amount must be a positive integer';
       const unknown = [from, to].find((account) => clusterOf(String(account)) === undefined);
-      if (unknown !== undefined) return `there is no item ${unknown}`;
-      return from === to ? 'an item cannot pay itself' : undefined;
+      if (unknown !== undefined) return `there is no account ${unknown}`;
+      return from === to ? 'the sender and the receiver must be different accounts' : undefined;
     },
     checkAccount(account: unknown): string | undefined {
       const isLocal = config.groups[clusterOf(String(account)) ?? '']?.nodes.includes(id) === true;
-      return isLocal ? undefined : `${id} does not hold item ${account}`;
+      return isLocal ? undefined : `account ${account} is not in the cluster of ${id}`;
     },
   };
 }

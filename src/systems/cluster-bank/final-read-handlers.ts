@@ -2,10 +2,10 @@ import type { Handlers, NodeContext } from '../../node-api/program.js';
 import type { TransactionOutcome } from '../paxos/participant.js';
 import type { ClusterAccounts } from './accounts.js';
 
-/** Accounts on one page of a `dump`. */
+/** Accounts per page of a `dump`. */
 const PAGE_SIZE = 500;
 
-/** What the harness asks at the end: all accounts, page by page, and what became of a payment. */
+/** Handles the harness's final read: `dump` lists the accounts page by page, and `outcome` looks up a transfer. */
 export function createFinalReadHandlers(
   node: NodeContext,
   accounts: ClusterAccounts,

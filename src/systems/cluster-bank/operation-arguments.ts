@@ -2,12 +2,12 @@ import type { Body } from '../../node-api/message.js';
 import { integerIn } from '../../node-api/random.js';
 import type { ClientProgram } from '../../run/workload/operation.js';
 
-/** What a client asks of a bank of clusters, however it goes about it: its arguments, and how a workload draws them. */
+/** The part of an operation that both cluster banks share: the schema of its arguments and their random generation. */
 type OperationArguments = Pick<ClientProgram, 'arguments' | 'draw'>;
 
 const account = { type: ['string', 'integer'], format: 'account' };
 
-/** To pay from one item to another. `more`: further arguments, which no workload draws. */
+/** The arguments of a transfer. `extraProperties` adds optional arguments, which workloads do not generate. */
 export function clusterTransferArguments(extraProperties: object = {}): OperationArguments {
   return {
     arguments: {
@@ -24,13 +24,13 @@ export function clusterTransferArguments(extraProperties: object = {}): Operatio
   };
 }
 
-/** To read one item. */
+/** The arguments of a read of one account. */
 export const CLUSTER_READ_ARGUMENTS: OperationArguments = {
   arguments: { type: 'object', additionalProperties: false, required: ['account'], properties: { account } },
   draw: ({ accounts, draw }) => ({ account: accounts[integerIn(draw('account'), 0, accounts.length - 1)] }),
 };
 
-/** What an answer tells, without what makes it one. */
+/** Returns a reply's result fields, without the message type and ids. */
 export function withoutEnvelope({
   type: _type,
   msg_id: _msgId,

@@ -12,27 +12,27 @@ import {
   withoutEnvelope,
 } from '../cluster-bank/operation-arguments.js';
 
-/** How long a client waits for an answer before it asks another node, in ns, and how often it asks. */
+/** How long a client waits for a reply before it tries the next node. */
 const REPLY_TIMEOUT_NS = 200e6;
 const MAX_ATTEMPTS = 15;
 
-/** What a read promises, by the name of its operation. */
+/** The read operations by name, each with its consistency level and its description. */
 const READS = {
-  balance: ['leader', 'read an item from the leader of its cluster'],
-  'balance-linearizable': ['linearizable', 'read an item as it is after all that was answered before'],
-  'balance-eventual': ['eventual', 'read an item from the copy of the node asked'],
-  'balance-own-writes': ['own-writes', 'read an item with all that this client knows of it'],
+  balance: ['leader', "read an account's balance from the leader of its cluster"],
+  'balance-linearizable': ['linearizable', 'read a balance that reflects every previously completed operation'],
+  'balance-eventual': ['eventual', "read a possibly stale balance from the receiving node's replica"],
+  'balance-own-writes': ['own-writes', 'read a balance that reflects everything this client has written or read'],
 } as const;
 
 export type PaxosBankReadMode = (typeof READS)[keyof typeof READS][0];
 
-/** What a client has last seen of each account. */
-interface Known extends SessionMemory {
+/** The latest version of each account that a client has seen. */
+interface SeenVersions extends SessionMemory {
   versions?: Record<string, number>;
 }
 
 const transfer: ClientProgram = {
-  says: 'pay an amount from one item to another, of the same cluster or not',
+  says: 'transfer an amount between two accounts, in the same cluster or in different ones',
   ...clusterTransferArguments(),
   program: ({ from, to, amount }, client) =>
     requestWithRetries(client, String(from), {
@@ -49,7 +49,8 @@ function createReadOperation(mode: PaxosBankReadMode, says: string): ClientProgr
     says,
     ...CLUSTER_READ_ARGUMENTS,
     program({ account }, client) {
-      const since = mode === 'own-writes' ? { since: (client.memory as Known).versions?.[String(account)] ?? 0 } : {};
+      const since =
+        mode === 'own-writes' ? { since: (client.memory as SeenVersions).versions?.[String(account)] ?? 0 } : {};
       return requestWithRetries(client, String(account), {
         type: 'balance',
         account: String(account),
@@ -65,13 +66,13 @@ export const PAXOS_BANK_OPERATIONS: Record<string, ClientOperation> = {
   ...Object.fromEntries(Object.entries(READS).map(([name, [mode, says]]) => [name, createReadOperation(mode, says)])),
 };
 
-/** Asks the nodes that hold an account, one after the other, until one of them knows the answer. */
+/** Tries the nodes that own an account in turn until one of them returns a result. */
 function* requestWithRetries({ at, holders, memory }: ClientContext, account: string, body: Body): OperationCoroutine {
   const nodes = holders(account);
   let index = Math.max(0, nodes.indexOf(at));
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     let reply = yield { ask: [{ to: nodes[index % nodes.length]!, body }], wait: REPLY_TIMEOUT_NS };
-    // Who is refused for the moment waits, in which an earlier question may still be answered.
+    // Back off after a transient error. The reply to an earlier attempt may still arrive meanwhile.
     while (reply !== undefined && isTransientError(reply.body)) reply = yield { wait: REPLY_TIMEOUT_NS / 4 };
     index++;
     if (reply === undefined) continue;
@@ -83,12 +84,12 @@ function* requestWithRetries({ at, holders, memory }: ClientContext, account: st
   return undefined;
 }
 
-/** Nobody leads, or another payment holds the item: that passes. */
+/** Error 11: no leader is known. Error 30: another transfer has locked the account. */
 function isTransientError({ code }: Body): boolean {
   return code === 11 || code === 30;
 }
 
-function rememberVersions(memory: Known, { legs, account, version }: Record<string, unknown>): void {
+function rememberVersions(memory: SeenVersions, { legs, account, version }: Record<string, unknown>): void {
   memory.versions ??= {};
   const observed = (legs ?? [{ account, version }]) as { account: string; version: number }[];
   for (const leg of observed) memory.versions[leg.account] = Math.max(leg.version, memory.versions[leg.account] ?? 0);

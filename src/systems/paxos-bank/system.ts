@@ -17,10 +17,10 @@ import { PAXOS_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
 import { PAXOS_BANK_OPERATIONS } from './operations.js';
 
-/** Clusters that each hold a part of the items, by Multi-Paxos, and commit together what concerns two of them. */
+/** Each cluster replicates a range of the accounts with Multi-Paxos. Cross-cluster transfers use two-phase commit. */
 export const paxosBank: System<ClusterBankConfig> = {
   name: 'paxos-bank',
-  says: 'clusters of nodes hold items by Multi-Paxos, and pay each other by two-phase commit',
+  says: 'clusters replicate accounts with Multi-Paxos and run two-phase commit for transfers between them',
   spec: readSystemSpec('paxos-bank'),
   configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
   configure: configureClusterBank,
@@ -34,7 +34,7 @@ export const paxosBank: System<ClusterBankConfig> = {
     items: 9000,
     resetsBetweenSets: true,
     reads: {
-      // What was answered before has to be seen, in the other cluster as well.
+      // A plain read in an assignment input must reflect all completed transfers, including cross-cluster ones.
       leader: 'balance-linearizable',
       linearizable: 'balance-linearizable',
       eventual: 'balance-eventual',

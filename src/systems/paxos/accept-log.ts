@@ -1,58 +1,61 @@
-import { isLowerBallot, type PaxosBallot } from './ballot.js';
+import { isBallotBelow, type PaxosBallot } from './ballot.js';
 
 /**
- * A number of the log holds two things to agree on, each an instance of Paxos: its entry, and where the entry only
- * prepares a transaction, the decision on it.
+ * A slot of the log holds up to two Paxos instances: the `entry` and, if the entry only prepares a transaction, the
+ * `decision` on that transaction. Messages and log records call the slot `number`.
  */
 export type SlotPhase = 'entry' | 'decision';
 
-/** What is agreed on. */
+/** The value of a Paxos instance. */
 export interface LogCommand {
   tx: string;
-  /** It only prepares its transaction, which stays open until the decision on the same number. */
+  /** The entry only prepares the transaction, which stays open until the decision in the same slot is executed. */
   prepares?: true;
-  /** The items that it changes, each with the number that had changed it last when this was proposed. */
+  /** The keys that the command changes, each with the slot that had last changed it when the command was proposed. */
   on?: Readonly<Record<string, number>>;
   [field: string]: unknown;
 }
 
-export interface PaxosInstance {
+/** Identifies one Paxos instance by slot and phase. */
+export interface PaxosInstanceId {
   number: number;
   phase: SlotPhase;
 }
 
-/** `null` is a no-op, which fills a gap. */
-export interface PaxosProposal extends PaxosInstance {
+/** A proposed value for an instance. `null` is a no-op, which fills a gap in the log. */
+export interface PaxosProposal extends PaxosInstanceId {
   value: LogCommand | null;
 }
 
-/** What a node has accepted, and in which ballot. */
+/** A proposal that a node has accepted, with the ballot in which it did so. */
 export interface AcceptedProposal extends PaxosProposal {
   ballot: PaxosBallot;
 }
 
-/** How far a node has come: it has carried out all numbers up to `executed`, of which `open` await their decisions. */
+/** A node has executed all slots up to `executed`. Those in `open` are still waiting for their decisions. */
 export interface LogProgress {
   executed: number;
   open: readonly number[];
 }
 
-/** A node's AcceptLog, with what it knows to be chosen. */
+/** The proposals that a node has accepted, and which of them it knows to be chosen. */
 export interface AcceptLog {
-  /** Entries up to this number are gone: what they did is in a checkpoint. */
+  /** Entries up to this slot have been discarded. Their effects are in a checkpoint. */
   readonly trimmedTo: number;
   find(number: number, phase: SlotPhase): AcceptedProposal | undefined;
   isChosen(number: number, phase: SlotPhase): boolean;
   put(accepted: AcceptedProposal): void;
-  /** Marks as chosen what a majority has accepted in this ballot; false where this node does not know the value. */
-  markChosen(instance: PaxosInstance, ballot: PaxosBallot): boolean;
-  /** Takes over what another node knows to be chosen. */
+  /** Records that a quorum accepted the instance in `ballot`. Returns false if this node lacks the chosen value. */
+  markChosen(instance: PaxosInstanceId, ballot: PaxosBallot): boolean;
+  /** Stores a proposal that another node knows to be chosen. */
   learn(accepted: AcceptedProposal): void;
-  /** All that is kept, and which of it is chosen. */
-  all(): { accepted: AcceptedProposal[]; chosen: PaxosInstance[] };
-  /** What a node that has come so far may lack. */
+  /** Returns every retained proposal, and the instances among them that are chosen. */
+  all(): { accepted: AcceptedProposal[]; chosen: PaxosInstanceId[] };
+  /** Returns the proposals that a node with the given progress may lack, in slot order. */
   acceptedAfter(progress: LogProgress): AcceptedProposal[];
-  /** Forgets entries up to this number. Decisions stay: somebody may have carried out the entry and still wait. */
+  /**
+   * Discards entries up to this slot. Decisions are kept: a node that executed the entry may still need its decision.
+   */
   trim(number: number): void;
 }
 
@@ -76,19 +79,19 @@ export function createAcceptLog(initialTrimmedTo = 0): AcceptLog {
     learn(accepted) {
       const { number, phase, ballot } = accepted;
       const stored = slots[phase].get(number);
-      if (stored === undefined || isLowerBallot(stored.ballot, ballot)) put(accepted);
+      if (stored === undefined || isBallotBelow(stored.ballot, ballot)) put(accepted);
       if (slots[phase].has(number)) chosen[phase].add(number);
     },
     markChosen({ number, phase }, ballot) {
       const stored = slots[phase].get(number);
-      // What is accepted in a later ballot than a chosen value is that value.
-      if (stored === undefined || isLowerBallot(stored.ballot, ballot)) return false;
+      // Once a value is chosen, every later ballot proposes that same value.
+      if (stored === undefined || isBallotBelow(stored.ballot, ballot)) return false;
       chosen[phase].add(number);
       return true;
     },
     all() {
       const accepted = [...slots.entry.values(), ...slots.decision.values()];
-      const isChosen = ({ number, phase }: PaxosInstance) => chosen[phase].has(number);
+      const isChosen = ({ number, phase }: PaxosInstanceId) => chosen[phase].has(number);
       return { accepted, chosen: accepted.filter(isChosen).map(({ number, phase }) => ({ number, phase })) };
     },
     acceptedAfter({ executed, open }) {

@@ -1,16 +1,16 @@
 import type { AcceptLog, LogProgress, PaxosProposal } from './accept-log.js';
-import { isLowerBallot, maxBallot, type PaxosBallot } from './ballot.js';
+import { isBallotBelow, maxBallot, type PaxosBallot } from './ballot.js';
 import type { PaxosIo } from './io.js';
 
-/** The acceptor of Paxos: promises, and votes, each told only when it is safe on the disk. */
+/** The Paxos acceptor. It sends a promise or a vote only after that is durable on disk. */
 export interface Acceptor {
-  /** It accepts nothing in a lower ballot. */
+  /** The acceptor must not accept a proposal from a lower ballot. */
   readonly promised: PaxosBallot;
-  /** Promises without telling anybody. */
+  /** Raises the promised ballot without sending a message. */
   raisePromise(ballot: PaxosBallot): void;
-  /** Phase 1: promises a ballot to its candidate, and tells it what was accepted beyond where it has come. */
+  /** Phase 1: promises the ballot and sends the candidate the accepted proposals beyond its progress. */
   promise(candidate: string, ballot: PaxosBallot, progress: LogProgress): void;
-  /** Phase 2: accepts what the ballot's leader proposes. */
+  /** Phase 2: accepts the leader's proposals and votes for them. */
   accept(leader: string, ballot: PaxosBallot, proposals: readonly PaxosProposal[]): void;
 }
 
@@ -18,7 +18,7 @@ export function createAcceptor(io: PaxosIo, log: AcceptLog, recoveredPromise: Pa
   let promised = recoveredPromise;
 
   function raisePromise(ballot: PaxosBallot): void {
-    if (!isLowerBallot(promised, ballot)) return;
+    if (!isBallotBelow(promised, ballot)) return;
     promised = maxBallot(promised, ballot);
     io.write({ promised });
   }
@@ -40,7 +40,7 @@ export function createAcceptor(io: PaxosIo, log: AcceptLog, recoveredPromise: Pa
       if (accepted.length > 0) io.write({ accepted });
       const votes = accepted.map(({ number, phase, value }) => ({ number, phase, tx: value?.tx ?? null }));
       io.whenDurable(() => {
-        // A leader's own vote is no message: an event tells of it.
+        // The leader's own vote does not cross the network, so the history needs a local event for it.
         if (leader === io.id) io.record('accepted', { ballot, accepted: votes });
         io.send(leader, { type: 'ACCEPTED', ballot, accepted: votes });
       });

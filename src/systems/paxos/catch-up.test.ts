@@ -1,7 +1,8 @@
 import type { Body } from '../../node-api/message.js';
 import { createAcceptLog } from './accept-log.js';
 import { type CheckpointPart, createCatchUp } from './catch-up.js';
-import { createLogExecutor, type LogCheckpoint } from './executor.js';
+import type { LogCheckpoint } from './checkpoint.js';
+import { createLogExecutor } from './executor.js';
 import type { PaxosIo } from './io.js';
 import { createLockTable } from './locks.js';
 

@@ -1,34 +1,34 @@
 import type { AcceptLog, LogProgress } from './accept-log.js';
-import type { LogCheckpoint, LogExecutor } from './executor.js';
+import type { LogCheckpoint } from './checkpoint.js';
+import type { LogExecutor } from './executor.js';
 import type { PaxosIo } from './io.js';
 
-/** Who is further behind than this is sent a checkpoint, not one entry after the other. */
+/** A node that lags by more slots than this receives a checkpoint instead of individual entries. */
 const MAX_CATCH_UP_LAG = 500;
-/** Entries in a message. */
 const MAX_ENTRIES_PER_MESSAGE = 100;
-/** Characters in a message, of which some take two: a message has 1 MiB at most. */
+/** Characters per checkpoint part. A character may take two bytes once escaped, and a message is limited to 1 MiB. */
 const MAX_PART_LENGTH = 400_000;
 
-/** A checkpoint on its way: too long for one message, perhaps. */
+/** One CHECKPOINT message. A checkpoint may be too long for a single message. */
 export interface CheckpointPart {
-  /** Names it, together with its sender. */
+  /** Identifies the checkpoint, together with the sender. */
   executed: number;
   part: number;
   of: number;
   text: string;
 }
 
-/** Brings nodes up to where this one is, and this one up to where others are. */
+/** Brings lagging nodes up to date, and receives checkpoints when this node lags. */
 export interface CatchUp {
-  /** Whether a node lacks nothing but what is still in the AcceptLog here, and not much of it. */
+  /** Whether a node is only slightly behind, and this node's log still holds everything that it lacks. */
   canCatchUpFromLog(progress: LogProgress): boolean;
-  /** Sends a node what it has missed: what is chosen beyond where it has come, or all at once what came of it. */
+  /** Sends a node what it has missed: the chosen proposals beyond its progress, or else a checkpoint. */
   sendMissing(to: string, progress: LogProgress): void;
-  /** Takes in a part of a checkpoint; answers the checkpoint when that was the last one, if it tells anything new. */
+  /** Buffers a part. Returns the checkpoint once it is complete, if it is ahead of this node. */
   receivePart(src: string, part: CheckpointPart): LogCheckpoint | undefined;
 }
 
-/** `pause`: how long a node that was sent a checkpoint is given to take it in, in ms. */
+/** `cooldownMs` is the minimum time between two checkpoints sent to one node, which needs time to install each. */
 export function createCatchUp(io: PaxosIo, log: AcceptLog, executor: LogExecutor, cooldownMs: number): CatchUp {
   const coolingDown = new Set<string>();
   let incoming = { name: '', texts: new Map<number, string>() };
@@ -58,7 +58,7 @@ export function createCatchUp(io: PaxosIo, log: AcceptLog, executor: LogExecutor
     canCatchUpFromLog,
     sendMissing(to, progress) {
       const { executed, open } = executor.progress();
-      // Who has been given a checkpoint knows what came of decisions, and not the decisions.
+      // A node that installed a checkpoint has the effects of earlier decisions, but not the decisions themselves.
       const isDecisionDiscarded = (number: number) =>
         number <= executed && !open.includes(number) && !log.isChosen(number, 'decision');
       if (!canCatchUpFromLog(progress) || progress.open.some(isDecisionDiscarded)) return sendCheckpoint(to);
@@ -78,7 +78,7 @@ export function createCatchUp(io: PaxosIo, log: AcceptLog, executor: LogExecutor
   };
 }
 
-/** It must not take back what has been carried out here: who sent it may still wait for a decision that is known here. */
+/** Whether a checkpoint advances this node without undoing anything. Its sender may lack a decision executed here. */
 function isAhead({ executed, open }: LogCheckpoint, progress: LogProgress): boolean {
   if (open.some(([number]) => number <= progress.executed && !progress.open.includes(number))) return false;
   return executed > progress.executed || (executed === progress.executed && open.length < progress.open.length);

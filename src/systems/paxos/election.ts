@@ -1,27 +1,27 @@
 import type { AcceptedProposal, LogProgress } from './accept-log.js';
 import type { Acceptor } from './acceptor.js';
-import { isLowerBallot, isSameBallot, maxBallot, NO_BALLOT, type PaxosBallot } from './ballot.js';
+import { isBallotBelow, isSameBallot, maxBallot, NO_BALLOT, type PaxosBallot } from './ballot.js';
 import type { PaxosIo } from './io.js';
 
-/** Who leads, as far as this node knows, and how it comes to lead itself. */
+/** Tracks the current leader and runs phase 1 of Paxos. */
 export interface LeaderElection {
-  /** Begins to wait for a leader; if nobody has ever led, this node may stand at once. */
+  /** Starts the election timer. `campaignNow` skips the first timeout, for a cluster that has never had a leader. */
   start(campaignNow: boolean): void;
-  /** Undefined: nobody has been heard to lead for a while. */
+  /** Undefined if this node has not heard from a leader recently. */
   readonly leader: string | undefined;
-  /** A leader has spoken in this ballot; false if it is not to be listened to any more. */
+  /** Handles a message from the leader of `ballot`. Returns false if a higher ballot has been promised. */
   onLeaderMessage(leader: string, ballot: PaxosBallot): boolean;
   onPrepare(candidate: ElectionCandidate): void;
   onAck(src: string, ack: PromiseMessage): void;
-  /** Somebody has promised a higher ballot than this node's. */
+  /** Handles an acceptor's report that it has promised `ballot`. */
   onNack(ballot: PaxosBallot): void;
-  /** This node leads no more. */
+  /** Steps down as leader. */
   resign(): void;
-  /** Asks to lead. */
+  /** Starts an election with this node as the candidate. */
   campaign(): void;
 }
 
-/** Who asks to lead, in which ballot, and how far it has come. */
+/** The sender of a PREPARE, with its ballot and its progress through the log. */
 export interface ElectionCandidate {
   src: string;
   ballot: PaxosBallot;
@@ -36,16 +36,16 @@ export interface PromiseMessage {
 export interface ElectionOptions {
   io: PaxosIo;
   acceptor: Acceptor;
-  /** How long a node waits at least for a sign of the leader, in ms; at most twice as long. */
+  /** The minimum election timeout. Each timeout is random, between this and twice this. */
   timeoutMs: number;
-  /** Whether this node promises anybody who asks to lead, although it hears somebody who does. */
+  /** Whether to promise any candidate with a higher ballot, even while the current leader is alive. */
   preemptive: boolean;
   progress(): LogProgress;
-  /** Whether the AcceptLog of this node would tell a candidate all that it lacks; if not, it is helped to catch up first. */
+  /** Whether this node's log can supply all that a candidate lacks. If not, this call starts its catch-up. */
   admitCandidate(src: string, progress: LogProgress): boolean;
-  /** A majority has promised. */
+  /** Called when a quorum has promised this node's ballot. */
   onElected(ballot: PaxosBallot, acceptLogs: (readonly AcceptedProposal[])[]): void;
-  /** This node led, and does so no more. */
+  /** Called when this node stops being the leader. */
   onStepDown(): void;
 }
 
@@ -54,12 +54,12 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
   const quorum = Math.floor(io.members.length / 2) + 1;
   let leader: string | undefined;
   let heardFromLeader = false;
-  /** The highest ballot that anybody has spoken of. */
+  /** The highest ballot in any message so far. */
   let highestSeen = acceptor.promised;
-  /** The last ballot in which this node came to lead. */
+  /** The last ballot in which this node was elected. */
   let lastLedBallot = NO_BALLOT;
   let candidacy: { ballot: PaxosBallot; acks: Map<string, PromiseMessage> } | undefined;
-  /** The highest PREPARE that came while there was a leader. */
+  /** The highest PREPARE that arrived while there was a leader. */
   let deferredCandidate: ElectionCandidate | undefined;
 
   function setLeader(next: string | undefined): void {
@@ -78,10 +78,10 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     });
   }
 
-  /** The leader is silent: whoever has asked to lead may, or else this node asks. */
+  /** Promises the deferred candidate if there is one. Otherwise this node campaigns. */
   function onLeaderTimeout(): void {
     setLeader(undefined);
-    if (deferredCandidate !== undefined && !isLowerBallot(deferredCandidate.ballot, acceptor.promised))
+    if (deferredCandidate !== undefined && !isBallotBelow(deferredCandidate.ballot, acceptor.promised))
       grantPromise(deferredCandidate);
     else campaign();
   }
@@ -95,7 +95,7 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     acceptor.promise(src, ballot, progress);
   }
 
-  /** PREPARE. A ballot that nobody has answered is tried again, so that a node that is alone does not drive them up. */
+  /** Sends PREPARE. An unanswered ballot is reused, so that an isolated node does not drive the ballot numbers up. */
   function campaign(): void {
     const canReuseBallot = candidacy !== undefined && isSameBallot(candidacy.ballot, highestSeen);
     const ballot: PaxosBallot = canReuseBallot ? candidacy!.ballot : [highestSeen[0] + 1, io.id];
@@ -103,7 +103,7 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     candidacy = attempt;
     highestSeen = ballot;
     acceptor.raisePromise(ballot);
-    // Nobody hears of a ballot that is not on the disk: the next life would use it again, for other proposals.
+    // The ballot must be durable before it is sent. Otherwise the node could reuse it for other proposals after a crash.
     io.whenDurable(() => {
       if (candidacy !== attempt) return;
       for (const member of io.members) io.send(member, { type: 'PREPARE', ballot, progress: progress() });
@@ -120,7 +120,7 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     },
     onLeaderMessage(src, ballot) {
       highestSeen = maxBallot(highestSeen, ballot);
-      if (isLowerBallot(ballot, acceptor.promised)) {
+      if (isBallotBelow(ballot, acceptor.promised)) {
         io.send(src, { type: 'NACK', ballot: acceptor.promised });
         return false;
       }
@@ -133,9 +133,9 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     onPrepare(candidate) {
       const { src, ballot } = candidate;
       highestSeen = maxBallot(highestSeen, ballot);
-      if (isLowerBallot(ballot, acceptor.promised)) io.send(src, { type: 'NACK', ballot: acceptor.promised });
+      if (isBallotBelow(ballot, acceptor.promised)) io.send(src, { type: 'NACK', ballot: acceptor.promised });
       else if (preemptive || leader === undefined || leader === src || src === io.id) grantPromise(candidate);
-      else if (deferredCandidate === undefined || isLowerBallot(deferredCandidate.ballot, ballot))
+      else if (deferredCandidate === undefined || isBallotBelow(deferredCandidate.ballot, ballot))
         deferredCandidate = candidate;
     },
     onAck(src, ack) {
@@ -153,9 +153,9 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     },
     onNack(ballot) {
       highestSeen = maxBallot(highestSeen, ballot);
-      // A leader that one node cannot listen to asks anew; the others promise at once, since it leads them. Where anybody
-      // may take over, somebody has. What answers a message of an earlier ballot may name the one that leads now.
-      if (leader !== io.id || !isLowerBallot(lastLedBallot, ballot)) return;
+      // A rejected leader campaigns again with a higher ballot, which its followers promise at once. In preemptive mode
+      // another node has taken over, so it only steps down. A NACK that is not above its ballot is a late reply: ignore it.
+      if (leader !== io.id || !isBallotBelow(lastLedBallot, ballot)) return;
       setLeader(undefined);
       if (!preemptive) campaign();
     },

@@ -1,41 +1,31 @@
 import type { AcceptLog, LogCommand, LogProgress } from './accept-log.js';
+import type { LogCheckpoint } from './checkpoint.js';
 import type { PaxosIo } from './io.js';
 import type { LockTable } from './locks.js';
 
-/** What is replicated. It is told every command once, on every node in the same order for each item. */
+/** The replicated state. It receives each command once, and every node receives a key's commands in the same order. */
 export interface ReplicatedStateMachine<Result = unknown> {
-  /** Carries out a transaction, or prepares it. The result is remembered. */
+  /** Applies or prepares a transaction. The executor stores the result. */
   execute(command: LogCommand, number: number): Result;
-  /** Ends a transaction that was prepared. Its result replaces the one before. */
+  /** Commits or aborts a prepared transaction. The result replaces the one from `execute`. */
   decide(prepared: LogCommand, decision: LogCommand, number: number): Result;
-  /** All that it knows, as JSON; `load` gives it back. */
+  /** Returns the whole state as a JSON value, which `load` restores. */
   save(): unknown;
   load(saved: unknown): void;
 }
 
-/** All that a node has become by the entries up to a number. */
-export interface LogCheckpoint {
-  executed: number;
-  /** Prepared transactions whose decision is not known. */
-  open: readonly [number: number, prepared: LogCommand][];
-  results: readonly [tx: string, result: unknown][];
-  /** The number that has changed each item last. */
-  changedBy: readonly [item: string, number: number][];
-  state: unknown;
-}
-
-/** Carries out what is chosen: in the order of the numbers, without gaps, and each transaction once. */
+/** Executes chosen values in slot order, without gaps, and each transaction at most once. */
 export interface LogExecutor {
   progress(): LogProgress;
-  /** Prepared transactions whose decision has not been carried out, by number. */
+  /** The prepared transactions whose decision has not been executed, by slot. */
   readonly open: ReadonlyMap<number, LogCommand>;
-  /** What came of a transaction; undefined if it has not been carried out here. */
+  /** Returns a transaction's result, or undefined if this node has not executed it. */
   result(tx: string): unknown;
-  /** What an entry that changes these items now would stand on. */
+  /** Returns the slot that last changed each key (0 if none): the `on` field for a new entry. */
   lastChanges(keys: readonly string[]): Record<string, number>;
-  /** Frees all locks but those of open transactions: what was only proposed may never come to anything. */
+  /** Releases all locks except those of open transactions, since a mere proposal may never be chosen. */
   resetLocks(): void;
-  /** Carries out all that can be. */
+  /** Executes everything that is ready. */
   advance(): void;
   checkpoint(): LogCheckpoint;
   load(checkpoint: LogCheckpoint): void;
@@ -53,9 +43,8 @@ export function createLogExecutor(
   let changedBy = new Map<string, number>();
 
   /**
-   * An entry names what its items stood on when it was proposed. Where a decision is missing that its leader knew, it
-   * waits. Where something else has changed an item since, it was proposed by a leader that had been replaced: it is
-   * passed over, by every node alike.
+   * An entry names the slot that had last changed each of its keys when it was proposed. If another slot has changed a key
+   * since, the entry came from a deposed leader. Every node reaches the same conclusion and skips it.
    */
   function isStale({ on = {} }: LogCommand): boolean {
     return Object.entries(on).some(([key, number]) => (changedBy.get(key) ?? 0) !== number);
@@ -85,6 +74,7 @@ export function createLogExecutor(
     for (const [number, prepared] of open) if (log.isChosen(number, 'decision')) executeDecision(number, prepared);
   }
 
+  /** Whether an entry depends on a decision that its leader had executed but this node has not. */
   function awaitsDecision({ on = {} }: LogCommand): boolean {
     return Object.values(on).some((number) => open.has(number));
   }

@@ -2,10 +2,13 @@ import type { LogProgress } from './accept-log.js';
 import { isSameBallot, type PaxosBallot } from './ballot.js';
 import type { PaxosIo } from './io.js';
 
-/** A leader's signs of life, and its members' answers. */
+/** Sends a leader's heartbeats and handles the followers' replies. */
 export interface LeaderHeartbeat {
   onReply(src: string, reply: { ballot: PaxosBallot; round: number; progress: LogProgress }): void;
-  /** Does something once a majority has said, after this call, that it still follows: nobody else can lead until then. */
+  /**
+   * Runs `action` once a quorum has acknowledged a heartbeat sent after this call, which proves that no other leader
+   * had been elected.
+   */
   confirmLeadership(action: () => void): void;
   stop(): void;
 }
@@ -13,16 +16,15 @@ export interface LeaderHeartbeat {
 export interface HeartbeatOptions {
   io: PaxosIo;
   ballot: PaxosBallot;
-  /** Time between two, in ms. */
   intervalMs: number;
-  /** So many may pass without an answer of a majority before the node leads no more. */
+  /** Heartbeat rounds without a quorum before the leader steps down. */
   maxMissedRounds: number;
   progress(): LogProgress;
-  /** It is time for another one. */
+  /** Called before each periodic heartbeat. */
   onTick(): void;
-  /** A member has come less far than the leader had when it asked. */
+  /** Called when a follower is behind the progress that the leader had at the start of the round. */
   onFollowerLag(member: string, progress: LogProgress): void;
-  /** A majority cannot be reached: somebody else may lead by now. */
+  /** Called when no quorum has replied for too long. Another node may be the leader by now. */
   onQuorumLost(): void;
 }
 
@@ -34,7 +36,7 @@ export function createLeaderHeartbeat(options: HeartbeatOptions): LeaderHeartbea
   let replied = new Set<string>();
   let progressAtRoundStart = options.progress();
   let missedRounds = 0;
-  /** What waits for the answers to a round that has not begun. */
+  /** Callbacks that need the replies to a round that has not started yet. */
   let nextRoundCallbacks: (() => void)[] = [];
   let currentRoundCallbacks: (() => void)[] = [];
   let timer = io.after(options.intervalMs, tick);
@@ -54,7 +56,7 @@ export function createLeaderHeartbeat(options: HeartbeatOptions): LeaderHeartbea
     currentRoundCallbacks.push(...nextRoundCallbacks);
     nextRoundCallbacks = [];
     for (const member of followers) io.send(member, { type: 'HEARTBEAT', ballot, round });
-    // A cluster of one node is a majority by itself.
+    // A single node is its own quorum.
     if (repliesNeeded === 0) runConfirmedCallbacks();
   }
 
@@ -77,7 +79,7 @@ export function createLeaderHeartbeat(options: HeartbeatOptions): LeaderHeartbea
     },
     confirmLeadership(action) {
       nextRoundCallbacks.push(action);
-      // Those who come while others are being confirmed share the next round.
+      // Calls that arrive during a confirmation round share the next one.
       if (currentRoundCallbacks.length === 0) startRound();
     },
     stop: () => timer.cancel(),

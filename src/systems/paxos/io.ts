@@ -3,20 +3,20 @@ import type { NodeContext, Timer } from '../../node-api/program.js';
 import type { WalRecord, WriteAheadLog } from './write-ahead-log.js';
 
 /**
- * The only way out of the parts of a replicated log: they take in messages and timers, and what they do leaves here as
- * messages and writes.
+ * All side effects of the Paxos modules. They react to messages and timers, and every message, disk write and local
+ * event that they produce goes through this interface.
  */
 export interface PaxosIo {
   readonly id: string;
   /** The nodes of the cluster, this one included. */
   readonly members: readonly string[];
-  /** Sends at once. What a node sends to itself is taken in before this returns. */
+  /** Sends immediately. A message to this node itself is handled before the call returns. */
   send(to: string, body: Body): void;
   write(record: WalRecord): void;
-  /** Does something when all that was written until now is safe, which is never if the node falls before. */
+  /** Runs `action` once all writes so far are durable. It never runs if the node crashes first. */
   whenDurable(action: () => void): void;
   after(ms: number, action: () => void): Timer;
-  /** A number in [0, 1). */
+  /** Returns a random number in [0, 1). */
   random(): number;
   record(kind: string, fields: EventFields): void;
 }

@@ -1,37 +1,37 @@
-import type { LogCommand, PaxosInstance, PaxosProposal, SlotPhase } from './accept-log.js';
+import type { LogCommand, PaxosInstanceId, PaxosProposal, SlotPhase } from './accept-log.js';
 import { isSameBallot, type PaxosBallot } from './ballot.js';
 import type { PaxosIo } from './io.js';
 
-/** A node while it leads in one ballot: phase 2 of Paxos, many instances at a time and many in a message. */
+/** The leader of one ballot. Runs phase 2 of Paxos, with pipelining and batching. */
 export interface PaxosLeader {
   /** Sends NEW-VIEW. */
   start(): void;
-  /** Proposes an entry for the next free number, which it answers. */
+  /** Proposes an entry for the next free slot and returns that slot. */
   propose(value: LogCommand): number;
-  /** Proposes the decision on a number; only the first, since a ballot has one value for each instance. */
+  /** Proposes the decision for a slot. Later calls are ignored, because a ballot has only one value per instance. */
   decide(number: number, value: LogCommand): void;
-  onAccepted(src: string, ballot: PaxosBallot, accepted: readonly PaxosInstance[]): void;
-  /** Sends again what has been on its way since the last call. */
+  onAccepted(src: string, ballot: PaxosBallot, accepted: readonly PaxosInstanceId[]): void;
+  /** Resends the proposals that have been pending since the previous call. */
   resend(): void;
 }
 
 export interface PaxosLeaderOptions {
   io: PaxosIo;
   ballot: PaxosBallot;
-  /** NEW-VIEW: what may have been chosen before. */
+  /** The NEW-VIEW proposals: every value that may have been chosen in an earlier ballot. */
   view: readonly PaxosProposal[];
-  /** The first number that nobody has used. */
+  /** The first unused slot. */
   nextSlot: number;
 }
 
-/** So many messages with proposals are on their way at a time; what comes meanwhile goes into the next one. */
+/** While this many batches are in flight, new proposals are queued for the next batch. */
 const MAX_BATCHES_IN_FLIGHT = 4;
 
 interface PendingProposal {
   proposal: PaxosProposal;
   votes: Set<string>;
   batch: { remaining: number };
-  /** Whether it was on its way at the last `sendAgain`. */
+  /** Whether the proposal was already pending at the last `resend`. */
   shouldResend: boolean;
 }
 
@@ -77,7 +77,7 @@ export function createPaxosLeader({ io, ballot, view, nextSlot: firstFreeSlot }:
     },
     onAccepted(src, votedIn, accepted) {
       if (!isSameBallot(votedIn, ballot)) return;
-      const chosen: PaxosInstance[] = [];
+      const chosen: PaxosInstanceId[] = [];
       for (const instance of accepted) {
         const inFlight = pending.get(keyOf(instance));
         if (inFlight === undefined) continue;
@@ -102,6 +102,6 @@ export function createPaxosLeader({ io, ballot, view, nextSlot: firstFreeSlot }:
   };
 }
 
-function keyOf({ number, phase }: PaxosInstance): string {
+function keyOf({ number, phase }: PaxosInstanceId): string {
   return `${number} ${phase}`;
 }

@@ -1,14 +1,14 @@
-/** Locks on items, each owned by a transaction: nobody else can free it. */
+/** Exclusive locks on keys. A lock belongs to a transaction, and only that transaction can release it. */
 export interface LockTable {
-  /** Who holds an item. */
+  /** Returns the transaction that has locked a key. */
   owner(key: string): string | undefined;
-  /** Takes all of the items for a transaction, or none; what it holds already is its own. */
+  /** Locks all of the keys or none. Keys that the transaction has already locked do not conflict. */
   acquire(tx: string, keys: readonly string[]): boolean;
-  /** Whether a transaction holds anything. */
+  /** Whether the transaction is one of the `holders`. */
   holds(tx: string): boolean;
-  /** Frees whatever the transaction holds. */
+  /** Releases all of the transaction's locks. */
   release(tx: string): void;
-  /** All transactions that have taken something, be it no item at all, as a refusal does. */
+  /** Returns every transaction that has acquired locks, even an empty set of them, as a refusal does. */
   holders(): string[];
 }
 

@@ -1,5 +1,5 @@
 import type { AcceptedProposal, PaxosProposal, SlotPhase } from './accept-log.js';
-import { isLowerBallot } from './ballot.js';
+import { isBallotBelow } from './ballot.js';
 
 /**
  * Computes the NEW-VIEW proposals of a new leader from the accept logs in a quorum's promises. For each instance, the
@@ -14,7 +14,7 @@ export function computeNewView(
   let lastSlot = executed;
   for (const accepted of acceptLogs.flat()) {
     const stored = highest[accepted.phase].get(accepted.number);
-    if (stored === undefined || isLowerBallot(stored.ballot, accepted.ballot))
+    if (stored === undefined || isBallotBelow(stored.ballot, accepted.ballot))
       highest[accepted.phase].set(accepted.number, accepted);
     lastSlot = Math.max(lastSlot, accepted.number);
   }

@@ -5,63 +5,68 @@ import { createReplicatedLog, type ReplicatedLog, type ReplicatedLogOptions } fr
 
 export type CommitDecision = 'commit' | 'abort';
 
-/** What transactions change: one cluster's share of it. */
+/** One cluster's part of the data that transactions change. */
 export interface TransactionStore<Result> {
-  /** The items of this cluster that a transaction changes. */
+  /** Returns the keys in this cluster that a transaction changes. */
   keys(command: LogCommand): readonly string[];
-  /** Whether a transaction can be carried out as its items are now. Nobody else holds them. */
+  /** Whether the current state allows the transaction. Called only when its keys are unlocked. */
   isAllowed(command: LogCommand): boolean;
-  /** Carries out a transaction of this cluster alone. */
+  /** Applies a transaction that involves only this cluster. */
   execute(command: LogCommand): Result;
-  /** Holds ready this cluster's share of a transaction, which may still be aborted. What it tells, the coordinator hears. */
+  /** Puts this cluster's changes on hold. Returns the `share`, which is sent to the coordinator with the vote. */
   prepare(command: LogCommand): unknown;
-  /** Carries out what was prepared. `share`: what the participant told of its own, where this cluster coordinates. */
+  /** Applies the changes on hold. `share` is the participant's share if this cluster is the coordinator. */
   commit(command: LogCommand, share: unknown): Result;
-  /** A transaction is never to be carried out. What was held ready for it, if anything, is given up. */
+  /** Aborts a transaction and discards any changes on hold for it. */
   abort(command: LogCommand): Result;
-  /** A transaction was not allowed. Its items are as they were then. */
+  /** Refuses a transaction that `isAllowed` rejected. Its keys have not changed since that check. */
   refuse(command: LogCommand): Result;
   save(): unknown;
   load(saved: unknown): void;
 }
 
-/** What has become of a transaction in one cluster. `prepared`: it can go either way. */
+/** The state of a transaction in one cluster. A `prepared` transaction may still commit or abort. */
 export interface TransactionOutcome<Result> {
   state: 'prepared' | CommitDecision;
   result?: Result;
-  /** What was told when it was prepared. */
+  /** What `prepare` returned. */
   share?: unknown;
 }
 
-/** A decision on a prepared transaction, as somebody else has told it. */
+/** A decision to propose for a prepared transaction, with the participant's share if its vote had one. */
 export interface ReceivedDecision {
   decision: CommitDecision;
   share?: unknown;
 }
 
-/** One cluster's part in transactions: its replicated log remembers what it has prepared, and what was decided. */
+/** One cluster's role in transactions. Its replicated log records each prepare and each decision. */
 export interface CommitParticipant<Result> {
   readonly log: ReplicatedLog;
   outcome(tx: string): TransactionOutcome<Result> | undefined;
-  /** Begins a transaction where this node serves. `isShare`: another cluster has to do with it, too. */
+  /** Starts a transaction. Call it only on the serving leader. */
   begin(command: LogCommand, isCrossCluster: boolean): BeginStatus;
-  /** Sees to it that a transaction of which nothing is known here is never prepared, whoever may still propose it. */
+  /** Logs that an unknown transaction must never be prepared, even if another leader still proposes it. */
   refuse(command: LogCommand): void;
-  /** What was prepared is decided; of what is on its way the verdict is kept. What nobody here has heard of must never be. */
+  /**
+   * Proposes the decision if the transaction is prepared, keeps it for later if it is only proposed, and refuses an
+   * unknown transaction.
+   */
   decide(command: LogCommand, received: ReceivedDecision): void;
 }
 
-/** `held`: another transaction holds one of its items. `refused`: its items do not allow it. `known`: it is on its way. */
+/**
+ * `refused`: the store does not allow it. `held`: another transaction has locked a key. `known`: already in progress.
+ */
 export type BeginStatus = 'begun' | 'refused' | 'held' | 'known';
 
-/** What the cluster's speaker, the node that serves, hears of its transactions. */
+/** Callbacks that run only on the cluster's serving leader. */
 export interface ParticipantListener {
-  /** Its share is prepared, and nobody has told what is decided. */
+  /** The transaction is prepared, and no decision has arrived. */
   onPrepared(command: LogCommand, share: unknown): void;
   onDecided?(command: LogCommand, decision: CommitDecision): void;
-  /** It will never be carried out, and was never prepared. */
+  /** The transaction was aborted without being prepared. */
   onRefused?(command: LogCommand): void;
-  /** This node begins to speak for its cluster: what is open is told as prepared. */
+  /** This node has started serving. `onPrepared` follows for each open transaction. */
   onServing(): void;
 }
 
@@ -71,12 +76,13 @@ export function createCommitParticipant<Result>(
   store: TransactionStore<Result>,
   listener: ParticipantListener,
 ): CommitParticipant<Result> {
-  /** What was told of transactions before this cluster had prepared its share. */
+  /** Decisions that arrived before this cluster had prepared the transaction. */
   const earlyDecisions = new Map<string, ReceivedDecision>();
   let log: ReplicatedLog | undefined;
 
   const machine: ReplicatedStateMachine<TransactionOutcome<Result>> = {
     execute(command, number) {
+      // `never` marks a refusal: 'allowed' if the store did not allow the transaction, 'prepared' if it must never prepare.
       if (command.never !== undefined) {
         if (log?.isServing) listener.onRefused?.(command);
         return { state: 'abort', result: command.never === 'allowed' ? store.refuse(command) : store.abort(command) };

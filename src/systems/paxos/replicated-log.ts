@@ -5,7 +5,7 @@ import {
   createAcceptLog,
   type LogCommand,
   type LogProgress,
-  type PaxosInstance,
+  type PaxosInstanceId,
   type PaxosProposal,
 } from './accept-log.js';
 import { createAcceptor } from './acceptor.js';
@@ -20,53 +20,52 @@ import { createLockTable } from './locks.js';
 import { computeNewView } from './new-view.js';
 import { createWriteAheadLog, type WalRecord } from './write-ahead-log.js';
 
-/** One node's part in a log that the nodes of a cluster agree on by Multi-Paxos. */
+/** One node's replica of a log that its cluster agrees on with Multi-Paxos. */
 export interface ReplicatedLog {
-  /** Who leads, as far as this node knows. */
+  /** The current leader, as far as this node knows. */
   readonly leader: string | undefined;
-  /** Whether this node leads, and has carried out all that leaders before it may have agreed on. */
+  /** Whether this node is the leader and has executed everything that earlier leaders may have committed. */
   readonly isServing: boolean;
-  /** Asks to lead, so that it may serve before long. Nobody else is asked to make way but where `yields` says so. */
+  /** Starts an election unless this node is the leader. It displaces a live leader only in `preemptive` mode. */
   campaign(): void;
-  /** Does something once it is certain that this node has led until now; never if it has not. */
+  /** Runs `action` once a quorum confirms that this node is still the leader. Otherwise it never runs. */
   confirmLeadership(action: () => void): void;
-  /** Does something when what this node has carried out is safe: it will not know less in its next life. */
+  /** Runs `action` once everything executed so far is durable, so that a restart cannot lose it. */
   whenDurable(action: () => void): void;
-  /** Whether a transaction is proposed and not carried out yet, or open. */
+  /** Whether a transaction is proposed but not yet executed, or prepared but not yet decided. */
   isInProgress(tx: string): boolean;
-  /** Whether no transaction holds one of these items. */
+  /** Whether none of the keys is locked. */
   areUnlocked(keys: readonly string[]): boolean;
   /**
-   * Proposes a transaction that changes these items, where this node serves, unless it is on its way. False: another one
-   * holds an item. Whether it is ever carried out the state machine hears.
+   * Locks the keys and proposes a transaction, unless it is already in progress. Call it only while `isServing`. Returns
+   * false if another transaction has locked a key. The state machine is called if the proposal is ever executed.
    */
   propose(command: LogCommand, keys: readonly string[]): boolean;
   /** Proposes the decision on an open transaction. */
   decide(number: number, decision: LogCommand): void;
-  /** Prepared transactions that await their decision here, by number. */
+  /** The prepared transactions that are waiting for a decision, by slot. */
   readonly open: ReadonlyMap<number, LogCommand>;
-  /** What came of a transaction here; undefined: nothing so far. */
+  /** Returns a transaction's result on this node, or undefined if there is none yet. */
   result(tx: string): unknown;
-  /** For messages between the nodes of the cluster. */
+  /** Handlers for the Paxos messages within the cluster. */
   handlers: Handlers;
 }
 
 export interface ReplicatedLogOptions {
   /** The nodes of the cluster, this one included. */
   members: readonly string[];
-  /** Time between two signs of life of a leader, in ms. */
+  /** Interval between a leader's heartbeats. */
   heartbeatMs: number;
-  /** How long the others wait for one at least, in ms. */
+  /** Minimum election timeout. */
   patienceMs: number;
-  /** Entries from one checkpoint to the next, at least. */
+  /** Minimum number of entries between checkpoints. */
   checkpointEvery: number;
-  /** Whoever asks to lead may, though somebody else leads: each node comes to lead for what it is asked itself. */
+  /** A candidate may displace a live leader, so that each node can lead for the requests that it receives. */
   preemptive?: true;
 }
 
-/** What else a node may want to hear besides what it is to carry out. */
 export interface ReplicatedLogListener {
-  /** It begins to serve: what is open is its to bring to an end. */
+  /** Called when this node starts serving. It is then responsible for completing the open transactions. */
   onServing(): void;
 }
 
@@ -106,7 +105,7 @@ export function createReplicatedLog(
     },
   });
 
-  /** Does again what the write-ahead log tells, and answers what was promised. */
+  /** Replays the write-ahead log and returns the promised ballot. */
   function recover(records: readonly WalRecord[]): PaxosBallot {
     let promised = NO_BALLOT;
     for (const record of records) {
@@ -122,6 +121,7 @@ export function createReplicatedLog(
     return promised;
   }
 
+  /** Returns the records that represent the whole current state, to replace the write-ahead log. */
   function compactedRecords(): WalRecord[] {
     const { accepted, chosen } = log.all();
     return [
@@ -156,9 +156,9 @@ export function createReplicatedLog(
   function advance(): void {
     executor.advance();
     const { executed } = executor.progress();
-    // A checkpoint holds all that ever came of the log: it grows, and the longer it is the rarer it is written.
+    // A checkpoint holds every result so far and keeps growing, so the interval grows with the log.
     if (executed >= lastCheckpoint + Math.max(options.checkpointEvery, lastCheckpoint / 4)) {
-      // What came since the last checkpoint is kept, for nodes that are only a little behind.
+      // Keep the entries since the previous checkpoint, for nodes that are only slightly behind.
       log.trim(lastCheckpoint);
       lastCheckpoint = executed;
       wal.replace(compactedRecords());
@@ -168,7 +168,7 @@ export function createReplicatedLog(
     listener.onServing();
   }
 
-  /** Whoever leads proposes: NEW-VIEW begins with what may have been chosen before. */
+  /** Handles ACCEPT and NEW-VIEW, which an acceptor treats alike. */
   function onProposals({ src, body }: Message): void {
     const { ballot, entries } = body as Body & { ballot: PaxosBallot; entries: PaxosProposal[] };
     if (election.onLeaderMessage(src, ballot)) acceptor.accept(src, ballot, entries);
@@ -184,11 +184,11 @@ export function createReplicatedLog(
     'NEW-VIEW': onProposals,
     ACCEPT: onProposals,
     ACCEPTED({ src, body }) {
-      const { ballot, accepted } = body as Body & { ballot: PaxosBallot; accepted: PaxosInstance[] };
+      const { ballot, accepted } = body as Body & { ballot: PaxosBallot; accepted: PaxosInstanceId[] };
       leadership?.leader.onAccepted(src, ballot, accepted);
     },
     COMMIT({ body }) {
-      const { ballot, committed } = body as Body & { ballot: PaxosBallot; committed: PaxosInstance[] };
+      const { ballot, committed } = body as Body & { ballot: PaxosBallot; committed: PaxosInstanceId[] };
       const chosen = committed.filter((instance) => log.markChosen(instance, ballot));
       if (chosen.length > 0) io.write({ chosen, ballot });
       advance();

@@ -10,13 +10,15 @@ import {
 } from './participant.js';
 import type { ReplicatedLogOptions } from './replicated-log.js';
 
-/** A transaction that changes items of two clusters. */
+/** A transaction that changes keys in two clusters. */
 export interface CrossClusterCommand extends LogCommand {
   clusters: readonly [coordinator: string, participant: string];
 }
 
 export interface TwoPhaseCommit<Result> extends Pick<CommitParticipant<Result>, 'log' | 'outcome'> {
-  /** Begins a transaction where this node serves, unless it is on its way; false: another one holds one of its items. */
+  /**
+   * Starts a transaction on the serving leader, unless it is in progress. Returns false if one of its keys is locked.
+   */
   begin(command: LogCommand | CrossClusterCommand): boolean;
   handlers: Handlers;
 }
@@ -24,15 +26,15 @@ export interface TwoPhaseCommit<Result> extends Pick<CommitParticipant<Result>, 
 export interface TwoPhaseCommitOptions extends Omit<ReplicatedLogOptions, 'members'> {
   /** All clusters, by name. */
   clusters: Readonly<Record<string, readonly string[]>>;
-  /** Time until what is not answered is sent again, in ms. */
+  /** Interval between resends of unanswered messages. */
   resendMs: number;
-  /** So often a coordinator asks for a vote before it aborts. */
+  /** The coordinator aborts after this many requests for a vote. */
   maxPrepareAttempts: number;
 }
 
 /**
- * Two-phase commit between clusters, of which the first coordinates. Whoever leads a cluster speaks for it. A participant
- * that has prepared tells so until it hears the decision, which is also how it asks for one.
+ * Two-phase commit between two clusters, of which the first is the coordinator. Each cluster acts through its leader.
+ * A prepared participant repeats its vote until it learns the decision, so the vote also requests the decision.
  */
 export function createTwoPhaseCommit<Result>(
   node: NodeContext,
@@ -42,9 +44,9 @@ export function createTwoPhaseCommit<Result>(
   const { clusters, resendMs, maxPrepareAttempts } = options;
   const clusterOf = (id: string) => Object.keys(clusters).find((name) => clusters[name]!.includes(id))!;
   const ownCluster = clusterOf(node.id);
-  /** Who spoke last for each other cluster. */
+  /** For each cluster, the node that this node last heard from, which is probably its leader. */
   const leaderHints = new Map(Object.entries(clusters).map(([name, members]) => [name, members[0]!]));
-  /** How often the timer has found a transaction open. */
+  /** For each open transaction, how many ticks of the resend timer it has been open for. */
   const ticksOpen = new Map<string, number>();
   /** Decisions that the participant has not acknowledged. */
   const unacknowledged = new Map<string, { type: string; command: CrossClusterCommand; shouldResend: boolean }>();
@@ -56,7 +58,7 @@ export function createTwoPhaseCommit<Result>(
   const participant = createCommitParticipant(node, { ...options, members: clusters[ownCluster]! }, store, {
     onServing() {
       ticksOpen.clear();
-      // What was left open has waited long enough.
+      // Transactions inherited from an earlier leader have already waited, so retry them on the first tick.
       for (const { tx } of log.open.values()) ticksOpen.set(tx, 1);
       unacknowledged.clear();
     },
@@ -79,7 +81,7 @@ export function createTwoPhaseCommit<Result>(
     node.send(leaderHints.get(otherClusterOf(command))!, { type, command: withoutLogFields(command), share });
   }
 
-  /** The speaker may have changed: whoever leads now is among them all. */
+  /** Sends to every node of the other cluster, because its leader may have changed. */
   function sendToCluster(type: string, command: CrossClusterCommand, share?: unknown): void {
     for (const member of clusters[otherClusterOf(command)]!)
       node.send(member, { type, command: withoutLogFields(command), share });
@@ -94,7 +96,7 @@ export function createTwoPhaseCommit<Result>(
     startResendTimer();
   }
 
-  /** One timer for all, which runs as long as anything is open or unacknowledged. */
+  /** One timer serves all transactions. It runs while any is open or has an unacknowledged decision. */
   function startResendTimer(): void {
     if (isTimerRunning) return;
     isTimerRunning = true;
@@ -119,7 +121,7 @@ export function createTwoPhaseCommit<Result>(
     else sendToCluster('2PC-PREPARE', command);
   }
 
-  /** Only who serves speaks for the cluster, and hears for it. */
+  /** Wraps a handler for a message from another cluster so that it runs only on the serving leader. */
   function leaderHandler(
     handle: (
       command: CrossClusterCommand,
@@ -168,7 +170,7 @@ export function createTwoPhaseCommit<Result>(
   return { log, outcome, begin, handlers: { ...log.handlers, ...handlers } };
 }
 
-/** A transaction without what one cluster's log says of it. */
+/** Removes the fields that have meaning only in this cluster's log. */
 function withoutLogFields({
   prepares: _prepares,
   never: _never,

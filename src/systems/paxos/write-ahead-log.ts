@@ -1,36 +1,38 @@
 import { crc32 } from 'node:zlib';
 import type { Disk } from '../../node-api/disk.js';
-import type { AcceptedProposal, PaxosInstance } from './accept-log.js';
+import type { AcceptedProposal, PaxosInstanceId } from './accept-log.js';
 import type { PaxosBallot } from './ballot.js';
-import type { LogCheckpoint } from './executor.js';
+import type { LogCheckpoint } from './checkpoint.js';
 
-/** What a node writes down, one thing at a time. */
+/** One record of the write-ahead log. */
 export type WalRecord =
   | { promised: PaxosBallot }
   | { accepted: readonly AcceptedProposal[] }
-  /** What it was told is chosen, by instance alone where it has accepted it. */
-  | { chosen: readonly PaxosInstance[]; ballot: PaxosBallot }
+  /** Instances known to be chosen. Their values are in earlier `accepted` records. */
+  | { chosen: readonly PaxosInstanceId[]; ballot: PaxosBallot }
   | { checkpoint: LogCheckpoint };
 
 /** The write-ahead log on a node's disk. */
 export interface WriteAheadLog {
-  /** What earlier lives have left, up to the first record that is not whole. */
+  /** The records found on disk at startup, up to the first incomplete or corrupt one. */
   readonly recovered: readonly WalRecord[];
   append(record: WalRecord): void;
-  /** Calls back when all that was written until now is safe. Those who ask during a sync share the next one. */
+  /** Runs `action` once all writes so far are durable. Calls that arrive during a sync share the next one. */
   whenDurable(action: () => void): void;
-  /** Puts these records in the place of all. */
+  /** Replaces the whole log with these records. */
   replace(records: readonly WalRecord[]): void;
 }
 
-/** `whole` tells what the log has to hold, for when it must be written anew. */
+/**
+ * `compactedRecords` returns the records for the node's whole state. It is used to rewrite the log after a failed sync.
+ */
 export function createWriteAheadLog(disk: Disk, compactedRecords: () => readonly WalRecord[]): WriteAheadLog {
   const { records, length } = decodeRecords(disk.contents());
-  // Behind a torn end nobody would find what is appended.
+  // Truncate a torn tail, because recovery would never reach records appended after it.
   disk.truncate(length);
   let waiting: (() => void)[] = [];
   let isSyncing = false;
-  // What is recovered may never have been synced: a process that is killed leaves its writes to its machine.
+  // The recovered records may not be durable: a killed process leaves its unsynced writes in the page cache.
   let isSynced = false;
 
   function sync(): void {
@@ -42,7 +44,7 @@ export function createWriteAheadLog(disk: Disk, compactedRecords: () => readonly
       isSyncing = false;
       if (error === undefined) for (const action of callbacks) action();
       else {
-        // Nobody knows now what the disk has of the log, and another sync may succeed without writing what this one lost.
+        // The file's contents on disk are now unknown, and a plain retry may succeed without writing the lost data.
         waiting = [...callbacks, ...waiting];
         disk.replace(encodeRecords(compactedRecords()));
       }
@@ -68,7 +70,7 @@ export function createWriteAheadLog(disk: Disk, compactedRecords: () => readonly
   };
 }
 
-/** Length and checksum before each record. */
+/** Each record starts with its length and its CRC-32, four bytes each. */
 const HEADER_SIZE = 8;
 
 function encodeRecords(records: readonly WalRecord[]): Uint8Array {
@@ -82,14 +84,14 @@ function encodeRecords(records: readonly WalRecord[]): Uint8Array {
   return Buffer.concat(parts);
 }
 
-/** The records of a log up to the first that is not whole, and where that one begins. */
+/** Decodes records up to the first incomplete or corrupt one. `length` is the offset at which that one starts. */
 function decodeRecords(contents: Uint8Array): { records: WalRecord[]; length: number } {
   const bytes = Buffer.from(contents.buffer, contents.byteOffset, contents.length);
   const records: WalRecord[] = [];
   let offset = 0;
   while (offset + HEADER_SIZE <= bytes.length) {
     const end = offset + HEADER_SIZE + bytes.readUInt32LE(offset);
-    // A file that has grown without being written holds zeros, whose checksum is right.
+    // Reject an empty record too: a file that was extended but never written holds zeros, which have a valid checksum.
     if (
       end === offset + HEADER_SIZE ||
       end > bytes.length ||

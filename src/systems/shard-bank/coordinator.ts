@@ -2,13 +2,13 @@ import type { Body } from '../../node-api/message.js';
 import type { ClientContext, OperationCoroutine } from '../../run/workload/operation.js';
 
 /**
- * How long a client waits for an answer before it asks the next contact server, in ns: longer each time, or busy servers would
- * take over from each other for ever. How often it asks for a vote, and for anything else.
+ * How long a client first waits for a reply before it tries the next contact server. The timeout grows with each
+ * attempt. Otherwise busy servers would keep taking the leadership from each other.
  */
 const REPLY_TIMEOUT_NS = 200e6;
 const MAX_PREPARE_ATTEMPTS = 5;
 const MAX_ATTEMPTS = 8;
-/** A decision is told until all have heard it; a client that is cut off from a cluster for longer leaves it in doubt. */
+/** A client that cannot deliver its decision in this many attempts leaves the cluster in doubt. */
 const MAX_DECISION_ATTEMPTS = 20;
 
 export interface CoordinatedTransfer extends Record<string, unknown> {
@@ -19,9 +19,9 @@ export interface CoordinatedTransfer extends Record<string, unknown> {
 }
 
 /**
- * Two-phase commit, with the client as coordinator. Both clusters are asked to prepare their share at once. If both have, they
- * are told to commit, and else to abort: because the payer lacks the money, because another payment holds an item, or because
- * no majority has answered in time. `contacts`: the nodes of each cluster, in the order in which they are asked.
+ * Runs two-phase commit with the client as coordinator. It asks both clusters to prepare concurrently and commits if both
+ * do. It aborts if the sender has insufficient funds, an account is locked, or a cluster does not vote in time.
+ * `contacts` lists the nodes of each cluster in the order in which to try them.
  */
 export function* coordinateTransfer(
   transfer: CoordinatedTransfer,
@@ -39,12 +39,12 @@ export function* coordinateTransfer(
   if (!acks.every((reply) => reply?.type === '2PC-ACK')) return undefined;
   if (allPrepared) return { result: { result: 'applied', tx: transfer.tx, legs: votes.map((vote) => vote!.leg) } };
   const refusal = votes.find((vote) => vote?.type === '2PC-REFUSED');
-  if (refusal === undefined) return { never: 'aborted: another payment held an item, or no majority voted in time' };
+  if (refusal === undefined) return { never: 'aborted: an account was locked, or no quorum voted in time' };
   const { account, version, balance } = refusal;
   return { result: { result: 'refused', tx: transfer.tx, account, version, balance } };
 }
 
-/** Asks one cluster until it answers; undefined: it does not. */
+/** Sends a request to one cluster, with retries. Returns undefined if no reply arrives. */
 export function* requestFromCluster(
   nodes: readonly string[],
   body: Body,
@@ -55,8 +55,8 @@ export function* requestFromCluster(
 }
 
 /**
- * Asks all clusters the same, each by one contact server after the other, until all have answered or one `attempt` more would
- * be too many; ends early with an answer that settles the matter.
+ * Sends the same request to each cluster, trying its contact servers in turn, until all clusters have replied or the
+ * attempts are used up. Returns early on a reply for which `isConclusive` is true.
  */
 function* requestFromClusters(
   contacts: readonly (readonly string[])[],
@@ -71,7 +71,7 @@ function* requestFromClusters(
     const wait = REPLY_TIMEOUT_NS * Math.min(5, 1 + attempt / 2);
     for (let reply = yield { ask, wait }; reply !== undefined; reply = yield { wait }) {
       const { request, body: replyBody } = reply;
-      // An answer to the question before this one says nothing of it.
+      // Ignore a transient error, and a late reply to the previous phase's request.
       if (request.body !== body || isTransientError(replyBody)) continue;
       replies[contacts.findIndex((nodes) => nodes.includes(request.to))] ??= replyBody;
       if (isConclusive(replyBody) || !replies.includes(undefined)) return replies;
@@ -80,17 +80,17 @@ function* requestFromClusters(
   return replies;
 }
 
-/** Whoever votes against a payment has settled it. */
+/** One vote to abort decides the transfer. */
 function isNoVote({ type }: Body): boolean {
   return type === '2PC-REFUSED' || type === 'error';
 }
 
-/** Another payment holds the item: that passes. */
+/** Error 30: another transfer has locked the account. */
 function isTransientError({ code }: Body): boolean {
   return code === 30;
 }
 
-/** The nodes that hold an account, as a client asks them: the contact server that it was given first. */
+/** Returns the nodes that own an account in the order in which to try them, starting with `contact`. */
 export function contactServersOf(
   { holders }: ClientContext,
   account: string,

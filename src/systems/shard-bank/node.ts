@@ -6,14 +6,14 @@ import { type ClusterBankConfig, createClusterLookup, createRequestValidator } f
 import { createFinalReadHandlers } from '../cluster-bank/final-read-handlers.js';
 import { type CommitDecision, createCommitParticipant, type TransactionOutcome } from '../paxos/participant.js';
 
-/** A question about a payment, of its client or of another cluster. */
+/** A message about a transfer, from its client or from the other cluster. */
 interface TransferMessage extends Message {
   body: Body & TransferCommand;
 }
 
 /**
- * A node of the bank: one replica of its cluster's accounts, and a contact server for whoever asks it. It comes to lead its
- * cluster for what it is asked. Payments between clusters are coordinated by their clients.
+ * The reference node of shard-bank: one replica of its cluster's accounts. Any node can act as a contact server, and it
+ * becomes the leader when it receives a request. Clients coordinate cross-cluster transfers.
  */
 export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
   const { groups, heartbeatMs, patienceMs, checkpointEvery } = config;
@@ -21,12 +21,12 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
   const validator = createRequestValidator(node.id, config);
   const nodes = Object.values(groups).flatMap((group) => group.nodes);
   const members = Object.values(groups).find((group) => group.nodes.includes(node.id))!.nodes;
-  /** Questions to answer when something has come of their payments. */
+  /** Requests that are waiting for a transfer's state to change, by tx. */
   const waiting = new Map<string, TransferMessage[]>();
-  /** What is to be done when this node leads. */
+  /** Actions to run once this node is the serving leader. */
   let deferred: (() => void)[] = [];
   let isCampaignTimerRunning = false;
-  /** Payments that the timer has found in doubt before. */
+  /** The transfers that were in doubt at the previous tick of the termination timer. */
   let inDoubt = new Set<string>();
   let isTerminationTimerRunning = false;
 
@@ -47,7 +47,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       onServing() {
         const actions = deferred;
         deferred = [];
-        // What one of them does may end this node's lead.
+        // Any of these actions may end this node's leadership, so check again for each.
         for (const action of actions) runAsLeader(action);
       },
       onPrepared: startTerminationTimer,
@@ -61,7 +61,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     return current;
   }
 
-  /** Answers a question as things stand; false: it has to wait until the payment is decided. */
+  /** Replies to a request based on the transfer's state. Returns false if the reply must wait for the decision. */
   function tryReply(request: TransferMessage, { state, result, share }: TransactionOutcome<Body>): boolean {
     const { type, tx } = request.body;
     const isVote = type === '2PC-PREPARE';
@@ -70,11 +70,11 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     else if (isVote && state === 'abort') node.reply(request, { ...result!, type: '2PC-REFUSED' });
     else if (isVote) node.reply(request, { type: '2PC-PREPARED', tx, leg: share ?? (result!.legs as unknown[])[0] });
     else if ((type === '2PC-COMMIT') === (state === 'commit')) node.reply(request, { type: '2PC-ACK', tx });
-    else node.reply(request, errorBody('preconditionFailed', `payment ${tx} has come to a ${state}`));
+    else node.reply(request, errorBody('preconditionFailed', `the decision on transfer ${tx} was to ${state}`));
     return true;
   }
 
-  /** Does something as the leader of the cluster, which this node becomes where it is not. */
+  /** Runs an action as the serving leader, after winning an election if necessary. */
   function runAsLeader(action: () => void): void {
     if (log.isServing) return action();
     deferred.push(action);
@@ -82,7 +82,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     startCampaignTimer();
   }
 
-  /** Another contact server may have been quicker. What this one was asked is not forgotten. */
+  /** Keeps campaigning while actions are deferred, because another contact server may have won the election. */
   function startCampaignTimer(): void {
     if (isCampaignTimerRunning) return;
     isCampaignTimerRunning = true;
@@ -100,7 +100,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     const problem = validator.checkTransfer(request.body) ?? validator.checkAccount(isOwn(from) ? from : to);
     if (problem !== undefined) return node.reply(request, errorBody('malformedRequest', problem));
     if (isCrossCluster && type === 'transfer')
-      return node.reply(request, errorBody('malformedRequest', 'its client coordinates a payment between clusters'));
+      return node.reply(request, errorBody('malformedRequest', 'the client must coordinate a cross-cluster transfer'));
     const transfer = transferFieldsOf(request.body);
     runAsLeader(() => {
       const known = outcome(tx);
@@ -108,14 +108,14 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       waiting.set(tx, [...(waiting.get(tx) ?? []), request]);
       if (type === '2PC-COMMIT') enforceDecision(transfer, 'commit');
       else if (type === '2PC-ABORT') enforceDecision(transfer, 'abort');
-      // Whoever finds an item held gives way, for good.
+      // A transfer that finds an account locked is aborted permanently.
       else if (begin(transfer, isCrossCluster) === 'held') refuse(transfer);
     });
   }
 
   /**
-   * Who was told a decision sees to it that the cluster agrees on it: its client may have fallen, and tells nobody else. That
-   * the payment is not known here proves nothing, for this node may have been replaced as leader without knowing it.
+   * Retries until the cluster has executed a decision, because the client may have crashed without sending it elsewhere.
+   * The transfer may be unknown here and still be prepared: this node may have been deposed without knowing it.
    */
   function enforceDecision(transfer: TransferCommand, decision: CommitDecision): void {
     decide(transfer, { decision });
@@ -127,7 +127,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
 
   const isOwn = (account: string) => validator.checkAccount(account) === undefined;
 
-  /** Cooperative termination: a client that has fallen decides nothing any more, but the other cluster may know what it had decided. */
+  /** Cooperative termination: if the client has crashed, the other cluster may know its decision. */
   function startTerminationTimer(): void {
     if (isTerminationTimerRunning) return;
     isTerminationTimerRunning = true;
@@ -143,7 +143,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     });
   }
 
-  /** What another cluster has heard of a decision. */
+  /** Handles a decision that the other cluster passes on in response to 2PC-ASK. */
   function handlePeerDecision({ body }: TransferMessage): void {
     if (outcome(body.tx)?.state !== 'prepared' || !log.isServing) return;
     decide(transferFieldsOf(body), { decision: body.type === '2PC-COMMIT' ? 'commit' : 'abort' });
@@ -163,7 +163,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       const transfer = transferFieldsOf(body as TransferMessage['body']);
       const state = outcome(transfer.tx)?.state;
       if (state === 'commit' || state === 'abort') node.send(src, { type: `2PC-${state.toUpperCase()}`, ...transfer });
-      // Who was never asked to prepare it sees to it that it never will. Who has prepared it is in doubt, too.
+      // If the transfer is unknown here, make sure that it is never prepared. If it is prepared, both clusters are in doubt.
       else if (state === undefined && !log.isInProgress(transfer.tx)) refuse(transfer);
     },
     balance(message) {
@@ -172,15 +172,15 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       if (problem !== undefined) return node.reply(message, errorBody('malformedRequest', problem));
       const replyWithBalance = (): void => {
         const result = { type: 'balance_ok', result: 'read', account, ...accounts.read(account) };
-        // What a node has told it knows in its next life.
+        // Sync first, so that a read after a restart cannot return an older balance than this one.
         log.whenDurable(() => node.reply(message, result));
       };
       if (read === 'copy') return replyWithBalance();
       runAsLeader(() =>
         log.confirmLeadership(() => {
-          // What is held may have been committed by the other cluster, and its client told.
+          // The other cluster may already have committed and acknowledged a transfer that is only prepared here.
           if (!accounts.held().some((hold) => hold.account === account)) return replyWithBalance();
-          node.reply(message, errorBody('txnConflict', `a payment holds ${account}`));
+          node.reply(message, errorBody('txnConflict', `a transfer has locked account ${account}`));
         }),
       );
     },
@@ -188,7 +188,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
   } satisfies Handlers;
 };
 
-/** A payment as its messages tell it, without what else stands in them, or in the log. */
+/** Copies only the transfer's own fields from a message or a log entry. */
 function transferFieldsOf({ tx, from, to, amount }: TransferCommand): TransferCommand {
   return { tx, from, to, amount };
 }

@@ -7,7 +7,7 @@ import {
 import { contactServersOf, coordinateTransfer, requestFromCluster } from './coordinator.js';
 
 const transfer: ClientProgram = {
-  says: 'pay an amount from one item to another; the client coordinates what concerns two clusters',
+  says: 'transfer an amount between two accounts; the client coordinates it if they are in different clusters',
   ...clusterTransferArguments({
     via: { type: 'string', format: 'node', description: "the contact server of the receiver's cluster" },
   }),
@@ -37,6 +37,6 @@ function createReadOperation(mode: 'latest' | 'copy', says: string): ClientProgr
 
 export const SHARD_BANK_OPERATIONS: Record<string, ClientOperation> = {
   transfer,
-  balance: createReadOperation('latest', 'read an item as it is after all that was answered before'),
-  'balance-copy': createReadOperation('copy', 'read an item from the copy of the node asked'),
+  balance: createReadOperation('latest', 'read a balance that reflects every previously completed operation'),
+  'balance-copy': createReadOperation('copy', "read a possibly stale balance from the receiving node's replica"),
 };

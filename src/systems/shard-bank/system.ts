@@ -16,10 +16,10 @@ import { SHARD_BANK_COMMIT_BUGS } from './mutants/two-phase-commit.js';
 import { program } from './node.js';
 import { SHARD_BANK_OPERATIONS } from './operations.js';
 
-/** Clusters that each hold a part of the items, by Paxos; clients coordinate what concerns two of them. */
+/** Each cluster replicates a range of the accounts with Paxos. Clients coordinate cross-cluster transfers. */
 export const shardBank: System<ClusterBankConfig> = {
   name: 'shard-bank',
-  says: 'clusters of nodes hold items by Paxos; clients coordinate payments between them',
+  says: 'clusters replicate accounts with Paxos, and clients coordinate two-phase commit for transfers between them',
   spec: readSystemSpec('shard-bank'),
   configSchema: CLUSTER_BANK_CONFIG_SCHEMA,
   configure: configureClusterBank,

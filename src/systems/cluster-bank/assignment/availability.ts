@@ -1,18 +1,18 @@
 import type { BankLayout } from './bank-layout.js';
 
-/** Who was up when, as far as an input says it. Times are only an order. */
+/** Tracks which nodes are connected, according to the assignment input. Times are logical: only their order matters. */
 export interface NodeAvailability {
   clusterOf(node: number): number;
   hasMajority(cluster: number): boolean;
-  /** Payments go on from this time on. */
+  /** Records that a batch of transfers starts at time `from`. */
   startBatch(from: number): void;
-  /** A new set, with these nodes up. */
+  /** Starts a set in which the `live` nodes are connected (all nodes if undefined). */
   startSet(live: readonly number[] | undefined, now: number, resetsBetweenSets: boolean): void;
   fail(node: number | 'leader', now: number): void;
   recover(node: number | 'leader', now: number): void;
   /**
-   * When what the node holds was so: undefined where it is up, and holds what is so now. Who was cut off may have missed the last
-   * payments before that; who has come back may not have heard of everything.
+   * Returns the time span that a node's state may date from, or undefined if the node must be up to date. A disconnected
+   * node may have missed the last transfers before it failed. A reconnected node may not have caught up (`to` is undefined).
    */
   staleSpanOf(node: number): readonly [from: number, to: number | undefined] | undefined;
 }
@@ -22,7 +22,7 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
   const numbers = nodes.map((_, i) => i + 1);
   const downSince = new Map<number, number>();
   const spans = new Map<number, readonly [number, number | undefined]>();
-  /** How many leaders of the first cluster have fallen: any node of it may be one. */
+  /** Leaders of the first cluster that have failed. The input does not say which nodes they are. */
   let failedLeaders = 0;
   let lastBatchStart = 0;
 
@@ -38,7 +38,7 @@ export function createNodeAvailability({ nodes, config: { clusters } }: BankLayo
     },
     startSet(live, now, resetsBetweenSets) {
       if (resetsBetweenSets) lastBatchStart = now;
-      // Who was up for a whole set has caught up.
+      // A node that was connected at the end of the previous set has caught up.
       for (const node of numbers) if (resetsBetweenSets || !downSince.has(node)) spans.delete(node);
       failedLeaders = 0;
       for (const node of numbers) {

@@ -5,27 +5,30 @@ import type { OutputHistoryBuilder } from './history-builder.js';
 import type { TransferSet } from './input-parser.js';
 import type { ClusterOutputLine } from './output-parser.js';
 
-type BalanceLine = Extract<ClusterOutputLine, { says: 'copies' | 'items' }>;
+type BalanceLine = Extract<ClusterOutputLine, { kind: 'replicas' | 'table-row' }>;
 type Balances = { [account: string]: number };
 
-/** What every item holds at first. */
+/** The initial balance of every account in the assignments. */
 export const ASSIGNMENT_INITIAL_BALANCE = 10;
 
-/** Balances that an output tells, as answers to whoever asks. */
+/** Adds the balances in an assignment output to the history, as read operations. */
 export interface BalanceRecorder {
-  /** Whether there has been any. */
+  /** Whether any balance has been recorded, not counting eventual reads. */
   hasBalances(): boolean;
-  /** From now on items hold what they hold at first. */
+  /** Records that all accounts return to their initial balance now. */
   reset(): void;
-  /** The balance of an item, as somebody was told it at one moment. */
+  /** Records a read of an account's current balance. */
   recordRead(account: string, balance: number, line: number): void;
-  /** A balance from some copy: the item had it at some time since the start. */
+  /** Records a read of a balance that the account had at some time since the last reset. */
   recordEventualRead(account: string, balance: number, line: number): void;
-  /** What nodes hold by themselves. Who was cut off may hold what was so at any time until then, all of it at once. */
+  /**
+   * Records the balances in nodes' replicas. Those of a disconnected node must all date from one moment before it
+   * failed.
+   */
   recordReplicas(printed: BalanceLine, account: string | undefined): void;
-  /** Nothing more is told. */
+  /** Records the balances of disconnected nodes. Call it after the last set. */
   finish(): void;
-  /** A node that had something to tell, and is not among these. */
+  /** Returns an up-to-date node that owns an account used by the input but is not in `nodes`. */
   findMissingNode(nodes: ReadonlySet<number>): number | undefined;
 }
 
@@ -38,16 +41,16 @@ export function createBalanceRecorder(
   const { tick, addOperation, reportError } = history;
   const touched = sets.flatMap(({ commands }) => commands.map(accountsOfCommand));
   const used = [...new Set(touched.flat())].filter((account) => accountExists(account, bank));
-  const linked = groupByOverlap(touched, (items) => items).map(({ names }) => names);
+  const linked = groupByOverlap(touched, (accounts) => accounts).map(({ names }) => names);
   const eventualReads = new Set<string>();
-  /** What a node that is cut off tells of itself, by since when it is: it stays as it is. */
+  /** The balances printed for each disconnected node, by node and outage. They must not change during the outage. */
   const frozen = new Map<string, { at: string; span: readonly [number, number]; line: number; balances: Balances }>();
-  /** When the items held what they hold at first. */
+  /** When the accounts last had their initial balance. */
   let resetAt = 0;
   let readerCount = 0;
   let hasBalances = false;
 
-  /** All that a node told of itself at one moment between two. */
+  /** Records that a node had all of these balances at one moment between `from` and `to`. */
   function recordSnapshot(at: string, [from, to]: readonly [number, number], balances: Balances, line: number): void {
     for (const names of linked) {
       const own = Object.fromEntries(Object.entries(balances).filter(([account]) => names.includes(account)));
@@ -64,19 +67,25 @@ export function createBalanceRecorder(
     if (changed === undefined) frozen.set(key, { at, span, line, balances: { ...before, ...balances } });
     else {
       const [earlier, later] = [before[changed], balances[changed]];
-      reportError(`${at} was cut off, and tells item ${changed} as ${earlier} and then as ${later}`, line);
+      reportError(
+        `${at} was disconnected, but its balance for account ${changed} changes from ${earlier} to ${later}`,
+        line,
+      );
     }
   }
 
-  /** By node, what it is told to hold of the items that the input is about. */
+  /** Returns each node's balances on a line. An account of the input that a table row omits has its initial balance. */
   function balancesByNode(printed: BalanceLine, account: string | undefined): [number, Balances | undefined][] {
-    if (printed.says === 'copies') {
+    if (printed.kind === 'replicas') {
       if (account !== undefined)
         return printed.balances.map(([node, balance]) => [
           node,
           balance === undefined ? undefined : { [account]: balance },
         ]);
-      reportError('balances are told, but not of which item: expected "PrintBalance(101)" before them', printed.line);
+      reportError(
+        'the line lists balances but no account is named: expected "PrintBalance(101)" before it',
+        printed.line,
+      );
       return [];
     }
     const { node, balances } = printed;
@@ -84,7 +93,8 @@ export function createBalanceRecorder(
     const cluster = availability.clusterOf(node);
     const own = used.filter((name) => clusterIndexOf(name, bank) === cluster);
     const foreign = balances.find(([name]) => clusterIndexOf(name, bank) !== cluster);
-    if (foreign !== undefined) reportError(`n${node} tells item ${foreign[0]}, which it does not hold`, printed.line);
+    if (foreign !== undefined)
+      reportError(`n${node} lists account ${foreign[0]}, which belongs to another cluster`, printed.line);
     const valid = balances.filter((balance) => balance !== foreign);
     return [
       [
@@ -94,13 +104,16 @@ export function createBalanceRecorder(
     ];
   }
 
-  /** What a node tells of itself that is up, or may be. */
+  /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. */
   function recordNodeBalances(node: number, balances: Balances, line: number): void {
     const at = `n${node}`;
     const span = availability.staleSpanOf(node);
     for (const [account, balance] of Object.entries(balances)) {
       if (!used.includes(account) && balance !== ASSIGNMENT_INITIAL_BALANCE)
-        reportError(`${at} tells ${account} as ${balance}, which nobody has paid or been paid by`, line);
+        reportError(
+          `${at} shows balance ${balance} for account ${account}, but no transfer involves that account`,
+          line,
+        );
       else if (span === undefined && used.includes(account)) {
         const response = { result: 'read', line, balances: { [account]: balance } };
         addOperation('reader', [tick(), tick()], { do: 'balance', at, account }, response);
@@ -117,28 +130,23 @@ export function createBalanceRecorder(
     reset: () => void (resetAt = tick()),
     recordRead(account, balance, line) {
       hasBalances = true;
-      const response = { result: 'read', account: account, balance, line };
-      addOperation('reader', [tick(), tick()], { do: 'balance', account: account }, response);
+      const response = { result: 'read', account, balance, line };
+      addOperation('reader', [tick(), tick()], { do: 'balance', account }, response);
     },
     recordEventualRead(account, balance, line) {
       const key = `${resetAt} ${account} ${balance}`;
-      // What it had by then it still has had later; and too many questions at once could not be judged.
+      // Skip a balance that is already known to be possible. Too many concurrent reads would exhaust the search budget.
       if (balance === ASSIGNMENT_INITIAL_BALANCE || eventualReads.has(key)) return;
       eventualReads.add(key);
-      const response = { result: 'read', account: account, balance, line };
-      addOperation(
-        `copy-${++readerCount}`,
-        [resetAt, tick()],
-        { do: 'balance', account: account, read: 'eventual' },
-        response,
-      );
+      const response = { result: 'read', account, balance, line };
+      addOperation(`copy-${++readerCount}`, [resetAt, tick()], { do: 'balance', account, read: 'eventual' }, response);
     },
     recordReplicas(printed, account) {
       hasBalances = true;
       for (const [node, balances] of balancesByNode(printed, account)) {
         if (balances !== undefined) recordNodeBalances(node, balances, printed.line);
         else if (availability.staleSpanOf(node) === undefined)
-          reportError(`n${node} was up, and its balances are not told`, printed.line);
+          reportError(`n${node} was connected, but the output shows no balances for it`, printed.line);
       }
     },
     finish() {

@@ -3,16 +3,19 @@ import type { InputCommand, TransferSet } from './input-parser.js';
 
 const CLUSTERS = 3;
 const CLUSTER_SIZE = 3;
-/** Where items are letters there is one cluster of five, with ten items. */
+/** An input that names accounts by letters is for one cluster of five nodes with ten accounts. */
 const LETTER_LAYOUT = { nodes: 5, items: 10 };
 
-/** The bank that an input is for. */
+/** The nodes and configuration of the bank that an assignment input is for. */
 export interface BankLayout {
   nodes: string[];
   config: { clusters: number; items: number };
 }
 
-/** As large as the lists of the input take it; `items`: as many as there usually are. Throws InputError at a node that there is not. */
+/**
+ * Infers the bank's size from the input's node lists. `items` is the usual account count. Throws AssignmentInputError
+ * for an unknown node.
+ */
 export function inferBankLayout(
   items: number,
   sets: readonly TransferSet[],
@@ -33,7 +36,7 @@ export function inferBankLayout(
     throw new AssignmentInputError(
       file,
       set.line,
-      `there is no node n${last}: ${last} nodes are not ${clusters} clusters of one size`,
+      `there is no node n${last}: ${last} nodes cannot form ${clusters} clusters of equal size`,
     );
   }
   return checkNodeNumbers({ nodes: nodeNames(last), config: { clusters, items } });
@@ -44,7 +47,7 @@ export function inferBankLayout(
       throw new AssignmentInputError(
         file,
         command.line,
-        `there is no node n${command.node}: there are ${bank.nodes.length}`,
+        `there is no node n${command.node}: the bank has ${bank.nodes.length} nodes`,
       );
     }
     return bank;
@@ -52,11 +55,11 @@ export function inferBankLayout(
 }
 
 export function accountsOfCommand(command: InputCommand): string[] {
-  if (command.does === 'pay') return [command.from, command.to];
-  return command.does === 'read' ? [command.item] : [];
+  if (command.kind === 'transfer') return [command.from, command.to];
+  return command.kind === 'read' ? [command.account] : [];
 }
 
-/** An item that there is not belongs to the last cluster, whose nodes will say so. */
+/** An account that does not exist maps to the nearest cluster, whose nodes will reject it. */
 export function clusterIndexOf(account: string, { config: { clusters, items } }: BankLayout): number {
   return Math.max(0, Math.min(clusters - 1, Math.floor(((Number(account) - 1) * clusters) / items)));
 }

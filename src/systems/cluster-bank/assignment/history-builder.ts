@@ -1,17 +1,17 @@
-/** The history as it is being told, in operations of clients. Times are only an order. */
+/** Builds a history of client operations from an assignment output. Times are logical: only their order matters. */
 export interface OutputHistoryBuilder {
-  /** The next moment. */
+  /** Advances the logical clock and returns the new time. */
   tick(): number;
-  /** An operation between two moments; `info`: its client was never told how it ended. */
+  /** Adds an operation that spans two times. The response `info` means that its outcome is unknown. */
   addOperation(
     client: string,
     span: readonly [from: number, to: number],
     request: object,
     response: object | 'info',
   ): void;
-  /** What is wrong whatever the order. */
+  /** Reports an output line that is wrong in any order of the operations. */
   reportError(why: string, line: number): void;
-  /** Something was asked for, and nothing in the output can be read as the answer: that is neither right nor wrong. */
+  /** Reports that the response to a command is missing or cannot be parsed. The verdict is then unknown. */
   reportUnreadable(why: string): void;
   clients(): string[];
   lines(): string[];

@@ -14,12 +14,12 @@ const EXPECTED = [
     line: 2,
     live: [1, 2, 3],
     commands: [
-      { does: 'pay', from: '101', to: '102', amount: 4, line: 2 },
-      { does: 'read', item: '101', mode: 'leader', line: 3 },
-      { does: 'fail', node: 2, line: 4 },
+      { kind: 'transfer', from: '101', to: '102', amount: 4, line: 2 },
+      { kind: 'read', account: '101', mode: 'leader', line: 3 },
+      { kind: 'fail', node: 2, line: 4 },
     ],
   },
-  { name: '2', line: 5, live: [1, 3], commands: [{ does: 'pay', from: '1', to: '3001', amount: 5, line: 5 }] },
+  { name: '2', line: 5, live: [1, 3], commands: [{ kind: 'transfer', from: '1', to: '3001', amount: 5, line: 5 }] },
 ];
 
 test.each<[string, (clean: string) => string]>([
@@ -59,7 +59,7 @@ test('a cell of two lines', () => {
       live: [1, 2],
       commands: [
         { amount: 3, line: 1 },
-        { item: '4', line: 4 },
+        { account: '4', line: 4 },
       ],
     },
   ]);
@@ -76,11 +76,11 @@ test('what users of the original type at its prompt', () => {
     'typed',
   );
   expect(set!.commands.map(({ line: _, ...command }) => command)).toEqual([
-    { does: 'pay', from: '1', to: '2', amount: 3 },
-    { does: 'read', item: '1', mode: 'leader' },
-    { does: 'print', what: 'PrintBalance(1)' },
-    { does: 'print', what: 'PrintStatus(4)' },
-    { does: 'print', what: 'PrintDB' },
+    { kind: 'transfer', from: '1', to: '2', amount: 3 },
+    { kind: 'read', account: '1', mode: 'leader' },
+    { kind: 'print', what: 'PrintBalance(1)' },
+    { kind: 'print', what: 'PrintStatus(4)' },
+    { kind: 'print', what: 'PrintDB' },
   ]);
 });
 
@@ -89,9 +89,9 @@ test('ways to read, and letters', () => {
   expect(set!.live).toBeUndefined();
   expect(set!.commands).toMatchObject([
     { from: '1', to: '10', amount: 3 },
-    { item: '2', mode: 'eventual' },
-    { item: '3', mode: 'own-writes' },
-    { does: 'fail', node: 'leader' },
+    { account: '2', mode: 'eventual' },
+    { account: '3', mode: 'own-writes' },
+    { kind: 'fail', node: 'leader' },
   ]);
 });
 

@@ -2,23 +2,23 @@ import { didYouMean } from '../../../support/did-you-mean.js';
 import { AssignmentInputError } from '../../system.js';
 import { type InputCell, type InputRow, parseInputRows } from './input-rows.js';
 
-/** One set of an original input: payments that may go on at the same time, and who is up while they do. */
+/** One set of an assignment input: its commands, and the nodes that are connected when it starts. */
 export interface TransferSet {
   name: string;
   line: number;
-  /** The numbers of the nodes that are up; undefined: all. */
+  /** The numbers of the connected nodes, or undefined for all nodes. */
   live?: readonly number[];
-  /** The node that each cluster is asked by. */
+  /** The number of each cluster's contact server. */
   contacts?: readonly number[];
   commands: InputCommand[];
 }
 
 export type InputCommand = { line: number } & (
-  | { does: 'pay'; from: string; to: string; amount: number }
-  | { does: 'read'; item: string; mode: InputReadMode }
-  /** 'leader': whoever leads. */
-  | { does: 'fail' | 'recover'; node: number | 'leader' }
-  | { does: 'print'; what: string }
+  | { kind: 'transfer'; from: string; to: string; amount: number }
+  | { kind: 'read'; account: string; mode: InputReadMode }
+  /** 'leader' is the current leader of the first cluster. */
+  | { kind: 'fail' | 'recover'; node: number | 'leader' }
+  | { kind: 'print'; what: string }
 );
 
 const READ_MODES = {
@@ -31,7 +31,7 @@ const READ_MODES = {
 } as const;
 export type InputReadMode = (typeof READ_MODES)[keyof typeof READ_MODES];
 
-/** What can be printed, with how many values it takes. */
+/** The print commands, each with its number of arguments. */
 const PRINT_ARITY = {
   PrintBalance: 1,
   PrintDB: 0,
@@ -43,22 +43,25 @@ const PRINT_ARITY = {
 } as const;
 export type PrintCommandName = keyof typeof PRINT_ARITY;
 
-/** What people call them besides. */
+/** Other common names for print commands. */
 const PRINT_ALIASES: Record<string, PrintCommandName> = { printlogs: 'PrintLog', printperformance: 'Performance' };
 
 const EXPECTED_COMMANDS =
-  '(FROM, TO, AMOUNT), (ITEM), F(NODE), R(NODE), ' +
+  '(FROM, TO, AMOUNT), (ACCOUNT), F(NODE), R(NODE), ' +
   Object.entries(PRINT_ARITY)
     .map(([name, count]) => (count === 0 ? name : `${name}(...)`))
     .join(', ');
 
-/** Reads an original input. Throws InputError at the first row that cannot be read: who skips one has lost a payment. */
+/**
+ * Parses an assignment input. Throws AssignmentInputError at the first invalid row, since skipping it would lose a
+ * transfer.
+ */
 export function parseTransferSets(text: string, file: string): TransferSet[] {
   const sets: TransferSet[] = [];
   for (const row of parseInputRows(text, file)) {
     const position = { file, line: row.line };
     const [first] = row.cells;
-    const name = first?.is === 'set' ? first.name : undefined;
+    const name = first?.kind === 'set' ? first.name : undefined;
     if (sets.length === 0 || (name !== undefined && name !== sets.at(-1)!.name))
       sets.push({ name: name ?? '1', line: row.line, commands: [] });
     const set = sets.at(-1)!;
@@ -79,27 +82,32 @@ interface InputPosition {
 
 function requireCommands(sets: TransferSet[], file: string): TransferSet[] {
   if (sets.some(({ commands }) => commands.length > 0)) return sets;
-  throw new AssignmentInputError(file, 1, 'no payment in it: expected rows such as 1,"(101, 102, 4)","[n1, n2, n3]"');
+  throw new AssignmentInputError(
+    file,
+    1,
+    'the input has no transfers: expected rows such as 1,"(101, 102, 4)","[n1, n2, n3]"',
+  );
 }
 
-/** The lists of a row: who is up, who is asked, and who lies. */
+/** Applies a row's node lists, which are the live nodes, the contact servers and the Byzantine servers. */
 function applyNodeLists(set: TransferSet, { cells }: InputRow, position: InputPosition): void {
-  const lists = cells.filter((cell) => cell.is === 'list');
+  const lists = cells.filter((cell) => cell.kind === 'list');
   const [live, contacts, byzantine, ...more] = lists.map(({ parts }) =>
     parts.map((part) => parseNodeNumber(part, position)),
   );
   if (byzantine !== undefined && byzantine.length > 0)
     throw inputError(
       position,
-      'the third list names Byzantine servers, which lie as they please: Paxos cannot bear that, and no bank here does',
+      'the third list names Byzantine servers, but Paxos and the banks here do not tolerate Byzantine faults',
     );
-  if (more.length > 0) throw inputError(position, 'there are more lists than live nodes and contact servers');
-  // An empty list says nothing.
+  if (more.length > 0)
+    throw inputError(position, 'too many lists: expected only the live nodes and the contact servers');
+  // An empty list of live nodes is ignored.
   if (live !== undefined && live.length > 0) set.live = requireUnchanged(set.live, live, 'live nodes', set, position);
   if (contacts !== undefined) set.contacts = requireUnchanged(set.contacts, contacts, 'contact servers', set, position);
 }
 
-/** Some repeat the lists on every row of a set. */
+/** Some inputs repeat the lists on every row of a set. They must not change once the set has commands. */
 function requireUnchanged(
   before: readonly number[] | undefined,
   given: readonly number[],
@@ -108,12 +116,15 @@ function requireUnchanged(
   position: InputPosition,
 ): readonly number[] {
   if (commands.length === 0 || String(before) === String(given)) return given;
-  throw inputError(position, `the ${what} change in the midst of set ${name}: use F(NODE) and R(NODE), or another set`);
+  throw inputError(
+    position,
+    `the ${what} change in the middle of set ${name}: use F(NODE) and R(NODE), or start a new set`,
+  );
 }
 
 function parseCommand(cell: InputCell, position: InputPosition): InputCommand | 'end' | undefined {
-  if (cell.is === 'entry') return parseTuple(cell.parts, position);
-  if (cell.is !== 'command') return undefined;
+  if (cell.kind === 'tuple') return parseTuple(cell.parts, position);
+  if (cell.kind !== 'command') return undefined;
   const { line } = position;
   const { name, parts } = cell;
   switch (name) {
@@ -122,9 +133,9 @@ function parseCommand(cell: InputCell, position: InputPosition): InputCommand | 
     case 'r':
     case 'recover':
       if (parts.length !== 1) throw inputError(position, `expected one node, such as ${name.toUpperCase()}(n2)`);
-      return { does: name.startsWith('f') ? 'fail' : 'recover', node: parseNodeNumber(parts[0]!, position), line };
+      return { kind: name.startsWith('f') ? 'fail' : 'recover', node: parseNodeNumber(parts[0]!, position), line };
     case 'lf':
-      return { does: 'fail', node: 'leader', line };
+      return { kind: 'fail', node: 'leader', line };
     case 'send':
     case 'balance':
       return parseTuple(parts, position);
@@ -134,7 +145,7 @@ function parseCommand(cell: InputCell, position: InputPosition): InputCommand | 
     case 'exit':
       return 'end';
     default:
-      return { does: 'print', what: parsePrint(name, parts, position), line };
+      return { kind: 'print', what: parsePrint(name, parts, position), line };
   }
 }
 
@@ -149,7 +160,7 @@ function parsePrint(name: string, parts: readonly string[], position: InputPosit
       ...Object.keys(PRINT_ARITY).map((candidate) => candidate.toLowerCase()),
     ]);
     const hint = suggestion === undefined ? '' : `; did you mean ${suggestion}?`;
-    throw inputError(position, `"${name}" is no command: expected ${EXPECTED_COMMANDS}${hint}`);
+    throw inputError(position, `unknown command "${name}": expected ${EXPECTED_COMMANDS}${hint}`);
   }
   if (PRINT_ARITY[print] === 0) return print;
   if (parts.length !== 1 || !/^\d+$/.test(parts[0]!))
@@ -161,25 +172,26 @@ function parseTuple(parts: readonly string[], position: InputPosition): InputCom
   const { line } = position;
   const [first, second, third, fourth] = parts;
   if (first === undefined || parts.length > 4) {
-    const why = parts.length === 5 ? 'a payment to two receivers at once' : 'no payment and no read';
-    throw inputError(position, `(${parts.join(', ')}) is ${why}: expected (FROM, TO, AMOUNT) or (ITEM)`);
+    const why =
+      parts.length === 5 ? 'a transfer to two receivers, which is not supported' : 'neither a transfer nor a read';
+    throw inputError(position, `(${parts.join(', ')}) is ${why}: expected (FROM, TO, AMOUNT) or (ACCOUNT)`);
   }
   if (/^\d/.test(fourth ?? ''))
-    throw inputError(position, `(${parts.join(', ')}) has four numbers: amounts are whole ones`);
+    throw inputError(position, `(${parts.join(', ')}) has four numbers: amounts must be integers`);
   const mode = parts.length === 4 ? fourth! : parts.length === 2 ? second! : 'leader';
   const readMode = READ_MODES[mode.toLowerCase() as keyof typeof READ_MODES];
   if (readMode === undefined) {
-    const why = parts.length === 2 && /^\d/.test(mode) ? 'it names no amount' : `"${mode}" is no way to read`;
+    const why = parts.length === 2 && /^\d/.test(mode) ? 'the amount is missing' : `unknown read mode "${mode}"`;
     throw inputError(
       position,
-      `(${parts.join(', ')}): ${why}; expected (FROM, TO, AMOUNT), (ITEM) or (ITEM, eventual)`,
+      `(${parts.join(', ')}): ${why}; expected (FROM, TO, AMOUNT), (ACCOUNT) or (ACCOUNT, eventual)`,
     );
   }
-  if (parts.length < 3) return { does: 'read', item: parseAccount(first, position), mode: readMode, line };
+  if (parts.length < 3) return { kind: 'read', account: parseAccount(first, position), mode: readMode, line };
   const [, amount] = /^(-?\d{1,15})(?:[.,]0+)?$/.exec(third!) ?? [];
-  if (amount === undefined) throw inputError(position, `"${third}" is no amount: expected a whole number`);
+  if (amount === undefined) throw inputError(position, `invalid amount "${third}": expected an integer`);
   return {
-    does: 'pay',
+    kind: 'transfer',
     from: parseAccount(first, position),
     to: parseAccount(second!, position),
     amount: Number(amount),
@@ -187,17 +199,17 @@ function parseTuple(parts: readonly string[], position: InputPosition): InputCom
   };
 }
 
-/** Items are numbers, or letters from A on. */
+/** An account is a number or a letter. A is account 1. */
 function parseAccount(text: string, position: InputPosition): string {
   if (/^\d{1,9}$/.test(text)) return String(Number(text));
   if (/^[a-z]$/i.test(text)) return String(text.toLowerCase().charCodeAt(0) - 96);
-  throw inputError(position, `"${text}" is no item: expected a number, or a letter`);
+  throw inputError(position, `invalid account "${text}": expected a number or a letter`);
 }
 
 function parseNodeNumber(text: string, position: InputPosition): number {
   const match = /^[a-z]*(\d{1,3})$/i.exec(text);
   if (match !== null && Number(match[1]) > 0) return Number(match[1]);
-  throw inputError(position, `"${text}" is no node: expected n1, n2 and so on`);
+  throw inputError(position, `invalid node "${text}": expected n1, n2 and so on`);
 }
 
 function inputError({ file, line }: InputPosition, reason: string): AssignmentInputError {

@@ -3,27 +3,29 @@ import { accountsOfCommand, type BankLayout, clusterIndexOf, inferBankLayout } f
 import { type InputCommand, type InputReadMode, parseTransferSets, type TransferSet } from './input-parser.js';
 import { SET_SUMMARY } from './printer.js';
 
-/** What the inputs of the two banks differ in. */
+/** The differences between the assignment inputs of paxos-bank and shard-bank. */
 export interface AssignmentVariant {
   items: number;
-  /** Whether each set finds the items as they were at first; else as the set before has left them. */
+  /** Whether each set starts from the initial balances. Otherwise it continues from the previous set. */
   resetsBetweenSets: boolean;
-  /** The operation for each kind of read. */
+  /** The client operation for each read mode. */
   reads: Record<InputReadMode, string>;
-  /** The argument of a payment that names the contact server of its receiver, if it has one. */
+  /** The argument of a transfer that names the receiver's contact server, if the system has one. */
   via?: string;
-  /** What a user of the original would have printed after a set. */
+  /** The print commands to run after a set that has none of its own. */
   prints: readonly string[];
 }
 
-/** ns in which the others hear of what was agreed on, in which who comes back has caught up, and in which there is a new leader. */
+/** Time for the followers to learn what has been chosen. */
 const PROPAGATION_NS = 150e6;
+/** Time for a reconnected node to catch up. */
 const CATCH_UP_NS = 2e9;
+/** Time to elect a new leader. */
 const ELECTION_NS = 2e9;
 
 /**
- * Reads an original input: sets of payments, with the nodes that are up. Payments of a set go on at the same time as long as they
- * share no item; one that does waits for those before it, so that every run of an input ends alike.
+ * Returns a function that translates an assignment input into commands to run. Transfers in a set run concurrently if they
+ * share no account. One that shares an account waits for the earlier ones, so every run ends with the same balances.
  */
 export function createClusterInputReader(
   variant: AssignmentVariant,
@@ -50,7 +52,7 @@ function translateSets(
     commands.push(...outages.startSet(set.live, line));
     for (const batch of splitIntoBatches(set.commands)) commands.push(...translateBatch(batch, set));
     commands.push({ print: SET_SUMMARY, line });
-    if (!set.commands.some(({ does }) => does === 'print')) {
+    if (!set.commands.some(({ kind }) => kind === 'print')) {
       commands.push({ wait: outages.takeSettleTime(), line });
       commands.push(...variant.prints.map((print) => ({ print, line })));
     }
@@ -60,16 +62,16 @@ function translateSets(
   function translateBatch(batch: readonly InputCommand[], set: TransferSet): AssignmentCommand[] {
     const [first] = batch as [InputCommand];
     const { line } = first;
-    if (first.does === 'print') {
+    if (first.kind === 'print') {
       const prints = batch.flatMap((command) =>
-        command.does === 'print' ? [{ print: command.what, line: command.line }] : [],
+        command.kind === 'print' ? [{ print: command.what, line: command.line }] : [],
       );
       return [{ wait: outages.takeSettleTime(), line }, ...prints];
     }
-    if (first.does === 'fail' || first.does === 'recover') {
-      const [letter, apply] = first.does === 'fail' ? ['F', outages.fail] : ['R', outages.recover];
+    if (first.kind === 'fail' || first.kind === 'recover') {
+      const [letter, apply] = first.kind === 'fail' ? ['F', outages.fail] : ['R', outages.recover];
       const print = first.node === 'leader' ? 'LF' : `${letter}(n${first.node})`;
-      // Those before it have been answered; the other nodes are to hear of them, too.
+      // The earlier operations have completed. Wait for the followers to learn of them too.
       return [
         { wait: failsAnotherLeader(first) ? ELECTION_NS : PROPAGATION_NS, line },
         { print, line },
@@ -81,7 +83,7 @@ function translateSets(
   }
 
   function failsAnotherLeader(command: InputCommand): boolean {
-    return command.does === 'fail' && command.node === 'leader' && outages.isLeaderDown();
+    return command.kind === 'fail' && command.node === 'leader' && outages.isLeaderDown();
   }
 
   function operationOf(command: InputCommand, client: string, { contacts }: TransferSet): AssignmentOperation {
@@ -90,24 +92,26 @@ function translateSets(
       const contact = contacts?.[cluster];
       return contact === undefined ? outages.liveNodeOf(cluster) : `n${contact}`;
     };
-    if (command.does === 'read') {
-      const { item: account, mode } = command;
-      return { client, at: contactOf(account), operation: variant.reads[mode], arguments: { account: account } };
+    if (command.kind === 'read') {
+      const { account, mode } = command;
+      return { client, at: contactOf(account), operation: variant.reads[mode], arguments: { account } };
     }
-    const { from, to, amount } = command as Extract<InputCommand, { does: 'pay' }>;
+    const { from, to, amount } = command as Extract<InputCommand, { kind: 'transfer' }>;
     const via = variant.via === undefined ? {} : { [variant.via]: contactOf(to) };
     return { client, at: contactOf(from), operation: 'transfer', arguments: { from, to, amount, ...via } };
   }
 }
 
-/** What goes on at the same time: payments that share no item, and prints; everything else by itself. */
+/**
+ * Groups consecutive transfers that share no account, and consecutive prints. Any other command is a batch of its own.
+ */
 function splitIntoBatches(commands: readonly InputCommand[]): InputCommand[][] {
   const batches: InputCommand[][] = [];
   const touched = new Set<string>();
   for (const command of commands) {
     const accounts = accountsOfCommand(command);
-    const { does } = command;
-    const canJoin = does === batches.at(-1)?.[0]?.does && (does === 'pay' || does === 'print');
+    const { kind } = command;
+    const canJoin = kind === batches.at(-1)?.[0]?.kind && (kind === 'transfer' || kind === 'print');
     if (canJoin && !accounts.some((account) => touched.has(account))) batches.at(-1)!.push(command);
     else {
       batches.push([command]);
@@ -118,9 +122,11 @@ function splitIntoBatches(commands: readonly InputCommand[]): InputCommand[][] {
   return batches;
 }
 
-/** Who is up, as the input has it: a node that has failed is cut off from nodes and clients, and lives on. */
+/**
+ * Turns the input's node failures into faults. A failed node keeps running but is disconnected from nodes and clients.
+ */
 function createOutageTracker({ nodes, config: { clusters } }: BankLayout) {
-  /** By the node, the fault that keeps it away; leaders, whose names nobody knows, by numbers below 0. */
+  /** The name of the fault that disconnects each node. A failed leader's node is not known, so its key is negative. */
   const faultNames = new Map<number, string>();
   let faultCount = 0;
   let hasRecovered = false;
@@ -133,7 +139,7 @@ function createOutageTracker({ nodes, config: { clusters } }: BankLayout) {
     return [{ fault: { partition: { isolate }, clients: true, drop: true }, as, line }];
   }
 
-  /** Who comes back though nobody has named it was the leader that had failed. */
+  /** Recovering a node that was never failed by name recovers a failed leader, which is assumed to be that node. */
   function recover(node: number | 'leader', line: number): AssignmentCommand[] {
     const key = [...faultNames.keys()].find((key) => key === node) ?? [...faultNames.keys()].find((key) => key < 0);
     if (key === undefined) return [];
@@ -156,13 +162,13 @@ function createOutageTracker({ nodes, config: { clusters } }: BankLayout) {
         ...numbers.filter((node) => !isUp(node)).flatMap((node) => fail(node, line)),
       ];
     },
-    /** ns until everybody who is up has heard of everything. */
+    /** Returns how long to wait, in ns, until all connected nodes are up to date. */
     takeSettleTime(): number {
       const waitNs = hasRecovered ? CATCH_UP_NS : PROPAGATION_NS;
       hasRecovered = false;
       return waitNs;
     },
-    /** A node of a cluster that is up, if there is one. */
+    /** Returns a connected node of a cluster, or its first node if none is connected. */
     liveNodeOf(cluster: number): string {
       const size = nodes.length / clusters;
       const members = nodes.slice(cluster * size, (cluster + 1) * size);

@@ -1,14 +1,14 @@
 import { isSameTransferTuple, type TransferTuple } from './transfer-tuple.js';
 
-/** A payment in the log of a node. */
+/** A transfer in a node's printed log. */
 interface PrintedLogEntry extends TransferTuple {
-  /** Its place in the log; what a node has carried out is told without one. */
+  /** The slot. Entries of a datastore have none. */
   number?: number;
-  /** Whether it is told as committed or executed: then no other payment can ever stand in its place. */
+  /** Whether it is marked as committed or executed, in which case no other transfer can ever have its slot. */
   isChosen: boolean;
 }
 
-/** What one node tells of its log (`PrintLog`), or of what it has carried out (`PrintDatastore`). */
+/** One node's log (`PrintLog`) or its list of executed transfers (`PrintDatastore`). */
 export interface PrintedLog {
   node: number;
   entries: PrintedLogEntry[];
@@ -19,7 +19,7 @@ const TRANSFER = /(?<!ballot\W*)\(\s*["']?(\w+)["']?\s*(?:,|→|-+>|=>)\s*["']?(
 const SLOT = /^seq\w*\W*(\d+)/i;
 const CHOSEN = /(?:^|\W)(?:[ce]|committed|executed)\W*$/i;
 
-/** `n1: Seq=1 Txn=(1->10:3) E, Seq=2 ...`, `S1: [<1,S1>, (100, 501, 8)] -> ...`, `n1: (empty)`. */
+/** Parses `n1: Seq=1 Txn=(1->10:3) E, Seq=2 ...`, `S1: [<1,S1>, (100, 501, 8)] -> ...` or `n1: (empty)`. */
 export function parsePrintedLog(text: string, normalizeAccount: (written: string) => string): PrintedLog | undefined {
   const [, node, rest = ''] = NODE_LINE.exec(text) ?? [];
   if (node === undefined) return undefined;
@@ -41,16 +41,16 @@ export function parsePrintedLog(text: string, normalizeAccount: (written: string
       },
     ];
   });
-  // Without any payment it is a log only where nothing has been put in the places.
+  // A line without transfers counts as a log only if it has no-ops.
   return entries.length > 0 || /no-?op/i.test(rest) ? { node: Number(node), entries } : undefined;
 }
 
-/** Two payments that nodes of one cluster have told as chosen for the same place. */
+/** Finds two different transfers that nodes of one cluster show as chosen for the same slot. */
 export function findLogConflict<Log extends PrintedLog>(logs: readonly Log[], clusterOf: (node: number) => number) {
   let chosen = new Map<string, { node: number; entry: PrintedLogEntry }>();
   let nodes = new Set<number>();
   for (const log of logs) {
-    // Who tells its log again may do so after another set.
+    // A node's second log starts a new printout, which may belong to a later set.
     if (nodes.has(log.node)) [chosen, nodes] = [new Map(), new Set()];
     nodes.add(log.node);
     for (const entry of log.entries) {

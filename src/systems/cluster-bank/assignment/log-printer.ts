@@ -10,29 +10,29 @@ interface Entry {
   value?: { tx?: string } | null;
 }
 
-/** One place of a node's log: accepted, known to be committed, executed. */
+/** One slot of a node's log. Its status is A (accepted), C (known to be committed) or E (executed). */
 interface Slot {
   tx: string | undefined;
   status: 'A' | 'C' | 'E';
 }
 
-/** What one node has told of its log. */
+/** One node's log, as reconstructed from the history. */
 interface NodeLog {
   slots: Map<number, Slot>;
-  /** Transactions that it has carried out, or prepared, in its order: `tx`, `tx P`, `tx C`, `tx A`. */
+  /** The transactions that the node has executed, in order: `tx` (local), `tx P`, `tx C` or `tx A` (cross-cluster). */
   datastore: string[];
 }
 
-/** What the originals show of the replicated logs: datastores, entries with their status, and new views. */
+/** Reconstructs the nodes' logs from events, for PrintDatastore, PrintLog, PrintView and PrintStatus. */
 export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S') {
   const clusterOf = createClusterLookup(config);
   const clusters = Object.values(config.groups);
   const nodes = clusters.flatMap((group) => group.nodes);
   const logs = new Map<string, NodeLog>(nodes.map((node) => [node, { slots: new Map(), datastore: [] }]));
   const transfers = new Map<string, { from: string; to: string; amount: number }>();
-  /** The last ballot in which somebody accepted a transaction, by its leader's cluster. */
+  /** The last ballot in which a leader accepted each transaction, by cluster and tx. */
   const ballots = new Map<string, Ballot>();
-  /** Commits on their way, by the coordinates of the message. */
+  /** The slots in each COMMIT message, by sender, incarnation and sequence number. */
   const commits = new Map<string, number[]>();
   const newViews = new Map<string, string>();
   const displayName = (node: string) => nodePrefix + node.slice(1);
@@ -52,7 +52,7 @@ export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S
     if (event.k === 'accepted')
       for (const entry of parseEntries(accepted)) {
         if (entry.tx !== undefined) ballots.set(`${clusterIndexOfNode(event.node!)} ${entry.tx}`, parseBallot(ballot));
-        // Until something is chosen, a later ballot may put something else there.
+        // Until a value is chosen for the slot, a later ballot may replace it.
         if (entry.phase === 'entry' && (slots.get(entry.number)?.status ?? 'A') === 'A')
           slots.set(entry.number, { tx: entry.tx, status: 'A' });
       }
@@ -60,7 +60,7 @@ export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S
     const mark = { hold: 'P', release: 'A', post: isCrossCluster(tx) ? 'C' : '' }[event.k];
     if (tx === undefined || mark === undefined) return;
     const line = mark === '' ? tx : `${tx} ${mark}`;
-    // A payment within a cluster changes two of its items.
+    // A local transfer reports two `post` events but is listed once.
     if (datastore.at(-1) !== line) datastore.push(line);
   }
 
@@ -90,7 +90,6 @@ export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S
     }
   }
 
-  /** The cluster of a node, by its place. */
   const clusterIndexOfNode = (node: string) => clusters.findIndex((group) => group.nodes.includes(node));
 
   function isCrossCluster(tx: string | undefined): boolean {
@@ -126,7 +125,7 @@ export function createLogPrinter(config: ClusterBankConfig, nodePrefix: 'n' | 'S
         return `${displayName(node)}: ${entries.join(', ') || '(empty)'}`;
       }),
     views: () => (newViews.size === 0 ? ['  (no new view)'] : [...newViews.values()]),
-    /** X: the node knows nothing of it. */
+    /** X means that the node has no entry in the slot. */
     status: (number: number) =>
       clusters.map((group) =>
         group.nodes
@@ -140,7 +139,7 @@ function bodyOf({ body }: EventLine): Record<string, unknown> {
   return body === undefined ? {} : (JSON.parse(String(body)) as Record<string, unknown>);
 }
 
-/** What somebody else's node says may have any shape. */
+/** Parses leniently, because a user's node may send anything. */
 function parseEntries(value: unknown): Entry[] {
   return Array.isArray(value) ? value.filter((entry) => typeof entry === 'object' && entry !== null) : [];
 }

@@ -7,9 +7,9 @@ import { findLogConflict } from './log-parser.js';
 import { type ClusterOutputLine, splitTables } from './output-parser.js';
 import { formatTransferTuple, isSameTransferTuple, type TransferTuple } from './transfer-tuple.js';
 
-type LogLine = Extract<ClusterOutputLine, { says: 'log' }>;
+type LogLine = Extract<ClusterOutputLine, { kind: 'log' }>;
 
-/** What can be said of a set's prints without thinking of any order. `sets`: those until then. */
+/** Runs the checks on one set's output that do not depend on the order of operations. `sets` ends with that set. */
 export function checkPrintedSet(
   printed: readonly ClusterOutputLine[],
   sets: readonly TransferSet[],
@@ -17,46 +17,46 @@ export function checkPrintedSet(
   { clusterOf }: NodeAvailability,
   { reportError }: OutputHistoryBuilder,
 ): void {
-  const transfers = printed.filter((item) => item.says === 'payment');
+  const transfers = printed.filter((entry) => entry.kind === 'transfer');
   const done = transfers.filter(({ result }) => result === 'done').length;
   const failed = transfers.filter(({ result }) => result === 'refused' || result === 'failed').length;
   const commands = sets.flatMap(({ commands }) => commands);
   const isRequested = (transfer: TransferTuple) =>
-    commands.some((command) => command.does === 'pay' && isSameTransferTuple(command, transfer));
+    commands.some((command) => command.kind === 'transfer' && isSameTransferTuple(command, transfer));
   const isClear = transfers.length > 0 && transfers.every(({ result }) => result !== 'unclear');
-  for (const item of printed) {
-    if (item.says === 'count' && isClear && (item.done !== done || item.failed !== failed)) {
-      const counted = `${item.done} payments are counted as done and ${item.failed} as failed`;
-      reportError(`${counted}; ${done} and ${failed} are told`, item.line);
+  for (const entry of printed) {
+    if (entry.kind === 'count' && isClear && (entry.done !== done || entry.failed !== failed)) {
+      const counted = `the summary counts ${entry.done} transfers as done and ${entry.failed} as failed`;
+      reportError(`${counted}, but the output shows ${done} done and ${failed} failed`, entry.line);
     }
-    const unrequested = item.says === 'log' ? item.entries.find((transfer) => !isRequested(transfer)) : undefined;
-    if (item.says === 'log' && unrequested !== undefined)
+    const unrequested = entry.kind === 'log' ? entry.entries.find((transfer) => !isRequested(transfer)) : undefined;
+    if (entry.kind === 'log' && unrequested !== undefined)
       reportError(
-        `n${item.node} has ${formatTransferTuple(unrequested)} in its log, which nobody has asked for`,
-        item.line,
+        `n${entry.node} has ${formatTransferTuple(unrequested)} in its log, but the input never requested it`,
+        entry.line,
       );
   }
-  const logs = printed.filter((item) => item.says === 'log');
+  const logs = printed.filter((entry) => entry.kind === 'log');
   const conflict = findLogConflict(logs, clusterOf);
   if (conflict !== undefined) {
     const { log, entry, other } = conflict;
-    const has = `n${log.node} has ${formatTransferTuple(entry)} at number ${entry.number} of its log`;
+    const has = `n${log.node} shows ${formatTransferTuple(entry)} as committed in slot ${entry.number}`;
     reportError(
-      `${has}, and n${other.node} has ${formatTransferTuple(other.entry)} there: both are told as agreed on`,
+      `${has}, but n${other.node} shows ${formatTransferTuple(other.entry)} as committed in that slot`,
       log.line,
     );
   }
   for (const table of splitTables(printed)) {
-    const rows = table.filter((item) => item.says === 'items');
+    const rows = table.filter((entry) => entry.kind === 'table-row');
     const unknownNode = rows.find(({ node }) => node < 1 || node > bank.nodes.length);
     if (unknownNode !== undefined)
-      reportError(`there is no node ${unknownNode.node}: there are ${bank.nodes.length}`, unknownNode.line);
+      reportError(`there is no node ${unknownNode.node}: the bank has ${bank.nodes.length} nodes`, unknownNode.line);
   }
 }
 
 /**
- * Takes the answer to a command from the logs that are left. Who lacks a payment may have forgotten it: that is not wrong for sure.
- * `carriedOut`: payments that are told as done.
+ * Removes the response to a PrintLog or PrintDatastore command from `remaining` and checks that it contains the `applied`
+ * transfers. A missing transfer only makes the verdict unknown, because a node may have trimmed its log.
  */
 export function checkPrintedLogs(
   { what, line }: { what: 'PrintLog' | 'PrintDatastore'; line: number },
@@ -76,16 +76,14 @@ export function checkPrintedLogs(
     logs.set(log.node, log);
     remaining.splice(remaining.indexOf(log), 1);
   }
-  const requestedBy = `line ${line} of the input asks for`;
+  const request = `${what} on line ${line} of the input`;
   if (logs.size === 0) {
     const example = isNumbered ? '"n1: Seq=1 Txn=(101->102:4) E"' : '"n1: [<1,n1>, (101, 102, 4)]"';
-    return reportUnreadable(
-      `nothing can be read as the answer to ${what} in line ${line} of the input: expected ${example}`,
-    );
+    return reportUnreadable(`found no output for ${request}: expected a line such as ${example}`);
   }
   const missingNode = findMissingNode(new Set(logs.keys()));
   if (missingNode !== undefined)
-    return reportUnreadable(`the log of n${missingNode} is missing from those that ${requestedBy}`);
+    return reportUnreadable(`the log of n${missingNode} is missing from the output for ${request}`);
   for (const transfer of applied) {
     const senderLogs = [...logs.values()].filter(
       ({ node }) => availability.clusterOf(node) === clusterIndexOf(transfer.from, bank),
@@ -95,7 +93,7 @@ export function checkPrintedLogs(
     const lacking = without.find(({ node }) => isNowhere || availability.staleSpanOf(node) === undefined);
     if (lacking !== undefined)
       return reportUnreadable(
-        `${formatTransferTuple(transfer)} is told as done, and is not in the log of n${lacking.node} that ${requestedBy}`,
+        `${formatTransferTuple(transfer)} is shown as applied, but it is not in the log of n${lacking.node} printed for ${request}`,
       );
   }
 }

@@ -8,7 +8,9 @@ import type { ClusterOutputLine } from './output-parser.js';
 import { createTransferRecorder, type InputTransfer } from './transfer-recorder.js';
 import { formatTransferTuple } from './transfer-tuple.js';
 
-/** The history as it is being told, set by set. `tellsReads`: not only tables. */
+/**
+ * Converts an output into a history, one set at a time. `printsReads` is false if the output has only balance tables.
+ */
 export function createOutputConverter(
   bank: BankLayout,
   sets: readonly TransferSet[],
@@ -21,78 +23,83 @@ export function createOutputConverter(
   const transfers = createTransferRecorder(bank, availability, history);
 
   function convertRead(
-    { item, mode, line }: Extract<InputCommand, { does: 'read' }>,
+    { account, mode, line }: Extract<InputCommand, { kind: 'read' }>,
     remaining: ClusterOutputLine[],
   ): void {
-    const entry = takeFirst(remaining, (entry) => entry.says === 'read' && entry.item === item);
-    if (entry?.says === 'read')
-      (mode === 'eventual' ? balances.recordEventualRead : balances.recordRead)(entry.item, entry.balance, entry.line);
-    else if (printsReads && accountExists(item, bank) && availability.hasMajority(clusterIndexOf(item, bank))) {
-      const expected = `the balance of ${item} that line ${line} of the input asks for`;
-      reportUnreadable(`nothing can be read as ${expected}: expected "Balance(${item}) = 10"`);
+    const entry = takeFirst(remaining, (entry) => entry.kind === 'read' && entry.account === account);
+    if (entry?.kind === 'read')
+      (mode === 'eventual' ? balances.recordEventualRead : balances.recordRead)(
+        entry.account,
+        entry.balance,
+        entry.line,
+      );
+    else if (printsReads && accountExists(account, bank) && availability.hasMajority(clusterIndexOf(account, bank))) {
+      const request = `the read of account ${account} on line ${line} of the input`;
+      reportUnreadable(`found no output for ${request}: expected a line such as "Balance(${account}) = 10"`);
     }
   }
 
-  /** `item`: the one that was printed before. Answers the one that is printed now. */
+  /** Converts the output of PrintBalance or PrintDB. Takes and returns the account that the last PrintBalance named. */
   function convertPrint(
     what: string,
     line: number,
     remaining: ClusterOutputLine[],
-    item: string | undefined,
+    account: string | undefined,
   ): string | undefined {
     const requested = /^PrintBalance\((\d+)\)$/.exec(what)?.[1];
-    if (requested === undefined && what !== 'PrintDB') return item;
-    const table = takeTable(remaining, requested === undefined ? 'items' : 'copies');
+    if (requested === undefined && what !== 'PrintDB') return account;
+    const table = takeTable(remaining, requested === undefined ? 'table-row' : 'replicas');
     if (table.length === 0) {
       const example = requested === undefined ? '"Node 1: 101=6, 102=14"' : '"n1 : 6, n2 : 6, n3 : 6"';
-      reportUnreadable(
-        `nothing can be read as the answer to ${what} in line ${line} of the input: expected ${example}`,
-      );
+      reportUnreadable(`found no output for ${what} on line ${line} of the input: expected a line such as ${example}`);
       return requested;
     }
     for (const entry of table) convertLine(entry, requested);
     const missingNode = requested === undefined ? balances.findMissingNode(new Set(table.flatMap(nodesOf))) : undefined;
     if (missingNode !== undefined)
       reportUnreadable(
-        `the balances of n${missingNode} are missing from the table that line ${line} of the input asks for`,
+        `the balances of n${missingNode} are missing from the output for PrintDB on line ${line} of the input`,
       );
     return requested;
   }
 
-  function convertLine(entry: ClusterOutputLine, item: string | undefined): void {
-    if (entry.says === 'copies' || entry.says === 'items') balances.recordReplicas(entry, item);
-    else if (entry.says === 'payment' && entry.result !== 'unclear')
-      reportError(`${formatTransferTuple(entry)} is told, and the input does not have it there`, entry.line);
+  function convertLine(entry: ClusterOutputLine, account: string | undefined): void {
+    if (entry.kind === 'replicas' || entry.kind === 'table-row') balances.recordReplicas(entry, account);
+    else if (entry.kind === 'transfer' && entry.result !== 'unclear')
+      reportError(
+        `the output shows ${formatTransferTuple(entry)}, but the input has no such transfer at that point`,
+        entry.line,
+      );
   }
 
   return {
     convertSet({ live, commands }: TransferSet, printed: readonly ClusterOutputLine[], setIndex: number): void {
       checkPrintedSet(printed, sets.slice(0, setIndex + 1), bank, availability, history);
-      const remaining = printed.filter((entry) => entry.says !== 'log');
-      const logs = printed.filter((entry) => entry.says === 'log');
+      const remaining = printed.filter((entry) => entry.kind !== 'log');
+      const logs = printed.filter((entry) => entry.kind === 'log');
       transfers.startSet();
       if (resetsBetweenSets && setIndex > 0) {
         addOperation('reader', [tick(), tick()], { do: 'flush' }, {});
         balances.reset();
       }
       availability.startSet(live, tick(), resetsBetweenSets);
-      let item: string | undefined;
+      let account: string | undefined;
       for (let i = 0; i < commands.length; i++) {
         const command = commands[i]!;
-        if (command.does === 'pay') {
-          const end = commands.findIndex((entry, j) => j > i && entry.does !== 'pay');
+        if (command.kind === 'transfer') {
+          const end = commands.findIndex((entry, j) => j > i && entry.kind !== 'transfer');
           const batch = commands.slice(i, end < 0 ? undefined : end) as InputTransfer[];
           i += batch.length - 1;
-          const isRecovered = commands.slice(i + 1).some(({ does }) => does === 'recover');
+          const isRecovered = commands.slice(i + 1).some(({ kind }) => kind === 'recover');
           transfers.recordBatch(batch, remaining, isRecovered || (!resetsBetweenSets && setIndex < sets.length - 1));
           continue;
         }
-        if (command.does === 'read') {
+        if (command.kind === 'read') {
           convertRead(command, remaining);
           continue;
         }
         transfers.settle();
-        if (command.does !== 'print') availability[command.does](command.node, tick());
+        if (command.kind !== 'print') availability[command.kind](command.node, tick());
         else if (command.what === 'PrintLog' || command.what === 'PrintDatastore')
           checkPrintedLogs(
             { ...command, what: command.what },
@@ -103,22 +110,22 @@ export function createOutputConverter(
             balances,
             history,
           );
-        else item = convertPrint(command.what, command.line, remaining, item);
+        else account = convertPrint(command.what, command.line, remaining, account);
       }
-      // What else was printed was asked for at the end.
+      // Treat any remaining lines as printed at the end of the set.
       for (const entry of remaining) {
-        if (entry.says === 'item') item = entry.item;
-        else convertLine(entry, item);
+        if (entry.kind === 'print-balance') account = entry.account;
+        else convertLine(entry, account);
       }
     },
-    /** What can be said only when all has been told. */
+    /** Runs the checks that need the whole output. */
     finish(): void {
       balances.finish();
       const transfer = transfers.firstUnclear();
       if (transfer === undefined || balances.hasBalances()) return;
       const example = `"${transfer.from}→${transfer.to}: ${transfer.amount} ok"`;
       reportUnreadable(
-        `nobody can say whether ${formatTransferTuple(transfer)} was carried out: expected a mark or a word behind it, such as ${example}`,
+        `the output does not show whether ${formatTransferTuple(transfer)} was applied: expected a status mark or word, as in ${example}`,
       );
     },
     clients: history.clients,
@@ -127,7 +134,11 @@ export function createOutputConverter(
 }
 
 function nodesOf(entry: ClusterOutputLine): number[] {
-  return entry.says === 'items' ? [entry.node] : entry.says === 'copies' ? entry.balances.map(([node]) => node) : [];
+  return entry.kind === 'table-row'
+    ? [entry.node]
+    : entry.kind === 'replicas'
+      ? entry.balances.map(([node]) => node)
+      : [];
 }
 
 function takeFirst(
@@ -138,13 +149,13 @@ function takeFirst(
   return found < 0 ? undefined : remaining.splice(found, 1)[0];
 }
 
-/** Takes lines that follow one another until a node is told once more. */
-function takeTable(remaining: ClusterOutputLine[], says: 'items' | 'copies'): ClusterOutputLine[] {
-  const first = remaining.findIndex((entry) => entry.says === says);
+/** Removes and returns the first run of consecutive lines of one kind, ending it before a node repeats. */
+function takeTable(remaining: ClusterOutputLine[], kind: 'table-row' | 'replicas'): ClusterOutputLine[] {
+  const first = remaining.findIndex((entry) => entry.kind === kind);
   if (first < 0) return [];
   const nodes = new Set<number>();
   let end = first;
-  for (; remaining[end]?.says === says && !nodesOf(remaining[end]!).some((node) => nodes.has(node)); end++)
+  for (; remaining[end]?.kind === kind && !nodesOf(remaining[end]!).some((node) => nodes.has(node)); end++)
     for (const node of nodesOf(remaining[end]!)) nodes.add(node);
   return remaining.splice(first, end - first);
 }

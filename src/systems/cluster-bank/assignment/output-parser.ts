@@ -2,22 +2,22 @@ import type { AssignmentFile } from '../../system.js';
 import { type PrintedLog, parsePrintedLog } from './log-parser.js';
 import { type PrintedTransferStatus, parseTransferStatus } from './transfer-status.js';
 
-/** What a line of somebody's output says. Lines about anything else (views, states, speed) are passed over. */
+/** A recognized line of an assignment output. Other lines (views, statuses, performance figures) are ignored. */
 export type ClusterOutputLine = { line: number } & (
-  | { says: 'set'; name: string }
-  | { says: 'payment'; from: string; to: string; amount: number; result: PrintedTransferStatus }
-  | { says: 'read'; item: string; balance: number }
-  /** The item that the balances behind it are of. */
-  | { says: 'item'; item: string }
-  /** One item on several nodes; undefined: the node gave no answer. */
-  | { says: 'copies'; balances: [node: number, balance: number | undefined][] }
-  /** All items of one node that differ from the start. */
-  | { says: 'items'; node: number; balances: [item: string, balance: number][] | undefined }
-  /** The name of a node, with nothing behind it. */
-  | { says: 'heading'; node: number }
-  | ({ says: 'log' } & PrintedLog)
-  /** How many payments of a set were done, and how many were not. */
-  | { says: 'count'; done: number; failed: number }
+  | { kind: 'set'; name: string }
+  | { kind: 'transfer'; from: string; to: string; amount: number; result: PrintedTransferStatus }
+  | { kind: 'read'; account: string; balance: number }
+  /** An echoed PrintBalance command, which names the account of the balances that follow. */
+  | { kind: 'print-balance'; account: string }
+  /** One account's balance on several nodes. A balance is undefined if the node did not respond. */
+  | { kind: 'replicas'; balances: [node: number, balance: number | undefined][] }
+  /** A row of a PrintDB table: one node's accounts that differ from their initial balance. */
+  | { kind: 'table-row'; node: number; balances: [account: string, balance: number][] | undefined }
+  /** A node's name alone on a line. */
+  | { kind: 'heading'; node: number }
+  | ({ kind: 'log' } & PrintedLog)
+  /** A set's summary: how many transfers succeeded and how many failed. */
+  | { kind: 'count'; done: number; failed: number }
 );
 
 type LineParser = (text: string) => WithoutLine<ClusterOutputLine> | undefined;
@@ -38,27 +38,27 @@ const BRACKETED = /\(\s*["']?(\d+|[a-z])["']?\s*,\s*\$?(-?\d+)\s*\)/giu;
 const READ =
   /^\W*(?:(?:read|get|query|item|account|balance)\W*(?:(?:of|for|item|account|balance)\W*)*)?(\d+|[a-z])\W*?(?:=>?|:|-+>|→|\bhas\b|\bholds\b|\bis\b)\s*\$?(-?\d+)\W*$/iu;
 
-/** What is tried, in this order. */
+/** The parsers are tried in this order, and the first match wins. */
 const LINE_PARSERS: readonly LineParser[] = [
   (text) => {
     const log = parsePrintedLog(text, normalizeAccount);
-    return log && { says: 'log', ...log };
+    return log && { kind: 'log', ...log };
   },
   (text) => {
     const [, done, failed] = /^\W*(\d+) done, (\d+) failed\b/i.exec(text) ?? [];
-    return done === undefined ? undefined : { says: 'count', done: Number(done), failed: Number(failed) };
+    return done === undefined ? undefined : { kind: 'count', done: Number(done), failed: Number(failed) };
   },
   (text) => {
-    // Logs and views speak of payments as well.
-    if (/\bseq\s*=|\btxn\b|\bballot\b|<\s*\d+\s*,/i.test(text)) return { says: 'set', name: '' };
+    // Lines about logs and views mention transfers too. A set without a name marks the line as one to ignore.
+    if (/\bseq\s*=|\btxn\b|\bballot\b|<\s*\d+\s*,/i.test(text)) return { kind: 'set', name: '' };
     const match = /^\W*(?:\w+ing )?(?:transaction )?set\s*(?:number)?\s*[#:]?\s*(\d+)\b/i.exec(text);
-    return match === null ? undefined : { says: 'set', name: match[1]! };
+    return match === null ? undefined : { kind: 'set', name: match[1]! };
   },
   (text) => {
     const [, from, to, amount, rest = ''] = ARROW_TRANSFER.exec(text) ?? TUPLE_TRANSFER.exec(text) ?? [];
     if (from === undefined) return undefined;
     return {
-      says: 'payment',
+      kind: 'transfer',
       from: normalizeAccount(from),
       to: normalizeAccount(to!),
       amount: Number(amount),
@@ -67,41 +67,43 @@ const LINE_PARSERS: readonly LineParser[] = [
   },
   (text) => {
     const match = /\bprint\s*balance\s*[( ]\s*(\w+)/i.exec(text);
-    return match === null ? undefined : { says: 'item', item: normalizeAccount(match[1]!) };
+    return match === null ? undefined : { kind: 'print-balance', account: normalizeAccount(match[1]!) };
   },
   (text) => {
-    const [, item, balance] = /\bprint/i.test(text) ? [] : (READ.exec(text) ?? []);
-    return item === undefined ? undefined : { says: 'read', item: normalizeAccount(item), balance: Number(balance) };
+    const [, account, balance] = /\bprint/i.test(text) ? [] : (READ.exec(text) ?? []);
+    return account === undefined
+      ? undefined
+      : { kind: 'read', account: normalizeAccount(account), balance: Number(balance) };
   },
   (text) => {
     const [, node, rest = ''] = NODE_LINE.exec(text) ?? [];
     if (node === undefined) return undefined;
     const balances = parseBalancePairs(rest);
     if (balances.length > 0 || /no modified|none|unchanged|^\W*\{\s*\}\W*$/i.test(rest))
-      return { says: 'items', node: Number(node), balances };
-    return /^[^\w-]*$/.test(rest) ? { says: 'heading', node: Number(node) } : undefined;
+      return { kind: 'table-row', node: Number(node), balances };
+    return /^[^\w-]*$/.test(rest) ? { kind: 'heading', node: Number(node) } : undefined;
   },
   (text) => {
-    const copies = [...text.matchAll(REPLICA_BALANCE)].map(([, node, value]): [number, number | undefined] => [
+    const replicas = [...text.matchAll(REPLICA_BALANCE)].map(([, node, value]): [number, number | undefined] => [
       Number(node),
       /\d/.test(value!) ? Number(value) : undefined,
     ]);
-    return copies.length === 0 ? undefined : { says: 'copies', balances: copies };
+    return replicas.length === 0 ? undefined : { kind: 'replicas', balances: replicas };
   },
   (text) => {
     const [, node, rest = ''] = NODE_LINE.exec(text) ?? [];
     return node !== undefined && NODE_DOWN.test(rest)
-      ? { says: 'items', node: Number(node), balances: undefined }
+      ? { kind: 'table-row', node: Number(node), balances: undefined }
       : undefined;
   },
 ];
 
-/** What an output says, in its order. */
+/** Parses an assignment output into its recognized lines, in order. */
 export function parseClusterOutput({ text }: AssignmentFile): ClusterOutputLine[] {
   const found: ClusterOutputLine[] = [];
-  /** Of the table that the line before was of: its last node. */
-  let openRow: Extract<ClusterOutputLine, { says: 'items' }> | undefined;
-  let headings: Extract<ClusterOutputLine, { says: 'items' }>[] = [];
+  /** The table row that the previous line belonged to. Its balances may continue on the next line. */
+  let openRow: Extract<ClusterOutputLine, { kind: 'table-row' }> | undefined;
+  let headings: Extract<ClusterOutputLine, { kind: 'table-row' }>[] = [];
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\n|\r/);
   for (const [index, raw] of lines.entries()) {
     if (!/\w/.test(raw) || /^\W*cluster\b/i.test(raw)) continue;
@@ -117,47 +119,47 @@ export function parseClusterOutput({ text }: AssignmentFile): ClusterOutputLine[
       (result, parse) => result ?? parse(raw.trim()),
       undefined,
     );
-    if (parsed?.says === 'heading') {
-      // Nodes that hold nothing new have nothing behind their names, in a table; elsewhere a name says nothing of balances.
+    if (parsed?.kind === 'heading') {
+      // Inside a table, a bare node name means that no account changed. Elsewhere it says nothing about balances.
       const isInTable = openRow !== undefined && headings.length === 0;
-      openRow = { says: 'items', node: parsed.node, balances: [], line };
+      openRow = { kind: 'table-row', node: parsed.node, balances: [], line };
       if (isInTable) found.push(openRow);
       else headings.push(openRow);
       continue;
     }
-    if (parsed?.says === 'items') found.push(...headings);
+    if (parsed?.kind === 'table-row') found.push(...headings);
     headings = [];
     openRow = undefined;
-    if (parsed === undefined || (parsed.says === 'set' && parsed.name === '')) continue;
+    if (parsed === undefined || (parsed.kind === 'set' && parsed.name === '')) continue;
     const numbered = { ...parsed, line } as ClusterOutputLine;
     found.push(numbered);
-    if (numbered.says === 'items') openRow = numbered;
+    if (numbered.kind === 'table-row') openRow = numbered;
   }
   return found;
 }
 
-/** A table that begins again with a node that it has told already is another one. */
+/** Splits lines into tables. A new table starts when a node's row repeats. */
 export function splitTables(printed: readonly ClusterOutputLine[]): ClusterOutputLine[][] {
   const tables: ClusterOutputLine[][] = [[]];
   let nodes = new Set<number>();
   for (const parsed of printed) {
-    if (parsed.says === 'items' && nodes.has(parsed.node)) {
+    if (parsed.kind === 'table-row' && nodes.has(parsed.node)) {
       tables.push([]);
       nodes = new Set();
     }
-    if (parsed.says === 'items') nodes.add(parsed.node);
+    if (parsed.kind === 'table-row') nodes.add(parsed.node);
     tables.at(-1)!.push(parsed);
   }
   return tables;
 }
 
-/** `5=6`, `"5": 6`, `5 -> $6`, `(5, 6)`. */
-function parseBalancePairs(text: string): [item: string, balance: number][] {
+/** Parses pairs such as `5=6`, `"5": 6`, `5 -> $6` and `(5, 6)`. */
+function parseBalancePairs(text: string): [account: string, balance: number][] {
   const pairs = [...text.matchAll(/\(/.test(text) ? BRACKETED : PAIR)];
-  return pairs.map(([, item, balance]) => [normalizeAccount(item!), Number(balance)]);
+  return pairs.map(([, account, balance]) => [normalizeAccount(account!), Number(balance)]);
 }
 
-/** Whether a line is about nothing but items and what they hold. */
+/** Whether a line contains only accounts and their balances. */
 function hasOnlyBalancePairs(text: string): boolean {
   return !/\w/.test(
     text
@@ -167,7 +169,7 @@ function hasOnlyBalancePairs(text: string): boolean {
   );
 }
 
-/** Letters stand for numbers, from A on. */
+/** Converts a letter to an account number (A is 1) and removes leading zeros. */
 function normalizeAccount(text: string): string {
   if (/^[a-z]$/i.test(text)) return String(text.toLowerCase().charCodeAt(0) - 96);
   return /^\d+$/.test(text) ? String(Number(text)) : text;

@@ -10,9 +10,9 @@ import { type ClusterOutputLine, parseClusterOutput, splitTables } from './outpu
 import { isSameTransferTuple } from './transfer-tuple.js';
 
 /**
- * Turns what somebody's program printed for an input into a history of payments and reads. Payments between two barriers (a read, a
- * failure, a print, a new set) went on at the same time, in any order; whoever was cut off holds what was so at some time until
- * then. `linearizability` says whether there is an order that explains all numbers.
+ * Returns a function that converts an assignment output into a history of transfers and reads. Transfers between two
+ * barriers (a read, a node failure, a print, a new set) are concurrent. A disconnected node's balances date from some time
+ * before it failed. The `linearizability` checker then decides whether any order explains all of the balances.
  */
 export function createClusterOutputReader(
   system: string,
@@ -33,14 +33,13 @@ export function createClusterOutputReader(
     const printed = parts.flat();
     if (printed.length === 0) {
       const why =
-        'nothing in it is a payment or a balance: expected lines such as "101→102: 4", or "Node 1: 101=6, 102=14"';
+        'the output has no transfers or balances: expected lines such as "101→102: 4" or "Node 1: 101=6, 102=14"';
       throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
     }
     const unchecked = new Set(sets.flatMap(({ commands }) => commands.flatMap(uncheckedPrintsOf)));
-    if (unchecked.size > 0)
-      warn(`what ${[...unchecked].join(' and ')} should print is not judged, nor whether it is there`);
+    if (unchecked.size > 0) warn(`the output of ${[...unchecked].join(' and ')} is not checked and may be absent`);
     const printedBySet = splitBySet(sets, printed);
-    const printsReads = printed.some(({ says }) => says === 'payment' || says === 'read');
+    const printsReads = printed.some(({ kind }) => kind === 'transfer' || kind === 'read');
     const converter = createOutputConverter(bank, sets, { resetsBetweenSets, printsReads });
     for (const [i, set] of sets.entries()) converter.convertSet(set, printedBySet[i]!, i);
     converter.finish();
@@ -48,15 +47,15 @@ export function createClusterOutputReader(
   };
 }
 
-/** Prints that people give any form, and that say little of payments. */
+/** Returns the command's name if its output is not checked: its format varies, and it says little about transfers. */
 function uncheckedPrintsOf(command: InputCommand): string[] {
-  return command.does === 'print' ? (/^(?:PrintView|PrintStatus|Performance)/.exec(command.what) ?? []) : [];
+  return command.kind === 'print' ? (/^(?:PrintView|PrintStatus|Performance)/.exec(command.what) ?? []) : [];
 }
 
-/** What a file tells that no other part of the same output does. */
-function uniqueFactsOf(item: ClusterOutputLine): string[] {
-  if (item.says === 'payment') return [`the payment ${item.from} → ${item.to}: ${item.amount}`];
-  return item.says === 'items' ? [`the items of node ${item.node}`] : [];
+/** Describes what a line shows, if that must not appear in two files of the same output. */
+function uniqueFactsOf(entry: ClusterOutputLine): string[] {
+  if (entry.kind === 'transfer') return [`transfer ${entry.from} → ${entry.to}: ${entry.amount}`];
+  return entry.kind === 'table-row' ? [`the balances of node ${entry.node}`] : [];
 }
 
 function formatHeader(system: string, sets: readonly TransferSet[], clients: string[]): string {
@@ -65,31 +64,35 @@ function formatHeader(system: string, sets: readonly TransferSet[], clients: str
     { name: 'linearizability', options: { model: 'bank' }, named: true },
     { name: 'protocol', options: {}, named: false },
   ];
-  // What nobody prints is no promise that could be judged.
+  // An output has no local events, so the system's guarantees cannot be checked and are left out.
   const spec = { ...readSystemSpec(system), promises: [] };
   const accounts = Object.fromEntries([...used].map((account) => [account, ASSIGNMENT_INITIAL_BALANCE]));
   return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks }));
 }
 
-/** What was printed for each set: by its headings and payments; tables alone are one for each set, or all for the last. */
+/**
+ * Assigns lines to sets by their headings and transfers. An output of tables alone has one per set, or only the last
+ * set's.
+ */
 function splitBySet(sets: readonly TransferSet[], printed: readonly ClusterOutputLine[]): ClusterOutputLine[][] {
   const printedBySet = sets.map((): ClusterOutputLine[] => []);
-  if (!printed.some(({ says }) => says === 'set' || says === 'payment')) {
+  if (!printed.some(({ kind }) => kind === 'set' || kind === 'transfer')) {
     const tables = splitTables(printed);
     if (tables.length === sets.length) return tables;
     printedBySet[sets.length - 1] = [...printed];
     return printedBySet;
   }
-  const belongsTo = (item: ClusterOutputLine, { commands }: TransferSet) =>
-    item.says !== 'payment' || commands.some((command) => command.does === 'pay' && isSameTransferTuple(command, item));
+  const belongsTo = (entry: ClusterOutputLine, { commands }: TransferSet) =>
+    entry.kind !== 'transfer' ||
+    commands.some((command) => command.kind === 'transfer' && isSameTransferTuple(command, entry));
   let current = 0;
-  for (const item of printed) {
-    const next = item.says === 'set' ? sets.findIndex(({ name }) => name === item.name) : current;
-    const later = belongsTo(item, sets[current]!)
+  for (const entry of printed) {
+    const next = entry.kind === 'set' ? sets.findIndex(({ name }) => name === entry.name) : current;
+    const later = belongsTo(entry, sets[current]!)
       ? -1
-      : sets.findIndex((set, i) => i > current && belongsTo(item, set));
+      : sets.findIndex((set, i) => i > current && belongsTo(entry, set));
     current = Math.max(current, next, later);
-    if (item.says !== 'set') printedBySet[current]!.push(item);
+    if (entry.kind !== 'set') printedBySet[current]!.push(entry);
   }
   return printedBySet;
 }

@@ -1,13 +1,13 @@
 import { type EventLine, HARNESS } from '../../../history/event.js';
 
-/** How fast clients were served, as they saw it, in the time in which any of them was waiting. */
+/** Measures client latency, and throughput over the time in which at least one operation was in flight. */
 export function createPerformanceMeter() {
-  /** By client, when it asked. */
+  /** When each client invoked its current operation. */
   const invokedAt = new Map<string, number>();
   /** In ns. */
   const latencies: number[] = [];
   let okCount = 0;
-  /** ns in which somebody was waiting for an answer, and since when somebody is. */
+  /** The total time with an operation in flight, and the start of the current such period. */
   let busyNs = 0;
   let busySince = 0;
 
@@ -25,7 +25,7 @@ export function createPerformanceMeter() {
       if (invokedAt.size === 0) busyNs += time - busySince;
     },
     lines(): string[] {
-      if (latencies.length === 0) return ['  nobody has asked for anything'];
+      if (latencies.length === 0) return ['  (no operations)'];
       const sorted = latencies.toSorted((a, b) => a - b);
       const ms = (ns: number) => `${(ns / 1e6).toFixed(2)} ms`;
       const percentile = (fraction: number) =>

@@ -5,7 +5,7 @@ import { type ClusterBankConfig, createClusterLookup } from '../config.js';
 import { createLogPrinter } from './log-printer.js';
 import { createPerformanceMeter } from './performance.js';
 
-/** Prints how many payments of a set were done. */
+/** The internal print command that prints a set's counts of done, failed and queued transfers. */
 export const SET_SUMMARY = 'summary';
 
 interface TransferArguments {
@@ -15,34 +15,34 @@ interface TransferArguments {
 }
 
 /**
- * What the originals print, one line a string. Each node's balances are those that it has reported itself, so that a node that
- * is cut off tells what it holds as well. `letter`: what nodes are called there.
+ * Prints what the assignment's program would print. Balances come from each node's own `post` events, so they are
+ * available for disconnected nodes too. `nodePrefix` is the letter that starts node names in the assignment.
  */
 export function createClusterPrinter(nodePrefix: 'n' | 'S') {
   return (config: ClusterBankConfig, nodes: readonly string[], host?: Header['host']): AssignmentPrinter => {
     const { groups, initialBalance } = config;
     const clusterOf = createClusterLookup(config);
-    /** By node and item; a node that comes back tells all again. */
+    /** By node and account. A restarted node reports all of its changes again. */
     const balances = new Map<string, Map<string, number>>(nodes.map((node) => [node, new Map()]));
     const logs = createLogPrinter(config, nodePrefix);
     const performance = createPerformanceMeter();
-    /** Payments of this set. */
+    /** The transfers of the current set. */
     let counts = { done: 0, failed: 0, queued: 0 };
     const displayName = (node: string) => nodePrefix + node.slice(1);
 
-    function formatTransferResult({ from, to, amount }: TransferArguments, answer: AssignmentReply): string {
+    function formatTransferResult({ from, to, amount }: TransferArguments, reply: AssignmentReply): string {
       const isCrossCluster = clusterOf(from) !== clusterOf(to);
       const text = `${from}→${to}: ${amount}${isCrossCluster ? ' (cross)' : ''}`;
-      if ('why' in answer && answer.isOpen) {
+      if ('why' in reply && reply.isOpen) {
         counts.queued++;
-        return `… ${text} - Queued: ${answer.why}`;
+        return `… ${text} - Queued: ${reply.why}`;
       }
-      if ('result' in answer && answer.result.result === 'applied') {
+      if ('result' in reply && reply.result.result === 'applied') {
         counts.done++;
         return `✓ ${text}`;
       }
       counts.failed++;
-      return `✗ ${text} - ${'result' in answer ? 'Insufficient balance' : answer.why}`;
+      return `✗ ${text} - ${'result' in reply ? 'Insufficient balance' : reply.why}`;
     }
 
     function formatBalances(account: string): string[] {
@@ -51,7 +51,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
         (node) => `${displayName(node)} : ${balances.get(node)!.get(account) ?? initialBalance}`,
       );
       return holders.length === 0
-        ? [`there is no item ${account}`]
+        ? [`there is no account ${account}`]
         : nodePrefix === 'S'
           ? balanceTexts
           : [balanceTexts.join(', ')];
@@ -100,9 +100,9 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
         const { account, balance } = JSON.parse(String(event.body)) as Record<string, unknown>;
         balances.get(event.node!)!.set(String(account), Number(balance));
       },
-      onReply({ operation, arguments: args }: AssignmentOperation, answer) {
-        if (operation === 'transfer') return [formatTransferResult(args as unknown as TransferArguments, answer)];
-        const suffix = 'result' in answer ? ` = ${answer.result.balance}` : `: ${answer.why}`;
+      onReply({ operation, arguments: args }: AssignmentOperation, reply) {
+        if (operation === 'transfer') return [formatTransferResult(args as unknown as TransferArguments, reply)];
+        const suffix = 'result' in reply ? ` = ${reply.result.balance}` : `: ${reply.why}`;
         return [`Balance(${args.account})${suffix}`];
       },
       finalOutput: () => [],

@@ -7,18 +7,21 @@ import type { ClusterOutputLine } from './output-parser.js';
 import type { PrintedTransferStatus } from './transfer-status.js';
 import { formatTransferTuple, isSameTransferTuple, type TransferTuple } from './transfer-tuple.js';
 
-export type InputTransfer = Extract<InputCommand, { does: 'pay' }>;
+export type InputTransfer = Extract<InputCommand, { kind: 'transfer' }>;
 
-/** Payments as an output tells them. */
+/** Adds the input's transfers to the history, with the outcomes that the output shows. */
 export interface TransferRecorder {
-  /** Those that go on at the same time. `canComeBack`: who is down may be up again before all ends. */
+  /**
+   * Records concurrent transfers and removes their lines from `printed`. `mayRecover`: a failed node may reconnect
+   * later.
+   */
   recordBatch(transfers: readonly InputTransfer[], printed: ClusterOutputLine[], mayRecover: boolean): void;
-  /** Somebody waits: what is on its way arrives. */
+  /** Records a pause in which all messages in flight arrive. */
   settle(): void;
   startSet(): void;
-  /** Those of the set that are told as done. */
+  /** Returns the transfers of the current set that are shown as applied. */
   applied(): readonly TransferTuple[];
-  /** One of which the output does not say how it ended; balances may. */
+  /** Returns the first transfer whose outcome the output does not state. Printed balances may still reveal it. */
   firstUnclear(): TransferTuple | undefined;
 }
 
@@ -27,7 +30,7 @@ export function createTransferRecorder(
   availability: NodeAvailability,
   { tick, addOperation, reportError }: OutputHistoryBuilder,
 ): TransferRecorder {
-  /** Payments between clusters since somebody last waited: one of the clusters may hold its item a little longer. */
+  /** Cross-cluster transfers since the last pause. One of their clusters may still hold a lock. */
   let settling: InputTransfer[] = [];
   let applied: TransferTuple[] = [];
   let firstUnclear: TransferTuple | undefined;
@@ -51,7 +54,7 @@ export function createTransferRecorder(
         if (missing !== undefined) {
           if (result === 'done')
             reportError(
-              `${formatTransferTuple(transfer)} is told as done, and there is no item ${missing}`,
+              `${formatTransferTuple(transfer)} is shown as applied, but there is no account ${missing}`,
               printedLine!.line,
             );
           continue;
@@ -67,7 +70,7 @@ export function createTransferRecorder(
         if (result === 'done') applied.push(transfer);
         if (result === 'done' && !hasQuorum)
           reportError(
-            `${formatTransferTuple(transfer)} is told as done, though its clusters had no majority up`,
+            `${formatTransferTuple(transfer)} is shown as applied, but one of its clusters had no quorum`,
             printedLine!.line,
           );
         if (hasQuorum && (result === undefined || result === 'unclear')) firstUnclear ??= transfer;
@@ -81,7 +84,7 @@ export function createTransferRecorder(
           amount,
           ...(printedLine && { line: printedLine.line }),
         };
-        // Who is told nothing asks nothing more.
+        // A client whose operation has an unknown outcome cannot invoke another, so it gets a new name.
         const client = completion === 'info' ? `q${++clients}` : `c${i + 1}`;
         addOperation(client, [from + i / transfers.length, to + i / transfers.length], request, completion);
       }
@@ -91,23 +94,24 @@ export function createTransferRecorder(
   };
 }
 
-/** Takes what is told of a payment: of several lines the one that says how it ended. */
+/** Removes and returns a transfer's line. If there are several, it prefers one that states the outcome. */
 function takePrintedTransfer(
   transfer: TransferTuple,
   printed: ClusterOutputLine[],
-): Extract<ClusterOutputLine, { says: 'payment' }> | undefined {
+): Extract<ClusterOutputLine, { kind: 'transfer' }> | undefined {
   const matches = (candidate: ClusterOutputLine) =>
-    candidate.says === 'payment' && isSameTransferTuple(transfer, candidate);
+    candidate.kind === 'transfer' && isSameTransferTuple(transfer, candidate);
   const clear = printed.findIndex(
-    (candidate) => matches(candidate) && candidate.says === 'payment' && candidate.result !== 'unclear',
+    (candidate) => matches(candidate) && candidate.kind === 'transfer' && candidate.result !== 'unclear',
   );
   const index = clear >= 0 ? clear : printed.findIndex(matches);
-  return index < 0 ? undefined : (printed.splice(index, 1)[0] as Extract<ClusterOutputLine, { says: 'payment' }>);
+  return index < 0 ? undefined : (printed.splice(index, 1)[0] as Extract<ClusterOutputLine, { kind: 'transfer' }>);
 }
 
 /**
- * How a payment can have ended that was printed so, or not at all. Another one for the same item may have kept it from being
- * carried out; without a majority nobody can say, and it never is unless one comes back.
+ * Maps a transfer's printed status (undefined if it has no line) to its completion in the history. A contested transfer
+ * may have been aborted by a lock conflict. Without a quorum, the outcome is unknown (`info`): the transfer can be applied
+ * only if the quorum returns.
  */
 function completionOf(
   result: PrintedTransferStatus | undefined,

@@ -1,4 +1,4 @@
-/** The terms of a payment: by them alone an output names it. */
+/** Identifies a transfer in assignment inputs and outputs, which have no transaction ids. */
 export interface TransferTuple {
   from: string;
   to: string;
@@ -6,7 +6,7 @@ export interface TransferTuple {
 }
 
 export function formatTransferTuple({ from, to, amount }: TransferTuple): string {
-  return `the payment (${from}, ${to}, ${amount})`;
+  return `transfer (${from}, ${to}, ${amount})`;
 }
 
 export function isSameTransferTuple(tuple: TransferTuple, { from, to, amount }: TransferTuple): boolean {

@@ -38,7 +38,7 @@ export const PAXOS_BUGS: Record<string, MutantDefinition> = {
     bug: 'an acceptor ignores its promise and votes for a deposed leader',
     diff: `
       src/systems/paxos/election.ts
-      - if (isLowerBallot(ballot, acceptor.promised)) {
+      - if (isBallotBelow(ballot, acceptor.promised)) {
       + if (false) {`,
     kills: ['consensus/promise'],
   },
