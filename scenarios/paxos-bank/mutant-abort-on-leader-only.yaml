@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two payments meet, and one is aborted. Its leader frees the item; the backups hold it for ever.
-scenario: backups never free an aborted payment
+# Two transfers conflict, and one is aborted. The leader releases the account, but the followers hold it forever.
+scenario: followers keep the lock of an aborted transfer
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: abort-on-leader-only}}

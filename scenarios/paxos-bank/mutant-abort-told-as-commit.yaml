@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The other cluster votes and is cut off. The coordinator has waited long enough and aborts, and the other cluster is told to
-# commit.
-scenario: aborted here, committed there
+# The participant votes and is then partitioned away. The coordinator times out and aborts, but it sends 2PC-COMMIT to
+# the participant.
+scenario: coordinator aborts but sends a commit
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: abort-told-as-commit}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The coordinator falls when its participant has voted. That waits for a while and gives up by itself, and the next leader of
-# the coordinator commits.
-scenario: a participant loses patience
+# The coordinator's leader crashes after the participant has voted. The participant times out and aborts on its own, and
+# the coordinator's next leader commits.
+scenario: participant aborts on its own after voting
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: aborted-by-participant}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver is held for another payment when the payer's cluster asks for it, and the payment is aborted. Its payer goes on being
-# held for it.
-scenario: an aborted payment holds its item
+# The receiver's account is locked by another transfer when the sender's cluster asks to prepare, so the transfer is
+# aborted. The sender's account stays locked.
+scenario: aborted transfer keeps its lock
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: aborted-lock-kept}}

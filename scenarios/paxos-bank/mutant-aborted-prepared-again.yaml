@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The coordinator asks more than once, waits long enough, and aborts. One of its requests to prepare has taken a longer way: it
-# comes when all is over, and is followed.
-scenario: an aborted payment takes its item again
+# The coordinator sends several prepare requests, times out and aborts. One of the requests is delayed until after the
+# abort, and the participant prepares the transfer again.
+scenario: late prepare request locks an account for an aborted transfer
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: aborted-prepared-again}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The cluster has agreed on a payment when its leader falls. Those that are left keep to themselves what they have accepted, and the
-# next leader gives the number to another payment.
-scenario: a promise that does not tell everything
+# The leader crashes after a transfer has been chosen. The remaining nodes leave their accepted values out of their
+# promises, so the next leader reuses the slot for another transfer.
+scenario: promise omits accepted values
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: acceptances-concealed}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The client has its answer when nobody but the leader knows of the payment. The leader falls, and the next one gives the
-# number to another payment.
-scenario: done, said a leader that fell
+# The client receives a reply while only the leader knows of the transfer. The leader crashes, and the next leader
+# reuses the slot for another transfer.
+scenario: leader acknowledges a transfer, then crashes
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: answered-before-agreed}}

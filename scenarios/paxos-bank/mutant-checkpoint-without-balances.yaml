@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A backup is down until the others have trimmed their logs. It is sent a checkpoint, and takes over everything but the
-# balances.
-scenario: half a checkpoint
+# A follower stays down until the other nodes have trimmed their logs. It receives a checkpoint and installs everything
+# except the balances.
+scenario: follower installs a checkpoint without its balances
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: checkpoint-without-balances}}

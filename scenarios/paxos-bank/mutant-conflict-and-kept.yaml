@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment finds its item held, and its client is told that the request has had no effect. It is carried out before the client asks
-# again: had that gone away instead, it would have paid without knowing.
-scenario: turned away, and carried out
+# A transfer finds its account locked, and the client receives an error that means the request had no effect. The
+# transfer is applied before the client retries. A client that gave up instead would have paid without knowing.
+scenario: transfer is rejected with a conflict, then applied
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: conflict-and-kept}}

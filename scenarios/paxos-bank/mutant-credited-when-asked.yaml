@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver has the money before anybody has decided. If the payer aborts now, it is there twice.
-scenario: a credit without a debit
+# The receiver is credited before the coordinator has decided. If the transfer aborted now, the money would exist twice.
+scenario: receiver is credited before the decision
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: credited-when-asked}}

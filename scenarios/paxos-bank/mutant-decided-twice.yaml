@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The other cluster is cut off until the coordinator has waited long enough. While its decision to abort is on its way to its own
-# cluster, the vote comes, and it decides to commit.
-scenario: two decisions in one ballot
+# The participant is partitioned away until the coordinator times out. The vote arrives while the decision to abort is
+# still being replicated, and the coordinator then proposes to commit.
+scenario: leader proposes two decisions in one ballot
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: decided-twice}}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The payer has paid, and the message that tells the other cluster is lost: that holds its share for ever.
-scenario: the other half never hears of it
+# The sender has been debited, and the only 2PC-COMMIT is lost. The participant keeps the credit on hold forever.
+scenario: participant never receives the decision
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: decision-told-once}}

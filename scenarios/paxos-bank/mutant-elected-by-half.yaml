@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node that stands for leader leads at once, on its own promise. Nothing comes of it here, for nobody else stands.
-scenario: a leader whom nobody has elected
+# A candidate becomes leader as soon as it has its own promise. No data is lost in this run, because there is no
+# competing candidate.
+scenario: candidate becomes leader without a quorum
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: elected-by-half}}

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client pays out all that an item holds, and is refused.
-scenario: everything but the last coin
+# A client transfers an account's entire balance, and the transfer is refused.
+scenario: transfer of the whole balance is refused
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: exact-balance-refused}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The others are down, and the leader tells its client that the payment has failed. When they are back, it has them vote for
-# it.
-scenario: failed, and carried out all the same
+# Both followers are down, so the leader reports to the client that the transfer failed. When they restart, the leader
+# gets the transfer chosen.
+scenario: transfer is reported as failed, then applied
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: failed-and-kept}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Only the leader has locked the items of a payment. Its backups carry it out, free what they never held, and go down.
-scenario: backups fall at the first payment
+# Only the leader locks the accounts of a transfer. The followers apply the transfer, release locks that they never
+# acquired, and crash.
+scenario: followers crash when they release a lock they do not hold
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: freed-twice-fatal}}

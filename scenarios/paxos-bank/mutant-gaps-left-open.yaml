@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first of two payments is lost with its leader, and the second one is accepted by the others. The next leader has the
-# second one chosen, and waits for the first for ever.
-scenario: a number that nobody fills
+# The first of two transfers is lost when the leader crashes, but the followers have accepted the second. The next
+# leader gets the second chosen and waits forever for the slot before it.
+scenario: new leader leaves a gap in the log
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: gaps-left-open}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The other cluster is cut off, and the coordinator gives up its share without a word to its own cluster. Then the vote comes, and
-# it commits.
-scenario: given up, and carried out after all
+# The participant is partitioned away, and the coordinator's leader releases its account without logging a decision.
+# When the vote arrives, it commits.
+scenario: coordinator aborts outside the log, then commits
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: given-up-past-the-log}}

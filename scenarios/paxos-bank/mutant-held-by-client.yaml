@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client pays into the other cluster, which votes and is cut off. The client is told that its payment was aborted; the other
-# cluster does not know that yet, and lets the next payment of the same client change the item.
-scenario: the second payment of the same client
+# The participant of a cross-cluster transfer votes and is then partitioned away. The client learns that the transfer
+# was aborted. The participant is still in doubt, but it lets the same client's next transfer change the locked account.
+scenario: a client's second transfer bypasses the lock of its first
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-by-client}}

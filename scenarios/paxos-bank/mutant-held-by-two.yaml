@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two payments leave the same item at once. Each is checked against the whole balance, and both hold a part of it.
-scenario: two payments prepare on one balance
+# Two transfers debit the same account concurrently. The locks are not checked, so both are validated against the full
+# balance and both are prepared.
+scenario: two transfers lock the same account
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-by-two}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The vote of the other cluster is long on its way. Meanwhile a client is told the payer's item as if the payment were done, which it is
-# in the end: nobody could know that then.
-scenario: money that is only held is told as paid
+# The prepare request is delayed. Meanwhile a read of the sender's account returns the balance after the transfer. The
+# transfer does commit later, but it could still have aborted at the time of the read.
+scenario: read returns an uncommitted balance
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-money-read}}

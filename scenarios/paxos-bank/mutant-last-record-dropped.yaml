@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A backup falls as it votes, when all that it has written is synced, and cuts off the last record as if it were torn.
-scenario: the end of a whole log is cut off
+# A follower crashes as it votes, with all of its writes synced. On restart it truncates the last record of its log as
+# if it were torn.
+scenario: recovery drops an intact last record
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: last-record-dropped}}

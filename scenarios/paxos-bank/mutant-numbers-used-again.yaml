@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader falls when a payment is accepted everywhere. The next one proposes it again, and gives its number to the next
-# payment as well.
-scenario: two payments under one number
+# The leader crashes after every node has accepted a transfer. The next leader re-proposes it and also assigns its slot
+# to the next transfer.
+scenario: new leader assigns two transfers to one slot
 system: paxos-bank
 host: sim
 nodes: {count: 3, n2: {run: {mutant: numbers-used-again}}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The other cluster has voted and is cut off, so that it has to wait. After a while it takes the lock for forgotten, and
-# another payment changes the item.
-scenario: a lock taken from a payment in doubt
+# The participant votes and is then partitioned away, so it must wait. After a timeout it releases the lock, and another
+# transfer changes the account.
+scenario: lock of an in-doubt transfer expires
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: old-lock-stolen}}

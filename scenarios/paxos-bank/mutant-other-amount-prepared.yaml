@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One payment between clusters. The participant credits what it was asked to, and it is the coordinator that is named.
-scenario: one is debited and two are credited
+# One cross-cluster transfer debits 1 and credits 2. The participant credits the amount that it was asked to, so the
+# violation names the coordinator.
+scenario: coordinator asks to prepare the wrong amount
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: other-amount-prepared}}

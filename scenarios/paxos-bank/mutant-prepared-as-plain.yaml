@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment to the other cluster is prepared when its leader falls. The next one proposes it again as a payment within the
-# cluster.
-scenario: a new leader forgets the phase
+# The leader crashes while a cross-cluster transfer is being prepared. The next leader re-proposes it as a transfer
+# within the cluster.
+scenario: new leader re-proposes a prepare entry as a local transfer
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: prepared-as-plain}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader stands still, and hears nothing, while another one is elected and pays. When it goes on it still takes itself for the
-# leader, and tells what it holds.
-scenario: an old leader is asked for a balance
+# The leader is paused and partitioned while another one is elected and applies a transfer. When it resumes, it still
+# considers itself leader and returns its own balance.
+scenario: deposed leader serves a stale read
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: read-unconfirmed}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment is refused, since its item does not hold so much. The next one would be covered, and waits for the lock in vain.
-scenario: nobody can pay after a refusal
+# A transfer is refused for insufficient funds. The next transfer is covered by the balance, but it waits for the lock
+# forever.
+scenario: refused transfer keeps its locks
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: refusal-keeps-lock}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two payments want the same items from opposite ends. Each cluster holds its payer for one of them, and keeps from the other
-# that it cannot prepare the second one.
-scenario: two clusters wait for each other
+# Two transfers go between the same accounts in opposite directions. Each cluster locks its sender for one of them and
+# never reports that it cannot prepare the other.
+scenario: two clusters deadlock on opposite transfers
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: refusal-kept-back}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# An item has been given money, and the leader falls before anybody else has heard that this was chosen. The next one looks at
-# the balance from before, and refuses to pay the money out, which is enough for both who ask.
-scenario: a new leader with an old balance
+# An account is credited, and the leader crashes before any follower learns that the transfer was chosen. The next
+# leader uses the old balance and refuses two debits, although the account covers both.
+scenario: new leader refuses a transfer based on a stale balance
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: refused-by-old-balance}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver is held when the other cluster is asked, which says that it aborts. That is lost; asked again it has forgotten
-# what it said, and votes to commit.
-scenario: aborted, and voted for
+# The receiver's account is locked, so the participant votes to abort without logging that vote. The message is lost.
+# When the coordinator retries, the participant votes to commit.
+scenario: participant votes to abort, then to commit
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: refused-past-the-log}}

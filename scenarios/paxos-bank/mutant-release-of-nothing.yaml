@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two payments want the same items from opposite ends. Whoever is refused frees an item that the other one holds.
-scenario: a refusal frees what another payment holds
+# Two transfers need the same account. The one that is aborted releases the lock that the other holds.
+scenario: aborted transfer releases another transfer's lock
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: release-of-nothing}}

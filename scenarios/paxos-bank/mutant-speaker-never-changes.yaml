@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader of the other cluster falls when it has voted. Somebody else leads there when the payment is committed, and is not
-# told.
-scenario: the decision goes to who led before
+# The participant's leader crashes after voting. Another node leads that cluster when the transfer commits, but the
+# decision is never sent to it.
+scenario: coordinator sends the decision to a former leader
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: speaker-never-changes}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A backup hears of a payment two seconds after the others. By its own clock that is too late, and it does not carry it out.
-scenario: agreed on, and too late for one of them
+# A follower learns of a transfer two seconds after the other nodes. By its own clock the transfer has expired, so it
+# does not apply it.
+scenario: follower skips a chosen transfer based on its own clock
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: too-late-by-own-clock}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The participant votes without having prepared anything. Told to commit, it knows nothing of the payment and says that all is
-# done.
-scenario: done, says who knows nothing of it
+# The participant votes without preparing anything. When the commit arrives, it has no record of the transfer but
+# acknowledges it.
+scenario: participant acknowledges a commit that it never prepared
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: unknown-acknowledged}}

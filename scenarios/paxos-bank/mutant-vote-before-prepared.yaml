@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The participant votes when it is asked, and only then has its share prepared. If its leader fell in between, nobody in its
-# cluster would know that it had voted.
-scenario: a vote for what is not prepared
+# The participant votes as soon as it is asked and prepares afterwards. If its leader crashed in between, no node in its
+# cluster would know of the vote.
+scenario: participant votes before it has prepared
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: vote-before-prepared}}

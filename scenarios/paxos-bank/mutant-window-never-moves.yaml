@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One payment after the other is done, and the fifth is never proposed: the leader waits for room that it does not make.
-scenario: the fifth payment
+# Four transfers succeed in sequence, and the fifth is never proposed. The leader waits for space in its pipeline but
+# never frees any.
+scenario: leader stops proposing after four transfers
 system: paxos-bank
 host: sim
 nodes: {count: 3, run: {mutant: window-never-moves}}

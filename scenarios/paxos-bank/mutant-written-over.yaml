@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver is paid by another item of its cluster while the payment from the other cluster is in doubt. Then that is
-# committed, with the balance that it had seen before.
-scenario: a balance written over
+# A local transfer credits the receiver while a cross-cluster transfer to it is in doubt. The cross-cluster transfer
+# then commits with the balance that it saw when it was prepared.
+scenario: commit overwrites a concurrent update
 system: paxos-bank
 host: sim
 nodes: {count: 6, run: {mutant: written-over}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Twice the clusters cannot hear each other for longer than a coordinator waits for a vote, and messages overtake each other. What
-# it aborts then, a vote that comes late does not bring back.
-scenario: clusters that cannot hear each other
+# Twice, the clusters are partitioned for longer than a coordinator waits for a vote, and messages are reordered. A late
+# vote must not revive a transfer that the coordinator has aborted.
+scenario: clusters are partitioned from each other
 system: paxos-bank
 seed: 1
 nodes: {count: 6}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The coordinator falls when its participant has prepared and waits for the decision. Whoever leads its cluster next finds
-# the payment in the log, and brings it to an end.
-scenario: the coordinator falls before it decides
+# The coordinator's leader crashes while the participant is prepared and waiting for the decision. The next leader finds
+# the transfer in the log and completes it.
+scenario: coordinator crashes before it decides
 system: paxos-bank
 nodes: {count: 6}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# An item has been given money when its leader falls. Whoever leads next has accepted that, and has not carried it out yet: it pays
-# the money out all the same.
-scenario: a new leader knows what was paid before it
+# The leader crashes just after an account is credited. The next leader has accepted the credit but not yet applied it.
+# It must still allow a transfer that spends that money.
+scenario: new leader applies earlier transfers before it serves
 system: paxos-bank
 nodes: {count: 3}
 config: {items: 20, patienceMs: 500}

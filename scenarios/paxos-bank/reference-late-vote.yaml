@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The other cluster is cut off until the coordinator has waited long enough. Its vote comes while the decision to abort is on its way
-# to the coordinator's own cluster, and changes nothing.
-scenario: a vote that comes too late
+# The participant is partitioned away until the coordinator times out. Its vote arrives while the decision to abort is
+# being replicated in the coordinator's cluster, and it must not change the decision.
+scenario: vote arrives after the coordinator has timed out
 system: paxos-bank
 host: sim
 nodes: {count: 6}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A leader that is cut off or stands still does not know that it leads no more. Reads that a majority confirms are right all
-# the same: payments and reads are as if done one after the other, each between its question and its answer.
-scenario: linearizable reads while leaders are replaced
+# A leader that is partitioned or paused does not know that it has been replaced. Reads that a quorum confirms are still
+# correct: each transfer and read appears to take effect at one instant between its request and its reply.
+scenario: linearizable reads during leader changes
 system: paxos-bank
 seed: 1
 nodes: {count: 6}

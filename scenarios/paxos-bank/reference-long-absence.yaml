@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node is away for so long that the others have forgotten the entries it lacks. It takes over a checkpoint, and then knows every
-# balance.
-scenario: back after many payments
+# A node is down for so long that the others trim the log entries that it needs. It installs a checkpoint and must then
+# have every balance.
+scenario: node catches up from a checkpoint after a long outage
 system: paxos-bank
 seed: 1
 nodes: {count: 3}

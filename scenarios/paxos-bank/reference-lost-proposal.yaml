@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first of two payments is lost on its way to the others, and its leader falls. The second one has been accepted: the next leader
-# fills the gap before it, and goes on.
-scenario: a payment lost with its leader
+# The proposal for the first of two transfers is lost, and the leader crashes. The second transfer has been accepted.
+# The next leader fills the slot before it and continues.
+scenario: new leader fills the gap left by a lost proposal
 system: paxos-bank
 nodes: {count: 3}
 config: {items: 20}

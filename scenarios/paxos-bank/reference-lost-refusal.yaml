@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver is held by another payment when the other cluster is asked, which aborts; and nobody hears of that for a while. What
-# was aborted stays so, however often it is asked. Where an election comes between, the two payments do not meet: both may be done.
-scenario: an abort that takes its time
+# The receiver's account is locked by another transfer, so the participant votes to abort. Its votes are lost for a
+# while. The transfer must stay aborted however often the coordinator retries. If an election intervenes, the two
+# transfers do not conflict and both may be applied.
+scenario: vote to abort is lost repeatedly
 system: paxos-bank
 nodes: {count: 6}
 config: {items: 20}

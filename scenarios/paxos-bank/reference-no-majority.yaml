@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two of the three nodes of a cluster fall when a payment is on its way there: nobody answers it, and nobody says that it has
-# failed, since it may still be carried out. The other cluster goes on.
-scenario: a cluster without a majority
+# Two of a cluster's three nodes crash while a transfer request is in flight. The client gets no result, and no node may
+# report a failure, because the transfer may still be applied. The other cluster keeps working.
+scenario: cluster loses its quorum
 system: paxos-bank
 nodes: {count: 6}
 config: {items: 20}

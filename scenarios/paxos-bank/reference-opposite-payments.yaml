@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two payments that want the same two items from opposite ends: neither waits for the other while it holds its own, so that
-# both may be aborted, but never is half of one carried out, and the items are free for the next payment.
-scenario: opposite payments at once
+# Two transfers go between the same two accounts in opposite directions. Neither may wait for the other while it holds a
+# lock, so both may be aborted. Neither may be half applied, and the accounts must be unlocked for the next transfer.
+scenario: concurrent transfers in opposite directions
 system: paxos-bank
 nodes: {count: 6}
 config: {items: 20}

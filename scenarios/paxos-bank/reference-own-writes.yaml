@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Every node answers these reads from its own copy, if that has what the client has written and read before; else its leader
-# does. Followers that are behind show nobody an older balance than he knows.
-scenario: reads that know what their client has seen
+# A node serves these reads from its own replica if that includes everything the client has written or read. Otherwise
+# its leader serves them. A lagging follower must never return an older balance than the client has seen.
+scenario: read-your-writes from followers
 system: paxos-bank
 seed: 1
 nodes: {count: 6}

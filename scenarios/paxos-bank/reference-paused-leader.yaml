@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader stands still while another one is elected. When it goes on it proposes as before, and nobody votes for it any more.
-scenario: a leader that does not know that it was replaced
+# The leader is paused while another one is elected. When it resumes, it proposes in its old ballot, and no acceptor may
+# vote for it.
+scenario: paused leader resumes after it has been replaced
 system: paxos-bank
 nodes: {count: 3}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nine nodes in three clusters, and clients that ask any node to pay within a cluster or into another one. Nothing goes
-# wrong: what is refused lacked the money, and what is aborted met another payment.
-scenario: payments within and between clusters
+# Nine nodes in three clusters. Clients send local and cross-cluster transfers to any node, and no faults are injected.
+# A transfer is refused only for insufficient funds and aborted only on a conflict with another transfer.
+scenario: transfers within and between clusters
 system: paxos-bank
 seed: 1
 nodes: {count: 9}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader stands still, and hears nothing, while another one is elected and pays. When it goes on it asks the others before it tells
-# a balance, and finds that it leads no more.
-scenario: a leader that stood still is asked for a balance
+# The leader is paused and partitioned while another one is elected and applies a transfer. When it resumes, it must
+# confirm its leadership before it serves a read, and so it finds that it has been replaced.
+scenario: deposed leader receives a linearizable read
 system: paxos-bank
 nodes: {count: 3}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# What has been spent within the cluster is not there for a payment into another one: the last one is refused, though every
-# item began with 10.
-scenario: refused after earlier payments
+# Money spent within a cluster is not available for a cross-cluster transfer. The last transfer, of 10, is refused
+# although every account started with 10.
+scenario: cross-cluster transfer is refused after local spending
 system: paxos-bank
 nodes: {count: 9}
 steps:

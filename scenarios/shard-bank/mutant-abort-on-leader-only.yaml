@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The payer lacks the money, and the receiver has prepared its share already. Its contact server gives that up, and the others in
-# its cluster do not.
-scenario: backups that never let go
+# The sender has insufficient funds, and the receiver's cluster has already prepared the transfer. On abort, its contact
+# server releases the account, but the other nodes of that cluster do not.
+scenario: followers keep the lock of an aborted transfer
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: abort-on-leader-only}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The payer lacks the money, and the receiver has prepared its share already: that is aborted, and held for ever.
-scenario: the other half stays locked
+# The sender has insufficient funds, and the receiver's cluster has already prepared the transfer. The transfer is
+# aborted, but the receiver's account stays locked forever.
+scenario: aborted transfer keeps its lock
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: aborted-lock-kept}}

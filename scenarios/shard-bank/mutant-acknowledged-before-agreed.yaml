@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One payment between clusters. All ends well, but only because no contact server fell when it had acknowledged.
-scenario: a commit is acknowledged at once
+# One cross-cluster transfer. The balances end up correct, but only because no contact server crashes after its
+# acknowledgment.
+scenario: contact server acknowledges a commit before it is chosen
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: acknowledged-before-agreed}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A backup falls after a checkpoint. Its next life carries out the payments of its log, and then those of the checkpoint, which are
-# the same.
-scenario: a checkpoint on top of the log
+# A follower crashes after a checkpoint. On restart it replays the transfers in its log and then applies the same
+# transfers again from the checkpoint.
+scenario: recovery applies a checkpoint on top of the log
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: checkpoint-on-top}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader declares its first payment chosen before anybody else has written it down. If it fell now, the payment would be gone.
-scenario: chosen by one vote of three
+# The leader declares its first transfer chosen before any other node has accepted it. If the leader crashed now, the
+# transfer would be lost.
+scenario: leader commits with one vote of three
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: chosen-by-half}}

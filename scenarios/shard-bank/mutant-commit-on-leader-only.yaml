@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment goes from one cluster to the other. Both leaders carry it out, and four backups go on holding it.
-scenario: only leaders commit
+# A transfer goes from one cluster to the other. Both leaders apply it, but the four followers keep it on hold.
+scenario: only the leaders apply a commit
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: commit-on-leader-only}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Both contact servers have been replaced as leaders when they are told to commit. They know nothing of the payment, and say that it is
-# not prepared: the client gives up, and both clusters hold their items for ever.
-scenario: a commit is turned away by old leaders
+# Both contact servers have been replaced as leaders when the commit arrives. They have no record of the transfer and
+# reply that it is not prepared. The client gives up, and both accounts stay locked forever.
+scenario: deposed leaders reject a commit
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: commit-unknown-to-old-leader}}

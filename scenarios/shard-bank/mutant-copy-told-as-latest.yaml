@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node is cut off when an item changes, and tells afterwards what it held before.
-scenario: yesterday's balance
+# A node is partitioned away while an account changes. Afterwards it returns the old balance.
+scenario: contact server returns a stale balance as the latest
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: copy-told-as-latest}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment goes from one cluster to the other. Both prepare it and decide, and it stays prepared: the decision stands
-# elsewhere.
-scenario: a decision that nobody finds
+# Both clusters prepare a cross-cluster transfer and decide it. The decision is written to a new slot, so the transfer
+# stays prepared.
+scenario: decision is written to the wrong slot
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: decision-under-a-new-number}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Both clusters have voted when their client is cut off. Each asks the other one, which knows no more, and says that the payment is
-# aborted. Then the client commits.
-scenario: whoever knows nothing says no
+# Both clusters have voted when the client is partitioned away. Each cluster asks the other, which is also in doubt but
+# replies that the transfer is aborted. Then the client commits.
+scenario: in-doubt participant reports an abort
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: doubt-taken-for-abort}}

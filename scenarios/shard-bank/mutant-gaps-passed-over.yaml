@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first of two payments is lost on its way to the others, and the second one is chosen. The leader carries that out, and
-# what comes to be chosen before it is never carried out at all.
-scenario: the second payment before the first
+# The proposal for the first of two transfers is lost, and the second transfer is chosen. The leader executes the second
+# at once. The first is chosen later but never executed.
+scenario: leader executes slots out of order
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: gaps-passed-over}}

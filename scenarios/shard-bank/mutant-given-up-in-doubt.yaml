@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Both clusters have voted when their client is cut off. They wait for a while, and give up. Then the client commits.
-scenario: nobody waits for the client
+# Both clusters have voted when the client is partitioned away. They time out and abort. Then the client commits.
+scenario: in-doubt participants abort on their own
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: given-up-in-doubt}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment is in doubt, and the next life of the same client pays from its item as if nobody held that.
-scenario: the same client once more
+# A transfer is in doubt after its client crashes. The restarted client debits the same account as if it were not
+# locked.
+scenario: a client's second transfer bypasses the lock of its first
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-by-client}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nobody looks whether an item is held: two payments prepare on one balance, and both are committed.
-scenario: two payments prepare on one balance
+# Two transfers debit the same account concurrently. The locks are not checked, so both are validated against the full
+# balance and both are prepared.
+scenario: two transfers lock the same account
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-by-two}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The client has told one cluster to commit, and cannot reach the other one. Somebody reads the payer as it is after the payment, and
-# then the receiver as it was before.
-scenario: half of a payment is seen
+# The client has sent its commit to one cluster and cannot reach the other. One read returns the sender's balance after
+# the transfer, and a later read returns the receiver's balance before it.
+scenario: reads observe half of a transfer
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: held-item-read}}

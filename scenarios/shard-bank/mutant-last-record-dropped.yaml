@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node votes, falls, and cuts off the record of its vote as if that were torn.
-scenario: the end of a whole log is cut off
+# A follower crashes as it votes, with all of its writes synced. On restart it truncates the last record of its log as
+# if it were torn.
+scenario: recovery drops an intact last record
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: last-record-dropped}}

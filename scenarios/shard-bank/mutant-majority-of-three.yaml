@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Three of five nodes are down. The two that are left elect a leader, and it goes on as if they were most of the cluster.
-scenario: two of five are no majority
+# Three of five nodes are down. The leader treats the two remaining votes as a quorum and keeps committing.
+scenario: leader commits with two votes of five
 system: shard-bank
 host: sim
 nodes: {count: 5, run: {mutant: majority-of-three}}

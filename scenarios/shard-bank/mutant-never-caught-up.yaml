@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A backup is down while others pay. It comes back with the balances from before, and keeps them.
-scenario: a backup that stays behind
+# A follower is down while transfers are applied. It restarts with its old balances and never receives the entries that
+# it missed.
+scenario: restarted follower never catches up
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: never-caught-up}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader falls when a payment is accepted everywhere. The next one finds it in the AcceptLogs, proposes a no-op in its place,
-# and falls as well, before anybody has heard of that.
-scenario: a new leader forgets what was accepted
+# The leader crashes after every node has accepted a transfer. The next leader finds the transfer in the promises but
+# proposes a no-op for its slot. It then crashes too, before any other node receives that proposal.
+scenario: new leader replaces an accepted value with a no-op
 system: shard-bank
 host: sim
 nodes: {count: 3, n2: {run: {mutant: new-view-of-no-ops}}}

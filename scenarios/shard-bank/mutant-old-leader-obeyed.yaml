@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The leader stands still while another one is elected. When it goes on it proposes as before, and the others vote for it, who
-# have promised not to.
-scenario: votes for a leader that was replaced
+# The leader is paused while another one is elected. When it resumes, it proposes in its old ballot, and the acceptors
+# vote for it although they have promised a higher ballot.
+scenario: acceptors vote for a deposed leader
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: old-leader-obeyed}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A proposal of n1 to n2 takes two seconds. Meanwhile n1 falls, and n2 promises n3 to vote in no lower ballot; then it falls itself,
-# comes back without knowing of that, and votes for the old proposal.
-scenario: a promise that did not outlive a crash
+# A proposal from n1 to n2 is delayed by two seconds. Meanwhile n1 crashes and n2 promises a higher ballot to n3. Then
+# n2 crashes, restarts without that promise, and votes for the old proposal.
+scenario: acceptor forgets its promise in a crash
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: promise-forgotten}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nobody has paid anything yet, and a client asks for a balance. It would be answered after the next payment, which never
-# comes.
-scenario: a read before the first payment
+# A client reads a balance before any transfer has been made. The leader would reply after the next transfer, but none
+# arrives.
+scenario: read blocks until the first transfer
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: reads-wait-for-a-payment}}

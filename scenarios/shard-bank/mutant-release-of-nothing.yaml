@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment is in doubt when another one wants its item, and is turned away: it frees what it never held.
-scenario: whoever is turned away unlocks the door
+# A transfer is in doubt when a second one needs its account. The second is aborted and releases a lock that it never
+# held.
+scenario: aborted transfer releases another transfer's lock
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: release-of-nothing}}

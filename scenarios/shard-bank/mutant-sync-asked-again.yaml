@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The first syncs fail. Linux reports such an error once: whoever only asks again is told that all is well, and what the first sync was to
-# write is not on the disk.
-scenario: a sync that failed is asked for again
+# The first syncs fail. Linux reports such an error only once, so a plain retry succeeds although the data of the first
+# sync is not on disk.
+scenario: node retries a failed sync without rewriting the data
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: sync-asked-again}}

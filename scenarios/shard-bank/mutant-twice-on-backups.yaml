@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A payment goes from one cluster to the other. Both leaders carry it out once, and their backups twice.
-scenario: backups count a payment twice
+# A transfer goes from one cluster to the other. Both leaders apply it once, and their followers apply it twice.
+scenario: followers apply a commit twice
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: twice-on-backups}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A contact server votes at once. The decision comes before its cluster knows of the payment: had it fallen, the vote would stand nowhere.
-scenario: a vote that stands nowhere
+# A contact server votes immediately, and the decision arrives before its cluster knows of the transfer. If the server
+# had crashed, there would be no record of the vote.
+scenario: contact server votes before its cluster has prepared
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: vote-before-agreed}}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Everybody votes at once and syncs afterwards. Only a crash in between would show it in the money; the order on the disk shows it
-# always.
-scenario: votes leave before they are safe
+# Every acceptor votes first and syncs afterwards. The balances would go wrong only after a crash in between, but the
+# order of disk writes and messages shows the bug in every run.
+scenario: acceptors vote before they sync
 system: shard-bank
 host: sim
 nodes: {count: 3, run: {mutant: vote-before-sync}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The cluster is one node, so that nobody can take over. One payment after the other is done, and the fifth is never proposed.
-scenario: the fifth payment
+# The cluster has one node, so no other leader can take over. Four transfers succeed in sequence, and the fifth is never
+# proposed.
+scenario: leader stops proposing after four transfers
 system: shard-bank
 host: sim
 nodes: {count: 1, run: {mutant: window-never-moves}}

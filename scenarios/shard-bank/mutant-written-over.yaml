@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver is paid by another item of its cluster while its client is cut off from everybody. Then that commits, with the balance
-# that the item had before.
-scenario: a balance written over
+# A local transfer credits the receiver while the client of a cross-cluster transfer is partitioned from all nodes. That
+# client then commits, and the commit uses the account's old balance.
+scenario: commit overwrites a concurrent update
 system: shard-bank
 host: sim
 nodes: {count: 6, run: {mutant: written-over}}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Whoever pays all that an item holds may; a payment of more is refused, within a cluster and between two.
-scenario: all that an item has, and more
+# A transfer of an account's entire balance succeeds. A transfer of more is refused, both within a cluster and between
+# clusters.
+scenario: transfers of the whole balance and of more
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20}

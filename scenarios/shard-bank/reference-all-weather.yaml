@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Nodes fall, leaders among them, and lose what they had not synced; links lose, repeat and hold back messages. When all has
-# healed, every payment stands in both of its clusters or in none.
-scenario: crashes, partitions and loss at once
+# Nodes crash, including leaders, and lose unsynced writes. The network loses, duplicates and delays messages. After all
+# faults have healed, every transfer must be applied in both of its clusters or in neither.
+scenario: crashes, partitions and message loss combined
 system: shard-bank
 seed: 1
 host: sim

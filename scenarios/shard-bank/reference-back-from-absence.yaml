@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node is cut off while an item changes. Asked for it afterwards, it finds out before it answers.
-scenario: asked after an absence
+# A node is partitioned away while an account changes. When a client then reads the account, the node must catch up
+# before it replies.
+scenario: read from a node that missed a transfer
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client falls when it has told one of two clusters to commit. The other one has prepared its share and hears nothing more: it
-# asks, and commits as well.
-scenario: a client falls while it tells its decision
+# A client crashes after sending its commit to one of two clusters. The other cluster is prepared and receives no
+# decision, so it asks the first cluster and then commits too.
+scenario: client crashes while it sends its decision
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Clients fall in the middle of their payments, and nodes with them. What some client has decided reaches both clusters; what
-# none can know stays in doubt.
-scenario: clients and nodes fall
+# Clients crash in the middle of their transfers, and nodes crash too. A decision that reached one cluster must reach
+# both. A transfer whose decision reached neither stays in doubt.
+scenario: clients and nodes crash
 system: shard-bank
 nodes: {count: 6}
 config: {items: 40, heartbeatMs: 10, patienceMs: 50, checkpointEvery: 10}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Everybody asks other contact servers than before: each comes to lead its cluster, and begins with what its predecessor had agreed
-# on.
-scenario: one contact server after the other
+# Each request goes to a different contact server than the previous one. Each server becomes the leader of its cluster
+# and must start from what its predecessor committed.
+scenario: contact servers take over from each other
 system: shard-bank
 nodes: {count: 9}
 config: {items: 60}

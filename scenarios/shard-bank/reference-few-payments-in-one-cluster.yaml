@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The smallest bank that outlives a crash, a few payments, and a few of all the things that go wrong. What a wild scenario finds in one
-# seed of many, many seeds of this one find where it can be looked at.
-scenario: few payments in one cluster and bad weather
+# The smallest bank that survives a crash, a short workload, and a few faults of every kind. Run it with many seeds: it
+# finds the bugs that a large scenario finds, in a history that is short enough to read.
+scenario: a few transfers in one cluster under random faults
 system: shard-bank
 seed: 1
 host: sim

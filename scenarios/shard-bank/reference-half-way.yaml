@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The client has told one cluster to commit, and cannot reach the other one. Whoever reads the payer as it is after the payment never
-# reads the receiver as it was before.
-scenario: nobody sees half of a payment
+# The client has sent its commit to one cluster and cannot reach the other. Once a read has returned the sender's
+# balance after the transfer, no read may return the receiver's balance before it.
+scenario: reads never observe half of a transfer
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client falls when both clusters have prepared its payment and it has told nobody what it decided: neither can know. Both items
-# stay held, and whoever wants one of them is turned away; everybody else goes on.
-scenario: a client falls between the phases
+# A client crashes after both clusters have prepared its transfer and before it sends a decision, so both are in doubt.
+# Both accounts stay locked, and transfers that need them are rejected. Other transfers proceed.
+scenario: client crashes between the two phases
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two clusters of five nodes, of which two are down in each. Three are a majority: they read, and pay each other.
-scenario: three of five are enough
+# Two clusters of five nodes each lose two nodes. The remaining three are a quorum, so reads and transfers, including
+# cross-cluster ones, must succeed.
+scenario: clusters of five work with two nodes down
 system: shard-bank
 nodes: {count: 10}
 config: {items: 20, clusters: 2}

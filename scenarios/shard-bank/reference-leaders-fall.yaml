@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Leaders fall when they have accepted what they propose, others fall and are back at once, and every tenth message is lost. Whatever
-# may have been chosen by then the next leader proposes again.
-scenario: leaders fall with payments on their way
+# Leaders crash after accepting their own proposals, other nodes crash and restart quickly, and 10% of messages are
+# lost. Each new leader must re-propose every value that may have been chosen.
+scenario: leaders crash with transfers in flight
 system: shard-bank
 seed: 1
 nodes: {count: 3}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The payer's cluster has no majority for a while, and then the receiver's: what a client asks for meanwhile it gives up, and everywhere
-# or nowhere something comes of it.
-scenario: a cluster without a majority
+# One cluster has no quorum for a while. It holds the sender of some transfers and the receiver of another. The clients
+# may give up on these transfers, and each must be applied in all of its clusters or in none.
+scenario: cluster loses its quorum
 system: shard-bank
 nodes: {count: 9}
 config: {items: 60}

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The smallest bank there is: one node, which agrees with itself. Begin here with a node of your own.
+# The smallest possible bank: a single node that is its own quorum. Start here when you write your own node.
 scenario: one node
 system: shard-bank
 nodes: {count: 1}

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Clients pay within clusters and between them, and coordinate the latter themselves. Nothing goes wrong.
-scenario: clients coordinate their payments
+# Clients make local and cross-cluster transfers, and coordinate the cross-cluster ones themselves. No faults are
+# injected.
+scenario: clients coordinate their transfers
 system: shard-bank
 nodes: {count: 9}
 config: {items: 60}

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Both contact servers are cut off from their clusters, and still take themselves for leaders. The client gets its votes from others, and
-# then tells these two to commit a payment of which they know nothing. They do not turn it away.
-scenario: a commit for leaders that were replaced
+# Both contact servers are partitioned from their clusters but still consider themselves leaders. The client gets its
+# votes from other nodes and then sends its commit to these two, which have no record of the transfer. They must not
+# reject it.
+scenario: deposed leaders receive a commit
 system: shard-bank
 nodes: {count: 6}
 config: {items: 20, patienceMs: 1000}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Payments that want the same item at the same time: whoever comes second is turned away for good, or finds the item free again.
-# Either is right.
-scenario: many want one item
+# Several transfers need the same account at the same time. A later one is either aborted or finds the account unlocked
+# again. Both outcomes are correct.
+scenario: concurrent transfers contend for one account
 system: shard-bank
 host: sim
 nodes: {count: 9}

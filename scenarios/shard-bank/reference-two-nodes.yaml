@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two clusters of one node each: nothing but two-phase commit. Go on here with a node of your own, or begin with a client.
+# Two clusters of one node each, so only two-phase commit is exercised. Use this as the second step for your own node,
+# or the first for your own client.
 scenario: two nodes
 system: shard-bank
 nodes: {count: 2}
