@@ -1,4 +1,4 @@
-// What ties a node to all others: messages and events over NATS. Copy it beside your own node.
+// Connects a node to Touchstone: sends messages and local events over NATS. Copy this file next to your own node.
 import { connect, headers } from 'nats';
 
 const { TOUCHSTONE_OUT: out, TOUCHSTONE_EVENTS: events, TOUCHSTONE_IN: inbox } = process.env;
@@ -7,20 +7,23 @@ const broker = await connect({ servers, user, pass, reconnect: false });
 
 export const id = process.env.TOUCHSTONE_NODE;
 
-/** Up to which delivery all are consumed: Ts-Seen. Undefined: not in their order, and `recv` tells of each. */
+/**
+ * `upTo` is the number of the last delivery consumed, and is sent as Ts-Seen. A node that consumes deliveries out of
+ * order sets it to undefined and reports each one with a `recv` event instead.
+ */
 export const consumed = { upTo: 0 };
 
-// What leaves: messages and events, in one order and under one numbering.
+// Outgoing messages and events share one sequence number, Ts-Seq.
 let published = 0;
 let msgId = 0;
 function publish(subject, content) {
-  const evidence = headers();
-  evidence.set('Ts-Seq', String(++published));
-  if (consumed.upTo !== undefined) evidence.set('Ts-Seen', String(consumed.upTo));
-  broker.publish(subject, JSON.stringify(content), { headers: evidence });
+  const orderHeaders = headers();
+  orderHeaders.set('Ts-Seq', String(++published));
+  if (consumed.upTo !== undefined) orderHeaders.set('Ts-Seen', String(consumed.upTo));
+  broker.publish(subject, JSON.stringify(content), { headers: orderHeaders });
 }
 
-/** Reports what cannot be seen from outside. */
+/** Reports a local event: something that the harness cannot see in the node's messages. */
 export const event = (kind, fields) => publish(events, { kind, ...fields });
 
 export function send(dest, body) {
@@ -30,13 +33,13 @@ export function send(dest, body) {
 
 export const reply = (src, request, body) => send(src, { ...body, in_reply_to: request.msg_id });
 
-/** Consumes one delivery after the other, until SIGTERM or a lost connection. What `hear` throws ends the process. */
-export async function serve(hear) {
+/** Passes each delivery to `handle`, in order, until SIGTERM or a lost connection. An exception ends the process. */
+export async function serve(handle) {
   process.once('SIGTERM', () => broker.close());
   for await (const delivery of broker.subscribe(inbox)) {
     consumed.upTo = Number(delivery.headers.get('Ts-Delivery'));
     const { src, body } = delivery.json();
-    hear(src, body);
+    handle(src, body);
   }
-  process.exit(); // a timer may still be armed
+  process.exit(); // a timer may still be pending
 }

@@ -1,109 +1,115 @@
-// Paxos, for paxos-bank and shard-bank: the nodes of a cluster agree on a log, and carry it out. An instance, one thing to agree
-// on, is a number of the log with a phase: its 'entry', or the 'decision' on a payment that this entry only prepares.
+// Multi-Paxos for paxos-bank and shard-bank: the nodes of a cluster agree on a log and execute it.
+//
+// A Paxos instance is identified by a slot (`number` in messages) and a phase. The 'entry' phase holds a transfer. If
+// the entry only prepares the transfer, the 'decision' phase of the same slot holds its commit or abort.
 import { event, id, send } from './link.mjs';
 
-const AT_ONCE = 1000; // instances in a message, which holds 1 MiB
+const MAX_BATCH = 1000; // instances per message; a message is limited to 1 MiB
 const keyOf = ({ number, phase }) => `${number} ${phase}`;
-const isBelow = ([a, one], [b, other]) => a < b || (a === b && one < other);
-const isSame = ([a, one], [b, other]) => a === b && one === other;
+const isLowerBallot = ([a, nodeA], [b, nodeB]) => a < b || (a === b && nodeA < nodeB);
+const isSameBallot = ([a, nodeA], [b, nodeB]) => a === b && nodeA === nodeB;
 
 /**
- * `written`: what earlier lives have written, which is done again; `write` keeps a record; `carryOut` is given what the cluster has
- * agreed on; `isKnown` tells whether a transaction has been carried out.
+ * Starts Paxos on this node. `recovered` holds the records written before a restart, which are replayed first.
+ * `write` persists a record. `apply` receives each chosen transfer or decision. `isExecuted` returns whether a
+ * transaction has already been executed.
  */
-export function createPaxos(members, { heartbeatMs, patienceMs }, { written, write, carryOut, isKnown }) {
-  const majority = Math.floor(members.length / 2) + 1;
-  // The acceptor: its promise, a ballot [number, node]; what it has accepted, up to which number; what is chosen.
+export function createPaxos(members, { heartbeatMs, patienceMs }, { recovered, write, apply, isExecuted }) {
+  const quorum = Math.floor(members.length / 2) + 1;
+  // Acceptor state: the promised ballot [number, node], the accepted proposals, their highest slot, and what is chosen.
   let promised = [0, ''];
   const accepted = new Map();
-  let last = 0;
+  let lastSlot = 0;
   const chosen = new Set();
-  // The log is carried out up to a number. Some payments are open; each item was changed last by some number.
+  // Execution state: the last executed slot, the undecided prepared transfers, and the last slot to change each account.
   let executed = 0;
   const open = new Map();
   const changedBy = new Map();
-  // A candidate has ACKs, and a leader leads, in the ballot that it has promised last. A higher one ends that.
+  // Candidate and leader state. It belongs to the promised ballot; promising a higher ballot ends either role.
   let acks;
-  let leads = false;
+  let isLeader = false;
   let viewEnd = 0;
   let votes = new Map();
   let round = 0;
   let rounds = new Map();
   let deadline = 0;
-  let keep = () => {};
+  let persist = () => {};
 
-  const tell = (dest, type, body) => (dest === id ? hear(dest, { type, ...body }) : send(dest, { type, ...body }));
-  function tellAll(type, body) {
-    for (const member of members) tell(member, type, body);
+  const sendTo = (dest, type, body) => (dest === id ? handle(dest, { type, ...body }) : send(dest, { type, ...body }));
+  function broadcast(type, body) {
+    for (const member of members) sendTo(member, type, body);
   }
 
-  const HEAR = {
+  const HANDLERS = {
     NACK: (_, { ballot }) => promise(ballot),
     PREPARE: (src, { ballot, progress: theirs }) => {
-      if (theirs.executed + AT_ONCE < executed) return help(src, theirs); // an ACK cannot hold all that it lacks
+      if (theirs.executed + MAX_BATCH < executed) return catchUp(src, theirs); // too far behind for one ACK
       follow(src, ballot);
-      tell(src, 'ACK', { ballot, accepted: beyond(theirs) });
+      sendTo(src, 'ACK', { ballot, accepted: acceptedAfter(theirs) });
     },
-    ACK: (src, { accepted: theirs }) => acks?.set(src, theirs).size === majority && lead(),
+    ACK: (src, { accepted: theirs }) => acks?.set(src, theirs).size === quorum && becomeLeader(),
     'NEW-VIEW': onAccept,
     ACCEPT: onAccept,
-    ACCEPTED: (src, { accepted: theirs }) => leads && onAccepted(src, theirs),
-    // What is accepted here in that ballot or a later one is the chosen value; an earlier one may be another.
+    ACCEPTED: (src, { accepted: theirs }) => isLeader && onAccepted(src, theirs),
+    // A value accepted here in this ballot or a later one is the chosen value. One from an earlier ballot may differ.
     COMMIT: (_, { ballot, committed }) =>
-      choose(committed.map(keyOf).filter((key) => accepted.has(key) && !isBelow(accepted.get(key).ballot, ballot))),
+      choose(
+        committed.map(keyOf).filter((key) => accepted.has(key) && !isLowerBallot(accepted.get(key).ballot, ballot)),
+      ),
     'CATCH-UP': (_, { chosen: theirs }) => {
       accept(theirs);
       choose(theirs.map(keyOf));
     },
     HEARTBEAT: (src, { ballot, round }) => {
       follow(src, ballot);
-      tell(src, 'HEARTBEAT_OK', { ballot, round, progress: progress() });
+      sendTo(src, 'HEARTBEAT_OK', { ballot, round, progress: progress() });
     },
-    HEARTBEAT_OK: (src, { round, progress: theirs }) => leads && onFollower(src, round, theirs),
-    CHECKPOINT() {}, // it reads none
+    HEARTBEAT_OK: (src, { round, progress: theirs }) => isLeader && onHeartbeatOk(src, round, theirs),
+    CHECKPOINT() {}, // this example does not install checkpoints
   };
-  function hear(src, body) {
+  function handle(src, body) {
     const { type, ballot } = body;
-    if (['PREPARE', 'NEW-VIEW', 'ACCEPT', 'HEARTBEAT'].includes(type) && isBelow(ballot, promised))
-      tell(src, 'NACK', { ballot: promised });
-    else if (!['ACK', 'ACCEPTED', 'HEARTBEAT_OK'].includes(type) || isSame(ballot, promised)) HEAR[type](src, body);
+    if (['PREPARE', 'NEW-VIEW', 'ACCEPT', 'HEARTBEAT'].includes(type) && isLowerBallot(ballot, promised))
+      sendTo(src, 'NACK', { ballot: promised });
+    else if (!['ACK', 'ACCEPTED', 'HEARTBEAT_OK'].includes(type) || isSameBallot(ballot, promised))
+      HANDLERS[type](src, body);
   }
 
-  // Phase 1: a candidate asks for promises, and hears what was accepted before.
-  function stand() {
+  // Phase 1: a candidate collects promises and learns which values have been accepted.
+  function campaign() {
     promise([promised[0] + 1, id]);
-    wait();
+    resetDeadline();
     acks = new Map();
-    tellAll('PREPARE', { ballot: promised, progress: progress() });
+    broadcast('PREPARE', { ballot: promised, progress: progress() });
   }
   function follow(leader, ballot) {
     promise(ballot);
-    if (leader !== id) wait(); // a leader that hears itself alone makes way
+    if (leader !== id) resetDeadline(); // a leader that hears only itself must time out
   }
   function promise(ballot) {
-    if (!isBelow(promised, ballot)) return;
-    if (leads) event('resign');
-    [promised, acks, leads] = [ballot, undefined, false];
-    keep('promise', ballot);
+    if (!isLowerBallot(promised, ballot)) return;
+    if (isLeader) event('resign');
+    [promised, acks, isLeader] = [ballot, undefined, false];
+    persist('promise', ballot);
   }
 
-  /** Proposes again what may have been chosen, and a no-op for numbers without an entry: the log has no gaps. */
-  function lead() {
-    const known = [...acks.values()].flat().sort((a, b) => (isBelow(a.ballot, b.ballot) ? -1 : 1));
-    const values = new Map(known.map((one) => [keyOf(one), one])); // the highest ballot has the last word
-    viewEnd = Math.max(executed, ...known.map(({ number }) => number));
+  /** Re-proposes every value that may have been chosen, and fills slots without an entry with no-ops. */
+  function becomeLeader() {
+    const reported = [...acks.values()].flat().sort((a, b) => (isLowerBallot(a.ballot, b.ballot) ? -1 : 1));
+    const values = new Map(reported.map((proposal) => [keyOf(proposal), proposal])); // the highest ballot wins
+    viewEnd = Math.max(executed, ...reported.map(({ number }) => number));
     for (let number = executed + 1; number <= viewEnd; number++)
       if (!values.has(`${number} entry`)) values.set(`${number} entry`, { number, phase: 'entry', value: null });
-    [acks, leads, votes, rounds] = [undefined, true, new Map(), new Map()];
+    [acks, isLeader, votes, rounds] = [undefined, true, new Map(), new Map()];
     event('lead', { ballot: promised });
     propose('NEW-VIEW', [...values.values()]);
   }
 
-  // Phase 2: the leader proposes, all vote, and what a majority has accepted is chosen.
+  // Phase 2: the leader proposes, the acceptors vote, and a value accepted by a quorum is chosen.
   function propose(type, instances) {
-    for (const one of instances) if (!votes.has(keyOf(one))) votes.set(keyOf(one), new Set());
+    for (const proposal of instances) if (!votes.has(keyOf(proposal))) votes.set(keyOf(proposal), new Set());
     const entries = instances.map(({ number, phase, value }) => ({ number, phase, value }));
-    tellAll(type, { ballot: promised, entries });
+    broadcast(type, { ballot: promised, entries });
   }
   function onAccept(src, { ballot, entries }) {
     follow(src, ballot);
@@ -112,128 +118,129 @@ export function createPaxos(members, { heartbeatMs, patienceMs }, { written, wri
       ballot,
       accepted: entries.map(({ number, phase, value }) => ({ number, phase, tx: value?.tx ?? null })),
     };
-    if (src === id) event('accepted', vote); // its own vote is no message
-    tell(src, 'ACCEPTED', vote);
+    if (src === id) event('accepted', vote); // the leader's own vote is not a message, so report it
+    sendTo(src, 'ACCEPTED', vote);
   }
   function accept(all) {
-    const news = all.filter((one) => !isSame(accepted.get(keyOf(one))?.ballot ?? [], one.ballot));
-    if (news.length === 0) return;
-    for (const one of news) accepted.set(keyOf(one), one);
-    last = Math.max(last, ...news.map(({ number }) => number));
-    keep('accept', news);
+    const added = all.filter((proposal) => !isSameBallot(accepted.get(keyOf(proposal))?.ballot ?? [], proposal.ballot));
+    if (added.length === 0) return;
+    for (const proposal of added) accepted.set(keyOf(proposal), proposal);
+    lastSlot = Math.max(lastSlot, ...added.map(({ number }) => number));
+    persist('accept', added);
   }
   function onAccepted(src, theirs) {
-    for (const one of theirs) votes.get(keyOf(one))?.add(src);
-    const agreed = [...votes.keys()].filter((key) => votes.get(key).size >= majority);
-    if (agreed.length === 0) return;
-    for (const key of agreed) votes.delete(key);
-    const committed = agreed.map((key) => accepted.get(key)).map(({ number, phase }) => ({ number, phase }));
-    tellAll('COMMIT', { ballot: promised, committed });
+    for (const proposal of theirs) votes.get(keyOf(proposal))?.add(src);
+    const withQuorum = [...votes.keys()].filter((key) => votes.get(key).size >= quorum);
+    if (withQuorum.length === 0) return;
+    for (const key of withQuorum) votes.delete(key);
+    const committed = withQuorum.map((key) => accepted.get(key)).map(({ number, phase }) => ({ number, phase }));
+    broadcast('COMMIT', { ballot: promised, committed });
   }
 
-  // Signs of life, and help for those who have missed something.
-  function wait() {
-    deadline = performance.now() + patienceMs * (1 + Math.random()); // a leader waits for its majority
+  // Heartbeats, and catch-up for lagging nodes.
+  function resetDeadline() {
+    deadline = performance.now() + patienceMs * (1 + Math.random()); // a leader resets it when a quorum replies
   }
   function tick() {
-    if (performance.now() > deadline) return stand();
-    if (!leads) return;
-    confirm(wait);
+    if (performance.now() > deadline) return campaign();
+    if (!isLeader) return;
+    confirmLeadership(resetDeadline);
     if (votes.size > 0)
       propose(
         'ACCEPT',
         [...votes.keys()].map((key) => accepted.get(key)),
-      ); // a message may be lost
+      ); // resend, because a proposal or a vote may have been lost
   }
-  /** Does something once a majority has said that it still follows: nobody else has led until now. */
-  function confirm(action) {
+  /** Runs `action` once a quorum confirms that it still follows this leader, so that no other leader exists yet. */
+  function confirmLeadership(action) {
     rounds.set(++round, { followers: new Set(), action });
-    tellAll('HEARTBEAT', { ballot: promised, round });
+    broadcast('HEARTBEAT', { ballot: promised, round });
   }
-  function onFollower(src, round, theirs) {
-    help(src, theirs);
-    const asked = rounds.get(round);
-    if (asked === undefined || asked.followers.add(src).size < majority) return;
+  function onHeartbeatOk(src, round, theirs) {
+    catchUp(src, theirs);
+    const pending = rounds.get(round);
+    if (pending === undefined || pending.followers.add(src).size < quorum) return;
     rounds.delete(round);
-    asked.action();
+    pending.action();
   }
   const progress = () => ({ executed, open: [...open.keys()] });
-  /** What is accepted here that somebody who has come so far may lack. */
-  function beyond(theirs) {
-    const numbers = Array.from({ length: Math.max(0, last - theirs.executed) }, (_, n) => theirs.executed + 1 + n);
+  /** Returns the proposals accepted here that a node with the given progress may lack. */
+  function acceptedAfter(theirs) {
+    const numbers = Array.from({ length: Math.max(0, lastSlot - theirs.executed) }, (_, n) => theirs.executed + 1 + n);
     const keys = [...numbers.map((n) => `${n} entry`), ...[...theirs.open, ...numbers].map((n) => `${n} decision`)];
     return keys.filter((key) => accepted.has(key)).map((key) => accepted.get(key));
   }
-  function help(dest, theirs) {
-    const lacking = beyond(theirs).filter((one) => chosen.has(keyOf(one)));
-    if (lacking.length > 0) tell(dest, 'CATCH-UP', { chosen: lacking.slice(0, AT_ONCE) });
+  function catchUp(dest, theirs) {
+    const missing = acceptedAfter(theirs).filter((proposal) => chosen.has(keyOf(proposal)));
+    if (missing.length > 0) sendTo(dest, 'CATCH-UP', { chosen: missing.slice(0, MAX_BATCH) });
   }
 
-  // What is chosen is carried out: entries in order, decisions at once.
+  // Execution: chosen entries run in slot order, and chosen decisions run immediately.
   function choose(keys) {
-    const news = keys.filter((key) => !chosen.has(key));
-    if (news.length === 0) return;
-    for (const key of news) chosen.add(key);
-    keep('choose', news);
+    const added = keys.filter((key) => !chosen.has(key));
+    if (added.length === 0) return;
+    for (const key of added) chosen.add(key);
+    persist('choose', added);
     for (let next = nextInstance(); next !== undefined; next = nextInstance()) execute(next);
   }
   function nextInstance() {
     const decided = [...open.keys()].find((number) => chosen.has(`${number} decision`));
     if (decided !== undefined) return accepted.get(`${decided} decision`);
     const entry = chosen.has(`${executed + 1} entry`) ? accepted.get(`${executed + 1} entry`) : undefined;
-    // One that stands on a decision to come waits for that.
+    // An entry that depends on an undecided slot waits for that decision.
     return Object.values(entry?.value?.on ?? {}).some((number) => open.has(number)) ? undefined : entry;
   }
   function execute({ number, phase, value }) {
-    let payment = value;
+    let transfer = value;
     if (phase === 'decision') {
-      payment = { ...open.get(number), ...value };
+      transfer = { ...open.get(number), ...value };
       open.delete(number);
     } else {
       executed = number;
-      // A no-op; or done before; or an item has changed since: its leader had been replaced.
-      if (value === null || isKnown(value.tx)) return;
-      if (Object.entries(value.on).some(([item, before]) => (changedBy.get(item) ?? 0) !== before)) return;
-      for (const item of Object.keys(value.on)) changedBy.set(item, number);
+      // Skip a no-op, a duplicate, and an entry from a deposed leader whose accounts have changed since.
+      if (value === null || isExecuted(value.tx)) return;
+      if (Object.entries(value.on).some(([account, before]) => (changedBy.get(account) ?? 0) !== before)) return;
+      for (const account of Object.keys(value.on)) changedBy.set(account, number);
       if (value.prepares) open.set(number, value);
     }
     event('execute', { number, phase, tx: value.tx });
-    carryOut(payment);
+    apply(transfer);
   }
 
-  const AGAIN = { promise, accept, choose };
-  for (const [what, record] of written) AGAIN[what](record); // a new life does again what earlier ones have done
-  keep = write;
-  wait();
+  const REPLAY = { promise, accept, choose };
+  for (const [kind, record] of recovered) REPLAY[kind](record); // recover the state from before the restart
+  persist = write;
+  resetDeadline();
   setInterval(tick, heartbeatMs);
 
   return {
-    hears: (type) => Object.hasOwn(HEAR, type),
-    hear,
-    stand,
-    confirm,
-    /** The ballot that it has promised: of whoever leads, or asks to. */
+    canHandle: (type) => Object.hasOwn(HANDLERS, type),
+    handle,
+    campaign,
+    confirmLeadership,
+    /** The promised ballot, which belongs to the current leader or candidate. */
     ballot: () => promised,
-    isStanding: () => leads || acks !== undefined,
-    /** It leads, and knows all that leaders before it may have agreed on. */
-    serves: () => leads && executed >= viewEnd,
-    /** Payments that are prepared and not decided, and besides those that are proposed and not carried out yet. */
+    isLeaderOrCandidate: () => isLeader || acks !== undefined,
+    /** Whether this node is the leader and has executed everything that earlier leaders may have committed. */
+    isServing: () => isLeader && executed >= viewEnd,
+    /** The transfers that are prepared but not decided. */
     open: () => [...open.values()],
-    underWay() {
+    /** The open transfers, plus those that are proposed but not yet executed. */
+    inProgress() {
       const proposed = Array.from(
-        { length: last - executed },
+        { length: lastSlot - executed },
         (_, n) => accepted.get(`${executed + 1 + n} entry`).value,
       );
       return [...open.values(), ...proposed];
     },
-    // What a leader that serves may be told to agree on.
-    enter(payment, changed) {
-      const on = Object.fromEntries(changed.map((item) => [item, changedBy.get(item) ?? 0]));
-      propose('ACCEPT', [{ number: last + 1, phase: 'entry', value: { ...payment, on } }]);
+    // Call the following only while this node is serving.
+    submit(transfer, accounts) {
+      const on = Object.fromEntries(accounts.map((account) => [account, changedBy.get(account) ?? 0]));
+      propose('ACCEPT', [{ number: lastSlot + 1, phase: 'entry', value: { ...transfer, on } }]);
     },
     decide(tx, decision) {
-      const [number] = [...open].find(([, payment]) => payment.tx === tx);
-      // A ballot has one value for each instance.
+      const [number] = [...open].find(([, transfer]) => transfer.tx === tx);
+      // A leader may propose only one value per instance in a ballot.
       if (!votes.has(`${number} decision`))
         propose('ACCEPT', [{ number, phase: 'decision', value: { tx, ...decision } }]);
     },

@@ -1,51 +1,54 @@
-// A replica of a cluster's items, as both banks of clusters have it.
+// A replica of one cluster's accounts, shared by paxos-bank and shard-bank.
 import { openSync, readFileSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { event, id, reply, serve } from './link.mjs';
 import { createPaxos } from './paxos.mjs';
 
-/** All nodes, and the clusters by name. */
+/** The names of all nodes, and the clusters by name. */
 export let names = [];
 let groups = {};
-const groupsOf = new Map();
-/** The items of this cluster, and what came of payments here: `{state, told}`, by tx. */
-export const items = new Map();
+const groupByAccount = new Map();
+/** This cluster's accounts by name, and the outcome `{state, details}` of each transfer by tx. */
+export const accounts = new Map();
 export const outcomes = new Map();
-/** Undefined until all is done again that earlier lives have done. */
+/** Undefined until the log has been replayed at startup. */
 export let paxos;
 
-export const groupOf = (item) => groupsOf.get(item);
-export const holders = (item) => groups[groupOf(item)].nodes;
+export const groupOf = (account) => groupByAccount.get(account);
+export const holders = (account) => groups[groupOf(account)].nodes;
 export const stateOf = (tx) => outcomes.get(tx)?.state;
-export const paymentOf = ({ tx, from, to, amount }) => ({ tx, from, to, amount });
-/** What a payment changes here: pairs of an item and its change. */
+export const transferOf = ({ tx, from, to, amount }) => ({ tx, from, to, amount });
+/** Returns the changes that a transfer makes in this cluster, as pairs of an account and an amount. */
 export const changesOf = ({ from, to, amount }) =>
   [
     [from, -amount],
     [to, amount],
-  ].filter(([item]) => items.has(item));
-export const lacksMoney = (payment) =>
-  changesOf(payment).some(([item, change]) => items.get(item).balance + change < 0);
+  ].filter(([account]) => accounts.has(account));
+export const wouldOverdraw = (transfer) =>
+  changesOf(transfer).some(([account, change]) => accounts.get(account).balance + change < 0);
 
-export function makesSense({ type, account, tx, from, to, amount }) {
-  if (type === 'balance') return items.has(account);
-  const isKnown = from !== to && groupsOf.has(from) && groupsOf.has(to);
-  return isKnown && typeof tx === 'string' && tx !== '' && Number.isInteger(amount) && amount > 0;
+export function isValidRequest({ type, account, tx, from, to, amount }) {
+  if (type === 'balance') return accounts.has(account);
+  const hasValidAccounts = from !== to && groupByAccount.has(from) && groupByAccount.has(to);
+  return hasValidAccounts && typeof tx === 'string' && tx !== '' && Number.isInteger(amount) && amount > 0;
 }
 
-/** `ask` is given what clients and other clusters say, `carriedOut` a payment, `begun` the configuration; after each message comes `attend`. */
-export function run({ ask, carriedOut = () => {}, begun, attend = () => {} }) {
-  const ANSWER = {
+/**
+ * Runs the replica. `onMessage` receives messages from clients and other clusters, `onApplied` each applied transfer or
+ * decision, and `onInit` the configuration. `afterMessage` is called after every message.
+ */
+export function run({ onMessage, onApplied = () => {}, onInit, afterMessage = () => {} }) {
+  const HARNESS_HANDLERS = {
     init(src, body) {
-      if (names.length === 0) begin(body); // it may come more than once
+      if (names.length === 0) init(body); // init may be delivered more than once
       reply(src, body, { type: 'init_ok' });
     },
     dump(src, body) {
-      const rest = [...items].map(([account, state]) => ({ account, ...state }));
+      const rest = [...accounts].map(([account, state]) => ({ account, ...state }));
       rest.splice(0, rest.findIndex(({ account }) => account === body.after) + 1);
       const held = paxos
         .open()
-        .flatMap((payment) => changesOf(payment).map(([account, change]) => ({ tx: payment.tx, account, change })));
+        .flatMap((transfer) => changesOf(transfer).map(([account, change]) => ({ tx: transfer.tx, account, change })));
       reply(src, body, { type: 'dump_ok', accounts: rest.slice(0, 1000), more: rest.length > 1000, held });
     },
     outcome(src, body) {
@@ -54,65 +57,65 @@ export function run({ ask, carriedOut = () => {}, begun, attend = () => {} }) {
     },
   };
 
-  function begin({ node_ids, config }) {
+  function init({ node_ids, config }) {
     [names, groups] = [node_ids, config.groups];
-    for (const [name, { accounts }] of Object.entries(groups))
-      for (const [first, last] of accounts.map((range) => range.split('..').map(Number)))
-        for (let item = first; item <= last; item++) groupsOf.set(String(item), name);
-    const own = [...groupsOf.keys()].filter((item) => holders(item).includes(id));
-    for (const item of own) items.set(item, { version: 0, balance: config.initialBalance });
-    const isKnown = (tx) => outcomes.has(tx);
-    paxos = createPaxos(holders(own[0]), config, { ...openLog(), carryOut, isKnown });
-    begun(config);
+    for (const [name, group] of Object.entries(groups))
+      for (const [first, last] of group.accounts.map((range) => range.split('..').map(Number)))
+        for (let account = first; account <= last; account++) groupByAccount.set(String(account), name);
+    const own = [...groupByAccount.keys()].filter((account) => holders(account).includes(id));
+    for (const account of own) accounts.set(account, { version: 0, balance: config.initialBalance });
+    const isExecuted = (tx) => outcomes.has(tx);
+    paxos = createPaxos(holders(own[0]), config, { ...openLog(), apply, isExecuted });
+    onInit(config);
   }
 
-  // What the cluster has agreed on.
-  function carryOut(payment) {
-    const { tx, never, decision, prepares, share } = payment;
-    const changes = changesOf(payment);
+  // Applies a chosen entry or decision to the accounts.
+  function apply(transfer) {
+    const { tx, never, decision, prepares, share } = transfer;
+    const changes = changesOf(transfer);
     const legs = changes.map(([account, change]) => {
-      const { version, balance } = items.get(account);
+      const { version, balance } = accounts.get(account);
       return { account, previous: version, version: version + 1, balance: balance + change };
     });
     if (never === 'allowed') {
-      outcomes.set(tx, { state: 'abort', told: { account: payment.from, ...items.get(payment.from) } });
+      outcomes.set(tx, { state: 'abort', details: { account: transfer.from, ...accounts.get(transfer.from) } });
     } else if (never === 'prepared') {
       outcomes.set(tx, { state: 'abort' });
     } else if (decision === 'abort') {
       outcomes.set(tx, { state: 'abort' });
       event('release', { tx, account: legs[0].account });
     } else if (prepares && decision === undefined) {
-      outcomes.set(tx, { state: 'prepared', told: legs });
+      outcomes.set(tx, { state: 'prepared', details: legs });
       for (const [account, change] of changes) event('hold', { tx, account, change });
     } else {
-      outcomes.set(tx, { state: 'commit', told: share === undefined ? legs : [...legs, share] });
+      outcomes.set(tx, { state: 'commit', details: share === undefined ? legs : [...legs, share] });
       for (const [n, [account, change]] of changes.entries()) {
         const { version, balance } = legs[n];
-        items.set(account, { version, balance });
+        accounts.set(account, { version, balance });
         event('post', { tx, account, change, version, balance });
       }
     }
-    carriedOut(payment);
+    onApplied(transfer);
   }
 
   return serve((src, body) => {
-    if (Object.hasOwn(ANSWER, body.type)) ANSWER[body.type](src, body);
-    else if (paxos.hears(body.type)) paxos.hear(src, body);
-    else ask(src, body);
-    attend();
+    if (Object.hasOwn(HARNESS_HANDLERS, body.type)) HARNESS_HANDLERS[body.type](src, body);
+    else if (paxos.canHandle(body.type)) paxos.handle(src, body);
+    else onMessage(src, body);
+    afterMessage();
   });
 }
 
-/** What is kept, one record a line. A write returns when it is on the disk: nothing leaves before all that it rests on is. */
+/** Opens the log, which has one record per line. Writes are synchronous, so no message leaves before its state is on disk. */
 function openLog() {
   const file = join(process.env.TOUCHSTONE_DATA_DIR, 'log');
   const log = openSync(file, 'as');
   const text = readFileSync(file, 'utf8');
-  const whole = text.slice(0, text.lastIndexOf('\n') + 1); // a crash may cut off the last record: nobody was told of that one
-  truncateSync(file, Buffer.byteLength(whole));
-  const written = whole
+  const intact = text.slice(0, text.lastIndexOf('\n') + 1); // drop a torn last record; no message depended on it
+  truncateSync(file, Buffer.byteLength(intact));
+  const recovered = intact
     .split('\n')
     .slice(0, -1)
     .map((line) => JSON.parse(line));
-  return { written, write: (...record) => writeSync(log, `${JSON.stringify(record)}\n`) };
+  return { recovered, write: (...record) => writeSync(log, `${JSON.stringify(record)}\n`) };
 }

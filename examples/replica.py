@@ -1,109 +1,112 @@
-"""A replica of a cluster's items, as both banks of clusters have it. Give it serve(src, body), attend(), and carried_out(payment)."""
+"""A replica of one cluster's accounts, shared by paxos-bank and shard-bank.
+
+A subclass implements on_message(src, body), after_message() and on_applied(transfer).
+"""
 import json, os
 import link, paxos
 
 class Replica(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.groups, self.group_of = [], {}, {}  # all nodes; the clusters by name, and their names by item
-        self.items, self.outcomes = {}, {}  # of this cluster; (state, what is told of it) by tx
-        self.paxos = None  # until all is done again that earlier lives have done
+        self.names, self.groups, self.group_of = [], {}, {}  # all nodes; clusters by name; cluster by account
+        self.accounts, self.outcomes = {}, {}  # this cluster's accounts; (state, details) by tx
+        self.paxos = None  # until the log has been replayed at startup
         self.disk = open(os.path.join(os.environ['TOUCHSTONE_DATA_DIR'], 'log'), 'a+b', buffering=0)
-        self.is_synced = False  # what an earlier life has written may not be on the disk yet
+        self.is_synced = False  # writes from before a restart may not have reached the disk yet
 
-    def begin(self, names, config):
+    def init(self, names, config):
         self.names, self.groups = names, config['groups']
         for name, group in self.groups.items():
-            for first, last in (numbers.split('..') for numbers in group['accounts']):
-                self.group_of.update({str(item): name for item in range(int(first), int(last) + 1)})
-        own = [item for item in self.group_of if self.id in self.holders(item)]
-        self.items = {item: {'version': 0, 'balance': config['initialBalance']} for item in own}
-        self.patience = config['patienceMs'] / 1000
+            for first, last in (span.split('..') for span in group['accounts']):
+                self.group_of.update({str(account): name for account in range(int(first), int(last) + 1)})
+        own = [account for account in self.group_of if self.id in self.holders(account)]
+        self.accounts = {account: {'version': 0, 'balance': config['initialBalance']} for account in own}
+        self.timeout = config['patienceMs'] / 1000
         self.paxos = paxos.Paxos(self, self.holders(own[0]), config)
 
-    def holders(self, item):
-        return self.groups[self.group_of[item]]['nodes']
+    def holders(self, account):
+        return self.groups[self.group_of[account]]['nodes']
 
     def hear(self, src, body):
         match body:
             case {'type': 'init', 'node_ids': names, 'config': config}:
-                if not self.names:  # it may come more than once
-                    self.begin(names, config)
+                if not self.names:  # init may be delivered more than once
+                    self.init(names, config)
                 self.reply(src, body, type='init_ok')
             case {'type': 'dump'}:
-                rest = list(self.items)
+                rest = list(self.accounts)
                 rest = rest[rest.index(body['after']) + 1:] if 'after' in body else rest
-                held = [{'tx': payment['tx'], 'account': item, 'change': change}
-                    for payment in self.paxos.open.values() for item, change in self.changes(payment).items()]
-                page = [{'account': item, **self.items[item]} for item in rest[:1000]]
+                held = [{'tx': transfer['tx'], 'account': account, 'change': change}
+                    for transfer in self.paxos.open.values() for account, change in self.changes(transfer).items()]
+                page = [{'account': account, **self.accounts[account]} for account in rest[:1000]]
                 self.reply(src, body, type='dump_ok', accounts=page, more=len(rest) > 1000, held=held)
             case {'type': 'outcome', 'tx': tx}:
                 outcome = {'commit': 'applied', 'abort': 'never'}.get(self.state(tx), 'unknown')
                 self.reply(src, body, type='outcome_ok', tx=tx, outcome=outcome)
             case {'type': type} if type in paxos.MESSAGES:
-                self.paxos.hear(src, body)
+                self.paxos.handle(src, body)
             case _:
-                self.serve(src, body)
-        self.attend()
+                self.on_message(src, body)
+        self.after_message()
 
-    # What is asked.
-    def makes_sense(self, body):
+    # Inspecting requests.
+    def is_valid_request(self, body):
         if body['type'] == 'balance':
-            return body['account'] in self.items
-        tx, payer, receiver, amount = map(body.get, PAYMENT)
-        known = payer != receiver and payer in self.group_of and receiver in self.group_of
-        return known and type(tx) is str and tx != '' and type(amount) is int and amount > 0
+            return body['account'] in self.accounts
+        tx, sender, receiver, amount = map(body.get, TRANSFER_FIELDS)
+        has_valid_accounts = sender != receiver and sender in self.group_of and receiver in self.group_of
+        return has_valid_accounts and type(tx) is str and tx != '' and type(amount) is int and amount > 0
     def state(self, tx):
         return self.outcomes.get(tx, (None, None))[0]
-    def changes(self, payment):
-        """What it changes here, by item."""
-        changes = {payment['from']: -payment['amount'], payment['to']: payment['amount']}
-        return {item: change for item, change in changes.items() if item in self.items}
-    def lacks_money(self, payment):
-        return any(self.items[item]['balance'] + change < 0 for item, change in self.changes(payment).items())
+    def changes(self, transfer):
+        """Returns the changes that a transfer makes in this cluster, by account."""
+        changes = {transfer['from']: -transfer['amount'], transfer['to']: transfer['amount']}
+        return {account: change for account, change in changes.items() if account in self.accounts}
+    def would_overdraw(self, transfer):
+        return any(self.accounts[account]['balance'] + change < 0 for account, change in self.changes(transfer).items())
 
-    # What the cluster has agreed on.
-    def carry_out(self, payment):
-        tx, changes, legs = payment['tx'], self.changes(payment), []
-        for item, change in changes.items():
-            version, balance = self.items[item].values()
-            legs.append({'account': item, 'previous': version, 'version': version + 1, 'balance': balance + change})
-        match payment:
-            case {'never': 'allowed', 'from': payer}:
-                self.outcomes[tx] = 'abort', {'account': payer, **self.items[payer]}
+    # Applies a chosen entry or decision to the accounts.
+    def apply(self, transfer):
+        tx, changes, legs = transfer['tx'], self.changes(transfer), []
+        for account, change in changes.items():
+            version, balance = self.accounts[account].values()
+            legs.append({'account': account, 'previous': version, 'version': version + 1, 'balance': balance + change})
+        match transfer:
+            case {'never': 'allowed', 'from': sender}:
+                self.outcomes[tx] = 'abort', {'account': sender, **self.accounts[sender]}
             case {'never': 'prepared'}:
                 self.outcomes[tx] = 'abort', None
             case {'decision': 'abort'}:
                 self.outcomes[tx] = 'abort', None
                 self.event('release', tx=tx, account=legs[0]['account'])
-            case {'prepares': True} if 'decision' not in payment:
+            case {'prepares': True} if 'decision' not in transfer:
                 self.outcomes[tx] = 'prepared', legs
-                for item, change in changes.items():
-                    self.event('hold', tx=tx, account=item, change=change)
+                for account, change in changes.items():
+                    self.event('hold', tx=tx, account=account, change=change)
             case _:
-                self.outcomes[tx] = 'commit', [*legs, *filter(None, [payment.get('share')])]
+                self.outcomes[tx] = 'commit', [*legs, *filter(None, [transfer.get('share')])]
                 for leg in legs:
-                    item = leg['account']
-                    self.items[item] = {'version': leg['version'], 'balance': leg['balance']}
-                    self.event('post', tx=tx, account=item, change=changes[item], **self.items[item])
-        self.carried_out(payment)
+                    account = leg['account']
+                    self.accounts[account] = {'version': leg['version'], 'balance': leg['balance']}
+                    self.event('post', tx=tx, account=account, change=changes[account], **self.accounts[account])
+        self.on_applied(transfer)
 
-    # What is kept: one record a line. Nothing leaves before all that it rests on is on the disk.
+    # The log has one record per line. publish() syncs it first, so no message leaves before its state is on disk.
     def write(self, *record):
         self.disk.write(json.dumps(record).encode() + b'\n')
         self.is_synced = False
-    def written(self):
+    def read_log(self):
         self.disk.seek(0)
         log = self.disk.read()
-        whole = log[:log.rfind(b'\n') + 1]  # a crash may cut off the last record: nobody was told of that one
-        self.disk.truncate(len(whole))
-        return map(json.loads, whole.splitlines())
+        intact = log[:log.rfind(b'\n') + 1]  # drop a torn last record; no message depended on it
+        self.disk.truncate(len(intact))
+        return map(json.loads, intact.splitlines())
     def publish(self, subject, content):
         if not self.is_synced:
             os.fdatasync(self.disk.fileno())
             self.is_synced = True
         super().publish(subject, content)
 
-PAYMENT = ('tx', 'from', 'to', 'amount')
-def payment_of(body):
-    return {field: body[field] for field in PAYMENT}
+TRANSFER_FIELDS = ('tx', 'from', 'to', 'amount')
+def transfer_of(body):
+    return {field: body[field] for field in TRANSFER_FIELDS}

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Clients fall while they coordinate payments: one when it has both votes and has told nobody what it decided, one when a cluster
-# has heard so. What the first one was about stays in doubt, what the second one was about is done; both come back, and go on.
-# Try a client of your own with --client.
-scenario: clients fall, and come back
+# Two clients crash while they coordinate transfers. c1 crashes after it has both votes and before it sends a decision,
+# so its transfer stays in doubt. c2 crashes after one cluster has acknowledged its commit, so its transfer is applied.
+# Both restart and continue. Use --client to test your own client.
+scenario: clients crash and restart
 system: shard-bank
 host: nats
 nodes: {count: 2}

@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node in Python leads reference nodes. It falls when it hears the decision on a payment that its cluster has prepared; the client
-# turns to the next contact server. When it is back it leads again, and knows all. It needs nats-py (pip install -r
-# examples/mutex-ledger/python/requirements.txt), and to be run in the repository's own folder.
-scenario: a node in Python falls among reference nodes
+# A Python node leads a cluster of reference nodes. It crashes when it receives the decision on a prepared transfer, and
+# the client turns to the next contact server. After its restart it leads again and must have every transfer.
+# Run this from the repository root. It requires nats-py:
+# pip install -r examples/mutex-ledger/python/requirements.txt
+scenario: a Python node crashes among reference nodes
 system: shard-bank
 host: nats
 nodes:

@@ -1,52 +1,52 @@
-// A node of branch-bank, written from specs/README.md and specs/branch-bank/README.md alone.
+// An example node for branch-bank. It implements specs/README.md and specs/branch-bank/README.md.
 import { event, id, reply, send, serve } from '../../link.mjs';
 
 let names = [];
 let others = [];
 let balance;
 let retransmitMs;
-function begin({ node_ids, config }) {
+function init({ node_ids, config }) {
   names = node_ids;
   others = names.filter((name) => name !== id);
   ({ initialBalance: balance, retransmitMs } = config);
-  setInterval(sendAgain, retransmitMs);
+  setInterval(retransmit, retransmitMs);
 }
 
 let clock = 0;
-const tick = (heard = 0) => (clock = Math.max(clock, heard) + 1);
+const tick = (received = 0) => (clock = Math.max(clock, received) + 1);
 
-// The set of writes that are applied here: how many of each branch.
+// The version vector: for each branch, how many of its writes have been applied here.
 const writes = {};
-const has = ({ seen = {}, also = [] }) =>
+const hasApplied = ({ seen = {}, also = [] }) =>
   [...Object.entries(seen), ...also].every(([by, seq]) => seq <= (writes[by] ?? 0));
 const account = () => ({ account: 'joint', balance, seen: { ...writes } });
 
-// What is known of transactions, by tx: their terms, what came of them, and what a customer was answered here.
-const known = new Map();
+// By tx: the transaction's kind and amount, its outcome, and the reply that this branch gave the client.
+const transactions = new Map();
 function apply({ by, seq, kind, tx, amount }) {
   const change = kind === 'deposit' ? amount : -amount;
   balance += change;
   writes[by] = seq;
-  known.set(tx, { kind, amount, outcome: { result: 'applied', write: [by, seq] } });
+  transactions.set(tx, { kind, amount, outcome: { result: 'applied', write: [by, seq] } });
   event('apply', { by, seq, tx, account: 'joint', change, balance });
 }
 
-function answer({ type: kind, tx, amount, request }) {
+function handleRequest({ type: kind, tx, amount, request }) {
   if (kind === 'query') return { type: 'query_ok', result: 'read', ...account() };
   if (typeof tx !== 'string' || tx === '' || !Number.isInteger(amount) || amount <= 0)
-    return { type: 'error', code: 12, text: 'it takes a tx, and an amount above 0' };
-  if (!known.has(tx)) {
+    return { type: 'error', code: 12, text: 'expected a tx and a positive amount' };
+  if (!transactions.has(tx)) {
     if (kind === 'deposit' || amount <= balance) accept({ kind, tx, amount, request });
-    else known.set(tx, { kind, amount, outcome: { result: 'refused' } });
+    else transactions.set(tx, { kind, amount, outcome: { result: 'refused' } });
   }
-  const transaction = known.get(tx);
+  const transaction = transactions.get(tx);
   if (transaction.kind !== kind || transaction.amount !== amount)
-    return { type: 'error', code: 12, text: `${tx} is the name of another transaction` };
-  transaction.answer ??= { type: `${kind}_ok`, tx, ...transaction.outcome, ...account() };
-  return transaction.answer;
+    return { type: 'error', code: 12, text: `${tx} is already used by another transaction` };
+  transaction.response ??= { type: `${kind}_ok`, tx, ...transaction.outcome, ...account() };
+  return transaction.response;
 }
 
-// A write of this branch goes to every other one, again and again until it is acknowledged.
+// A write accepted here is sent to every other branch and retransmitted until that branch acknowledges it.
 let unacknowledged = [];
 function accept({ kind, tx, amount, request }) {
   const seen = { ...writes };
@@ -58,46 +58,46 @@ function accept({ kind, tx, amount, request }) {
     send(branch, { ...message, clock: tick() });
   }
 }
-function isAcknowledged(src, { seq }) {
+function onAcknowledgment(src, { seq }) {
   unacknowledged = unacknowledged.filter(({ branch, message }) => branch !== src || message.seq !== seq);
 }
-function sendAgain() {
+function retransmit() {
   for (const branch of others) {
-    const oldest = unacknowledged.filter((one) => one.branch === branch).slice(0, 4);
+    const oldest = unacknowledged.filter((pending) => pending.branch === branch).slice(0, 4);
     for (const { message, since } of oldest)
       if (Date.now() - since >= retransmitMs) send(branch, { ...message, clock: tick() });
   }
 }
 
-// Whatever comes after other writes waits for them, be it a customer's request or a write.
+// A client request or a remote write waits until all the writes that it depends on have been applied.
 const waiting = [];
-const ready = () => waiting.findIndex(({ body }) => has(body));
+const nextReady = () => waiting.findIndex(({ body }) => hasApplied(body));
 function serveOrHold(src, body) {
   const { type, by, seq, request } = body;
   event('receive', { clock: tick(body.clock), interface: type, from: src, by, seq, request });
   const arrived = { src, body };
   waiting.push(arrived);
-  for (let next = ready(); next >= 0; next = ready()) {
+  for (let next = nextReady(); next >= 0; next = nextReady()) {
     const [{ src, body }] = waiting.splice(next, 1);
-    reply(src, body, names.includes(src) ? acknowledge(body) : answer(body));
+    reply(src, body, names.includes(src) ? applyRemoteWrite(body) : handleRequest(body));
   }
   if (waiting.includes(arrived) && !names.includes(src)) event('hold', { interface: type, from: src });
 }
-function acknowledge({ type, by, seq, tx, amount }) {
-  if (!has({ seen: { [by]: seq } })) apply({ by, seq, kind: type.replace('propagate_', ''), tx, amount });
+function applyRemoteWrite({ type, by, seq, tx, amount }) {
+  if (!hasApplied({ seen: { [by]: seq } })) apply({ by, seq, kind: type.replace('propagate_', ''), tx, amount });
   return { type: `${type}_ok`, by, seq };
 }
 
-const HEAR = {
+const HANDLERS = {
   query: serveOrHold,
   deposit: serveOrHold,
   withdraw: serveOrHold,
   propagate_deposit: serveOrHold,
   propagate_withdraw: serveOrHold,
-  propagate_deposit_ok: isAcknowledged,
-  propagate_withdraw_ok: isAcknowledged,
+  propagate_deposit_ok: onAcknowledgment,
+  propagate_withdraw_ok: onAcknowledgment,
   init(src, body) {
-    if (names.length === 0) begin(body); // it may come more than once
+    if (names.length === 0) init(body); // init may be delivered more than once
     reply(src, body, { type: 'init_ok' });
   },
   dump(src, body) {
@@ -107,12 +107,12 @@ const HEAR = {
   },
   outcome(src, body) {
     const outcomes = { applied: 'applied', refused: 'never' };
-    const outcome = outcomes[known.get(body.tx)?.outcome.result] ?? 'unknown';
+    const outcome = outcomes[transactions.get(body.tx)?.outcome.result] ?? 'unknown';
     reply(src, body, { type: 'outcome_ok', tx: body.tx, outcome });
   },
 };
 
 await serve((src, body) => {
-  if (Object.hasOwn(HEAR, body.type)) HEAR[body.type](src, body);
-  else reply(src, body, { type: 'error', code: 10, text: `no such type of message: ${body.type}` });
+  if (Object.hasOwn(HANDLERS, body.type)) HANDLERS[body.type](src, body);
+  else reply(src, body, { type: 'error', code: 10, text: `unknown message type: ${body.type}` });
 });

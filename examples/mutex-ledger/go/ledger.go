@@ -23,7 +23,7 @@ func (b block) fields() fields {
 		"from": b.From, "to": b.To, "amount": b.Amount, "tx": b.Tx}
 }
 
-func (b block) hashed(profile string) string {
+func (b block) computeHash(profile string) string {
 	text := b.From + b.To + strconv.Itoa(b.Amount) + b.Prev
 	if profile == "netstring" {
 		var s strings.Builder
@@ -41,20 +41,20 @@ type account struct {
 	Balance int `json:"balance"`
 }
 
-// A leg says what a block made of one account.
+// A leg is the state of one account after a block.
 type leg struct {
 	Account  string `json:"account"`
 	Previous int    `json:"previous"`
 	account
 }
 
-// A ledger is the chain, as far as it is still needed, and the balance table.
+// A ledger holds the head of the chain and the balance table.
 type ledger struct {
 	profile string
 	height  int
 	head    string
 	applied map[string]bool // by tx
-	early   map[int]block   // blocks that came before their predecessors, by height
+	early   map[int]block   // blocks that arrived before their predecessors, by height
 	table   map[string]account
 }
 
@@ -72,16 +72,16 @@ func newLedger(balances map[string]int, profile string) *ledger {
 	return l
 }
 
-// next makes the block that would extend the chain.
+// next builds the block that would extend the chain.
 func (l *ledger) next(from, to string, amount int, tx string) block {
 	b := block{Height: l.height + 1, Prev: l.head, From: from, To: to, Amount: amount, Tx: tx}
-	b.Hash = b.hashed(l.profile)
+	b.Hash = b.computeHash(l.profile)
 	return b
 }
 
-// extends tells whether a block of the next height is right.
-func (l *ledger) extends(b block) bool {
-	return b.Prev == l.head && b.Hash == b.hashed(l.profile)
+// isValidNext reports whether a block at the next height links to the head and has the correct hash.
+func (l *ledger) isValidNext(b block) bool {
+	return b.Prev == l.head && b.Hash == b.computeHash(l.profile)
 }
 
 func (l *ledger) append(b block) []leg {

@@ -10,13 +10,13 @@ import (
 
 type fields map[string]any
 
-// A link carries what the node says: messages and events in one order and under one numbering.
+// A link publishes the node's messages and local events, which share one sequence number.
 type link struct {
 	conn        *nats.Conn
 	out, events string
-	published   int   // numbers publications: Ts-Seq
-	seen        int   // the delivery that is being consumed, and so are all before it: Ts-Seen
-	err         error // the first failure; nothing is published after it
+	published   int   // number of the last publication, sent as Ts-Seq
+	seen        int   // number of the last delivery consumed, sent as Ts-Seen
+	err         error // the first error; nothing is published after it
 }
 
 func newLink(conn *nats.Conn) *link {

@@ -1,4 +1,4 @@
-// Command mutex-ledger is a node of mutex-ledger, written from specs/README.md and specs/mutex-ledger/README.md.
+// Command mutex-ledger is an example node. It implements specs/README.md and specs/mutex-ledger/README.md.
 package main
 
 import (
@@ -17,7 +17,7 @@ func main() {
 	}
 }
 
-// run serves until SIGTERM. A lost connection ends it too: a node does not reconnect.
+// run serves until SIGTERM or until lost the connection to the broker. A node does not reconnect.
 func run() error {
 	closed := make(chan struct{})
 	conn, err := nats.Connect(
@@ -46,12 +46,12 @@ func run() error {
 			if err := node.deliver(m); err != nil {
 				return err
 			}
-		case <-node.stayed:
+		case <-node.holdTimer:
 			node.decideAndLeave()
 		case <-terminate:
 			return nil
 		case <-closed:
-			return errors.New("the connection is lost")
+			return errors.New("lost the connection to the broker")
 		}
 		if err := node.link.err; err != nil {
 			return err

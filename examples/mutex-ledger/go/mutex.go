@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Lamport's mutual exclusion, and what a node does with the ledger when it has it.
+// This file implements Lamport's mutual exclusion and the critical section.
 
-// advance asks for the ledger, and enters, as soon as may be.
+// advance requests the lock if a transfer is waiting, and enters the critical section as soon as that is allowed.
 func (n *node) advance() {
 	if n.current == nil && len(n.waiting) > 0 {
 		n.current, n.waiting = n.waiting[0], n.waiting[1:]
@@ -15,16 +15,16 @@ func (n *node) advance() {
 		stamp := n.tick(0)
 		n.queue[n.id] = stamp
 		n.link.event("request", fields{"request": n.requests, "clock": stamp, "tx": n.current.Tx})
-		n.awaited = n.tellAll("REQUEST", fields{"request": n.requests, "stamp": stamp})
+		n.awaited = n.broadcast("REQUEST", fields{"request": n.requests, "stamp": stamp})
 	}
-	if n.current != nil && !n.inside && len(n.awaited) == 0 && n.headsQueue() {
+	if n.current != nil && !n.inside && len(n.awaited) == 0 && n.isFirstInQueue() {
 		n.inside = true
 		n.link.event("enter", fields{"request": n.requests, "clock": n.tick(0)})
-		n.stayed = time.After(n.hold)
+		n.holdTimer = time.After(n.hold)
 	}
 }
 
-func (n *node) headsQueue() bool {
+func (n *node) isFirstInQueue() bool {
 	own := n.queue[n.id]
 	for id, stamp := range n.queue {
 		if stamp < own || stamp == own && id < n.id {
@@ -36,21 +36,21 @@ func (n *node) headsQueue() bool {
 
 func (n *node) decideAndLeave() {
 	done := n.current
-	done.answer = n.decide(done)
+	done.response = n.decide(done)
 	n.link.event("leave", fields{"request": n.requests, "clock": n.tick(0)})
 	delete(n.queue, n.id)
-	n.tellAll("RELEASE", fields{"request": n.requests})
-	for _, from := range done.asked {
-		n.reply(from, done.answer)
+	n.broadcast("RELEASE", fields{"request": n.requests})
+	for _, from := range done.requests {
+		n.reply(from, done.response)
 	}
 	n.current, n.inside = nil, false
 	n.advance()
 }
 
-// decide happens inside, where the own table is up to date.
+// decide applies or refuses a transfer. It runs in the critical section, where the local table is up to date.
 func (n *node) decide(t *transfer) fields {
 	if n.ledger.applied[t.Tx] {
-		return failure(30, "another account has paid "+t.Tx)
+		return failure(30, "another account has already used tx "+t.Tx)
 	}
 	own := n.ledger.table[n.id]
 	if own.Balance < t.Amount {
@@ -61,12 +61,13 @@ func (n *node) decide(t *transfer) fields {
 	}
 	b := n.ledger.next(n.id, t.To, t.Amount, t.Tx)
 	legs := n.append(b)
-	n.tellAll("BLOCK", b.fields())
+	n.broadcast("BLOCK", b.fields())
 	return fields{"type": "transfer_ok", "result": "applied", "tx": t.Tx, "account": n.id, "legs": legs}
 }
 
-// hearBlock keeps a block until its turn has come: links keep their order only one by one.
-func (n *node) hearBlock(body []byte) error {
+// onBlock buffers a block until its predecessor has been applied. Each link is FIFO, but blocks from different
+// nodes can arrive out of order.
+func (n *node) onBlock(body []byte) error {
 	var b block
 	if err := json.Unmarshal(body, &b); err != nil {
 		return err
@@ -78,12 +79,12 @@ func (n *node) hearBlock(body []byte) error {
 	n.ledger.early[b.Height] = b
 	for {
 		height := n.ledger.height + 1
-		b, here := n.ledger.early[height]
-		if !here {
+		b, found := n.ledger.early[height]
+		if !found {
 			return nil
 		}
 		delete(n.ledger.early, height)
-		if n.ledger.extends(b) {
+		if n.ledger.isValidNext(b) {
 			n.append(b)
 		} else {
 			n.link.event("reject", b.fields())

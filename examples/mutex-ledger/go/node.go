@@ -8,16 +8,16 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// A transfer is what one client, or several, asked for under one tx. It is done once.
+// A transfer is identified by its tx. It is applied once, however many requests name it.
 type transfer struct {
-	To     string `json:"to"`
-	Amount int    `json:"amount"`
-	Tx     string `json:"tx"`
-	asked  []request
-	answer fields // nil until it is decided
+	To       string `json:"to"`
+	Amount   int    `json:"amount"`
+	Tx       string `json:"tx"`
+	requests []request
+	response fields // nil until the transfer is decided
 }
 
-// A request is what an answer refers to.
+// A request identifies the message that a reply refers to.
 type request struct {
 	src   string
 	msgID int
@@ -31,14 +31,14 @@ type node struct {
 	ledger *ledger
 
 	msgID, clock int
-	heard        map[string]int // the last msg_id by node
+	lastMsgID    map[string]int // the last msg_id received, by node
 
-	queue     map[string]int // stamps by node
-	awaited   map[string]int // msg_id of the REQUEST by the node that has not replied to it
+	queue     map[string]int // timestamps of pending lock requests, by node
+	awaited   map[string]int // msg_id of our REQUEST, by each node that has not replied yet
 	requests  int
-	current   *transfer // the one that the ledger was asked for
+	current   *transfer // the transfer for which this node has requested the lock
 	inside    bool
-	stayed    <-chan time.Time // fires holdMs after entering
+	holdTimer <-chan time.Time // fires holdMs after entering
 	waiting   []*transfer
 	transfers map[string]*transfer // by tx
 }
@@ -47,14 +47,14 @@ func newNode(id string, l *link) *node {
 	return &node{
 		id:        id,
 		link:      l,
-		heard:     map[string]int{},
+		lastMsgID: map[string]int{},
 		queue:     map[string]int{},
 		awaited:   map[string]int{},
 		transfers: map[string]*transfer{},
 	}
 }
 
-// deliver consumes one delivery. An error means that the harness broke its word.
+// deliver consumes one delivery. An error means that the harness violated the protocol.
 func (n *node) deliver(m *nats.Msg) error {
 	var message struct {
 		Src  string          `json:"src"`
@@ -82,10 +82,10 @@ func (n *node) deliver(m *nats.Msg) error {
 	switch head.Type {
 	case "REQUEST", "REPLY", "BLOCK", "RELEASE":
 		n.tick(max(head.Clock, head.Stamp))
-		if head.MsgID <= n.heard[src] {
-			return nil // heard before
+		if head.MsgID <= n.lastMsgID[src] {
+			return nil // a duplicate
 		}
-		n.heard[src] = head.MsgID
+		n.lastMsgID[src] = head.MsgID
 	}
 	switch head.Type {
 	case "REQUEST":
@@ -98,7 +98,7 @@ func (n *node) deliver(m *nats.Msg) error {
 	case "RELEASE":
 		delete(n.queue, src)
 	case "BLOCK":
-		err = n.hearBlock(message.Body)
+		err = n.onBlock(message.Body)
 	case "init":
 		err = n.init(from, message.Body)
 	case "transfer":
@@ -112,14 +112,14 @@ func (n *node) deliver(m *nats.Msg) error {
 	case "outcome":
 		err = n.outcome(from, message.Body)
 	default:
-		n.reply(from, failure(10, "no such type of message: "+head.Type))
+		n.reply(from, failure(10, "unknown message type: "+head.Type))
 	}
 	n.advance()
 	return err
 }
 
-func (n *node) tick(heard int) int {
-	n.clock = max(n.clock, heard) + 1
+func (n *node) tick(received int) int {
+	n.clock = max(n.clock, received) + 1
 	return n.clock
 }
 
@@ -135,8 +135,8 @@ func (n *node) reply(to request, body fields) {
 	n.send(to.src, body)
 }
 
-// tellAll sends a message of the protocol to every other node, and returns the msg_ids by node.
-func (n *node) tellAll(kind string, body fields) map[string]int {
+// broadcast sends a protocol message to every other node and returns the msg_ids, by node.
+func (n *node) broadcast(kind string, body fields) map[string]int {
 	ids := map[string]int{}
 	for _, peer := range n.peers {
 		body["type"], body["clock"] = kind, n.tick(0)

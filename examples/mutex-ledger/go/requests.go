@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// What clients and the harness ask.
+// This file handles requests from clients and from the harness.
 
 func (n *node) init(from request, body []byte) error {
 	var init struct {
@@ -20,7 +20,7 @@ func (n *node) init(from request, body []byte) error {
 	if err := json.Unmarshal(body, &init); err != nil {
 		return err
 	}
-	if n.ledger == nil { // it may come more than once
+	if n.ledger == nil { // init may be delivered more than once
 		for _, name := range init.NodeIDs {
 			if name != n.id {
 				n.peers = append(n.peers, name)
@@ -34,33 +34,33 @@ func (n *node) init(from request, body []byte) error {
 }
 
 func (n *node) transfer(from request, body []byte) {
-	var asked transfer
-	err := json.Unmarshal(body, &asked)
-	_, exists := n.ledger.table[asked.To]
-	if err != nil || asked.Tx == "" || asked.Amount <= 0 || !exists || asked.To == n.id {
-		n.reply(from, failure(12, "a transfer has a tx, a positive whole amount, and another account"))
+	var incoming transfer
+	err := json.Unmarshal(body, &incoming)
+	_, exists := n.ledger.table[incoming.To]
+	if err != nil || incoming.Tx == "" || incoming.Amount <= 0 || !exists || incoming.To == n.id {
+		n.reply(from, failure(12, "expected a tx, a positive integer amount and another account"))
 		return
 	}
-	known := n.transfers[asked.Tx]
+	existing := n.transfers[incoming.Tx]
 	switch {
-	case known == nil:
-		asked.asked = []request{from}
-		n.transfers[asked.Tx] = &asked
-		n.waiting = append(n.waiting, &asked)
-	case known.To != asked.To || known.Amount != asked.Amount:
-		n.reply(from, failure(12, asked.Tx+" is the name of another transfer"))
-	case known.answer == nil:
-		known.asked = append(known.asked, from)
+	case existing == nil:
+		incoming.requests = []request{from}
+		n.transfers[incoming.Tx] = &incoming
+		n.waiting = append(n.waiting, &incoming)
+	case existing.To != incoming.To || existing.Amount != incoming.Amount:
+		n.reply(from, failure(12, incoming.Tx+" is already used by another transfer"))
+	case existing.response == nil:
+		existing.requests = append(existing.requests, from)
 	default:
-		n.reply(from, known.answer)
+		n.reply(from, existing.response)
 	}
 }
 
 func (n *node) dump(from request, body []byte) error {
-	var ask struct {
+	var query struct {
 		After string `json:"after"`
 	}
-	if err := json.Unmarshal(body, &ask); err != nil {
+	if err := json.Unmarshal(body, &query); err != nil {
 		return err
 	}
 	type row struct {
@@ -69,7 +69,7 @@ func (n *node) dump(from request, body []byte) error {
 	}
 	rows := []row{}
 	for name, account := range n.ledger.table {
-		if name > ask.After {
+		if name > query.After {
 			rows = append(rows, row{name, account})
 		}
 	}
@@ -79,18 +79,18 @@ func (n *node) dump(from request, body []byte) error {
 }
 
 func (n *node) outcome(from request, body []byte) error {
-	var ask struct {
+	var query struct {
 		Tx string `json:"tx"`
 	}
-	if err := json.Unmarshal(body, &ask); err != nil {
+	if err := json.Unmarshal(body, &query); err != nil {
 		return err
 	}
 	outcome := "unknown"
-	if n.ledger.applied[ask.Tx] {
+	if n.ledger.applied[query.Tx] {
 		outcome = "applied"
-	} else if known := n.transfers[ask.Tx]; known != nil && known.answer["result"] == "refused" {
+	} else if existing := n.transfers[query.Tx]; existing != nil && existing.response["result"] == "refused" {
 		outcome = "never"
 	}
-	n.reply(from, fields{"type": "outcome_ok", "tx": ask.Tx, "outcome": outcome})
+	n.reply(from, fields{"type": "outcome_ok", "tx": query.Tx, "outcome": outcome})
 	return nil
 }

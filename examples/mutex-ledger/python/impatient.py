@@ -1,9 +1,12 @@
-"""The same node with a bug: it enters when everybody has replied, whoever asked first. Touchstone must find it."""
+"""The example node with a planted bug, which Touchstone must find.
+
+It enters the critical section once all nodes have replied, even if another node's request is older.
+"""
 import asyncio
 import node
 
 class Impatient(node.Node):
-    def heads_queue(self):
+    def is_first_in_queue(self):
         return True
 
 asyncio.run(node.link.main(Impatient()))

@@ -1,4 +1,4 @@
-"""The same node, saying nothing of what it may leave out: no Ts-Seq, no Ts-Seen, no clocks."""
+"""The example node without any optional evidence: it sends no Ts-Seq, no Ts-Seen and no clocks."""
 import asyncio, json
 import node
 

@@ -1,147 +1,147 @@
-// A node of paxos-bank, written from specs/README.md and specs/paxos-bank/.
+// An example node for paxos-bank. It implements specs/README.md and specs/paxos-bank/.
 import { id, reply, send } from '../../link.mjs';
 import {
+  accounts,
   changesOf,
   groupOf,
   holders,
-  items,
-  lacksMoney,
-  makesSense,
+  isValidRequest,
   outcomes,
   paxos,
-  paymentOf,
   run,
   stateOf,
+  transferOf,
+  wouldOverdraw,
 } from '../../replica.mjs';
 
-const VOTES = 10; // a coordinator asks for a vote so often, and aborts
+const MAX_PREPARE_ATTEMPTS = 10; // a coordinator aborts after this many requests for a vote
 
-/** Questions that wait for a payment, by its tx; that wait until an item is free; and that wait for a leader's answer. */
+/** Client requests that are waiting: for a transfer (by tx), for an account's lock, and for the leader's reply. */
 const waiting = new Map();
-let readers = [];
-const passedOn = new Set();
-/** By tx: how often the other cluster was asked. */
-const times = new Map();
+let blockedReads = [];
+const forwarded = new Set();
+/** By tx: how many times this node has resent to the other cluster. */
+const attempts = new Map();
 
-function ask(src, body) {
+function onMessage(src, body) {
   const { type, command, share } = body;
-  if (type === 'transfer' || type === 'balance') onQuestion({ client: src, body });
-  else if (type === 'FORWARD') onQuestion({ client: body.from, body: body.question, by: src });
+  if (type === 'transfer' || type === 'balance') onRequest({ client: src, body });
+  else if (type === 'FORWARD') onRequest({ client: body.from, body: body.question, forwardedBy: src });
   else if (type === 'ANSWER') {
-    // It may come twice, or have been asked by an earlier life.
-    if (passedOn.delete(`${body.to} ${body.answers}`)) reply(body.to, { msg_id: body.answers }, body.answer);
+    // Ignore a duplicate, and a reply to a request that was forwarded before a restart.
+    if (forwarded.delete(`${body.to} ${body.answers}`)) reply(body.to, { msg_id: body.answers }, body.answer);
   } else if (type.startsWith('2PC-')) {
-    if (paxos.serves()) onOtherCluster(type, command, share); // whoever leads speaks for a cluster, and hears for it
-  } else reply(src, body, { type: 'error', code: 10, text: 'no such type of message' });
+    if (paxos.isServing()) onOtherCluster(type, command, share); // only the leader acts for its cluster
+  } else reply(src, body, { type: 'error', code: 10, text: 'unknown message type' });
 }
 
-// Questions of clients, `by` the node that has passed them on. A leader answers, and who does not lead asks him.
-function onQuestion(asked) {
-  const { client, body, by } = asked;
+// Client requests. The leader serves them, and a follower forwards them to the leader.
+function onRequest(request) {
+  const { client, body, forwardedBy } = request;
   const [, leader] = paxos.ballot();
-  if (!makesSense(body) || !items.has(body.from ?? body.account))
-    return fail(asked, 12, 'it takes items, the payer here, a positive amount and a tx');
-  const isNewEnough = body.read === 'own-writes' && items.get(body.account).version >= body.since;
-  if (body.read === 'eventual' || isNewEnough) return tellBalance(asked);
-  if (paxos.serves()) return body.type === 'transfer' ? pay(asked) : read(asked);
-  if (by !== undefined || leader === '' || leader === id) return fail(asked, 11, 'nobody is known to lead');
-  passedOn.add(`${client} ${body.msg_id}`);
+  if (!isValidRequest(body) || !accounts.has(body.from ?? body.account))
+    return fail(request, 12, 'expected valid accounts (the sender in this cluster), a positive amount and a tx');
+  const isNewEnough = body.read === 'own-writes' && accounts.get(body.account).version >= body.since;
+  if (body.read === 'eventual' || isNewEnough) return replyWithBalance(request);
+  if (paxos.isServing()) return body.type === 'transfer' ? startTransfer(request) : startRead(request);
+  if (forwardedBy !== undefined || leader === '' || leader === id) return fail(request, 11, 'no leader is known');
+  forwarded.add(`${client} ${body.msg_id}`);
   send(leader, { type: 'FORWARD', from: client, question: body });
 }
-function answer({ client, body, by }, told) {
-  if (by === undefined) reply(client, body, told);
-  else send(by, { type: 'ANSWER', to: client, answers: body.msg_id, answer: told });
+function respond({ client, body, forwardedBy }, response) {
+  if (forwardedBy === undefined) reply(client, body, response);
+  else send(forwardedBy, { type: 'ANSWER', to: client, answers: body.msg_id, answer: response });
 }
-const fail = (asked, code, text) => answer(asked, { type: 'error', code, text });
+const fail = (request, code, text) => respond(request, { type: 'error', code, text });
 
-function read(asked) {
-  if (asked.body.read === 'leader') tellBalance(asked);
-  else paxos.confirm(() => readWhenFree(asked));
+function startRead(request) {
+  if (request.body.read === 'leader') replyWithBalance(request);
+  else paxos.confirmLeadership(() => readWhenUnlocked(request));
 }
-/** What is held may have been committed by the other cluster, and its client told. */
-function readWhenFree(asked) {
-  if (paxos.open().some(({ on }) => Object.hasOwn(on, asked.body.account))) readers.push(asked);
-  else tellBalance(asked);
+/** Waits for the lock, because the other cluster may already have committed and acknowledged a prepared transfer. */
+function readWhenUnlocked(request) {
+  if (paxos.open().some(({ on }) => Object.hasOwn(on, request.body.account))) blockedReads.push(request);
+  else replyWithBalance(request);
 }
-function tellBalance(asked) {
-  const { account } = asked.body;
-  answer(asked, { type: 'balance_ok', result: 'read', account, ...items.get(account) });
+function replyWithBalance(request) {
+  const { account } = request.body;
+  respond(request, { type: 'balance_ok', result: 'read', account, ...accounts.get(account) });
 }
 
-function pay(asked) {
-  const payment = paymentOf(asked.body);
-  const { tx, from, to } = payment;
+function startTransfer(request) {
+  const transfer = transferOf(request.body);
+  const { tx, from, to } = transfer;
   const clusters = [groupOf(from), groupOf(to)];
-  if (['commit', 'abort'].includes(stateOf(tx))) tellOutcome(asked);
-  else if (enter(clusters[0] === clusters[1] ? payment : { ...payment, clusters }))
-    waiting.set(tx, [...(waiting.get(tx) ?? []), asked]);
-  else fail(asked, 30, 'another payment holds an item');
+  if (['commit', 'abort'].includes(stateOf(tx))) replyWithOutcome(request);
+  else if (submit(clusters[0] === clusters[1] ? transfer : { ...transfer, clusters }))
+    waiting.set(tx, [...(waiting.get(tx) ?? []), request]);
+  else fail(request, 30, 'another transfer has locked an account');
 }
-function tellOutcome(asked) {
-  const { tx } = asked.body;
-  const { state, told } = outcomes.get(tx);
-  if (state === 'commit') answer(asked, { type: 'transfer_ok', result: 'applied', tx, legs: told });
-  else if (told === undefined) fail(asked, 14, 'it was aborted: the other cluster has not voted for it');
-  else answer(asked, { type: 'transfer_ok', result: 'refused', tx, ...told });
+function replyWithOutcome(request) {
+  const { tx } = request.body;
+  const { state, details } = outcomes.get(tx);
+  if (state === 'commit') respond(request, { type: 'transfer_ok', result: 'applied', tx, legs: details });
+  else if (details === undefined) fail(request, 14, 'aborted: the other cluster did not vote to commit');
+  else respond(request, { type: 'transfer_ok', result: 'refused', tx, ...details });
 }
 
-/** Has the cluster agree on a payment; false: another one holds an item. */
-function enter(payment) {
-  const changed = changesOf(payment).map(([item]) => item);
-  const underWay = paxos.underWay();
-  if (underWay.some(({ tx }) => tx === payment.tx)) return true;
-  if (underWay.some(({ on }) => changed.some((item) => Object.hasOwn(on, item)))) return false;
-  const more = lacksMoney(payment) ? { never: 'allowed' } : 'clusters' in payment ? { prepares: true } : {};
-  paxos.enter({ ...payment, ...more }, changed);
+/** Proposes a transfer to the cluster. Returns false if another transfer has locked one of its accounts. */
+function submit(transfer) {
+  const changed = changesOf(transfer).map(([account]) => account);
+  const inProgress = paxos.inProgress();
+  if (inProgress.some(({ tx }) => tx === transfer.tx)) return true;
+  if (inProgress.some(({ on }) => changed.some((account) => Object.hasOwn(on, account)))) return false;
+  const flags = wouldOverdraw(transfer) ? { never: 'allowed' } : 'clusters' in transfer ? { prepares: true } : {};
+  paxos.submit({ ...transfer, ...flags }, changed);
   return true;
 }
 
-// Two-phase commit. The payer's cluster coordinates; each step is agreed on first, and then told.
-function carriedOut(payment) {
-  if (paxos === undefined) return; // an earlier life has told it
-  const { tx, from, clusters, never } = payment;
+// Two-phase commit. The sender's cluster coordinates. Each step is chosen in the log before it is announced.
+function onApplied(transfer) {
+  if (paxos === undefined) return; // replaying the log: the messages were sent before the restart
+  const { tx, from, clusters, never } = transfer;
   const state = stateOf(tx);
   if (state !== 'prepared') {
-    const [asked, reading] = [waiting.get(tx) ?? [], readers];
+    const [requests, reads] = [waiting.get(tx) ?? [], blockedReads];
     waiting.delete(tx);
-    readers = [];
-    asked.forEach(tellOutcome);
-    reading.forEach(readWhenFree);
+    blockedReads = [];
+    requests.forEach(replyWithOutcome);
+    reads.forEach(readWhenUnlocked);
   }
-  if (!paxos.serves() || clusters === undefined || never === 'allowed') return;
-  const coordinates = items.has(from);
-  if (state === 'prepared') tell(payment, coordinates ? '2PC-PREPARE' : '2PC-PREPARED');
-  else tell(payment, coordinates || never ? `2PC-${state.toUpperCase()}` : '2PC-ACK');
+  if (!paxos.isServing() || clusters === undefined || never === 'allowed') return;
+  const isCoordinator = accounts.has(from);
+  if (state === 'prepared') sendToOtherCluster(transfer, isCoordinator ? '2PC-PREPARE' : '2PC-PREPARED');
+  else sendToOtherCluster(transfer, isCoordinator || never ? `2PC-${state.toUpperCase()}` : '2PC-ACK');
 }
-function tell(payment, type) {
-  const command = { ...paymentOf(payment), clusters: payment.clusters };
-  const share = type === '2PC-PREPARED' ? { share: outcomes.get(payment.tx).told[0] } : {};
-  for (const node of holders(items.has(payment.from) ? payment.to : payment.from))
+function sendToOtherCluster(transfer, type) {
+  const command = { ...transferOf(transfer), clusters: transfer.clusters };
+  const share = type === '2PC-PREPARED' ? { share: outcomes.get(transfer.tx).details[0] } : {};
+  for (const node of holders(accounts.has(transfer.from) ? transfer.to : transfer.from))
     send(node, { type, command, ...share });
 }
 
-function onOtherCluster(type, payment, share) {
-  const { tx } = payment;
+function onOtherCluster(type, transfer, share) {
+  const { tx } = transfer;
   const state = stateOf(tx);
-  const refuse = () => paxos.enter({ ...payment, never: 'prepared' }, []);
-  if (type === '2PC-ACK') return; // who has not heard a decision asks for it
+  const refuse = () => paxos.submit({ ...transfer, never: 'prepared' }, []);
+  if (type === '2PC-ACK') return; // a participant that missed the decision asks for it
   if (state === undefined) {
-    if (type === '2PC-PREPARE') enter(payment) || refuse();
-    else if (!paxos.underWay().some((other) => other.tx === tx)) refuse(); // it never will be prepared
-  } else if (type === '2PC-PREPARE') tell(payment, state === 'abort' ? '2PC-ABORT' : '2PC-PREPARED');
+    if (type === '2PC-PREPARE') submit(transfer) || refuse();
+    else if (!paxos.inProgress().some((other) => other.tx === tx)) refuse(); // make sure that it is never prepared
+  } else if (type === '2PC-PREPARE') sendToOtherCluster(transfer, state === 'abort' ? '2PC-ABORT' : '2PC-PREPARED');
   else if (state === 'prepared')
     paxos.decide(tx, type === '2PC-ABORT' ? { decision: 'abort' } : { decision: 'commit', ...(share && { share }) });
-  else tell(payment, type === '2PC-PREPARED' ? `2PC-${state.toUpperCase()}` : '2PC-ACK');
+  else sendToOtherCluster(transfer, type === '2PC-PREPARED' ? `2PC-${state.toUpperCase()}` : '2PC-ACK');
 }
 
-/** Messages may be lost, and other nodes come to lead. */
-function remind() {
-  for (const payment of paxos.serves() ? paxos.open() : []) {
-    times.set(payment.tx, (times.get(payment.tx) ?? 0) + 1);
-    if (!items.has(payment.from)) tell(payment, '2PC-PREPARED');
-    else if (times.get(payment.tx) <= VOTES) tell(payment, '2PC-PREPARE');
-    else paxos.decide(payment.tx, { decision: 'abort' });
+/** Resends periodically, because messages may be lost and leaders may change. */
+function retryOpenTransfers() {
+  for (const transfer of paxos.isServing() ? paxos.open() : []) {
+    attempts.set(transfer.tx, (attempts.get(transfer.tx) ?? 0) + 1);
+    if (!accounts.has(transfer.from)) sendToOtherCluster(transfer, '2PC-PREPARED');
+    else if (attempts.get(transfer.tx) <= MAX_PREPARE_ATTEMPTS) sendToOtherCluster(transfer, '2PC-PREPARE');
+    else paxos.decide(transfer.tx, { decision: 'abort' });
   }
 }
 
-await run({ ask, carriedOut, begun: ({ patienceMs }) => setInterval(remind, patienceMs) });
+await run({ onMessage, onApplied, onInit: ({ patienceMs }) => setInterval(retryOpenTransfers, patienceMs) });

@@ -1,165 +1,172 @@
-"""A node of paxos-bank, written from specs/README.md and specs/paxos-bank/."""
+"""An example node for paxos-bank. It implements specs/README.md and specs/paxos-bank/."""
 import asyncio, collections, functools, sys
-sys.path.append(f'{sys.path[0]}/../..')  # there are link.py, paxos.py and replica.py, unless they are here
+sys.path.append(f'{sys.path[0]}/../..')  # finds link.py, paxos.py and replica.py in examples/ if they are not here
 import link
-from replica import Replica, payment_of
+from replica import Replica, transfer_of
 
-VOTES = 10  # a coordinator asks for a vote so often, and aborts
+MAX_PREPARE_ATTEMPTS = 10  # a coordinator aborts after this many requests for a vote
 
 class Node(Replica):
     def __init__(self):
         super().__init__()
-        self.waiting = collections.defaultdict(list)  # questions, by the tx that they wait for
-        self.readers, self.passed_on = [], set()  # questions that wait until an item is free; or for a leader's answer
-        self.times = collections.Counter()  # by tx: how often the other cluster was asked
-    def begin(self, *init):
-        super().begin(*init)
-        self.remind()
+        self.waiting = collections.defaultdict(list)  # client requests, by the tx that they are waiting for
+        self.blocked_reads, self.forwarded = [], set()  # requests waiting for a lock; for the leader's reply
+        self.attempts = collections.Counter()  # by tx: how many times this node has resent to the other cluster
+    def init(self, *args):
+        super().init(*args)
+        self.retry_open_transfers()
 
-    def serve(self, src, body):
+    def on_message(self, src, body):
         match body:
             case {'type': 'transfer' | 'balance'}:
-                self.on_question((src, body, None))
-            case {'type': 'FORWARD', 'from': client, 'question': question}:
-                self.on_question((client, question, src))
-            case {'type': 'ANSWER', 'to': client, 'answers': msg_id, 'answer': answer}:
-                if (client, msg_id) in self.passed_on:  # it may come twice, or have been asked by an earlier life
-                    self.passed_on.remove((client, msg_id))
-                    self.send(client, in_reply_to=msg_id, **answer)
-            case {'type': type, 'command': payment} if type.startswith('2PC-'):
-                if self.paxos.serves:  # whoever leads speaks for a cluster, and hears for it
-                    self.on_other_cluster(type, payment, body.get('share'))
+                self.on_request((src, body, None))
+            case {'type': 'FORWARD', 'from': client, 'question': request}:
+                self.on_request((client, request, src))
+            case {'type': 'ANSWER', 'to': client, 'answers': msg_id, 'answer': response}:
+                if (client, msg_id) in self.forwarded:  # else a duplicate, or forwarded before a restart
+                    self.forwarded.remove((client, msg_id))
+                    self.send(client, in_reply_to=msg_id, **response)
+            case {'type': type, 'command': transfer} if type.startswith('2PC-'):
+                if self.paxos.is_serving:  # only the leader acts for its cluster
+                    self.on_other_cluster(type, transfer, body.get('share'))
             case _:
-                self.reply(src, body, type='error', code=10, text='no such type of message')
-    def attend(self):
+                self.reply(src, body, type='error', code=10, text='unknown message type')
+    def after_message(self):
         pass
 
-    # Questions of clients: (client, body, the node that has passed it on). A leader answers, and who does not lead asks him.
-    def on_question(self, asked):
-        client, body, by = asked
+    # A request is (client, body, the node that forwarded it). The leader serves it; a follower forwards it.
+    def on_request(self, request):
+        client, body, forwarded_by = request
         leader = self.paxos.promised[1]
-        if not self.makes_sense(body) or body.get('from', body.get('account')) not in self.items:
-            self.fail(asked, 12, 'it takes items, the payer here, a positive amount and a tx')
-        elif body.get('read') == 'eventual' or self.items.get(body.get('account'), NONE)['version'] >= body.get('since', ALL):
-            self.tell_balance(asked)
-        elif self.paxos.serves:
-            self.pay(asked) if body['type'] == 'transfer' else self.read(asked)
-        elif by is None and leader not in ('', self.id):
-            self.passed_on.add((client, body['msg_id']))
+        if not self.is_valid_request(body) or body.get('from', body.get('account')) not in self.accounts:
+            self.fail(request, 12, 'expected valid accounts (the sender in this cluster), a positive amount and a tx')
+        elif body.get('read') == 'eventual' or self.has_seen_version(body):
+            self.reply_with_balance(request)
+        elif self.paxos.is_serving:
+            self.start_transfer(request) if body['type'] == 'transfer' else self.start_read(request)
+        elif forwarded_by is None and leader not in ('', self.id):
+            self.forwarded.add((client, body['msg_id']))
             self.send(leader, type='FORWARD', question=body, **{'from': client})
         else:
-            self.fail(asked, 11, 'nobody is known to lead')
+            self.fail(request, 11, 'no leader is known')
 
-    def answer(self, asked, **answer):
-        client, body, by = asked
-        if by is None:
-            self.reply(client, body, **answer)
-        else:
-            self.send(by, type='ANSWER', to=client, answers=body['msg_id'], answer=answer)
-    def fail(self, asked, code, text):
-        self.answer(asked, type='error', code=code, text=text)
+    def has_seen_version(self, body):  # whether this replica is recent enough for a read-your-writes read
+        account = self.accounts.get(body.get('account'))
+        return account is not None and 'since' in body and account['version'] >= body['since']
 
-    def read(self, asked):
-        if asked[1]['read'] == 'leader':
-            self.tell_balance(asked)
+    def respond(self, request, **response):
+        client, body, forwarded_by = request
+        if forwarded_by is None:
+            self.reply(client, body, **response)
         else:
-            self.paxos.confirm(functools.partial(self.read_when_free, asked))
-    def read_when_free(self, asked):  # what is held may have been committed by the other cluster, and its client told
-        if any(asked[1]['account'] in payment['on'] for payment in self.paxos.open.values()):
-            self.readers.append(asked)
-        else:
-            self.tell_balance(asked)
-    def tell_balance(self, asked):
-        item = asked[1]['account']
-        self.answer(asked, type='balance_ok', result='read', account=item, **self.items[item])
+            self.send(forwarded_by, type='ANSWER', to=client, answers=body['msg_id'], answer=response)
+    def fail(self, request, code, text):
+        self.respond(request, type='error', code=code, text=text)
 
-    def pay(self, asked):
-        payment = payment_of(asked[1])
-        clusters = [self.group_of[payment['from']], self.group_of[payment['to']]]
-        if self.state(payment['tx']) in ('commit', 'abort'):
-            self.tell_outcome(asked)
-        elif self.enter(payment if clusters[0] == clusters[1] else {**payment, 'clusters': clusters}):
-            self.waiting[payment['tx']].append(asked)
+    def start_read(self, request):
+        if request[1]['read'] == 'leader':
+            self.reply_with_balance(request)
         else:
-            self.fail(asked, 30, 'another payment holds an item')
-    def tell_outcome(self, asked):
-        tx = asked[1]['tx']
+            self.paxos.confirm_leadership(functools.partial(self.read_when_unlocked, request))
+    def read_when_unlocked(self, request):
+        # The other cluster may already have committed and acknowledged a transfer that is only prepared here.
+        if any(request[1]['account'] in transfer['on'] for transfer in self.paxos.open.values()):
+            self.blocked_reads.append(request)
+        else:
+            self.reply_with_balance(request)
+    def reply_with_balance(self, request):
+        account = request[1]['account']
+        self.respond(request, type='balance_ok', result='read', account=account, **self.accounts[account])
+
+    def start_transfer(self, request):
+        transfer = transfer_of(request[1])
+        clusters = [self.group_of[transfer['from']], self.group_of[transfer['to']]]
+        if self.state(transfer['tx']) in ('commit', 'abort'):
+            self.reply_with_outcome(request)
+        elif self.submit(transfer if clusters[0] == clusters[1] else {**transfer, 'clusters': clusters}):
+            self.waiting[transfer['tx']].append(request)
+        else:
+            self.fail(request, 30, 'another transfer has locked an account')
+    def reply_with_outcome(self, request):
+        tx = request[1]['tx']
         match self.outcomes[tx]:
             case 'commit', legs:
-                self.answer(asked, type='transfer_ok', result='applied', tx=tx, legs=legs)
+                self.respond(request, type='transfer_ok', result='applied', tx=tx, legs=legs)
             case 'abort', None:
-                self.fail(asked, 14, 'it was aborted: the other cluster has not voted for it')
+                self.fail(request, 14, 'aborted: the other cluster did not vote to commit')
             case 'abort', refusal:
-                self.answer(asked, type='transfer_ok', result='refused', tx=tx, **refusal)
+                self.respond(request, type='transfer_ok', result='refused', tx=tx, **refusal)
 
-    def enter(self, payment):
-        """Has the cluster agree on a payment; False: another one holds an item."""
-        changes, under_way = self.changes(payment), self.paxos.under_way()
-        if any(other['tx'] == payment['tx'] for other in under_way):
+    def submit(self, transfer):
+        """Proposes a transfer to the cluster. Returns False if another transfer has locked one of its accounts."""
+        changes, in_progress = self.changes(transfer), self.paxos.in_progress()
+        if any(other['tx'] == transfer['tx'] for other in in_progress):
             return True
-        if any(changes.keys() & other['on'] for other in under_way):
+        if any(changes.keys() & other['on'] for other in in_progress):
             return False
-        more = {'never': 'allowed'} if self.lacks_money(payment) else {'prepares': True} if 'clusters' in payment else {}
-        self.paxos.enter({**payment, **more}, changes)
+        if self.would_overdraw(transfer):
+            flags = {'never': 'allowed'}
+        else:
+            flags = {'prepares': True} if 'clusters' in transfer else {}
+        self.paxos.submit({**transfer, **flags}, changes)
         return True
 
-    # Two-phase commit. The payer's cluster coordinates; each step is agreed on first, and then told.
-    def carried_out(self, payment):
-        if self.paxos is None:  # an earlier life has told it
+    # Two-phase commit. The sender's cluster coordinates. Each step is chosen in the log before it is announced.
+    def on_applied(self, transfer):
+        if self.paxos is None:  # replaying the log: the messages were sent before the restart
             return
-        state = self.state(payment['tx'])
+        state = self.state(transfer['tx'])
         if state != 'prepared':
-            for asked in self.waiting.pop(payment['tx'], []):
-                self.tell_outcome(asked)
-            readers, self.readers = self.readers, []
-            for asked in readers:
-                self.read_when_free(asked)
-        if self.paxos.serves and 'clusters' in payment and payment.get('never') != 'allowed':
-            coordinates = payment['from'] in self.items
+            for request in self.waiting.pop(transfer['tx'], []):
+                self.reply_with_outcome(request)
+            blocked_reads, self.blocked_reads = self.blocked_reads, []
+            for request in blocked_reads:
+                self.read_when_unlocked(request)
+        if self.paxos.is_serving and 'clusters' in transfer and transfer.get('never') != 'allowed':
+            is_coordinator = transfer['from'] in self.accounts
             if state == 'prepared':
-                self.tell(payment, '2PC-PREPARE' if coordinates else '2PC-PREPARED')
+                self.send_to_other_cluster(transfer, '2PC-PREPARE' if is_coordinator else '2PC-PREPARED')
             else:
-                self.tell(payment, f'2PC-{state.upper()}' if coordinates or 'never' in payment else '2PC-ACK')
+                sends_decision = is_coordinator or 'never' in transfer
+                self.send_to_other_cluster(transfer, f'2PC-{state.upper()}' if sends_decision else '2PC-ACK')
 
-    def tell(self, payment, type):
-        share = {'share': self.outcomes[payment['tx']][1][0]} if type == '2PC-PREPARED' else {}
-        command = {**payment_of(payment), 'clusters': payment['clusters']}
-        for node in self.holders(payment['to'] if payment['from'] in self.items else payment['from']):
+    def send_to_other_cluster(self, transfer, type):
+        share = {'share': self.outcomes[transfer['tx']][1][0]} if type == '2PC-PREPARED' else {}
+        command = {**transfer_of(transfer), 'clusters': transfer['clusters']}
+        for node in self.holders(transfer['to'] if transfer['from'] in self.accounts else transfer['from']):
             self.send(node, type=type, command=command, **share)
 
-    def on_other_cluster(self, type, payment, share):
-        tx = payment['tx']
+    def on_other_cluster(self, type, transfer, share):
+        tx = transfer['tx']
         match type, self.state(tx):
             case '2PC-ACK', _:
-                pass  # who has not heard a decision asks for it
+                pass  # a participant that missed the decision asks for it
             case '2PC-PREPARE', None:
-                self.enter(payment) or self.paxos.enter({**payment, 'never': 'prepared'}, [])
-            case _, None:  # unless it is on its way, it never will be prepared
-                if all(other['tx'] != tx for other in self.paxos.under_way()):
-                    self.paxos.enter({**payment, 'never': 'prepared'}, [])
+                self.submit(transfer) or self.paxos.submit({**transfer, 'never': 'prepared'}, [])
+            case _, None:  # unless it is already proposed, make sure that it is never prepared
+                if all(other['tx'] != tx for other in self.paxos.in_progress()):
+                    self.paxos.submit({**transfer, 'never': 'prepared'}, [])
             case '2PC-PREPARED', 'prepared':
                 self.paxos.decide(tx, decision='commit', share=share)
             case '2PC-COMMIT' | '2PC-ABORT', 'prepared':
                 self.paxos.decide(tx, decision=type[4:].lower())
             case '2PC-PREPARE', 'prepared' | 'commit':
-                self.tell(payment, '2PC-PREPARED')
+                self.send_to_other_cluster(transfer, '2PC-PREPARED')
             case '2PC-PREPARE' | '2PC-PREPARED', state:
-                self.tell(payment, f'2PC-{state.upper()}')
+                self.send_to_other_cluster(transfer, f'2PC-{state.upper()}')
             case _:
-                self.tell(payment, '2PC-ACK')
+                self.send_to_other_cluster(transfer, '2PC-ACK')
 
-    def remind(self):  # messages may be lost, and other nodes come to lead
-        asyncio.get_running_loop().call_later(self.patience, self.remind)
-        for payment in list(self.paxos.open.values()) if self.paxos.serves else []:
-            self.times[payment['tx']] += 1
-            if payment['from'] not in self.items:
-                self.tell(payment, '2PC-PREPARED')
-            elif self.times[payment['tx']] <= VOTES:
-                self.tell(payment, '2PC-PREPARE')
+    def retry_open_transfers(self):  # messages may be lost and leaders may change
+        asyncio.get_running_loop().call_later(self.timeout, self.retry_open_transfers)
+        for transfer in list(self.paxos.open.values()) if self.paxos.is_serving else []:
+            self.attempts[transfer['tx']] += 1
+            if transfer['from'] not in self.accounts:
+                self.send_to_other_cluster(transfer, '2PC-PREPARED')
+            elif self.attempts[transfer['tx']] <= MAX_PREPARE_ATTEMPTS:
+                self.send_to_other_cluster(transfer, '2PC-PREPARE')
             else:
-                self.paxos.decide(payment['tx'], decision='abort')
-
-NONE, ALL = {'version': -1}, float('inf')  # of an item that is not here; what no version reaches
+                self.paxos.decide(transfer['tx'], decision='abort')
 
 if __name__ == '__main__':
     asyncio.run(link.main(Node()))

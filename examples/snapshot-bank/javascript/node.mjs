@@ -1,28 +1,28 @@
-// A node of snapshot-bank, written from specs/README.md and specs/snapshot-bank/README.md alone.
+// An example node for snapshot-bank. It implements specs/README.md and specs/snapshot-bank/README.md.
 import { consumed, event, id, reply, send, serve } from '../../link.mjs';
 
 let names = [];
-let members = new Set(); // those that take part
+let members = new Set(); // the nodes that have joined
 let version = 0;
 let balance;
 const account = () => ({ account: id, version, balance });
 const error = (code, text) => ({ type: 'error', code, text });
 
-function begin({ node_ids, config }) {
+function init({ node_ids, config }) {
   names = node_ids;
   members = new Set(names.filter((name) => !config.late.includes(name)));
   balance = config.balances[id];
-  if (config.manual) consumeWhenTold();
+  if (config.manual) enableManualReceive();
   if (members.has(id)) report('join', account());
 }
 
-// Each local event, and each message to another node, is one event of the vector clock.
+// Every local event and every message to another node advances the vector clock.
 const vclock = { [id]: 0 };
 function report(kind, fields) {
   vclock[id]++;
   event(kind, { ...fields, vclock });
 }
-function tell(nodes, body) {
+function sendTo(nodes, body) {
   for (const node of nodes) {
     vclock[id]++;
     send(node, { ...body, vclock });
@@ -36,14 +36,14 @@ function change(kind, { tx, amount }) {
   return { previous, ...account() };
 }
 
-// Chandy and Lamport's snapshot: first what is here, then what was on its way.
+// The Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each incoming channel.
 const snapshots = new Map();
-function record(snapshot, isOwn) {
+function record(snapshot, isInitiator) {
   report('record', { snapshot, balance });
   const others = [...members].filter((name) => name !== id);
   const arrived = new Map(others.map((name) => [name, []]));
-  snapshots.set(snapshot, { balance, arrived, open: new Set(others), isOwn });
-  tell(others, { type: 'SnapshotToken', snapshot });
+  snapshots.set(snapshot, { balance, arrived, open: new Set(others), isInitiator });
+  sendTo(others, { type: 'SnapshotToken', snapshot });
 }
 function close(snapshot, from) {
   const { arrived, open } = snapshots.get(snapshot);
@@ -53,8 +53,8 @@ function close(snapshot, from) {
 }
 const sumOf = (transfers) => transfers.reduce((sum, { amount }) => sum + amount, 0);
 
-// What other nodes say.
-const HEAR = {
+// Messages from other nodes.
+const PEER_HANDLERS = {
   Transfer(src, body) {
     change('credit', body);
     for (const { arrived, open } of snapshots.values()) if (open.has(src)) arrived.get(src).push(body);
@@ -65,44 +65,44 @@ const HEAR = {
   },
   Hello(src, { msg_id }) {
     members.add(src);
-    tell([src], { type: 'Hello_ok', in_reply_to: msg_id });
+    sendTo([src], { type: 'Hello_ok', in_reply_to: msg_id });
   },
   Hello_ok(src) {
-    strangers.delete(src);
-    tellCreators();
+    awaitingHello.delete(src);
+    replyToCreates();
   },
 };
 
-// What clients and the harness ask; undefined: the answer comes later.
+// Requests from clients and the harness. A handler returns undefined if it will reply later.
 const transfers = new Map();
-const ANSWER = {
+const REQUEST_HANDLERS = {
   init(_, body) {
-    if (names.length === 0) begin(body); // it may come more than once
+    if (names.length === 0) init(body); // init may be delivered more than once
     return { type: 'init_ok' };
   },
   balance: () => ({ type: 'balance_ok', result: 'read', ...account() }),
   dump: (_, { after }) => ({ type: 'dump_ok', accounts: after === undefined ? [account()] : [], more: false }),
   outcome(_, { tx }) {
     const outcomes = { applied: 'applied', refused: 'never' };
-    return { type: 'outcome_ok', tx, outcome: outcomes[transfers.get(tx)?.answer.result] ?? 'unknown' };
+    return { type: 'outcome_ok', tx, outcome: outcomes[transfers.get(tx)?.response.result] ?? 'unknown' };
   },
   create(src, body) {
-    creators.push([src, body]);
+    createRequests.push([src, body]);
     if (!members.has(id)) join();
-    tellCreators();
+    replyToCreates();
   },
   send(_, { tx, to, amount }) {
     if (typeof tx !== 'string' || tx === '' || !Number.isInteger(amount) || amount <= 0)
-      return error(12, 'it takes a tx, and an amount above 0');
-    if (to === id || !members.has(to)) return error(1, `no other node ${to} takes part`);
-    const known = transfers.get(tx) ?? { to, amount, answer: pay(to, { tx, amount }) };
-    if (known.to !== to || known.amount !== amount) return error(12, `${tx} is the name of another transfer`);
-    transfers.set(tx, known);
-    return known.answer;
+      return error(12, 'expected a tx and a positive amount');
+    if (to === id || !members.has(to)) return error(1, `${to} is not another node that has joined`);
+    const transfer = transfers.get(tx) ?? { to, amount, response: sendTransfer(to, { tx, amount }) };
+    if (transfer.to !== to || transfer.amount !== amount) return error(12, `${tx} is already used by another transfer`);
+    transfers.set(tx, transfer);
+    return transfer.response;
   },
   snapshot(_, { snapshot }) {
     if (!snapshots.has(snapshot)) record(snapshot, true);
-    if (!snapshots.get(snapshot).isOwn) return error(21, `${snapshot} has begun at another node`);
+    if (!snapshots.get(snapshot).isInitiator) return error(21, `${snapshot} was started by another node`);
     return { type: 'snapshot_ok', result: 'begun', snapshot };
   },
   collect(_, body) {
@@ -116,45 +116,46 @@ const ANSWER = {
 };
 const BEFORE_JOINING = ['init', 'balance', 'dump', 'outcome', 'create'];
 
-function pay(to, transfer) {
-  const answer = { type: 'send_ok', tx: transfer.tx };
-  if (balance < transfer.amount) return { ...answer, result: 'refused', ...account() };
+function sendTransfer(to, transfer) {
+  const response = { type: 'send_ok', tx: transfer.tx };
+  if (balance < transfer.amount) return { ...response, result: 'refused', ...account() };
   const changed = change('debit', transfer);
-  tell([to], { type: 'Transfer', ...transfer });
-  return { ...answer, result: 'applied', ...changed };
+  sendTo([to], { type: 'Transfer', ...transfer });
+  return { ...response, result: 'applied', ...changed };
 }
 
-// A node that comes later: it answers when all others know it.
-const creators = [];
-const strangers = new Set();
+// A node that joins late replies to `create` once every other node has acknowledged its Hello.
+const createRequests = [];
+const awaitingHello = new Set();
 function join() {
   members.add(id);
   report('join', account());
-  for (const name of names) if (name !== id) strangers.add(name);
-  tell(strangers, { type: 'Hello' });
+  for (const name of names) if (name !== id) awaitingHello.add(name);
+  sendTo(awaitingHello, { type: 'Hello' });
 }
-function tellCreators() {
-  while (creators.length > 0 && strangers.size === 0)
-    reply(...creators.pop(), { type: 'create_ok', result: 'created' });
+function replyToCreates() {
+  while (createRequests.length > 0 && awaitingHello.size === 0)
+    reply(...createRequests.pop(), { type: 'create_ok', result: 'created' });
 }
 
-// Where clients say when to consume: the next message, or all until a client says to keep the rest.
-let channels; // what waits, by sender
-let isEmptying = false;
-const emptiers = []; // who waits until nothing is left
-function consumeWhenTold() {
+// Manual mode: clients decide when messages are consumed. `receive` consumes one message, and `receiveAll` consumes
+// all messages until a client sends `keep`.
+let channels; // unconsumed messages, by sender
+let isDraining = false;
+const drainRequests = []; // requests that are waiting for the channels to be empty
+function enableManualReceive() {
   channels = new Map(names.map((name) => [name, []]));
-  Object.assign(ANSWER, {
-    receive: (_, { from }) => receive(from) ?? error(22, 'nothing waits'),
+  Object.assign(REQUEST_HANDLERS, {
+    receive: (_, { from }) => receive(from) ?? error(22, 'no message is waiting'),
     receiveAll(src, body) {
-      emptiers.push([src, body]);
-      if (!isEmptying) for (const _ of [...channels.values()].flat()) receiveSoon();
-      isEmptying = true;
-      tellEmptiers();
+      drainRequests.push([src, body]);
+      if (!isDraining) for (const _ of [...channels.values()].flat()) receiveSoon();
+      isDraining = true;
+      replyToDrains();
     },
     keep(src, body) {
-      emptiers.push([src, body]);
-      tellEmptiers();
+      drainRequests.push([src, body]);
+      replyToDrains();
     },
   });
 }
@@ -165,46 +166,48 @@ function receive(from) {
   const { delivery, body } = channel.shift();
   event('recv', { delivery });
   const isNew = consume(src, body);
-  tellEmptiers();
+  replyToDrains();
   if (!isNew) return receive(from);
   const { type, vclock, msg_id, ...content } = body;
   return { type: 'receive_ok', result: 'received', message: type, from: src, ...content, ...account() };
 }
 const receiveSoon = () => setTimeout(receive, 2 * Math.random());
-function tellEmptiers() {
-  while (emptiers.length > 0 && [...channels.values()].flat().length === 0) {
-    const [src, body] = emptiers.shift();
-    isEmptying = body.type === 'receiveAll';
-    reply(src, body, { type: `${body.type}_ok`, result: isEmptying ? 'received' : 'kept' });
+function replyToDrains() {
+  while (drainRequests.length > 0 && [...channels.values()].flat().length === 0) {
+    const [src, body] = drainRequests.shift();
+    isDraining = body.type === 'receiveAll';
+    reply(src, body, { type: `${body.type}_ok`, result: isDraining ? 'received' : 'kept' });
   }
 }
 
-const heard = new Set();
+const consumedIds = new Set();
 function consume(src, body) {
   if (!names.includes(src)) {
-    const answer = answerTo(src, body);
-    if (answer !== undefined) reply(src, body, answer);
+    const response = handleRequest(src, body);
+    if (response !== undefined) reply(src, body, response);
     return true;
   }
   for (const [node, count] of Object.entries(body.vclock ?? {})) vclock[node] = Math.max(vclock[node] ?? 0, count);
-  if (heard.has(`${src} ${body.msg_id}`)) return false;
-  heard.add(`${src} ${body.msg_id}`);
-  HEAR[body.type](src, body);
+  if (consumedIds.has(`${src} ${body.msg_id}`)) return false;
+  consumedIds.add(`${src} ${body.msg_id}`);
+  PEER_HANDLERS[body.type](src, body);
   return true;
 }
-function answerTo(src, body) {
-  if (!members.has(id) && !BEFORE_JOINING.includes(body.type)) return error(11, 'this node does not take part yet');
-  const answer = Object.hasOwn(ANSWER, body.type) ? ANSWER[body.type] : () => error(10, 'no such type of message');
-  return answer(src, body);
+function handleRequest(src, body) {
+  if (!members.has(id) && !BEFORE_JOINING.includes(body.type)) return error(11, 'this node has not joined yet');
+  const handle = Object.hasOwn(REQUEST_HANDLERS, body.type)
+    ? REQUEST_HANDLERS[body.type]
+    : () => error(10, 'unknown message type');
+  return handle(src, body);
 }
 
 await serve((src, body) => {
   if (channels === undefined) return consume(src, body);
   const delivery = consumed.upTo;
-  consumed.upTo = undefined; // in another order: `recv` tells of each instead
+  consumed.upTo = undefined; // deliveries are consumed out of order, so report each with `recv`
   if (body.type === 'Transfer' || body.type === 'SnapshotToken') {
     channels.get(src).push({ delivery, body });
-    if (isEmptying) receiveSoon();
+    if (isDraining) receiveSoon();
   } else {
     event('recv', { delivery });
     consume(src, body);

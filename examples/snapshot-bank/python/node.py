@@ -1,19 +1,19 @@
-"""A node of snapshot-bank, written from specs/README.md and specs/snapshot-bank/README.md alone."""
+"""An example node for snapshot-bank. It implements specs/README.md and specs/snapshot-bank/README.md."""
 import asyncio, collections, itertools, random, sys
-sys.path.append(f'{sys.path[0]}/../..')  # there is link.py, unless it is here
+sys.path.append(f'{sys.path[0]}/../..')  # finds link.py in examples/ if there is no copy next to this file
 import link
 
 class Node(link.Node):
     def __init__(self):
         super().__init__()
-        self.names, self.members = [], set()  # all nodes; those that take part
-        self.vclock, self.heard = collections.Counter(), set()  # (node, msg_id) of every message that was consumed
+        self.names, self.members = [], set()  # all nodes; the nodes that have joined
+        self.vclock, self.consumed_ids = collections.Counter(), set()  # (node, msg_id) of every consumed message
         self.transfers, self.snapshots = {}, {}  # by tx; by name
-        self.creators, self.strangers = [], set()  # who asks this node to take part; who does not know yet that it does
-        self.channels = None  # what waits, by sender, where clients say when to consume it
-        self.emptiers, self.is_emptying = [], False  # who waits until nothing is left
+        self.create_requests, self.awaiting_hello = [], set()  # pending `create`s; nodes yet to acknowledge our Hello
+        self.channels = None  # in manual mode: unconsumed messages, by sender
+        self.drain_requests, self.is_draining = [], False  # requests waiting for the channels to be empty
 
-    def begin(self, names, config):
+    def init(self, names, config):
         self.names, self.members = names, {*names} - {*config['late']}
         self.version, self.balance = 0, config['balances'][self.id]
         if config['manual']:
@@ -29,40 +29,40 @@ class Node(link.Node):
         self.report(kind, tx=tx, amount=amount, previous=previous, **self.account())
         return {'previous': previous, **self.account()}
 
-    # Each local event, and each message to another node, is one event of the vector clock.
+    # Every local event and every message to another node advances the vector clock.
     def tick(self):
         self.vclock[self.id] += 1
         return dict(self.vclock)
     def report(self, kind, **fields):
         self.event(kind, **fields, vclock=self.tick())
-    def tell(self, nodes, **body):
+    def send_to(self, nodes, **body):
         for node in nodes:
             self.send(node, **body, vclock=self.tick())
 
-    # What arrives is consumed at once, but for what clients have to ask for.
+    # Messages are consumed on arrival, except that in manual mode transfers and markers wait for a client's request.
     def hear(self, src, body):
         if self.channels is None:
             return self.consume(src, body)
-        delivery, self.seen = self.seen, None  # consumed in another order: `recv` tells of each instead
+        delivery, self.seen = self.seen, None  # deliveries are consumed out of order, so report each with `recv`
         if body['type'] not in ('Transfer', 'SnapshotToken'):
             self.event('recv', delivery=delivery)
             return self.consume(src, body)
         self.channels[src].append((delivery, body))
-        if self.is_emptying:
+        if self.is_draining:
             self.receive_soon()
     def consume(self, src, body):
         if src in self.names:
             self.on_message(src, body)
-        elif answer := self.answer(src, body):
-            self.reply(src, body, **answer)
+        elif response := self.handle_request(src, body):
+            self.reply(src, body, **response)
 
-    # What other nodes say.
+    # Messages from other nodes.
     def on_message(self, src, body):
         for node, count in body.get('vclock', {}).items():
             self.vclock[node] = max(self.vclock[node], count)
-        if (src, body['msg_id']) in self.heard:
+        if (src, body['msg_id']) in self.consumed_ids:
             return
-        self.heard.add((src, body['msg_id']))
+        self.consumed_ids.add((src, body['msg_id']))
         match body['type']:
             case 'Transfer':
                 self.change('credit', body['tx'], body['amount'])
@@ -75,76 +75,77 @@ class Node(link.Node):
                 self.close(body['snapshot'], src)
             case 'Hello':
                 self.members.add(src)
-                self.tell([src], type='Hello_ok', in_reply_to=body['msg_id'])
+                self.send_to([src], type='Hello_ok', in_reply_to=body['msg_id'])
             case 'Hello_ok':
-                self.strangers.remove(src)
-                self.tell_creators()
+                self.awaiting_hello.remove(src)
+                self.reply_to_creates()
 
-    # Chandy and Lamport's snapshot: first what is here, then what was on its way.
-    def record(self, name, is_own=False):
+    # The Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each incoming channel.
+    def record(self, name, is_initiator=False):
         self.report('record', snapshot=name, balance=self.balance)
         channels = {node: [] for node in sorted(self.members - {self.id})}
-        self.snapshots[name] = {'balance': self.balance, 'channels': channels, 'open': {*channels}, 'is_own': is_own}
-        self.tell(channels, type='SnapshotToken', snapshot=name)
+        self.snapshots[name] = {'balance': self.balance, 'channels': channels, 'open': {*channels},
+            'is_initiator': is_initiator}
+        self.send_to(channels, type='SnapshotToken', snapshot=name)
     def close(self, name, src):
         transfers = self.snapshots[name]['channels'][src]
         self.report('channel', snapshot=name, **total(src, transfers), transfers=[body['tx'] for body in transfers])
         self.snapshots[name]['open'].remove(src)
 
-    # What clients and the harness ask; None: the answer comes later.
-    def answer(self, src, body):
+    # Requests from clients and the harness. Returns None if the reply will be sent later.
+    def handle_request(self, src, body):
         match body['type']:
             case 'init':
-                if not self.names:  # it may come more than once
-                    self.begin(body['node_ids'], body['config'])
+                if not self.names:  # init may be delivered more than once
+                    self.init(body['node_ids'], body['config'])
                 return {'type': 'init_ok'}
             case 'balance':
                 return {'type': 'balance_ok', 'result': 'read', **self.account()}
             case 'dump':
                 return {'type': 'dump_ok', 'accounts': [] if 'after' in body else [self.account()], 'more': False}
             case 'outcome':
-                _, answer = self.transfers.get(body['tx'], (None, {'result': None}))
-                outcome = {'applied': 'applied', 'refused': 'never', None: 'unknown'}[answer['result']]
+                _, response = self.transfers.get(body['tx'], (None, {'result': None}))
+                outcome = {'applied': 'applied', 'refused': 'never', None: 'unknown'}[response['result']]
                 return {'type': 'outcome_ok', 'tx': body['tx'], 'outcome': outcome}
             case 'create':
                 return self.create(src, body)
             case _ if self.id not in self.members:
-                return error(11, 'this node does not take part yet')
+                return error(11, 'this node has not joined yet')
             case 'send':
-                return self.pay(body.get('tx'), body.get('to'), body.get('amount'))
+                return self.send_transfer(body.get('tx'), body.get('to'), body.get('amount'))
             case 'snapshot':
                 name = body['snapshot']
                 if name not in self.snapshots:
-                    self.record(name, is_own=True)
-                if not self.snapshots[name]['is_own']:
-                    return error(21, f'{name} has begun at another node')
+                    self.record(name, is_initiator=True)
+                if not self.snapshots[name]['is_initiator']:
+                    return error(21, f'{name} was started by another node')
                 return {'type': 'snapshot_ok', 'result': 'begun', 'snapshot': name}
             case 'collect':
                 return self.collect(body.get('snapshot'))
             case 'receive' if self.channels is not None:
-                return self.receive(body.get('from')) or error(22, 'nothing waits')
+                return self.receive(body.get('from')) or error(22, 'no message is waiting')
             case 'receiveAll' | 'keep' if self.channels is not None:
                 return self.receive_all(src, body)
-        return error(10, f"no such type of message: {body['type']}")
+        return error(10, f"unknown message type: {body['type']}")
 
-    def pay(self, tx, to, amount):
+    def send_transfer(self, tx, to, amount):
         if type(tx) is not str or not tx or type(amount) is not int or amount <= 0:
-            return error(12, 'it takes a tx, and an amount above 0')
+            return error(12, 'expected a tx and a positive amount')
         if to == self.id or to not in self.members:
-            return error(1, f'no other node {to} takes part')
-        transfer, answer = self.transfers.get(tx, ((to, amount), None))
+            return error(1, f'{to} is not another node that has joined')
+        transfer, response = self.transfers.get(tx, ((to, amount), None))
         if transfer != (to, amount):
-            return error(12, f'{tx} is the name of another transfer')
-        if answer is None:
-            answer = {'type': 'send_ok', 'result': 'refused', 'tx': tx, **self.account()}
+            return error(12, f'{tx} is already used by another transfer')
+        if response is None:
+            response = {'type': 'send_ok', 'result': 'refused', 'tx': tx, **self.account()}
             if amount <= self.balance:
-                answer.update(result='applied', **self.change('debit', tx, amount))
-                self.tell([to], type='Transfer', amount=amount, tx=tx)
-            self.transfers[tx] = transfer, answer
-        return answer
+                response.update(result='applied', **self.change('debit', tx, amount))
+                self.send_to([to], type='Transfer', amount=amount, tx=tx)
+            self.transfers[tx] = transfer, response
+        return response
 
     def collect(self, name):
-        complete = [known for known, snapshot in self.snapshots.items() if not snapshot['open']]
+        complete = [key for key, snapshot in self.snapshots.items() if not snapshot['open']]
         name = name or (complete[-1] if complete else None)
         if name not in complete:
             return error(11, 'the snapshot is not complete here')
@@ -152,46 +153,46 @@ class Node(link.Node):
         return {'type': 'collect_ok', 'result': 'collected', 'snapshot': name, 'account': self.id, 'balance': balance,
             'channels': [total(src, transfers) for src, transfers in channels.items()]}
 
-    # A node that comes later: it answers when all others know it.
+    # A node that joins late replies to `create` once every other node has acknowledged its Hello.
     def create(self, src, body):
-        self.creators.append((src, body))
+        self.create_requests.append((src, body))
         if self.id not in self.members:
             self.members.add(self.id)
             self.report('join', **self.account())
-            self.strangers = {*self.names} - {self.id}
-            self.tell(sorted(self.strangers), type='Hello')
-        self.tell_creators()
-    def tell_creators(self):
-        while self.creators and not self.strangers:
-            self.reply(*self.creators.pop(), type='create_ok', result='created')
+            self.awaiting_hello = {*self.names} - {self.id}
+            self.send_to(sorted(self.awaiting_hello), type='Hello')
+        self.reply_to_creates()
+    def reply_to_creates(self):
+        while self.create_requests and not self.awaiting_hello:
+            self.reply(*self.create_requests.pop(), type='create_ok', result='created')
 
-    # Where clients say when to consume: the next message, or all until a client says to keep the rest.
+    # Manual mode: `receive` consumes one message, and `receiveAll` consumes all messages until a client sends `keep`.
     def receive(self, src=None):
         while waiting := [node for node, channel in self.channels.items() if channel and src in (None, node)]:
             node = random.choice(waiting)
             delivery, body = self.channels[node].popleft()
-            is_repeated = (node, body['msg_id']) in self.heard
+            is_repeated = (node, body['msg_id']) in self.consumed_ids
             self.event('recv', delivery=delivery)
             self.consume(node, body)
-            self.tell_emptiers()
+            self.reply_to_drains()
             if not is_repeated:
-                told = {field: body[field] for field in ('amount', 'tx', 'snapshot') if field in body}
-                return {'type': 'receive_ok', 'result': 'received', 'message': body['type'], 'from': node, **told,
+                content = {field: body[field] for field in ('amount', 'tx', 'snapshot') if field in body}
+                return {'type': 'receive_ok', 'result': 'received', 'message': body['type'], 'from': node, **content,
                     **self.account()}
     def receive_soon(self):
         asyncio.get_running_loop().call_later(random.random() / 500, self.receive)
     def receive_all(self, src, body):
-        self.emptiers.append((src, body))
-        if body['type'] == 'receiveAll' and not self.is_emptying:
-            self.is_emptying = True
+        self.drain_requests.append((src, body))
+        if body['type'] == 'receiveAll' and not self.is_draining:
+            self.is_draining = True
             for _ in itertools.chain(*self.channels.values()):
                 self.receive_soon()
-        self.tell_emptiers()
-    def tell_emptiers(self):
-        while self.emptiers and not any(self.channels.values()):
-            src, body = self.emptiers.pop(0)
-            self.is_emptying = body['type'] == 'receiveAll'
-            result = 'received' if self.is_emptying else 'kept'
+        self.reply_to_drains()
+    def reply_to_drains(self):
+        while self.drain_requests and not any(self.channels.values()):
+            src, body = self.drain_requests.pop(0)
+            self.is_draining = body['type'] == 'receiveAll'
+            result = 'received' if self.is_draining else 'kept'
             self.reply(src, body, type=f"{body['type']}_ok", result=result)
 
 def total(src, transfers):
