@@ -9,9 +9,9 @@ import { firstDivergence, runTwice } from './determinism.js';
 type Program = NodeProgram<never>;
 const reference = mutexLedger.program as Program;
 
-/** The reference, but n2 runs a toy around it. */
+/** Returns a reference scenario in which n2 runs `program`. */
 function scenarioWith(program: Program): Scenario {
-  mutexLedger.mutants.toy = { program: program as never, bug: 'a toy', kills: [] };
+  mutexLedger.mutants.toy = { program: program as never, bug: 'a test program', kills: [] };
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
   return {
     ...scenario,
@@ -23,7 +23,7 @@ afterEach(() => {
   delete mutexLedger.mutants.toy;
 });
 
-/** The reference, which adds what `extra` gives to all messages from the third on. */
+/** Wraps the reference so that it adds the result of `extra` to every message from the third on. */
 const withExtraField =
   (extra: () => unknown): Program =>
   (node, config) => {
@@ -38,11 +38,11 @@ let ticks = 0;
 const order = new Set(['n1', 'n3', 'n5', 'n7', 'n9']);
 
 const NONDETERMINISTIC: [string, Program][] = [
-  ['looks at the real clock', withExtraField(() => process.hrtime.bigint().toString())],
-  ['throws dice of its own', withExtraField(() => Math.random())],
-  ['keeps a count from run to run', withExtraField(() => ++ticks)],
+  ['reads the real clock', withExtraField(() => process.hrtime.bigint().toString())],
+  ['generates its own random numbers', withExtraField(() => Math.random())],
+  ['keeps a counter between runs', withExtraField(() => ++ticks)],
   [
-    'goes through a set whose order the last run has changed',
+    'iterates over a set that the previous run reordered',
     withExtraField(() => {
       const [first] = order;
       order.delete(first!);
@@ -50,7 +50,7 @@ const NONDETERMINISTIC: [string, Program][] = [
     }),
   ],
   [
-    'waits for a while that the real clock decides',
+    'waits for a time that depends on the real clock',
     (node, config) =>
       reference(
         { ...node, after: (ms, action) => node.after(ms + Number(process.hrtime.bigint() % 997n) / 1000, action) },
@@ -59,7 +59,7 @@ const NONDETERMINISTIC: [string, Program][] = [
   ],
 ];
 
-test.each(NONDETERMINISTIC)('a node that %s is caught and named', (what, program) => {
+test.each(NONDETERMINISTIC)('detects and names a node that %s', (what, program) => {
   const scenario = scenarioWith(program);
   const adjusted = what.startsWith('waits') ? { ...scenario, config: { ...scenario.config, holdMs: 2 } } : scenario;
   const { divergence } = runTwice(adjusted);
@@ -68,13 +68,13 @@ test.each(NONDETERMINISTIC)('a node that %s is caught and named', (what, program
   expect(JSON.parse(divergence!.first!).i).toBe(divergence!.row);
 });
 
-test('a node that draws on nothing but its context is not', () => {
+test('finds no divergence for a node that uses only its context', () => {
   expect(runTwice(scenarioWith(withExtraField(() => 1))).divergence).toBeUndefined();
   const deterministic: Program = (node, config) => withExtraField(() => [node.random(), node.now()])(node, config);
   expect(runTwice(scenarioWith(deterministic)).divergence).toBeUndefined();
 });
 
-test('one history that ends earlier than the other', () => {
+test('reports a divergence if one history is shorter or has a different header', () => {
   const [header, event] = ['{"touchstone":"history"}', '{"i":0,"t":5,"v":"run","k":"start","node":"n1"}'];
   const bytes = (...lines: string[]) => Buffer.from(lines.map((line) => `${line}\n`).join(''));
   expect(firstDivergence(bytes(header), bytes(header, event))).toEqual({ row: 0, node: 'n1', second: event });

@@ -9,7 +9,7 @@ import { trySeeds } from './try-seeds.js';
 
 const file = (name: string) => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);
 
-test('many processes come to the same as one', async () => {
+test('parallel workers produce the same tally as a single process', async () => {
   const scenario = openScenario(file('mutant-false-failure'));
   const { tally, orders } = trySeeds((seed) => withSeed(scenario, seed), 40, 21);
   const parallel = await explore(scenario, { firstSeed: 40, seeds: 21, jobs: 2 });
@@ -25,7 +25,7 @@ test('many processes come to the same as one', async () => {
   expect(merged).toEqual(tally);
 });
 
-test('interrupted, it keeps what was covered by then', async () => {
+test('keeps the results collected before an interrupt', async () => {
   const controller = new AbortController();
   const scenario = openScenario(file('reference-original-example'));
   const { tally, interrupted } = await explore(scenario, {
@@ -38,7 +38,7 @@ test('interrupted, it keeps what was covered by then', async () => {
   expect({ interrupted, runs: tally.runs, pass: tally.pass }).toEqual({ interrupted: true, runs: 20, pass: 20 });
 });
 
-test('a file is confirmed if it comes out as it expects, twice', async () => {
+test('a scenario file is reproducible if it meets its expectation twice, and must be simulable', async () => {
   expect(await isReproducible(file('mutant-false-failure'))).toBe(true);
   expect(
     await isReproducible(join(PACKAGE_ROOT, 'scenarios/harness/example-planted-bug.yaml')).catch(String),

@@ -24,10 +24,10 @@ function programsOf({ nodes }: Scenario, run = nodes[0]!.run): Record<string, No
   return Object.fromEntries(nodes.map(({ id }) => [id, builtInProgram(mutexLedger as unknown as System, id, run)]));
 }
 
-describe('enforced inputs', () => {
-  // Timers fire in the second, messages come twice in the third, a bug stops the ledger in the fourth.
+describe('replay from recorded inputs', () => {
+  // The second scenario has timers, the third has duplicate messages, and in the fourth a bug stalls the ledger.
   test.each(['reference-slow-replies', 'reference-long-stays', 'reference-duplicates', 'mutant-abort-keeps-request'])(
-    '%s says the same again, word for word',
+    'reproduces every output of %s exactly',
     (name) => {
       const scenario = open(`${name}.yaml`);
       const { history } = record(scenario);
@@ -39,7 +39,7 @@ describe('enforced inputs', () => {
     },
   );
 
-  test('another program is found out at the first thing that it does differently', () => {
+  test('reports the first output at which a different program diverges', () => {
     const scenario = open('mutant-funds-unchecked.yaml');
     const { history } = record(scenario);
     const { difference } = replayNodes(history, programsOf(scenario, { reference: true }));
@@ -48,16 +48,18 @@ describe('enforced inputs', () => {
     expect(history.kinds[history.kind[difference!.row]!]).toEqual({ v: 'node', k: 'block' });
   });
 
-  test('a node that died dies again', () => {
+  test('reproduces a node crash', () => {
     const scenario = open('mutant-early-block-fatal.yaml');
     const { history } = record(scenario);
     expect(history.kindOf('run', 'exit')).toBeGreaterThanOrEqual(0);
     expect(replayNodes(history, programsOf(scenario)).difference).toBeUndefined();
-    expect(replayNodes(history, programsOf(scenario, { reference: true })).difference!.recorded).toContain('it ended');
+    expect(replayNodes(history, programsOf(scenario, { reference: true })).difference!.recorded).toContain(
+      'the node exited',
+    );
   });
 });
 
-test('what was simulated is simulated again, and a changed record is found out', () => {
+test('replays a simulated run by simulating it again, and detects an edited history', () => {
   const { history, bytes } = record(open('reference-original-example.yaml'));
   expect(replayRecordedRun(history, bytes, 'x')).toMatchObject({ method: 'simulated again', externalNodes: [] });
   expect(replayRecordedRun(history, bytes, 'x').difference).toBeUndefined();

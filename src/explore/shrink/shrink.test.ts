@@ -23,7 +23,7 @@ const withMutant = (name: string, mutant: string, seed: number): Scenario => {
   return { ...scenario, nodes: scenario.nodes.map(({ id }) => ({ id, run: { mutant } })) };
 };
 
-/** The run of a scenario as a case whose operations are explicit. */
+/** Runs a scenario and converts it to a candidate with explicit operations. */
 function candidateOf(scenario: Scenario): ShrinkCandidate {
   const source = scenario.source as Record<string, ScenarioFields>;
   return {
@@ -42,7 +42,7 @@ const base = { name: 'frozen', system: 'mutex-ledger' };
 
 describe('freezing', () => {
   test.each(['reference-contention', 'reference-slow-replies', 'reference-duplicates', 'reference-lost-requests'])(
-    '%s: explicit operations give the very same run',
+    '%s: explicit operations reproduce the run exactly',
     (name) => {
       const scenario = withSeed(open(name), 5);
       const { log } = checkInSimulation(scenario);
@@ -52,7 +52,7 @@ describe('freezing', () => {
     },
   );
 
-  test('one operation alone comes at its time', () => {
+  test('preserves the start time of a single operation', () => {
     const operation = { client: 'c1', at: 'n1', operation: 'balance', arguments: {}, after: 5e6 };
     const { steps } = candidateToDocument(base, {
       ...candidateOf(open('reference-contention')),
@@ -62,7 +62,7 @@ describe('freezing', () => {
   });
 
   test.each(['reference-slow-replies', 'reference-duplicates', 'reference-lost-requests'])(
-    '%s: without chance, and with what became of each message spelt out, all goes the same way',
+    '%s: per-message faults reproduce the run without network randomness',
     (name) => {
       const scenario = withSeed(open(name), 5);
       const candidate = candidateOf(scenario);
@@ -79,7 +79,7 @@ describe('freezing', () => {
     },
   );
 
-  test('what a partition holds back from a client is spelt out too', () => {
+  test("converts a partition's hold on a client message to a delay", () => {
     const scenario = parseScenario(
       `scenario: cut off
 system: mutex-ledger
@@ -99,7 +99,7 @@ faults:
     expect(hashDeliveryOrder(again.log!)).toBe(hashDeliveryOrder(log!));
   });
 
-  test('faults that were drawn at random are spelt out with their times', () => {
+  test('converts random faults to explicit faults with times', () => {
     const text = `scenario: at random
 system: mutex-ledger
 workload: {clients: 3, operations: 20}
@@ -116,11 +116,11 @@ faults:
     expect(kept).toEqual(source[1]);
     expect(random.length).toBeGreaterThan(2);
     expect(random.map(({ at }) => at)).toEqual(random.map((_, i) => `${20 * (i + 1)}ms`));
-    expect(random.every((one) => 'pause' in one || 'partition' in one)).toBe(true);
-    expect(random.slice(0, -1).every((one) => one.for === '10ms')).toBe(true);
+    expect(random.every((fault) => 'pause' in fault || 'partition' in fault)).toBe(true);
+    expect(random.slice(0, -1).every((fault) => fault.for === '10ms')).toBe(true);
   });
 
-  test('durations', () => {
+  test('formats durations without losing precision', () => {
     expect([0, 1, 1_500_000, 2e6, 12_345_678_901].map(formatScenarioDuration)).toEqual([
       '0ms',
       '0.000001ms',
@@ -135,21 +135,24 @@ describe('shrinking', () => {
   test.each([
     ['reference-contention', 'fork-relinked', 'replica-agreement/fork', 2, 1],
     ['reference-retried-transfer', 'retry-applied-again', 'exactly-once/twice', 1, 1],
-  ])('%s with %s is small afterwards, and still breaks %s', (name, mutant, rule, operations, faults) => {
-    const scenario = firstFailing(name, mutant, rule);
-    const shrunk = shrink(scenario, rule)!;
-    expect(shrunk.operations).toBeLessThanOrEqual(operations + 1);
-    expect(shrunk.faults).toBeLessThanOrEqual(faults);
-    expect(shrunk.originalOperations).toBeGreaterThanOrEqual(40);
-    const text = formatShrunkScenario(shrunk, scenario);
-    const small = parseScenario(text, 'small.yaml', SCENARIO_CONTEXT);
-    expect(small.expect).toEqual({ fail: expect.arrayContaining([rule]) });
-    expect(checkInSimulation(small).asExpected).toBe(true);
-    expect(text.split('\n').length).toBeLessThan(20);
-  });
+  ])(
+    'shrinks %s with the mutant %s to a small scenario that still violates %s',
+    (name, mutant, rule, operations, faults) => {
+      const scenario = firstFailing(name, mutant, rule);
+      const shrunk = shrink(scenario, rule)!;
+      expect(shrunk.operations).toBeLessThanOrEqual(operations + 1);
+      expect(shrunk.faults).toBeLessThanOrEqual(faults);
+      expect(shrunk.originalOperations).toBeGreaterThanOrEqual(40);
+      const text = formatShrunkScenario(shrunk, scenario);
+      const small = parseScenario(text, 'small.yaml', SCENARIO_CONTEXT);
+      expect(small.expect).toEqual({ fail: expect.arrayContaining([rule]) });
+      expect(checkInSimulation(small).asExpected).toBe(true);
+      expect(text.split('\n').length).toBeLessThan(20);
+    },
+  );
 
-  test('a run that names what there is not, on purpose', () => {
-    const text = `scenario: mistakes
+  test('shrinks a run that deliberately names an unknown node', () => {
+    const text = `scenario: unknown recipient
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: funds-unchecked}}
 config: {initialBalance: 10}
@@ -157,7 +160,7 @@ steps:
   - {client: c1, at: n1, do: {send: {to: n9, amount: 1}}, expect: fail}
   - {client: c1, at: n1, do: {send: {to: n2, amount: 11}}}
 `;
-    const scenario = parseScenario(text, 'mistakes.yaml', SCENARIO_CONTEXT);
+    const scenario = parseScenario(text, 'unknown-recipient.yaml', SCENARIO_CONTEXT);
     expect(shrink(scenario, 'money-conservation/overdraft')).toMatchObject({
       originalOperations: 2,
       operations: 1,
@@ -165,12 +168,12 @@ steps:
     });
   });
 
-  test('twice to the same', () => {
+  test('is deterministic', () => {
     const scenario = firstFailing('reference-original-example', 'stale-replies', 'mutual-exclusion/stale-reply');
     expect(shrink(scenario, 'mutual-exclusion/stale-reply')).toEqual(shrink(scenario, 'mutual-exclusion/stale-reply'));
   });
 
-  test('a planted bug: to what the reference gets right', () => {
+  test("shrinks a mutant's failure to a scenario that the reference passes", () => {
     const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
     const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
     const rule = 'serializability/G-single-realtime';
@@ -178,11 +181,11 @@ steps:
     const small = parseScenario(formatShrunkScenario(shrunk, inherited), 'small.yaml', SCENARIO_CONTEXT);
     const nodes = small.nodes.map(({ id }) => ({ id, run: { reference: true as const } }));
     expect(checkInSimulation(small).asExpected).toBe(true);
-    // With one node and one payment it would seem to break the same rule: nobody leads yet when the run counts as settled.
+    // With one node and one transfer the reference would appear to violate the rule too: the run settles before a leader is elected.
     expect(checkInSimulation({ ...small, nodes }).verdict.verdict).toBe('pass');
   });
 
-  test('a fault that has to outlast the last operation keeps its time', () => {
+  test('keeps the final wait if a fault must outlast the last operation', () => {
     const late = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/mutant-too-late-by-own-clock.yaml'));
     const shrunk = shrink(late, 'exactly-once/everywhere')!;
     expect((shrunk.document.steps as ScenarioFields[]).at(-1)).toEqual({ wait: '3000ms' });
@@ -191,7 +194,7 @@ steps:
     ).toBe(true);
   });
 
-  test('what does not fail cannot be shrunk', () => {
+  test('returns undefined for a run that does not violate the rule', () => {
     expect(shrink(open('reference-original-example'), 'mutual-exclusion/overlap')).toBeUndefined();
   });
 });
@@ -200,7 +203,9 @@ function firstFailing(name: string, mutant: string, rule: string): Scenario {
   for (let seed = 1; seed < 100; seed++) {
     const scenario = withMutant(name, mutant, seed);
     const { checks } = checkInSimulation(scenario);
-    if (checks.some(({ checker, violations }) => violations.some((one) => `${checker}/${one.rule}` === rule)))
+    if (
+      checks.some(({ checker, violations }) => violations.some((violation) => `${checker}/${violation.rule}` === rule))
+    )
       return scenario;
   }
   throw new Error(`${mutant} does not fail in ${name}`);

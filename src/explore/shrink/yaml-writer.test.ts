@@ -15,7 +15,7 @@ function readBack(text: string): unknown {
   return tree && toValue(tree);
 }
 
-test('a line for each key and for each entry of a list, the rest inside', () => {
+test('writes one line per key and per list entry, with nested values in flow style', () => {
   const document = {
     scenario: 'two: at once',
     nodes: { count: 2, run: { mutant: 'stale-replies' } },
@@ -48,7 +48,7 @@ expect: {fail: [a/b, a/c]}
   expect(readBack(text)).toEqual(document);
 });
 
-test('whatever is written is read back as it was', () => {
+test('any document round-trips through the YAML parser', () => {
   const word = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 8 }),
     fc.constantFrom(

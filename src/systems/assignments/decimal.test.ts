@@ -21,7 +21,7 @@ test.each([
   ['e3', 0, undefined],
   ['90071992547409.93', 2, undefined],
   ['', 0, undefined],
-])('%j with %d decimals is %p', (text, decimals, units) => {
+])('parses %j with %d decimals as %p', (text, decimals, units) => {
   expect(parseMinorUnits(text, decimals)).toBe(units);
 });
 
@@ -32,7 +32,7 @@ test.each([
   [5, 2, '0.05'],
   [-125, 1, '-12.5'],
   [0, 2, '0'],
-])('%d with %d decimals shows as %s', (minor, decimals, text) => {
+])('formats %d with %d decimals as %s', (minor, decimals, text) => {
   expect(formatMinorUnits(minor, decimals)).toBe(text);
 });
 
@@ -44,6 +44,6 @@ test.each([
   ['1.25e1', 1],
   ['5e-3', 3],
   ['twelve', 0],
-])('%j needs %d digits behind the point', (text, decimals) => {
+])('%j needs %d decimal places', (text, decimals) => {
   expect(countDecimals(text)).toBe(decimals);
 });

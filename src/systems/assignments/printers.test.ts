@@ -1,6 +1,6 @@
 import { SYSTEMS } from '../registry.js';
 
-/** What each system can be told to print. */
+/** The print commands of each system. */
 const PRINT_COMMANDS: Record<string, string[]> = {
   'branch-bank': ['phase 1', 'phase 2', 'phase 3'],
   'mutex-ledger': ['blockchain', 'balance table', 'message log'],
@@ -9,8 +9,8 @@ const PRINT_COMMANDS: Record<string, string[]> = {
   'snapshot-bank': ['snapshot'],
 };
 
-test.each(Object.values(SYSTEMS).filter(({ createPrinter: printer }) => printer !== undefined))(
-  '$name: what it prints bears nodes of others, which may leave out any field',
+test.each(Object.values(SYSTEMS).filter(({ createPrinter }) => createPrinter !== undefined))(
+  '$name: the printer tolerates events and replies with missing fields, which user nodes may send',
   (system) => {
     const nodes = ['n1', 'n2'];
     for (const command of PRINT_COMMANDS[system.name]!) {

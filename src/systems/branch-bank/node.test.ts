@@ -5,11 +5,11 @@ const deposit = (amount: number, tx: string, seen = {}) => ({ type: 'deposit', a
 const withdraw = (amount: number, tx: string, seen = {}) => ({ type: 'withdraw', amount, tx, clock: 1, seen });
 const query = (seen = {}) => ({ type: 'query', clock: 1, seen });
 const start = () => createBranchCluster(program);
-const clocksOf = ({ events }: ReturnType<typeof start>, of: string) =>
-  events.filter(({ node, kind }) => node === of && kind === 'receive').map(({ fields }) => fields.clock);
+const clocksOf = ({ events }: ReturnType<typeof start>, id: string) =>
+  events.filter(({ node, kind }) => node === id && kind === 'receive').map(({ fields }) => fields.clock);
 
 describe('a deposit', () => {
-  test('is applied, passed on with a clock of its own for each branch, and answered', () => {
+  test('is applied, propagated with a separate clock per branch, and acknowledged', () => {
     const branches = start();
     branches.request('n1', { ...deposit(40, 't1'), request: 7 });
     expect(branches.events).toEqual([
@@ -37,7 +37,7 @@ describe('a deposit', () => {
     ]);
   });
 
-  test('reaches every branch, which thanks for it', () => {
+  test('reaches every branch, and each acknowledges it', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2');
@@ -54,7 +54,7 @@ describe('a deposit', () => {
 });
 
 describe('a withdrawal', () => {
-  test('of more than there is at this branch is refused, and nobody hears of it', () => {
+  test('that exceeds the local balance is refused and not propagated', () => {
     const branches = start();
     branches.request('n1', withdraw(101, 't1'));
     branches.request('n1', withdraw(100, 't2'));
@@ -66,8 +66,8 @@ describe('a withdrawal', () => {
   });
 });
 
-describe('holding', () => {
-  test('a request waits until the branch has what its customer has written and read', () => {
+describe('causal order', () => {
+  test("a request is held until the branch has its customer's write set", () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.request('n2', query({ n1: 1 }));
@@ -85,7 +85,7 @@ describe('holding', () => {
     ]);
   });
 
-  test('a write waits for those that it comes after, and is thanked for when it is applied', () => {
+  test('a write waits for its dependencies and is acknowledged only when it is applied', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2');
@@ -102,8 +102,8 @@ describe('holding', () => {
   });
 });
 
-describe('links that lose and repeat', () => {
-  test('a write that comes twice is applied once and thanked for twice, and moves the clock twice', () => {
+describe('lost and duplicate messages', () => {
+  test('a duplicate write is applied once, but is acknowledged and advances the clock twice', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2', 'keep');
@@ -114,7 +114,7 @@ describe('links that lose and repeat', () => {
     expect(branches.replies.at(-1)!.balance).toBe(140);
   });
 
-  test('what is not thanked for within one to two waits is sent again, with a new clock, until it is', () => {
+  test('an unacknowledged write is retransmitted with a new clock after one to two intervals', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2');
@@ -130,7 +130,7 @@ describe('links that lose and repeat', () => {
     expect(branches.link('n1', 'n3')).toEqual([]);
   });
 
-  test('a request that comes twice is done once; one of the same name in other terms is a mistake', () => {
+  test('a retried request is applied once, and reusing its tx for another request is an error', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.request('n1', deposit(40, 't1'));
@@ -144,7 +144,7 @@ describe('links that lose and repeat', () => {
     ]);
   });
 
-  test('a request that another branch has done is answered with its write', () => {
+  test('a request that another branch has already applied gets the ID of that write', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.deliver('n1', 'n2');
@@ -154,7 +154,7 @@ describe('links that lose and repeat', () => {
     expect(branches.replies[1]).toMatchObject({ result: 'applied', write: ['n1', 1], balance: 140 });
   });
 
-  test('a request that is held is done once, and each copy is answered', () => {
+  test('a held request that is retried is applied once, and every copy gets a reply', () => {
     const branches = start();
     branches.request('n1', deposit(40, 't1'));
     branches.request('n2', deposit(5, 't2', { n1: 1 }));
@@ -168,7 +168,7 @@ describe('links that lose and repeat', () => {
 });
 
 test.each([
-  [{ type: 'deposit', amount: 4, clock: 1, seen: {} }, 'a deposit needs a tx'],
+  [{ type: 'deposit', amount: 4, clock: 1, seen: {} }, 'a deposit request needs a tx'],
   [deposit(0, 't1'), 'the amount must be a positive integer'],
   [withdraw(-4, 't1'), 'the amount must be a positive integer'],
   [deposit(0.5, 't1'), 'the amount must be a positive integer'],
@@ -178,7 +178,7 @@ test.each([
   expect(branches.replies).toEqual([{ type: 'error', in_reply_to: 1, code: 12, text }]);
 });
 
-test('at the end a branch tells its account with its writes, and what it knows of a transaction', () => {
+test('dump returns the account with its write set, and outcome returns what the branch knows', () => {
   const branches = start();
   branches.request('n1', deposit(40, 't1'));
   branches.request('n1', withdraw(500, 't2'));

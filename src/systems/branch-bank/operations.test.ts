@@ -1,7 +1,7 @@
 import type { SessionMemory } from '../../run/workload/operation.js';
 import { BRANCH_OPERATIONS } from './operations.js';
 
-test('a customer counts its own requests, and carries to the next branch what it has written and read', () => {
+test('a customer increments its clock per request and sends all writes that it has made or seen', () => {
   const { deposit, query } = BRANCH_OPERATIONS;
   const memory: SessionMemory = {};
   expect(deposit!.request({ amount: 4, request: 9 }, 't1', memory)).toEqual({
@@ -30,6 +30,6 @@ test.each([
   ['query', { type: 'deposit_ok', result: 'read' }],
   ['deposit', { type: 'withdraw_ok', result: 'applied' }],
   ['withdraw', { type: 'withdraw_ok', result: 'read' }],
-])('%s is not answered by %j', (operation, reply) => {
+])('%s does not accept the reply %j', (operation, reply) => {
   expect(BRANCH_OPERATIONS[operation]!.outcome(reply, {})).toBeUndefined();
 });

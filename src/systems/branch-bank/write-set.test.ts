@@ -12,7 +12,7 @@ import {
 
 const set = (...ids: BranchWriteId[]) => ids.reduce(withWrite, EMPTY_WRITE_SET);
 
-test('writes without a gap are one number, the others stand by themselves until the gap is filled', () => {
+test('stores contiguous writes as one number and lists the others until the gap is filled', () => {
   const gapped = set(['n1', 1], ['n1', 3], ['n2', 2]);
   expect(gapped).toEqual({
     seen: { n1: 1 },
@@ -25,7 +25,7 @@ test('writes without a gap are one number, the others stand by themselves until 
   expect(set(['n1', 1], ['n1', 1])).toEqual({ seen: { n1: 1 } });
 });
 
-test('what a message tells of a set is all of it and no more', () => {
+test('extracts only the write set from a message body, and treats malformed fields as empty', () => {
   expect(writeSetOfBody({ type: 'query_ok', balance: 4, seen: { n1: 2 }, also: [['n2', 3]] })).toEqual({
     seen: { n1: 2 },
     also: [['n2', 3]],
@@ -34,8 +34,7 @@ test('what a message tells of a set is all of it and no more', () => {
   expect(writeSetOfBody({ type: 'query', seen: null, also: 'all' })).toEqual(EMPTY_WRITE_SET);
 });
 
-/** Sets of writes are sets, whatever their notation: the slow twin keeps texts. */
-test('inclusion, union and size are those of sets', () => {
+test('membership, union, size and inclusion agree with a plain set of strings', () => {
   const ids = fc.array(fc.tuple(fc.constantFrom('n1', 'n2'), fc.integer({ min: 1, max: 6 })), { maxLength: 10 });
   const toStrings = (list: readonly BranchWriteId[]) => new Set(list.map(String));
   fc.assert(

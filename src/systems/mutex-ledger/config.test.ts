@@ -4,7 +4,7 @@ import { LEDGER_CONFIG_SCHEMA, resolveLedgerConfig } from './config.js';
 
 const nodes = ['n1', 'n2'];
 
-test('defaults are filled in, and every account has a balance', () => {
+test('fills in defaults and gives every account a balance', () => {
   expect(resolveLedgerConfig({}, nodes)).toEqual({
     balances: { n1: 10, n2: 10 },
     holdMs: 0,
@@ -22,9 +22,9 @@ test('defaults are filled in, and every account has a balance', () => {
 
 test.each([
   [{ n1: 1 }, 'initialBalance has no entry for n2', ['initialBalance']],
-  [{ n1: 1, n2: 1, n3: 1 }, 'initialBalance names n3, which is no node here', ['initialBalance', 'n3']],
-  [Number.MAX_SAFE_INTEGER, 'all balances together are too much', ['initialBalance']],
-])('an initialBalance of %j makes no sense here', (initialBalance, message, path) => {
+  [{ n1: 1, n2: 1, n3: 1 }, 'initialBalance refers to the unknown node n3', ['initialBalance', 'n3']],
+  [Number.MAX_SAFE_INTEGER, 'the total of all balances is too large', ['initialBalance']],
+])('rejects an initialBalance of %j', (initialBalance, message, path) => {
   const attempt = () => resolveLedgerConfig({ initialBalance }, nodes);
   expect(attempt).toThrow(message);
   expect(attempt).toThrow(ConfigError);
@@ -44,6 +44,6 @@ test.each([
   [{ holdMs: 60_001 }, false],
   [{ hashProfile: 'none' }, false],
   [{ balance: 3 }, false],
-])('the schema takes %j: %p', (config, isValid) => {
+])('the schema validates %j as %p', (config, isValid) => {
   expect(new Ajv({ strict: false }).validate(LEDGER_CONFIG_SCHEMA, config)).toBe(isValid);
 });

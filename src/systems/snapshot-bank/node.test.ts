@@ -5,8 +5,8 @@ const snapshot = (name: string) => ({ type: 'snapshot', snapshot: name });
 const collect = (name?: string) => ({ type: 'collect', ...(name !== undefined && { snapshot: name }) });
 const two = ['n1', 'n2'];
 
-describe('money', () => {
-  test('leaves its account before it travels, and is added when it is taken in', () => {
+describe('a transfer', () => {
+  test('is debited before it is sent and credited when it is consumed', () => {
     const cluster = createSnapshotCluster({}, two);
     expect(cluster.request('n1', send('n2', 100))).toEqual({
       type: 'send_ok',
@@ -26,7 +26,7 @@ describe('money', () => {
     expect(cluster.sent[0]!.body).toEqual({ type: 'Transfer', amount: 100, tx: 't1', vclock: { n1: 3 }, msg_id: 1 });
   });
 
-  test('that an account does not hold is refused, with what it holds', () => {
+  test('that exceeds the balance is refused with that balance', () => {
     const cluster = createSnapshotCluster({}, two);
     expect(cluster.request('n1', send('n2', 101))).toEqual({
       type: 'send_ok',
@@ -40,20 +40,20 @@ describe('money', () => {
     expect(cluster.trace).toEqual(['n1 join', 'n2 join']);
   });
 
-  test('that is asked for again is sent once, and answered the same', () => {
+  test('that is retried is sent once and gets the same reply', () => {
     const cluster = createSnapshotCluster({}, two);
     const first = cluster.request('n1', send('n2', 10));
     expect(cluster.request('n1', send('n2', 10))).toEqual(first);
     expect(cluster.request('n1', send('n2', 11))).toMatchObject({
       code: 12,
-      text: 'transaction t1 is of another transfer',
+      text: 'transaction ID t1 is already used by a different transfer',
     });
     expect(cluster.sent).toHaveLength(1);
     expect(cluster.request('n1', { type: 'outcome', tx: 't1' })!.outcome).toBe('applied');
     expect(cluster.request('n2', { type: 'outcome', tx: 't1' })!.outcome).toBe('unknown');
   });
 
-  test('that the network repeats is credited once', () => {
+  test('that the network duplicates is credited once', () => {
     const cluster = createSnapshotCluster({}, two);
     cluster.request('n1', send('n2', 10));
     cluster.duplicate(cluster.sent[0]!);
@@ -66,14 +66,14 @@ describe('money', () => {
 
   test.each([
     [{ type: 'send', to: 'n2', amount: 1 }, 12, 'a transfer needs a tx'],
-    [send('n2', 0), 12, 'the amount must be a positive whole number'],
-    [send('n2', -1), 12, 'the amount must be a positive whole number'],
-    [send('n2', 1.5), 12, 'the amount must be a positive whole number'],
+    [send('n2', 0), 12, 'the amount must be a positive integer'],
+    [send('n2', -1), 12, 'the amount must be a positive integer'],
+    [send('n2', 1.5), 12, 'the amount must be a positive integer'],
     [send('n1', 1), 1, 'n1 has no channel to n1'],
     [send('n9', 1), 1, 'n1 has no channel to n9'],
-    [{ type: 'receive' }, 10, 'nodes consume by themselves here: the configuration says so'],
-    [collect(), 11, 'the snapshot is not complete here'],
-  ])('%j is a definite error and touches nothing', (request, code, text) => {
+    [{ type: 'receive' }, 10, 'this request requires manual: true in the configuration'],
+    [collect(), 11, 'the snapshot is not complete at this node'],
+  ])('%j is a definite error and has no effect', (request, code, text) => {
     const cluster = createSnapshotCluster({}, two);
     expect(cluster.request('n1', request)).toEqual({ type: 'error', code, text });
     expect(cluster.trace).toEqual(['n1 join', 'n2 join']);
@@ -81,7 +81,7 @@ describe('money', () => {
 });
 
 describe('a snapshot', () => {
-  test('records the state, sends markers, and then records each channel until its marker comes', () => {
+  test('records the state, sends markers, and then records each channel until its marker arrives', () => {
     const cluster = createSnapshotCluster({}, two);
     cluster.request('n2', send('n1', 30));
     expect(cluster.request('n1', snapshot('s'))).toEqual({ type: 'snapshot_ok', result: 'begun', snapshot: 's' });
@@ -118,13 +118,13 @@ describe('a snapshot', () => {
     expect(cluster.events.at(-1)).toMatchObject({ node: 'n1', fields: { amount: 30, transfers: ['t1'] } });
   });
 
-  test('is told apart from others by its name, and begins once', () => {
+  test('is identified by its name and starts only once', () => {
     const cluster = createSnapshotCluster({}, two);
     cluster.request('n1', snapshot('a'));
     cluster.request('n2', snapshot('b'));
     expect(cluster.request('n1', snapshot('a'))).toMatchObject({ type: 'snapshot_ok' });
     cluster.settle();
-    expect(cluster.request('n1', snapshot('b'))).toMatchObject({ code: 21, text: 'there is a snapshot b already' });
+    expect(cluster.request('n1', snapshot('b'))).toMatchObject({ code: 21, text: 'snapshot b already exists' });
     const recorded = cluster.events.filter(({ kind }) => kind === 'record' || kind === 'channel');
     expect(recorded.map(({ node, kind, fields }) => `${node} ${kind} ${fields.snapshot}`).sort()).toEqual([
       'n1 channel a',
@@ -140,24 +140,24 @@ describe('a snapshot', () => {
     expect(cluster.request('n2', collect())!.snapshot).toBe('b');
   });
 
-  test('of a bank of one is complete at once', () => {
+  test('of a one-node bank is complete immediately', () => {
     const cluster = createSnapshotCluster({}, ['n1']);
     cluster.request('n1', snapshot('s'));
     expect(cluster.request('n1', collect())).toMatchObject({ balance: 100, channels: [] });
   });
 });
 
-describe('where nodes consume only when told to', () => {
-  test('messages wait in their channels, each in its order', () => {
+describe('manual mode', () => {
+  test('messages wait in their channels in FIFO order', () => {
     const cluster = createSnapshotCluster({ manual: true });
     cluster.request('n1', send('n3', 1, 'a'));
     cluster.request('n1', send('n3', 2, 'b'));
     cluster.request('n2', send('n3', 3, 'c'));
     expect(cluster.request('n3', { type: 'receive', from: 'n1' })).toMatchObject({
       code: 22,
-      text: 'nothing has come from n1',
+      text: 'no message from n1 is waiting',
     });
-    expect(cluster.request('n3', { type: 'receive' })).toMatchObject({ code: 22, text: 'nothing has come' });
+    expect(cluster.request('n3', { type: 'receive' })).toMatchObject({ code: 22, text: 'no message is waiting' });
     cluster.settle();
     expect(cluster.trace.filter((line) => line.startsWith('n3'))).toEqual(['n3 join']);
     expect(cluster.request('n3', { type: 'receive', from: 'n2' })).toEqual({
@@ -173,14 +173,14 @@ describe('where nodes consume only when told to', () => {
     });
     expect(cluster.request('n3', { type: 'receive', from: 'n1' })).toMatchObject({ tx: 'a' });
     expect(cluster.request('n3', { type: 'receive' })).toMatchObject({ tx: 'b', balance: 106 });
-    expect(cluster.trace.filter((line) => line.includes('takes'))).toEqual([
-      'n3 takes Transfer of n2',
-      'n3 takes Transfer of n1',
-      'n3 takes Transfer of n1',
+    expect(cluster.trace.filter((line) => line.includes('consumes'))).toEqual([
+      'n3 consumes Transfer from n2',
+      'n3 consumes Transfer from n1',
+      'n3 consumes Transfer from n1',
     ]);
   });
 
-  test('a random one is drawn from those from whom something has come', () => {
+  test('receive without a sender picks a random nonempty channel', () => {
     const firsts = Array.from({ length: 20 }, (_, seed) => {
       const cluster = createSnapshotCluster({ manual: true }, ['n1', 'n2', 'n3', 'n4'], seed);
       cluster.request('n1', send('n4', 1, 'a'));
@@ -191,7 +191,7 @@ describe('where nodes consume only when told to', () => {
     expect(new Set(firsts)).toEqual(new Set(['n1', 'n2']));
   });
 
-  test('they can take in everything until nothing is left, tokens begot by tokens too, and keep again what comes', () => {
+  test('receiveAll also consumes markers that arrive later, and keep resumes buffering', () => {
     const cluster = createSnapshotCluster({ manual: true }, two);
     cluster.request('n2', send('n1', 30, 'a'));
     cluster.request('n1', snapshot('s'));
@@ -206,7 +206,7 @@ describe('where nodes consume only when told to', () => {
     expect(cluster.request('n1', { type: 'balance' })).toMatchObject({ version: 1, balance: 130 });
   });
 
-  test('whoever is told to keep while something is left takes it in first', () => {
+  test('keep replies only after the waiting messages have been consumed', () => {
     const cluster = createSnapshotCluster({ manual: true }, two);
     cluster.request('n2', send('n1', 30, 'a'));
     cluster.deliver('n2', 'n1');
@@ -217,9 +217,9 @@ describe('where nodes consume only when told to', () => {
   });
 });
 
-describe('a node that comes later', () => {
-  test('takes part when it is created, and everybody knows', () => {
-    const cluster = createSnapshotCluster({ deferredReplies: ['n3'] });
+describe('a late node', () => {
+  test('joins on create, and all other nodes learn of it', () => {
+    const cluster = createSnapshotCluster({ late: ['n3'] });
     expect(cluster.request('n3', { type: 'balance' })).toMatchObject({ balance: 100 });
     expect(cluster.request('n3', send('n1', 1))).toMatchObject({ code: 11, text: 'n3 has not been created yet' });
     expect(cluster.request('n1', send('n3', 1))).toMatchObject({ code: 1, text: 'n1 has no channel to n3' });
@@ -242,8 +242,8 @@ describe('a node that comes later', () => {
     expect(cluster.request('n1', send('n3', 1))).toMatchObject({ result: 'applied' });
   });
 
-  test('alone is created at once', () => {
-    const cluster = createSnapshotCluster({ deferredReplies: ['n1'] }, ['n1']);
+  test('without peers joins immediately', () => {
+    const cluster = createSnapshotCluster({ late: ['n1'] }, ['n1']);
     expect(cluster.request('n1', { type: 'create' })).toEqual({ type: 'create_ok', result: 'created' });
   });
 });

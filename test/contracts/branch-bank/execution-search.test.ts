@@ -4,18 +4,21 @@ import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
 type Replies = (number | boolean)[][];
 
-/** A small input, with three writes at most, and its text. In phase 1 everybody asks the branch of his own number, in phase 3 any. */
+/**
+ * Generates a small input with at most three writes. In phase 1 each customer uses its own branch, and in phase 3 any
+ * branch.
+ */
 function randomInput(randomInt: (low: number, high: number) => number, phase: number) {
   const customers = randomInt(1, 3);
   const branches = phase === 1 ? customers : randomInt(1, 3);
-  const opening = randomInt(0, 2) * 10;
+  const initialBalance = randomInt(0, 2) * 10;
   const sessions: BranchModelRequest[][] = Array.from({ length: customers }, (_, customer) =>
     Array.from({ length: randomInt(1, customers === 3 ? 2 : 3) }, () => ({
       branch: phase === 1 ? customer : randomInt(0, branches - 1),
       change: randomInt(0, 2) === 0 ? 0 : randomInt(1, 2) * (randomInt(0, 1) === 0 ? 10 : -10),
     })),
   );
-  // Somebody moves money, and somebody is told a balance.
+  // Make sure that there is at least one write and one query.
   sessions[0]![0]!.change ||= 10;
   sessions.at(-1)!.push({ branch: sessions.at(-1)![0]!.branch, change: 0 });
   for (const extra of sessions
@@ -34,9 +37,9 @@ function randomInput(randomInt: (low: number, high: number) => number, phase: nu
         ...(phase === 3 && { branch: branch + 1 }),
       })),
     })),
-    ...Array.from({ length: branches }, (_, i) => ({ id: i + 1, type: 'branch', balance: opening })),
+    ...Array.from({ length: branches }, (_, i) => ({ id: i + 1, type: 'branch', balance: initialBalance })),
   ]);
-  return { asked: sessions, branches, opening, text };
+  return { sessions, branches, initialBalance, text };
 }
 
 const interfaceOf = (change: number) => (change === 0 ? 'query' : change > 0 ? 'deposit' : 'withdraw');
@@ -54,7 +57,7 @@ function formatOutput(sessions: readonly BranchModelRequest[][], replies: Replie
   );
 }
 
-/** With another balance, or another end of a withdrawal, in one place. */
+/** Changes one query's balance or flips one withdrawal's result. */
 function alterOneReply(
   sessions: readonly BranchModelRequest[][],
   replies: Replies,
@@ -70,14 +73,14 @@ function alterOneReply(
   return replies.with(customer, replies[customer]!.with(index, after));
 }
 
-test.each([1, 3])('an output of phase %d passes exactly if some execution prints it', (phase) => {
+test.each([1, 3])('a phase %d output passes if and only if some execution produces it', (phase) => {
   const mismatches: string[] = [];
   const count = { pass: 0, fail: 0 };
   for (let seed = 0; seed < 80; seed++) {
     const next = randomSequence(keyedRandom(seed, 'outputs', `phase ${phase}`));
     const randomInt = (low: number, high: number) => integerIn(next(), low, high);
-    const { asked: sessions, branches, opening, text } = randomInput(randomInt, phase);
-    const possible = allBranchResults(opening, branches, sessions);
+    const { sessions, branches, initialBalance, text } = randomInput(randomInt, phase);
+    const possible = allBranchResults(initialBalance, branches, sessions);
     const all = [...possible];
     for (let i = 0; i < 2; i++) {
       const valid = JSON.parse(all[randomInt(0, all.length - 1)]!) as Replies;
@@ -87,7 +90,7 @@ test.each([1, 3])('an output of phase %d passes exactly if some execution prints
         count[expected]++;
         if (verdict !== expected)
           mismatches.push(
-            `seed ${seed}: ${verdict}, not ${expected}: ${because}\n${text}\n${formatOutput(sessions, replies)}`,
+            `seed ${seed}: got ${verdict}, expected ${expected}: ${because}\n${text}\n${formatOutput(sessions, replies)}`,
           );
       }
     }

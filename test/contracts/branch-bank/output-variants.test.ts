@@ -1,6 +1,6 @@
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
-/** What people's programs print for a right run, though not as the task has it. */
+// Outputs that real programs print for a correct run, although they deviate from the assignment's format.
 
 const branches = (...ids: number[]) => ids.map((id) => `{"id": ${id}, "type": "branch", "balance": 100}`).join(',\n');
 const customer = (id: number, ...events: string[]) =>
@@ -17,32 +17,32 @@ const TWO_CUSTOMERS = `[${customer(1, deposit(5), query)},\n${customer(2, deposi
 const verdict = (input: string, output: string) => checkAssignmentOutput('branch-bank', input, output).verdict;
 
 test.each<[string, string]>([
-  ['one customer after the other', `[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
-  ['in another order', `[${replies(1, 0, 112)}, ${replies(2, 0, 107)}]`],
-  ['all at once, with the queries at the end', `[${replies(1, 0, 112)}, ${replies(2, 0, 112)}]`],
+  ['from customers that ran in file order', `[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
+  ['from customers that ran in reverse order', `[${replies(1, 0, 112)}, ${replies(2, 0, 107)}]`],
+  ['from concurrent customers whose queries ran last', `[${replies(1, 0, 112)}, ${replies(2, 0, 112)}]`],
   [
-    'with what its servers wrote',
+    'with server log lines',
     `Server listening on 50051\n[INFO] ready\n[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]\nbye`,
   ],
   [
-    'each answer with those before it',
+    'that repeats earlier replies with each new one',
     [replies(1, 0), replies(1, 0, 105), replies(2, 0), replies(2, 0, 112)].join('\n'),
   ],
-  ['the whole list again each time', `[${replies(1, 0, 105)}]\n[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
-  ['in an object around it', `{"status": "done", "customers": [${replies(1, 0, 105)}, ${replies(2, 0, 112)}]}`],
-  ['by customer', `{"1": ${replyList(1, 0, 105)}, "Customer 2": ${replyList(2, 0, 112)}}`],
-  ['with words before it', `Customer 1: ${replies(1, 0, 105)}\nCustomer 2: ${replies(2, 0, 112)}`],
-  ['with a log in JSON', `{"level": "info", "msg": "up"}\n[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
-  ['with other words for success', `[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`.replaceAll('"success"', 'true')],
-])('%s', (_, output) => expect(verdict(TWO_CUSTOMERS, output)).toBe('pass'));
+  ['that repeats the whole list', `[${replies(1, 0, 105)}]\n[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
+  ['inside a wrapper object', `{"status": "done", "customers": [${replies(1, 0, 105)}, ${replies(2, 0, 112)}]}`],
+  ['keyed by customer', `{"1": ${replyList(1, 0, 105)}, "Customer 2": ${replyList(2, 0, 112)}}`],
+  ['with a label before each value', `Customer 1: ${replies(1, 0, 105)}\nCustomer 2: ${replies(2, 0, 112)}`],
+  ['with JSON log entries', `{"level": "info", "msg": "up"}\n[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`],
+  ['with another word for success', `[${replies(1, 0, 105)}, ${replies(2, 0, 112)}]`.replaceAll('"success"', 'true')],
+])('accepts an output %s', (_, output) => expect(verdict(TWO_CUSTOMERS, output)).toBe('pass'));
 
-test('everybody finds his own deposit, and of the others’ what his branch has heard', () => {
+test("a customer must see its own deposit, and may or may not see another customer's", () => {
   expect(verdict(TWO_CUSTOMERS, `[${replies(1, 0, 105)}, ${replies(2, 0, 107)}]`)).toBe('pass');
   expect(verdict(TWO_CUSTOMERS, `[${replies(1, 0, 107)}, ${replies(2, 0, 112)}]`)).toBe('fail');
   expect(verdict(TWO_CUSTOMERS, `[${replies(1, 0, 105)}, ${replies(2, 0, 105)}]`)).toBe('fail');
 });
 
-test('a customer who is listed twice', () => {
+test('a customer that is listed twice has a single session', () => {
   const input = `[${customer(1, deposit(5), query)}, ${customer(1, deposit(7), query)}, ${branches(1)}]`;
   expect(verdict(input, `[${replies(1, 0, 105)}, ${replies(1, 0, 112)}]`)).toBe('pass');
   expect(verdict(input, `[${replies(1, 0, 105)}, ${replies(1, 0, 105)}]`)).toBe('fail');
@@ -58,21 +58,24 @@ describe('several customers in phase 3', () => {
     [112, 107],
     [105, 112],
     [112, 112],
-  ])('each finds his own writes, and perhaps those of others: %d, %d', (first, second) => {
+  ])('accepts %d and %d: each customer sees its own writes and possibly others', (first, second) => {
     expect(verdictFor(first, second)).toBe('pass');
   });
 
   test.each([
-    ['nothing', 100, 112],
-    ['only what the other wrote', 107, 112],
-    ['neither, though the other finds all', 105, 100],
-    ['what nobody wrote', 106, 107],
-  ])('whoever finds %s does not find his own', (_, first, second) => expect(verdictFor(first, second)).toBe('fail'));
+    ['no deposit', 100, 112],
+    ["only the other customer's deposit", 107, 112],
+    ['no deposit, although the other customer sees its own', 105, 100],
+    ['a balance that no deposits add up to', 106, 107],
+  ])('rejects an output in which a customer sees %s', (_, first, second) =>
+    expect(verdictFor(first, second)).toBe('fail'),
+  );
 
-  test('who asks last finds what was written at that branch', () => expect(verdictFor(105, 107)).toBe('fail'));
+  test("the later query must see the deposit that was made at the query's branch", () =>
+    expect(verdictFor(105, 107)).toBe('fail'));
 });
 
-test('of fifty customers with amounts of their own nobody can try all executions', () => {
+test('with fifty customers and distinct amounts, the verdict is unknown if the search reaches its limit', () => {
   const all = Array.from({ length: 50 }, (_, i) => i + 1);
   const balanceAfter = (count: number) => 100 + (count * (count + 19)) / 2;
   const input = `[${all.map((id) => customer(id, query, deposit(id + 9), query)).join(',\n')}, ${branches(...all)}]`;
@@ -82,5 +85,8 @@ test('of fifty customers with amounts of their own nobody can try all executions
   };
   expect(checkWithOffset(0).verdict).toBe('pass');
   expect(checkWithOffset(-balanceAfter(45)).verdict).toBe('fail');
-  expect(checkWithOffset(3)).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('too many orders') });
+  expect(checkWithOffset(3)).toMatchObject({
+    verdict: 'unknown',
+    because: expect.stringContaining('too many possible orders'),
+  });
 });

@@ -8,39 +8,42 @@ import { branchBank } from '../../../src/systems/branch-bank/system.js';
 
 const GOLDEN = join(PACKAGE_ROOT, 'specs/branch-bank/golden');
 
-/** What is said of an output of the golden input of a phase: the verdict, and each broken rule with its first sentence. */
+/**
+ * Checks a phase's golden output after applying `change`. Returns the verdict and the first summary of each violated
+ * rule.
+ */
 function checkGolden(phase: 1 | 2 | 3, change: (output: string) => string = (output) => output) {
   const input = { file: 'input.json', text: readFileSync(join(GOLDEN, `phase-${phase}.json`), 'utf8') };
   const text = change(readFileSync(join(GOLDEN, `phase-${phase}.out`), 'utf8'));
   const lines = branchBank.readOutput!(input, [{ file: 'output.json', text }]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');
   const checks = runCheckers(history, history.header.checks);
-  const said: Record<string, string> = {};
-  for (const { checker, violations } of checks) {
-    for (const { rule, summary } of violations) said[`${checker}/${rule}`] ??= summary;
+  const violations: Record<string, string> = {};
+  for (const check of checks) {
+    for (const { rule, summary } of check.violations) violations[`${check.checker}/${rule}`] ??= summary;
   }
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, said };
+  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, violations };
 }
 
-test.each([1, 2, 3] as const)('what our own branches print in phase %d is right', (phase) => {
-  expect(checkGolden(phase)).toEqual({ verdict: 'pass', said: {} });
+test.each([1, 2, 3] as const)("accepts the reference implementation's output for phase %d", (phase) => {
+  expect(checkGolden(phase)).toEqual({ verdict: 'pass', violations: {} });
 });
 
-describe('refused, with the reason', () => {
-  test('a receive clock below its send clock', () => {
+describe('rejects an output with', () => {
+  test('a receive clock that is not above its send clock', () => {
     const sent = '"logical_clock":4,"interface":"propogate_deposit","comment":"event_recv from branch 1"';
     expect(checkGolden(2, (output) => output.replaceAll(sent, sent.replace('4', '3')))).toEqual({
       verdict: 'fail',
-      said: { 'lamport-clock/receive': 'branch-2 took in a message of clock 3 and then claimed clock 3' },
+      violations: { 'lamport-clock/receive': 'branch-2 took in a message of clock 3 and then claimed clock 3' },
     });
   });
 
   test('all clocks equal', () => {
-    const { verdict, said } = checkGolden(2, (output) =>
+    const { verdict, violations } = checkGolden(2, (output) =>
       output.replaceAll(/"logical_clock":\d+/g, '"logical_clock":1'),
     );
     expect(verdict).toBe('fail');
-    expect(said['lamport-clock/program-order']).toBe('the clock of branch-1 did not go up: 1, then 1');
+    expect(violations['lamport-clock/program-order']).toBe('the clock of branch-1 did not go up: 1, then 1');
   });
 
   test('a propagation received by its own sender', () => {
@@ -48,94 +51,95 @@ describe('refused, with the reason', () => {
       output.replaceAll(/\{"id":(\d),"type":"branch","events":.*/g, (line, id) =>
         line.replaceAll(/recv from branch \d/g, `recv from branch ${id}`),
       );
-    const { verdict, said } = checkGolden(2, relabel);
+    const { verdict, violations } = checkGolden(2, relabel);
     expect(verdict).toBe('fail');
-    expect(said['protocol/misprint']).toBe(
-      'branch-1 lists the propagation of request 4 as received from itself: branch-2 is its sender',
+    expect(violations['protocol/misprint']).toBe(
+      'branch-1 lists the propagation of request 4 as received from itself, but the sender is branch-2',
     );
   });
 
   test('all balances 0', () => {
     const zeros = (output: string) => output.replaceAll(/"balance":\d+/g, '"balance":0');
-    expect(checkGolden(1, zeros).said['money-conservation/balance']).toBe(
+    expect(checkGolden(1, zeros).violations['money-conservation/balance']).toBe(
       'customer-1 was told at branch-1 that account joint holds 0; the transfers make that 210 or 300 or 330 or 420',
     );
-    expect(checkGolden(3, zeros).said['read-your-writes/stale-read']).toBe(
+    expect(checkGolden(3, zeros).violations['read-your-writes/stale-read']).toBe(
       'customer-1 read 0 at branch-2 without its own deposit customer-1-1 of 250, made at branch-1',
     );
   });
 
-  test('a read answered by the wrong branch', () => {
-    expect(checkGolden(3, (output) => output.replace('"branch":2', '"branch":1')).said).toEqual({
-      'protocol/misprint': "customer-1's query (event 2) went to branch-2; the output says that branch-1 answered",
+  test('a query answered by the wrong branch', () => {
+    expect(checkGolden(3, (output) => output.replace('"branch":2', '"branch":1')).violations).toEqual({
+      'protocol/misprint':
+        "customer-1's query (event 2) was sent to branch-2, but the output shows a reply from branch-1",
     });
   });
 
-  test('a failed withdrawal propagated', () => {
+  test('a refused withdrawal that is propagated', () => {
     const received = '"interface":"withdraw","comment":"event_recv from customer 2"},';
     const sent =
       '{"customer-request-id":3,"logical_clock":3,"interface":"propogate_withdraw","comment":"event_sent to branch 1"},';
-    expect(checkGolden(2, (output) => output.replace(received, received + sent)).said).toMatchObject({
+    expect(checkGolden(2, (output) => output.replace(received, received + sent)).violations).toMatchObject({
       'money-conservation/overdraft':
         "customer-2's withdraw request-3 of 5000 was carried out, although joint could hold no more than 415 at branch-2",
       'protocol/misprint':
-        'branch-2 passes on the withdrawal of request 3 (5000), although it held 400 at most by what it lists before that',
+        'branch-2 propagates a withdrawal of 5000 (request 3), but according to its earlier events its balance was at most 400',
     });
   });
 
-  test('propagations missing', () => {
+  test('missing receipts of propagations', () => {
     const dropReceipts = (output: string) => output.replaceAll(/,?\n?\{[^{}]*event_recv from branch \d"\}/g, '');
-    const { verdict, said } = checkGolden(2, dropReceipts);
+    const { verdict, violations } = checkGolden(2, dropReceipts);
     expect(verdict).toBe('fail');
-    expect(Object.keys(said)).toContain('exactly-once/everywhere');
+    expect(Object.keys(violations)).toContain('exactly-once/everywhere');
   });
 
-  test('a withdrawal logged as a deposit, lists that do not agree, an order that cannot be', () => {
+  test('a withdrawal listed as a deposit, or an incomplete combined list', () => {
     const mislabel = (output: string) =>
       output.replace(
         '"interface":"withdraw","comment":"event_recv from customer 1"',
         '"interface":"deposit","comment":"event_recv from customer 1"',
       );
-    expect(checkGolden(2, mislabel).said['protocol/misprint']).toBe(
-      'branch-1 lists request 2 as a deposit; the input says withdraw',
+    expect(checkGolden(2, mislabel).violations['protocol/misprint']).toBe(
+      'branch-1 lists request 2 as "deposit", but the input has "withdraw"',
     );
     const dropLastEvent = (output: string) => `${output.slice(0, output.lastIndexOf(',\n'))}]\n`;
-    expect(checkGolden(2, dropLastEvent).said['protocol/misprint']).toBe(
-      'the list of all events lacks one of branch-3: request 5 (query) with clock 2, hears customer customer-3',
+    expect(checkGolden(2, dropLastEvent).violations['protocol/misprint']).toBe(
+      'the combined event list is missing an event of branch-3: request 5 (query) with clock 2, received from customer-3',
     );
   });
 
-  test('answers that are missing, of another kind, or no numbers', () => {
+  test('a missing reply, or a balance that is not a number', () => {
     expect(
-      checkGolden(1, (output) => output.replace('{"interface":"deposit","result":"success"},', '')).said[
+      checkGolden(1, (output) => output.replace('{"interface":"deposit","result":"success"},', '')).violations[
         'protocol/misprint'
       ],
-    ).toBe('the output has 1 answers for the 2 events of customer-2');
+    ).toBe('the output has 1 reply for the 2 events of customer-2');
     expect(
-      checkGolden(3, (output) => output.replace('"balance":250', '"balance":"much"')).said['protocol/misprint'],
-    ).toBe(`customer-1's query (event 2) has no balance: found "much"`);
+      checkGolden(3, (output) => output.replace('"balance":250', '"balance":"much"')).violations['protocol/misprint'],
+    ).toBe(`customer-1's query (event 2) has no valid balance: found "much"`);
   });
 });
 
-/** What is said of an output for an input of our own. */
+/** Checks an output against an input. Returns the verdict and all violations. */
 function checkOutput(input: unknown[], output: unknown[]) {
-  const { verdict, said } = checkOutputByChecker(input, output);
-  return { verdict, said };
+  const { verdict, violations } = checkOutputByChecker(input, output);
+  return { verdict, violations };
 }
 
-/** The same, with the verdict of each check. */
+/** Like `checkOutput`, but also returns each checker's verdict. */
 function checkOutputByChecker(input: unknown[], output: unknown[]) {
   const lines = branchBank.readOutput!({ file: 'input.json', text: JSON.stringify(input) }, [
     { file: 'output.json', text: JSON.stringify(output) },
   ]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');
   const checks = runCheckers(history, history.header.checks);
-  const said = checks.flatMap((c) => c.violations.map(({ rule, summary }) => `${c.checker}/${rule}: ${summary}`));
-  const by = Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, by, said };
+  const violations = checks.flatMap((c) => c.violations.map(({ rule, summary }) => `${c.checker}/${rule}: ${summary}`));
+  const byChecker = Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
+  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, byChecker, violations };
 }
 
-describe('two branches and their clocks', () => {
+describe('a clock output with two branches', () => {
   const branches = [1, 2].map((id) => ({ id, type: 'branch', balance: 10 }));
   const request = (id: number, name: string, money: number) => ({ 'customer-request-id': id, interface: name, money });
   const customer = (...requests: object[]) => ({ id: 1, type: 'customer', 'customer-requests': requests });
@@ -153,56 +157,56 @@ describe('two branches and their clocks', () => {
   const branch = (id: number, ...events: object[]) => ({ id, type: 'branch', events });
   const deposit = [customer(request(1, 'deposit', 10)), idle, ...branches];
 
-  test('a customer without requests may be listed', () => {
+  test('may list a customer without requests', () => {
     const output = [
       customerEvents,
       { id: 2, type: 'customer', events: [] },
       branch(1, fromCustomer, sends(3)),
       branch(2, fromBranch(4)),
     ];
-    expect(checkOutput(deposit, output)).toEqual({ verdict: 'pass', said: [] });
+    expect(checkOutput(deposit, output)).toEqual({ verdict: 'pass', violations: [] });
   });
 
   test.each([
     [
-      'nothing received',
+      'a propagation is never received',
       [fromCustomer, sends(3)],
       [],
-      'branch-2 lists no receipt of the propagation of request 1 that branch-1 sends it',
+      'branch-2 does not list a receipt of the propagation of request 1 from branch-1',
     ],
     [
-      'sent twice',
+      'a propagation is sent twice and received once',
       [fromCustomer, sends(3), sends(4)],
       [fromBranch(5)],
-      'branch-2 lists no receipt of the propagation of request 1 that branch-1 sends it',
+      'branch-2 does not list a receipt of the propagation of request 1 from branch-1',
     ],
     [
-      'sent before it was heard',
+      'a request is propagated before it is received',
       [sends(2), { ...fromCustomer, logical_clock: 3 }],
       [fromBranch(4)],
       'branch-1 propagates request 1 before it has received it',
     ],
     [
-      'a clock that is no whole number',
+      'a clock is not an integer',
       [fromCustomer, sends(3)],
       [{ ...fromBranch(4), logical_clock: 4.5 }],
-      'an event of branch-2 has clock 4.5: expected a whole number from 0 on',
+      'an event of branch-2 has clock 4.5: expected a nonnegative integer',
     ],
-  ])('%s', (_what, first, second, said) => {
+  ])('fails if %s', (_what, first, second, summary) => {
     const result = checkOutput(deposit, [customerEvents, branch(1, ...first), branch(2, ...second)]);
     expect(result.verdict).toBe('fail');
-    expect(result.said).toContain(`protocol/misprint: ${said}`);
+    expect(result.violations).toContain(`protocol/misprint: ${summary}`);
   });
 
-  test('no propagation at all', () => {
-    const { verdict, said } = checkOutput(deposit, [customerEvents, branch(1, fromCustomer), branch(2)]);
-    expect({ verdict, rules: said.map((line) => line.split(':')[0]) }).toEqual({
+  test('fails if a deposit is not propagated', () => {
+    const { verdict, violations } = checkOutput(deposit, [customerEvents, branch(1, fromCustomer), branch(2)]);
+    expect({ verdict, rules: violations.map((line) => line.split(':')[0]) }).toEqual({
       verdict: 'fail',
       rules: ['exactly-once/everywhere'],
     });
   });
 
-  test('what came later cannot have covered a withdrawal', () => {
+  test('fails if only a later deposit could cover a withdrawal', () => {
     const input = [
       customer(request(1, 'withdraw', 20)),
       { id: 2, type: 'customer', 'customer-requests': [request(2, 'deposit', 300)] },
@@ -226,16 +230,16 @@ describe('two branches and their clocks', () => {
     ];
     expect(checkOutput(input, output)).toEqual({
       verdict: 'fail',
-      said: [
-        'protocol/misprint: branch-1 passes on the withdrawal of request 1 (20), although it held 10 at most by what it lists before that',
+      violations: [
+        'protocol/misprint: branch-1 propagates a withdrawal of 20 (request 1), but according to its earlier events its balance was at most 10',
       ],
     });
   });
 });
 
-describe('what an input can show', () => {
+describe('which checks an input exercises', () => {
   const branches = [1, 2].map((id) => ({ id, type: 'branch', balance: 400 }));
-  const checkSession = (...events: [name: string, money: number, answer: number | string][]) =>
+  const checkSession = (...events: [name: string, money: number, reply: number | string][]) =>
     checkOutputByChecker(
       [
         { id: 1, type: 'customer', events: events.map(([name, money]) => ({ interface: name, money, branch: 1 })) },
@@ -253,15 +257,19 @@ describe('what an input can show', () => {
     ['a balance that only the write explains', [deposit, ['query', 0, 500]], 'pass', 'pass'],
     ['no read after a write', [['query', 0, 400], deposit], 'pass', 'unknown'],
     ['writes that cancel out', [deposit, withdrawal, ['query', 0, 400]], 'pass', 'unknown'],
-    ['a withdrawal that is refused', [['withdraw', 500, 'fail'], deposit, ['query', 0, 500]], 'pass', 'pass'],
+    ['a refused withdrawal', [['withdraw', 500, 'fail'], deposit, ['query', 0, 500]], 'pass', 'pass'],
     ['no write', [['query', 0, 400]], 'unknown', 'unknown'],
-    ['no balance', [deposit, withdrawal], 'unknown', 'unknown'],
-  ] as const)('%s', (_what, events, verdict, readYourWrites) => {
+    ['no query', [deposit, withdrawal], 'unknown', 'unknown'],
+  ] as const)('a session with %s', (_what, events, verdict, readYourWrites) => {
     const result = checkSession(...(events as unknown as [string, number, number | string][]));
-    expect([result.verdict, result.by['read-your-writes'], result.said]).toEqual([verdict, readYourWrites, []]);
+    expect([result.verdict, result.byChecker['read-your-writes'], result.violations]).toEqual([
+      verdict,
+      readYourWrites,
+      [],
+    ]);
   });
 
-  test('of queries alone only the clocks are asked for', () => {
+  test('an input with only queries needs only the clock check to pass', () => {
     const requests = [1, 2].map((id) => ({ 'customer-request-id': id, interface: 'query' }));
     const event = (id: number, clock: number, comment: string) => ({
       'customer-request-id': id,
@@ -269,7 +277,7 @@ describe('what an input can show', () => {
       interface: 'query',
       comment,
     });
-    const { verdict, by } = checkOutputByChecker(
+    const { verdict, byChecker } = checkOutputByChecker(
       [{ id: 1, type: 'customer', 'customer-requests': requests }, ...branches],
       [
         { id: 1, type: 'customer', events: [1, 2].map((id) => event(id, id, 'event_sent from customer 1')) },
@@ -277,7 +285,7 @@ describe('what an input can show', () => {
         { id: 2, type: 'branch', events: [] },
       ],
     );
-    expect([verdict, by['lamport-clock'], by['exactly-once']]).toEqual(['pass', 'pass', 'unknown']);
+    expect([verdict, byChecker['lamport-clock'], byChecker['exactly-once']]).toEqual(['pass', 'pass', 'unknown']);
   });
 
   test('a balance may be printed with an exponent', () => {
@@ -289,7 +297,7 @@ describe('what an input can show', () => {
   });
 });
 
-describe('answers that cannot be', () => {
+describe('impossible replies', () => {
   const branches = [1, 2, 3].map((id) => ({ id, type: 'branch', balance: 10 }));
   const event = (name: string, money: number, branch: number) => ({ interface: name, money, branch });
   const reply = (name: string, branch: number, fields: object) => ({
@@ -297,33 +305,33 @@ describe('answers that cannot be', () => {
     recv: [{ interface: name, branch, ...fields }],
   });
 
-  test('a deposit that failed; a customer without answers', () => {
+  test('rejects a failed deposit and a customer without replies', () => {
     const input = [{ id: 1, type: 'customer', events: [{ id: 1, interface: 'deposit', money: 5 }] }, ...branches];
-    expect(checkOutput(input, [{ id: 1, recv: [{ interface: 'deposit', result: 'fail' }] }]).said).toContain(
-      "protocol/misprint: customer-1's deposit (event 1) is told to have failed: a deposit always succeeds",
+    expect(checkOutput(input, [{ id: 1, recv: [{ interface: 'deposit', result: 'fail' }] }]).violations).toContain(
+      "protocol/misprint: customer-1's deposit (event 1) is listed as failed, but a deposit always succeeds",
     );
-    expect(checkOutput(input, [{ id: 1, recv: [] }]).said).toContain(
-      'protocol/misprint: the output has 0 answers for the 1 events of customer-1',
+    expect(checkOutput(input, [{ id: 1, recv: [] }]).violations).toContain(
+      'protocol/misprint: the output has 0 replies for the 1 event of customer-1',
     );
   });
 
-  test("a refusal that the customer's own writes do not allow", () => {
+  test("rejects a refusal of a withdrawal that the customer's own writes cover", () => {
     const events = [event('deposit', 10, 3), event('withdraw', 15, 1)];
     const output = [reply('deposit', 3, { result: 'success' }), reply('withdraw', 1, { result: 'fail' })];
-    const { verdict, said } = checkOutput([{ id: 1, type: 'customer', events }, ...branches], output);
+    const { verdict, violations } = checkOutput([{ id: 1, type: 'customer', events }, ...branches], output);
     expect(verdict).toBe('fail');
-    expect(said[0]).toMatch('read-your-writes/stale-refusal: ');
+    expect(violations[0]).toMatch('read-your-writes/stale-refusal: ');
   });
 });
 
-test('what cannot be read at all is a mistake with its place', () => {
+test('an unusable output is an error with file and line', () => {
   expect(() => checkGolden(2, (output) => output.split('\n').slice(0, 3).join('\n'))).toThrow(
-    'output.json:1: the events of branches are not there',
+    'output.json:1: the events of the branches are missing',
   );
   expect(() => checkGolden(1, () => '')).toThrow('output.json:1: the output is empty');
 });
 
-describe('the form of 2021, events by their stages', () => {
+describe('the 2021 format, which lists the stages of each request', () => {
   const input = JSON.stringify([
     { id: 1, type: 'customer', events: [{ id: 1, interface: 'deposit', money: 50 }] },
     { id: 2, type: 'customer', events: [{ id: 2, interface: 'withdraw', money: 500 }] },
@@ -358,22 +366,22 @@ describe('the form of 2021, events by their stages', () => {
     return checkOutput(JSON.parse(input), change(lists()));
   }
 
-  test('is judged as well', () => {
-    expect(check2021()).toEqual({ verdict: 'pass', said: [] });
+  test('accepts a correct output and checks the lists by event ID', () => {
+    expect(check2021()).toEqual({ verdict: 'pass', violations: [] });
     const byEvent = { eventid: 1, data: lists().flatMap(({ data }) => data.filter(({ id }) => id === 1)) };
     const other = { eventid: 2, data: lists()[1]!.data.slice(0, 3) };
-    expect(check2021((output) => [...output, byEvent, other])).toEqual({ verdict: 'pass', said: [] });
-    expect(check2021((output) => [...output, byEvent, { ...other, data: other.data.slice(1) }]).said).toEqual([
-      'protocol/misprint: the lists by event lack one of event 2 with clock 2',
+    expect(check2021((output) => [...output, byEvent, other])).toEqual({ verdict: 'pass', violations: [] });
+    expect(check2021((output) => [...output, byEvent, { ...other, data: other.data.slice(1) }]).violations).toEqual([
+      'protocol/misprint: the lists by event ID are missing an entry for event 2 with clock 2',
     ]);
   });
 
-  test('a clock below its cause, a missing propagation, a wrong name', () => {
+  test('rejects a receive clock that is too low, a missing propagation and a wrong name', () => {
     const early = check2021((output) => {
       output[2]!.data[0]!.clock = 3;
       return output;
     });
-    expect(early.said).toEqual([
+    expect(early.violations).toEqual([
       'lamport-clock/receive: branch-3 took in a message of clock 3 and then claimed clock 3',
     ]);
     const response = check2021((output) => {
@@ -381,14 +389,17 @@ describe('the form of 2021, events by their stages', () => {
       output[0]!.data[2]!.clock = 5;
       return output;
     });
-    expect(response.said.map((line) => line.split(':')[0])).toEqual(['lamport-clock/receive', 'lamport-clock/receive']);
-    expect(check2021((output) => output.slice(0, 2)).said).toEqual([
-      'protocol/misprint: the output has no events of branch-3',
-      'protocol/misprint: branch-1 hears of event 1, which nobody has sent it',
+    expect(response.violations.map((line) => line.split(':')[0])).toEqual([
+      'lamport-clock/receive',
+      'lamport-clock/receive',
+    ]);
+    expect(check2021((output) => output.slice(0, 2)).violations).toEqual([
+      'protocol/misprint: the output has no events for branch-3',
+      'protocol/misprint: branch-1 receives a message for event 1 that no branch sent to it',
     ]);
     expect(
       check2021((output) => [{ pid: 3, data: [event(1, 'withdraw_propagate_request', 4)] }, ...output.slice(0, 2)])
-        .said[0],
-    ).toBe('protocol/misprint: branch-3 lists event 1 as a withdraw; the input says deposit');
+        .violations[0],
+    ).toBe('protocol/misprint: branch-3 lists event 1 as "withdraw", but the input has "deposit"');
   });
 });

@@ -46,12 +46,12 @@ testSystem(branchBank, {
   'lost-and-repeated': ['others-writes-only'],
 });
 
-describe('an account below zero', () => {
+describe('an overdraft caused by concurrent withdrawals', () => {
   const scenario = open('reference-two-withdraw.yaml');
   const checkMoney = (checks: Scenario['checks']) =>
     runInSimulation({ ...scenario, checks }).checks.find(({ checker }) => checker === 'money-conservation')!;
 
-  test('is told as a finding about the protocol', () => {
+  test('is reported as a warning', () => {
     const { verdict, coverage } = checkMoney(scenario.checks);
     expect(verdict).toBe('pass');
     expect(coverage.warnings).toHaveLength(3);
@@ -60,13 +60,13 @@ describe('an account below zero', () => {
     }
   });
 
-  test('is a violation where the check is strict', () => {
+  test('is a violation with the option strict', () => {
     const strict = checkMoney([{ name: 'money-conservation', options: { strict: true }, named: true }]);
     expect(violatedRules([strict])).toEqual(['money-conservation/overdrawn-replica']);
   });
 });
 
-test('nothing is remarked about the order of deliveries where all is well', () => {
+test('causal-delivery has no warnings for a correct run', () => {
   const { checks } = runInSimulation(open('reference-customers-move.yaml'));
   const { counts, warnings } = checks.find(({ checker }) => checker === 'causal-delivery')!.coverage;
   expect(warnings).toEqual([]);

@@ -10,7 +10,8 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 import { buildGoNode, PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 
-/** Nodes in other languages, written from these specs and nothing else. They are processes, so this takes a few seconds. */
+// Runs the example nodes in other languages, which were written from the specs alone. They are real processes, so these
+// tests take a few seconds.
 
 let out: string;
 beforeAll(() => {
@@ -21,24 +22,24 @@ afterAll(() => rmSync(out, { recursive: true }));
 const open = (file: string) => openScenario(join(PACKAGE_ROOT, 'scenarios', file));
 const contention = () => open('mutex-ledger/reference-contention.yaml');
 
-describe('in Python', () => {
-  testWithLanguages('python')('three of them keep the ledger', async () => {
+describe('the Python node', () => {
+  testWithLanguages('python')('passes as a cluster of three', async () => {
     const nodes = withNodeCommand(contention(), [PYTHON, 'examples/mutex-ledger/python/node.py']);
     expect(await runAndSummarize(nodes)).toEqual(CLEAN_RUN);
   });
 
-  testWithLanguages('python')('one gets on with reference nodes', async () => {
+  testWithLanguages('python')('interoperates with reference nodes', async () => {
     expect(await runAndSummarize(open('harness/example-python-node.yaml'))).toEqual(CLEAN_RUN);
   });
 
-  testWithLanguages('python')('one that gives no evidence is accused of nothing, and judged by the rest', async () => {
+  testWithLanguages('python')('without evidence causes no violation, and the other checkers still decide', async () => {
     expect(await runAndSummarize(open('harness/example-without-evidence.yaml'))).toEqual({
       ...CLEAN_RUN,
       undecided: ['mutual-exclusion', 'lamport-clock'],
     });
   });
 
-  testWithLanguages('python')('one with a bug is found out, for what it did', async () => {
+  testWithLanguages('python')('with a planted bug violates the expected rules', async () => {
     expect(await runAndSummarize(open('harness/example-planted-bug.yaml'))).toEqual({
       ...CLEAN_RUN,
       rules: ['exactly-once/everywhere', 'mutual-exclusion/physical-overlap', 'replica-agreement/fork'],
@@ -46,14 +47,14 @@ describe('in Python', () => {
   });
 });
 
-describe('in Go', () => {
-  testWithLanguages('go')('three of them keep the ledger', async () => {
+describe('the Go node', () => {
+  testWithLanguages('go')('passes as a cluster of three', async () => {
     buildGoNode();
     const nodes = withNodeCommand(contention(), ['examples/mutex-ledger/go/mutex-ledger']);
     expect(await runAndSummarize(nodes)).toEqual(CLEAN_RUN);
   });
 
-  testWithLanguages('python', 'go')('one gets on with one in Python and a reference node', async () => {
+  testWithLanguages('python', 'go')('interoperates with a Python node and a reference node', async () => {
     buildGoNode();
     expect(await runAndSummarize(open('harness/example-three-languages.yaml'))).toEqual(CLEAN_RUN);
   });
@@ -68,7 +69,7 @@ async function runAndSummarize(scenario: Scenario) {
   return { broken, rules: violatedRules(checks), undecided, unmet, asExpected };
 }
 
-test('the node that the page about nodes begins has what link.py calls, and calls what it has', () => {
+test('the Python snippet in docs/nodes.md and link.py define every method that they call', () => {
   const read = (path: string) => readFileSync(join(PACKAGE_ROOT, path), 'utf8');
   const namesIn = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, name]) => name!);
   const [snippet, ...others] = parseCodeBlocks(read('docs/nodes.md')).filter(({ info }) => info === 'python');

@@ -6,7 +6,7 @@ const readme = readSystemReadme('mutex-ledger');
 
 testSystemReadme(mutexLedger);
 
-test.each(Object.keys(HASH_PROFILES))('the test vectors of %s are its hashes', (profile) => {
+test.each(Object.keys(HASH_PROFILES))("the README's test vectors for %s match the computed hashes", (profile) => {
   const first = { height: 1, prev: GENESIS_HASH, from: 'n1', to: 'n2', amount: 4, tx: 'c1-1' };
   const hash = blockHash(profile, first);
   const second = blockHash(profile, { height: 2, prev: hash, from: 'n3', to: 'n1', amount: 7, tx: 'c3-1' });

@@ -43,37 +43,39 @@ channel (10 -> 2) = 100
 channel (10 -> 3) = 0
 `;
 
-/** The verdict on an output, and what is said against it. */
+/** Returns the verdict on an output and all violations. */
 function checkOutput(output: string, script = SCRIPT) {
   const lines = snapshotBank.readOutput!({ file: 'script.txt', text: script }, [{ file: 'output.txt', text: output }]);
   const history = parseHistory(Buffer.from(lines.join('\n')), 'output.txt');
   const checks = runCheckers(history, history.header.checks);
-  const said = checks.flatMap(({ checker, violations }) => violations.map((v) => `${checker}/${v.rule}: ${v.summary}`));
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, said };
+  const violations = checks.flatMap((check) =>
+    check.violations.map(({ rule, summary }) => `${check.checker}/${rule}: ${summary}`),
+  );
+  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, violations };
 }
 
 function violationsAfter(change: (output: string) => string): string[] {
-  const { verdict, said } = checkOutput(change(PRINTED));
+  const { verdict, violations } = checkOutput(change(PRINTED));
   expect(verdict).toBe('fail');
-  return said;
+  return violations;
 }
 
-test('what the original prints is right, with either arrow, and blank lines count for nothing', () => {
-  expect(checkOutput(PRINTED)).toEqual({ verdict: 'pass', said: [] });
+test("accepts the assignment's format with either arrow, and ignores blank lines", () => {
+  expect(checkOutput(PRINTED)).toEqual({ verdict: 'pass', violations: [] });
   expect(checkOutput(PRINTED.replaceAll('->', '→').replaceAll('\n', '\r\n\r\n'))).toEqual({
     verdict: 'pass',
-    said: [],
+    violations: [],
   });
 });
 
-describe('refused, with the reason', () => {
+describe('rejects an output with', () => {
   test('a total that is off by one transfer', () => {
     expect(violationsAfter((output) => output.replace('(10 -> 2) = 100', '(10 -> 2) = 0'))).toEqual([
       'snapshot-consistency/script-channel: the channel node-10 -> node-2 is told to hold 0; between the two cuts 100 came that way (the snapshot holds 1500 in all; there are 1600)',
     ]);
   });
 
-  test('a channel that is listed twice, or missing', () => {
+  test('a duplicate or missing channel', () => {
     expect(violationsAfter((output) => output.replace('(3 -> 10)', '(3 -> 2)'))).toEqual([
       'protocol/misprint: channel (3 -> 2) is listed twice',
       'protocol/misprint: channel (3 -> 10) is missing from the printed snapshot',
@@ -83,25 +85,25 @@ describe('refused, with the reason', () => {
     ]);
   });
 
-  test('node 10 before node 2', () => {
+  test('nodes that are not in ascending order', () => {
     expect(
       violationsAfter((output) =>
         output.replace('node 10 = 1100\n', '').replace('node 2 =', 'node 10 = 1100\nnode 2 ='),
       ),
     ).toEqual([
-      'protocol/misprint: node 10 is listed before node 2: nodes go by ascending number',
-      'protocol/misprint: node 10 is listed before node 3: nodes go by ascending number',
+      'protocol/misprint: node 10 is listed before node 2: nodes must be in ascending order',
+      'protocol/misprint: node 10 is listed before node 3: nodes must be in ascending order',
     ]);
   });
 
-  test('a state that is read when it is collected', () => {
+  test('the balance at collection time instead of the recorded one', () => {
     expect(violationsAfter((output) => output.replace('node 2 = 300', 'node 2 = 150'))).toEqual([
       'snapshot-consistency/script-state: node-2 is told as 150, but it held 300 when it recorded: 150 is what it holds at the end, so the state was not recorded but read when it was collected (the snapshot holds 1450 in all; there are 1600)',
     ]);
   });
 
-  test('a token before the record, and one that overtakes', () => {
-    // Node 10 passed the token on and took another transfer before it recorded.
+  test('a marker that is sent before the state is recorded, or that overtakes a transfer', () => {
+    // Node 10 forwarded the marker and consumed another transfer before it recorded its state.
     expect(
       violationsAfter((output) =>
         output.replace('node 10 = 1100', 'node 10 = 1200').replace('(10 -> 2) = 100', '(10 -> 2) = 0'),
@@ -119,12 +121,12 @@ describe('refused, with the reason', () => {
     ]);
   });
 
-  test('lines that no command prints, and commands that print nothing', () => {
+  test('an extra line or a missing line', () => {
     expect(violationsAfter((output) => output.replace('---Node states', '10 Transfer 100\n---Node states'))).toEqual([
-      'protocol/misprint: expected "---Node states", found "10 Transfer 100": ReceiveAll, CollectState and sends that succeed are silent',
+      'protocol/misprint: expected "---Node states", found "10 Transfer 100": ReceiveAll, CollectState and successful sends print nothing',
     ]);
     expect(violationsAfter((output) => output.replace('Started by Node 2\n', ''))).toContain(
-      'protocol/misprint: expected "Started by Node 2", found "2 Transfer 400": ReceiveAll, CollectState and sends that succeed are silent',
+      'protocol/misprint: expected "Started by Node 2", found "2 Transfer 400": ReceiveAll, CollectState and successful sends print nothing',
     );
     expect(violationsAfter((output) => output.replace('ERR_SEND\n', ''))).toEqual([
       'snapshot-consistency/script-refusal: the send of 101 from node-3 to node-2 was carried out, although it held only 100',
@@ -134,9 +136,13 @@ describe('refused, with the reason', () => {
 
 test.each([
   ['a refusal after a silent command', 'Send 1 2 3\nReceiveAll\nSend 1 2 50', 'ERR_SEND'],
-  ['a receipt of nothing', 'Receive 1\nReceive 2 1\nSend 1 2 3\nReceive 2', '1 Transfer 3'],
-  ['nothing left after draining twice', 'BeginSnapshot 2\nReceiveAll\nSend 1 2 3\nReceiveAll', 'Started by Node 2'],
-])('%s is right', (_what, commands, printed) => {
+  ['a Receive on an empty channel', 'Receive 1\nReceive 2 1\nSend 1 2 3\nReceive 2', '1 Transfer 3'],
+  [
+    'empty channels after a second ReceiveAll',
+    'BeginSnapshot 2\nReceiveAll\nSend 1 2 3\nReceiveAll',
+    'Started by Node 2',
+  ],
+])('accepts %s', (_what, commands, printed) => {
   const beginsSnapshot = commands.includes('Begin');
   const script = `StartMaster\nCreateNode 1 10\nCreateNode 2 10\n${commands}\n${beginsSnapshot ? '' : 'BeginSnapshot 1\n'}ReceiveAll\nCollectState\nCreateNode 3 5\nPrintSnapshot\n`;
   const states: Record<string, string> = {
@@ -146,7 +152,7 @@ test.each([
   };
   const channels = 'channel (1 -> 2) = 0\nchannel (2 -> 1) = 0';
   const output = `${printed}\n${beginsSnapshot ? '' : 'Started by Node 1\n'}---Node states\n${states[printed]}\n---Channel states\n${channels}\n`;
-  expect(checkOutput(output, script)).toEqual({ verdict: 'pass', said: [] });
+  expect(checkOutput(output, script)).toEqual({ verdict: 'pass', violations: [] });
 });
 
 test.each([
@@ -162,33 +168,36 @@ test.each([
     '1 Transfer 3\n',
     'no snapshot was told: only receipts and refusals were compared',
   ],
-])('of a script that %s nothing is shown, and that is said', (_what, commands, output, why) => {
-  const text = `StartMaster\nCreateNode 1 10\nCreateNode 2 10\n${commands}\nKillAll\n`;
-  const lines = snapshotBank.readOutput!({ file: 'script.txt', text }, [{ file: 'output.txt', text: output }]);
-  const history = parseHistory(Buffer.from(lines.join('\n')), 'output.txt');
-  const verdict = runCheckers(history, history.header.checks).find(
-    ({ checker }) => checker === 'snapshot-consistency',
-  )!;
-  expect([verdict.reason, verdict.violations, verdict.coverage.unjudged]).toEqual([
-    'vacuous',
-    [],
-    [{ rule: 'script-cut', reason: 'vacuous', why }],
-  ]);
-});
+])(
+  'a script that %s does not exercise the snapshot check, and the reason is reported',
+  (_what, commands, output, why) => {
+    const text = `StartMaster\nCreateNode 1 10\nCreateNode 2 10\n${commands}\nKillAll\n`;
+    const lines = snapshotBank.readOutput!({ file: 'script.txt', text }, [{ file: 'output.txt', text: output }]);
+    const history = parseHistory(Buffer.from(lines.join('\n')), 'output.txt');
+    const verdict = runCheckers(history, history.header.checks).find(
+      ({ checker }) => checker === 'snapshot-consistency',
+    )!;
+    expect([verdict.reason, verdict.violations, verdict.coverage.unjudged]).toEqual([
+      'vacuous',
+      [],
+      [{ rule: 'script-cut', reason: 'vacuous', why }],
+    ]);
+  },
+);
 
-test('an output that cannot be read is a mistake with its place', () => {
+test('an empty output is an error with file and line', () => {
   expect(() => checkOutput('\n')).toThrow('output.txt:1: the output is empty');
 });
 
-test('commands that are repeated, with or without a prompt, and what servers say are left out', () => {
+test('ignores echoed commands, with or without a prompt, and server log lines', () => {
   const script = 'StartMaster\nCreateNode 1 10\nCreateNode 2 10\nSend 1 2 3\nReceive 2 1\nKillAll\n';
   const output = (amount: number) =>
     `Master is up\n> Send 1 2 3\n5: receive 2 1\n2024-01-02 10:00 node 2 took it\n1 Transfer ${amount}\nGoodbye\n`;
-  expect(checkOutput(output(3), script).said).toEqual([]);
+  expect(checkOutput(output(3), script).violations).toEqual([]);
   expect(checkOutput(output(4), script).verdict).toBe('fail');
 });
 
-test("the original's example, as our own nodes print it, is right", () => {
+test("accepts the reference implementation's output for the assignment's example", () => {
   const golden = (file: string) => readFileSync(join(PACKAGE_ROOT, 'specs/snapshot-bank/golden', file), 'utf8');
   const input = { file: 'original-example.txt', text: golden('original-example.txt') };
   const lines = snapshotBank.readOutput!(input, [

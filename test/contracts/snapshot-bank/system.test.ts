@@ -61,7 +61,7 @@ testSystem(snapshotBank, {
   'retried-sends': ['retry-sent-again'],
 });
 
-test('a run of nodes that consume out of order replays word for word', () => {
+test('a run in which nodes consume out of arrival order replays exactly', () => {
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-random-receives.yaml'));
   const { log } = runInSimulation(scenario);
   const program = builtInProgram(SYSTEMS['snapshot-bank']!, 'n1', { reference: true });
@@ -71,7 +71,7 @@ test('a run of nodes that consume out of order replays word for word', () => {
   expect(outputs).toBeGreaterThan(500);
 });
 
-test('clients that ask too early for every snapshot leave a run green', () => {
+test('a run passes with a warning if every collect comes too early', () => {
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-snapshots.yaml'));
   expect(checkInSimulation(withSeed(scenario, 785216233)).verdict).toMatchObject({
     verdict: 'pass',

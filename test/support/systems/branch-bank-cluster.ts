@@ -3,17 +3,17 @@ import type { NodeProgram } from '../../../src/node-api/program.js';
 import { type BranchConfig, resolveBranchConfig } from '../../../src/systems/branch-bank/config.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
-/** A few branches in one test. Nothing moves by itself: the test delivers message by message. */
+/** A small in-memory cluster of branches. The test delivers every message explicitly. */
 export interface BranchTestCluster {
-  /** Hands a customer's request to a branch at once. */
+  /** Delivers a customer's request to a branch immediately. */
   request(node: string, body: Body): void;
-  /** Delivers the oldest message of one link; `keep` leaves it there to come again. */
+  /** Delivers the oldest message on a link. With `keep`, the message stays queued and will be delivered again. */
   deliver(from: string, to: string, keep?: 'keep'): void;
-  /** Delivers everything until nothing is left. Timers stay. */
+  /** Delivers messages until all links are empty. Does not fire timers. */
   run(): void;
-  /** Lets every timer fire that is set now. */
+  /** Fires all timers that are currently set. */
   fireTimers(): void;
-  /** What is on a link, oldest first. */
+  /** Returns the messages on a link, oldest first. */
   link(from: string, to: string): readonly Body[];
   readonly replies: Body[];
   readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];

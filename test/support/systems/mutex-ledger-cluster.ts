@@ -4,15 +4,15 @@ import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/ra
 import { type LedgerConfig, resolveLedgerConfig } from '../../../src/systems/mutex-ledger/config.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
-/** A few nodes in one test, joined by links that keep order; a seed chooses which link delivers next. */
+/** A small in-memory cluster with FIFO links. The seed determines which link delivers next. */
 export interface LedgerTestCluster {
-  /** Hands a client's request to a node at once. */
+  /** Delivers a client's request to a node immediately. */
   request(node: string, body: Body): void;
-  /** Delivers everything until nothing is left. */
+  /** Delivers messages and fires timers until none are left. */
   run(): void;
-  /** Delivers the oldest message of one link. */
+  /** Delivers the oldest message on a link. */
   deliver(from: string, to: string): void;
-  /** Everything sent or reported, in order, as `n1>n2 REQUEST` or `n1 enter`. */
+  /** All sends and local events in order, such as `n1>n2 REQUEST` or `n1 enter`. */
   readonly trace: string[];
   readonly replies: Body[];
   readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];

@@ -4,12 +4,12 @@ import { Ajv } from 'ajv';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/systems/system.js';
 
-/** The page of a system, specs/<system>/README.md. */
+/** Reads specs/<system>/README.md. */
 export function readSystemReadme(system: string): string {
   return readFileSync(join(PACKAGE_ROOT, 'specs', system, 'README.md'), 'utf8');
 }
 
-/** What holds of every system's page, as tests: its examples fit the contract, and nothing of the contract is left out. */
+/** Defines the tests for a system's README: its examples must match spec.json, and it must cover all of spec.json. */
 export function testSystemReadme({ name, spec }: Pick<System, 'name' | 'spec'>): void {
   const readme = readSystemReadme(name);
   const ajv = new Ajv({ strict: false });
@@ -18,7 +18,7 @@ export function testSystemReadme({ name, spec }: Pick<System, 'name' | 'spec'>):
     .map((text) => JSON.parse(text) as Example);
 
   test.each(examples.map((example) => [example.type ?? example.kind, example]))(
-    'the example of %s fits the contract',
+    'the example of %s matches its schema',
     (_name, example) => {
       const { type, kind } = example as Example;
       const schema = type === undefined ? spec.events[kind!]!.fields : spec.messages[type]!.body;
@@ -28,13 +28,13 @@ export function testSystemReadme({ name, spec }: Pick<System, 'name' | 'spec'>):
     },
   );
 
-  test('every message and every event has an example, but for those of every system', () => {
+  test('every message and event has an example, except those that all systems share', () => {
     const named = new Set(examples.flatMap(({ type, kind }) => type ?? kind));
     const missing = [...Object.keys(spec.messages), ...Object.keys(spec.events)].filter((name) => !named.has(name));
     expect(missing).toEqual(['dump', 'dump_ok', 'outcome', 'outcome_ok']);
   });
 
-  test('every check of the contract is explained', () => {
+  test('every checker in spec.json is explained', () => {
     const explained = [...readme.matchAll(/^\| `([a-z-]+)` \| [a-z]/gm)].map((row) => row[1]!);
     expect(spec.checks.filter((name) => !explained.includes(name))).toEqual([]);
   });

@@ -5,21 +5,23 @@ import { resolveSnapshotConfig } from '../../../src/systems/snapshot-bank/config
 import { program } from '../../../src/systems/snapshot-bank/node.js';
 import { createTestContext, type TestNetwork } from '../node-api/test-context.js';
 
-/** A few nodes in one test, whose messages wait on their links until the test lets them arrive. */
+/** A small in-memory cluster. Messages wait on their links until the test delivers them. */
 export interface SnapshotTestCluster {
-  /** Hands a client's request to a node, and gives what it answers at once. */
+  /** Delivers a client's request to a node and returns the immediate reply, if there is one. */
   request(node: string, body: Body): Record<string, unknown> | undefined;
-  /** Lets the oldest message of a link arrive. */
+  /** Delivers the oldest message on a link. */
   deliver(from: string, to: string): void;
-  /** Puts a message on its link once more. */
+  /** Queues a message on its link again. */
   duplicate(message: Message): void;
-  /** Lets everything arrive, and every timer fire, until nothing is left. */
+  /** Delivers messages and fires timers until none are left. */
   settle(): void;
-  /** What was sent between nodes and reported, in order, without clocks: `n1>n2 Transfer` or `n1 debit`. */
+  /**
+   * All messages between nodes and all local events in order, without clocks, such as `n1>n2 Transfer` or `n1 debit`.
+   */
   readonly trace: string[];
   readonly events: { node: string; kind: string; fields: Record<string, unknown> }[];
   readonly sent: Message[];
-  /** Answers to clients that did not come at once. */
+  /** Replies to clients that were not sent immediately. */
   readonly deferredReplies: Body[];
 }
 
@@ -63,7 +65,7 @@ export function createSnapshotCluster(
         else deferredReplies.push(body);
       },
       random: randomSequence(keyedRandom(seed, 'node', id)),
-      keep: () => (message) => void trace.push(`${id} takes ${message.body.type} of ${message.src}`),
+      keep: () => (message) => void trace.push(`${id} consumes ${message.body.type} from ${message.src}`),
     };
   }
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/cli/assignment/input-scenario.js';
@@ -10,15 +10,18 @@ import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/systems/system.js';
+import { expectGolden } from '../golden.js';
 
-/** By the name of a scenario of the reference: the mutants that are found in it. A mutant stands where it costs least. */
+/**
+ * Maps the name of a reference scenario to the mutants that it detects. List each mutant under its cheapest scenario.
+ */
 type MutantsByScenario = Readonly<Record<string, readonly string[]>>;
 
-/** With so many seeds a scenario has to find a mutant that is said to be found in it; one is enough for nearly all. */
+/** A scenario must detect each of its mutants within this many seeds. One seed is enough for nearly all. */
 const MAX_SEEDS = 4;
 
-/** What holds of every system's scenarios, mutants and prints, as tests. `npm run campaign` asks the same of more seeds. */
-// biome-ignore lint/suspicious/noExplicitAny: each system has its own type of configuration, which only it reads.
+/** Defines the tests for a system's scenarios, mutants and assignment output. `npm run campaign` repeats them on more seeds. */
+// biome-ignore lint/suspicious/noExplicitAny: each system has its own configuration type, which only that system reads.
 export function testSystem(system: System<any>, mutantsByScenario: MutantsByScenario = {}): void {
   const scenarios = join(PACKAGE_ROOT, 'scenarios', system.name);
   const golden = join(PACKAGE_ROOT, 'specs', system.name, 'golden');
@@ -29,7 +32,9 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
 
   describe('scenarios', () => {
     const summaries = new Map<string, string>();
-    /** A mutant is its reference but for a few lines: whether it comes twice to the same, too, a campaign tries. */
+    /**
+     * Runs mutants only once: they differ from the reference by a few lines, and a campaign checks their determinism.
+     */
     const runOnceOrTwice = (scenario: Scenario): RunResult => {
       if (scenario.nodes.some(({ run }) => 'mutant' in run)) return checkInSimulation(scenario);
       const { result, divergence } = runTwice(scenario);
@@ -37,7 +42,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       return result;
     };
 
-    test.each(files)('%s comes to what it expects, and a reference twice to the same', (file) => {
+    test.each(files)('%s meets its expectation, and is deterministic if it has no mutant', (file) => {
       const scenario = open(file);
       const { checks, unmet, verdict, asExpected } = runOnceOrTwice(scenario);
       const rules = 'fail' in scenario.expect ? [...scenario.expect.fail].sort() : [];
@@ -50,18 +55,17 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       summaries.set(file, verdict.because);
     });
 
-    // A bug that is found under a sentence about something else helps nobody. After a change that is meant: UPDATE_GOLDEN=1.
-    test('what is said of each planted bug is what was said before', () => {
+    // Detecting a bug is not enough: the message must describe that bug. After an intended change, run with UPDATE_GOLDEN=1.
+    test("each mutant's violation message matches the golden file", () => {
       const entries = mutants.map(([name, { bug }]) => {
         const summary = summaries.get(mutantFile(name)) ?? checkInSimulation(open(mutantFile(name))).verdict.because;
         return `${name}: ${bug}\n  ${summary}\n`;
       });
       const file = join(PACKAGE_ROOT, 'test', 'contracts', system.name, 'mutants.golden.txt');
-      if (process.env.UPDATE_GOLDEN !== undefined) writeFileSync(file, entries.join('\n'));
-      expect(entries.join('\n')).toBe(readFileSync(file, 'utf8'));
+      expectGolden(file, entries.join('\n'));
     });
 
-    test('there is one for each mutant, which expects exactly what the table says, and none besides', () => {
+    test('each mutant has exactly one scenario, which expects the rules in its `kills`', () => {
       const expected = Object.fromEntries(mutants.map(([name, { kills }]) => [mutantFile(name), [...kills].sort()]));
       const found = files
         .filter((file) => file.startsWith('mutant-'))
@@ -70,7 +74,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       expect(Object.fromEntries(found)).toEqual(expected);
     });
 
-    test('each opens with a comment that says what it shows and why', () => {
+    test('each scenario starts with an explanatory comment', () => {
       const comments = files.map((file) => readFileSync(join(scenarios, file), 'utf8').split('\n').slice(0, 2));
       expect(
         comments.filter(
@@ -80,7 +84,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
     });
   });
 
-  test('nodes may leave their clocks out', () => {
+  test('the spec does not require clocks in messages or events', () => {
     const { messages, events } = system.spec;
     const fromNodes = Object.entries(messages).filter(([, { from }]) => from !== 'client');
     const schemas = [
@@ -105,25 +109,25 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       Object.entries(mutantsByScenario).flatMap(([scenarioName, names]) => names.map((name) => [name, scenarioName])),
     );
 
-    test.each(mutants)('%s is found by a scenario of the reference, which aims at nothing', (name) => {
+    test.each(mutants)('%s is detected by a reference scenario that was not written for it', (name) => {
       const scenarioName = scenarioOfMutant.get(name);
       if (scenarioName !== undefined && detects(open(reference(scenarioName)), name)) return;
-      // All are tried only to tell what to write.
+      // Try all scenarios only to suggest one in the error message.
       const detecting = files.filter((file) => file.startsWith('reference-') && detects(open(file), name));
-      const suggestion = detecting.length === 0 ? 'none; write one that does' : detecting.join(', ');
+      const suggestion = detecting.length === 0 ? 'none, so write one' : detecting.join(', ');
       throw new Error(
-        `${system.name}.spec.ts has to name a scenario that finds ${name} within ${MAX_SEEDS} seeds: ${suggestion}`,
+        `test/contracts/${system.name}/system.test.ts must list ${name} under a scenario that detects it within ${MAX_SEEDS} seeds. Scenarios that do: ${suggestion}`,
       );
     });
 
-    test('none is said to be found that is gone', () => {
+    test('every listed mutant exists', () => {
       expect([...scenarioOfMutant.keys()].filter((name) => system.mutants[name] === undefined)).toEqual([]);
     });
   });
 
-  (system.readInput ? describe : skipSuite)('prints', () => {
+  (system.readInput ? describe : skipSuite)('assignment output', () => {
     const inputs = readdirSync(golden).filter((file) => !file.endsWith('.out'));
-    test.each(inputs)('%s prints what the original prints', (file) => {
+    test.each(inputs)('%s produces its golden output', (file) => {
       const lines = system.readInput!(readFileSync(join(golden, file), 'utf8'), file).flatMap((input) => {
         const document = JSON.stringify(assignmentInputToScenario(system.name, input, file));
         const scenario = parseScenario(document, file, RECORDED_SCENARIO_CONTEXT);
@@ -132,12 +136,10 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
         expect(verdict.verdict).toBe('pass');
         return [...assignmentOutputLines(input, printer, log!, stepRows)];
       });
-      const printed = join(golden, file.replace(/\.\w+$/, '.out'));
-      if (process.env.UPDATE_GOLDEN !== undefined) writeFileSync(printed, `${lines.join('\n')}\n`);
-      expect(`${lines.join('\n')}\n`).toBe(readFileSync(printed, 'utf8'));
+      expectGolden(join(golden, file.replace(/\.\w+$/, '.out')), `${lines.join('\n')}\n`);
     });
   });
 }
 
-/** What a system does not have has no tests. */
+/** Replaces `describe` for a feature that the system does not have. */
 function skipSuite(): void {}

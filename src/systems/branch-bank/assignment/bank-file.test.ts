@@ -3,14 +3,14 @@ import { type BankFile, readBankFile } from './bank-file.js';
 const read = (text: string) => readBankFile({ file: 'input.json', text });
 const branch = (id: number, balance: number | string = 400) => `{"id":${id},"type":"branch","balance":${balance}}`;
 
-/** The events alone, as id, interface, amount and branch. */
+/** Reduces each customer to its ID and its events, each as [id, interface, amount, branch]. */
 const eventsOf = ({ customers }: BankFile) =>
   customers.map(({ id, events }) => [
     id,
     ...events.map((event) => [event.id, event.interface, event.amount, event.branch]),
   ]);
 
-test('phase 1: customers ask the branch of their number, in the order of the ids of their events', () => {
+test('phase 1: customers use the branch with their own ID, and events are sorted by ID', () => {
   const file = read(`[
     {"id":1,"type":"customer","events":[{"id":1,"interface":"query"}]},
     {"id":2,"type":"customer","events":[{"id":3,"interface":"query","money":5},{"id":2,"interface":"deposit","money":170}]},
@@ -38,7 +38,7 @@ test('phase 1: customers ask the branch of their number, in the order of the ids
   });
 });
 
-test('phase 2: requests keep their numbers, however their key is spelt, and stay in the order of the file', () => {
+test('phase 2: accepts several keys for the request ID and keeps the file order', () => {
   const file = read(`[
     {"id":7,"type":"customer","customer-requests":[
       {"customer-request-id":9,"interface":"deposit","money":10},
@@ -51,7 +51,7 @@ test('phase 2: requests keep their numbers, however their key is spelt, and stay
   ]);
 });
 
-test('phase 3: events name their branch, as branch or dest; ids may be missing or come twice', () => {
+test('phase 3: reads the target from branch or dest, and allows missing or duplicate IDs', () => {
   const file = read(`[
     {"id":1,"type":"customer","events":[
       {"id":5,"interface":"Deposit","money":400,"branch":1},
@@ -68,7 +68,7 @@ test('phase 3: events name their branch, as branch or dest; ids may be missing o
   ]);
 });
 
-test('several values, single quotes; decimals become minor units of the longest fraction', () => {
+test('accepts several values and single quotes, and derives the minor unit from the longest fraction', () => {
   const file = read(`{'id': 1, 'type': 'customer', 'events': [{'id': 1, 'interface': 'deposit', 'money': 12.50}]}
 {'id': 1, 'type': 'branch', 'balance': 400}`);
   expect([file.decimals, file.branches[0]!.balance, eventsOf(file)]).toEqual([1, 4000, [[1, [1, 'deposit', 125, 1]]]]);
@@ -77,49 +77,55 @@ test('several values, single quotes; decimals become minor units of the longest 
 const customer = (events: string, key = 'events') => `{"id":1,"type":"customer","${key}":[${events}]}`;
 
 test.each([
-  ['', 'input.json:1: nothing in it: expected a list of customers and branches'],
+  ['', 'input.json:1: the file is empty: expected a list of customers and branches'],
   ['[4]', 'input.json:1: expected a customer or a branch, found 4'],
-  [`[${customer('')}]`, 'input.json:1: no branch in it'],
-  [`[${branch(1)}]`, 'input.json:1: no customer in it'],
-  ['[\n{"id":1,"type":"teller"}]', 'input.json:2: the "type" must be "customer" or "branch": found "teller"'],
-  ['[{"id":1}]', 'input.json:1: the "type" must be "customer" or "branch": there is none'],
-  ['[{"id":"x","type":"branch"}]', 'input.json:1: a branch needs an "id" that is a whole number'],
+  [`[${customer('')}]`, 'input.json:1: the file has no branch'],
+  [`[${branch(1)}]`, 'input.json:1: the file has no customer'],
+  ['[\n{"id":1,"type":"clerk"}]', 'input.json:2: "type" must be "customer" or "branch", found "clerk"'],
+  ['[{"id":1}]', 'input.json:1: "type" must be "customer" or "branch", but it is missing'],
+  ['[{"id":"x","type":"branch"}]', 'input.json:1: a branch needs an integer "id"'],
   [`[{"id":1,"type":"customer"},${branch(1)}]`, 'input.json:1: customer 1 has no "events"'],
   [`[{"id":1,"type":"customer","events":4},${branch(1)}]`, 'input.json:1: "events" must be a list, found 4'],
-  [`[${branch(1)},\n${branch(1)},${customer('')}]`, 'input.json:2: branch 1 stands on line 1 already'],
-  [`[${customer('')},${branch(1)},\n${branch(2, 300)}]`, 'input.json:2: branch 2 begins with 300, branch 1 with 400'],
-  [`[${customer('')},${branch(1, -1)}]`, 'input.json:1: branch 1 begins with -1: expected 0 or more'],
+  [`[${branch(1)},\n${branch(1)},${customer('')}]`, 'input.json:2: branch 1 is already defined on line 1'],
+  [
+    `[${customer('')},${branch(1)},\n${branch(2, 300)}]`,
+    'input.json:2: branch 2 starts with 300, but branch 1 starts with 400',
+  ],
+  [`[${customer('')},${branch(1, -1)}]`, 'input.json:1: branch 1 has the initial balance -1: expected 0 or more'],
   [`[${customer('')},{"id":1,"type":"branch"}]`, 'input.json:1: branch 1 has no "balance"'],
   [`[${customer('')},${branch(1, '"lots"')}]`, 'input.json:1: "balance" is "lots": expected a number'],
   [`[${customer('\n4')},${branch(1)}]`, 'input.json:2: expected an event of customer 1, found 4'],
   [
     `[${customer('\n{"interface":"transfer"}')},${branch(1)}]`,
-    'input.json:2: the "interface" must be one of query, deposit, withdraw: found "transfer"',
+    'input.json:2: "interface" must be one of query, deposit, withdraw, found "transfer"',
   ],
-  [`[${customer('{}')},${branch(1)}]`, 'input.json:1: the "interface" must be one of'],
-  [`[${customer('{"interface":"deposit"}')},${branch(1)}]`, 'input.json:1: a deposit needs "money"'],
+  [`[${customer('{}')},${branch(1)}]`, 'input.json:1: "interface" must be one of'],
+  [`[${customer('{"interface":"deposit"}')},${branch(1)}]`, 'input.json:1: a deposit event needs "money"'],
   [
     `[${customer('{"interface":"withdraw","money":-5}')},${branch(1)}]`,
-    'input.json:1: a withdraw of -5: expected more than 0',
+    'input.json:1: the amount of a withdraw event must be positive, found -5',
   ],
   [
     `[${customer('{"interface":"deposit","money":1e16}')},${branch(1)}]`,
-    'input.json:1: "money" is 1e16: expected a number that can be kept exactly',
+    'input.json:1: "money" is 1e16: expected a number that can be represented exactly',
   ],
   [
     `[${customer('{"interface":"query"}')},${branch(2)},${branch(3)}]`,
-    'input.json:1: customer 1 asks the branch of the same number, and there is none: there are 2, 3',
+    'input.json:1: customer 1 uses the branch with the same ID, but there is no branch 1: the branches are 2, 3',
   ],
-  [`[${customer('{"interface":"query","branch":9}')},${branch(1)}]`, 'input.json:1: there is no branch 9: there are 1'],
+  [
+    `[${customer('{"interface":"query","branch":9}')},${branch(1)}]`,
+    'input.json:1: there is no branch 9: the branches are 1',
+  ],
   [
     `[${customer('{"interface":"query","branch":1},\n{"interface":"query"}')},${branch(1)}]`,
-    'input.json:2: this event says no "branch", and others of this file do',
+    'input.json:2: this event has no "branch", although other events in the file have one',
   ],
   [
     `[${customer('{"interface":"query"}', 'customer-requests')},${branch(1)}]`,
-    'input.json:1: a request needs a "customer-request-id"',
+    'input.json:1: a request needs an integer "customer-request-id"',
   ],
-])('%j is answered with its line and a reason', (text, message) => {
+])('rejects %j with a line number and a reason', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
 
@@ -127,7 +133,7 @@ test.each([
   ['1.5e1', 0, 15],
   ['12.50', 1, 125],
   ['5e-2', 2, 5],
-])('an amount may be written as %s, under the other key as well', (written, decimals, amount) => {
+])('accepts the amount %s under the key "amount"', (written, decimals, amount) => {
   const file = read(`[${customer(`{"interface":"deposit","amount":${written}}`)},${branch(1, '1e0')}]`);
   expect([file.decimals, file.customers[0]!.events[0]!.amount, file.branches[0]!.balance]).toEqual([
     decimals,

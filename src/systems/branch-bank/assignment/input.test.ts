@@ -3,7 +3,7 @@ import { readBranchInput } from './input.js';
 const branches = '{"id":4,"type":"branch","balance":400},{"id":2,"type":"branch","balance":400}';
 const read = (customers: string) => readBranchInput(`[${customers},\n${branches}]`, 'input.json');
 
-test('phase 1 goes from customer to customer, and everything is passed on in between', () => {
+test('phase 1 runs customers sequentially and settles between them', () => {
   const { nodes, config, commands } = read(
     '{"id":2,"type":"customer","events":[{"id":1,"interface":"deposit","money":7.5},\n{"id":2,"interface":"query"}]},\n{"id":4,"type":"customer","events":[{"id":3,"interface":"query"}]}',
   );
@@ -21,7 +21,7 @@ test('phase 1 goes from customer to customer, and everything is passed on in bet
   ]);
 });
 
-test('phase 2 asks everything at once, each request with its number', () => {
+test('phase 2 runs customers concurrently and passes each request ID along', () => {
   const { commands } = read(
     '{"id":4,"type":"customer","customer-requests":[{"customer-request-id":8,"interface":"withdraw","money":7}]},{"id":2,"type":"customer","customer-requests":[{"customer-request-id":9,"interface":"query"}]}',
   );
@@ -38,7 +38,7 @@ test('phase 2 asks everything at once, each request with its number', () => {
   ]);
 });
 
-test('phase 3 moves one customer over the branches without waiting', () => {
+test('phase 3 moves a customer between branches without settling', () => {
   const { commands } = read(
     '{"id":1,"type":"customer","events":[{"id":1,"interface":"deposit","money":7,"branch":2},{"id":2,"interface":"query","branch":4}]}',
   );
@@ -50,20 +50,18 @@ test('phase 3 moves one customer over the branches without waiting', () => {
   ]);
 });
 
-test('nobody who asks for anything is an empty list', () => {
+test('an input without requests produces no operations', () => {
   expect(read('{"id":1,"type":"customer","customer-requests":[]}').commands).toEqual([
     { settle: true, line: 1 },
     { print: 'phase 2', line: 2 },
   ]);
 });
 
-test('what is too much for a run is answered with its line', () => {
+test('rejects too many branches and too large a total, with the line number', () => {
   const manyBranches = Array.from({ length: 101 }, (_, i) => `{"id":${i + 1},"type":"branch","balance":0}`).join(',\n');
   expect(() => readBranchInput(`[{"id":1,"type":"customer","events":[]},\n${manyBranches}]`, 'input.json')).toThrow(
-    'input.json:102: at most 100 branches can be run',
+    'input.json:102: too many branches: the limit is 100',
   );
   const hugeDeposit = '{"id":2,"type":"customer","events":[{"id":1,"interface":"deposit","money":9007199254740990}]}';
-  expect(() => read(hugeDeposit)).toThrow(
-    'input.json:1: with this deposit there is more money than can be counted exactly',
-  );
+  expect(() => read(hugeDeposit)).toThrow('input.json:1: this deposit makes the total too large to represent exactly');
 });

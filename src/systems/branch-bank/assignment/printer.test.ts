@@ -24,14 +24,14 @@ function printReplies(phase: 1 | 3): string[] {
   return printer.print(`phase ${phase}`);
 }
 
-test('phase 1: an object for each customer, with all that it received', () => {
+test('phase 1 prints one object per customer, with all of its replies', () => {
   expect(printReplies(1)).toEqual([
     '[{"id":7,"recv":[{"interface":"query","balance":410.5}]},',
     '{"id":9,"recv":[{"interface":"deposit","result":"success"},{"interface":"withdraw","result":"fail"},{"interface":"query","result":"fail"}]}]',
   ]);
 });
 
-test('phase 3: an object for each event, with the branch asked', () => {
+test('phase 3 prints one object per event, with its branch', () => {
   expect(printReplies(3)).toEqual([
     '[{"id":9,"recv":[{"interface":"deposit","branch":20,"result":"success"}]},',
     '{"id":7,"recv":[{"interface":"query","branch":10,"balance":410.5}]},',
@@ -40,7 +40,7 @@ test('phase 3: an object for each event, with the branch asked', () => {
   ]);
 });
 
-test('phase 2: three lists; what is sent or received again is not listed again', () => {
+test('phase 2 prints three lists and omits retransmissions and duplicate receipts', () => {
   const printer = createBranchPrinter(config(2), nodes);
   const body = (fields: object) => JSON.stringify(fields);
   const send = (node: string, to: string, type: string, clock: number, fields: object): EventLine => {
@@ -73,7 +73,7 @@ test('phase 2: three lists; what is sent or received again is not listed again',
   ]);
 });
 
-test('a scenario of our own shows the balance of every branch in the end, as far as it is told', () => {
+test('without an assignment input, prints the final balance of each branch that reported one', () => {
   const printer = createBranchPrinter({ initialBalance: 100, retransmitMs: 100, decimals: 0 }, nodes);
   printer.onEvent({ v: 'node', k: 'apply', node: 'n2', life: 1, body: '{"balance":140}' });
   printer.onEvent({ v: 'node', k: 'hold', node: 'n1', life: 1, body: '{}' });

@@ -8,7 +8,7 @@ test.each([
   [0, 2, '$0.0', '$0'],
   [-150, 2, '$-1.5', '$-1.5'],
   [10, 0, '$10.0', '$10'],
-])('%i minor units with %i decimals print as %s', (minor, decimals, long, short) => {
+])('formats %i minor units with %i decimals as %s', (minor, decimals, long, short) => {
   expect([formatDollars(minor, decimals), formatShortDollars(minor, decimals)]).toEqual([long, short]);
 });
 
@@ -24,6 +24,6 @@ test.each([
   ['4.', undefined],
   ['1e3', undefined],
   ['99999999999999999', undefined],
-])('%j reads as %p', (text, units) => {
+])('parses %j as %p', (text, units) => {
   expect(parseDollars(text, 2)).toBe(units);
 });

@@ -3,7 +3,7 @@ import { readLedgerInput } from './input.js';
 const three = ['n1', 'n2', 'n3'];
 const read = (text: string) => readLedgerInput(text, 'ledger.txt');
 
-test('a script is commands in order, with comments, spacing and case as one likes', () => {
+test('parses commands in order, ignoring comments, spacing and case', () => {
   const script = `
 # three clients with $10 each
 Transfer   1 2 4        // pays
@@ -34,7 +34,7 @@ this is never read`;
   });
 });
 
-test('a line may name its client first, and commands may be short', () => {
+test('accepts a leading client number and abbreviated commands', () => {
   const { commands } = read('1: transfer 2 4\n client 2: t 3 5.5\n3: b\nbt\n2:bl\nt 3 1 2\nb 1\n');
   expect(commands).toEqual([
     { do: { at: 'n1', operation: 'transfer', arguments: { to: 'n2', amount: 400 } }, line: 1 },
@@ -52,7 +52,7 @@ test('clients and initial balance may be set before the first command', () => {
   expect([nodes, config]).toEqual([['n1', 'n2'], { initialBalance: 750, decimals: 2 }]);
 });
 
-test('what a node has to refuse is no mistake of the script', () => {
+test('passes invalid transfers through for the node to reject', () => {
   expect(
     read('transfer 1 1 4\ntransfer 1 9 4\ntransfer 1 2 -4').commands.map((command) => 'do' in command && command.do),
   ).toEqual([
@@ -63,30 +63,24 @@ test('what a node has to refuse is no mistake of the script', () => {
 });
 
 test.each([
-  ['balance 1\ntransfr 1 2 4', 'ledger.txt:2: "transfr" is no command: expected "transfer FROM TO AMOUNT", '],
-  ['transfer 1', 'ledger.txt:1: expected "transfer FROM TO AMOUNT", found "1" after the word'],
+  ['balance 1\ntransfr 1 2 4', 'ledger.txt:2: unknown command "transfr": expected one of "transfer FROM TO AMOUNT", '],
+  ['transfer 1', 'ledger.txt:1: expected "transfer FROM TO AMOUNT", found "1" after the command name'],
   ['transfer 4 2 1', 'ledger.txt:1: there is no client 4: expected a number from 1 to 3'],
-  ['transfer 1 bob 1', 'ledger.txt:1: "bob" is no client: expected a number'],
-  [
-    'transfer 1 2 4.255',
-    'ledger.txt:1: "4.255" is no amount: expected dollars, with at most two digits behind the point',
-  ],
-  ['transfer 1 2 many', 'ledger.txt:1: "many" is no amount'],
-  [
-    'print ledger',
-    'ledger.txt:1: nothing to print is called "ledger": expected blockchain, balance table, message log',
-  ],
-  ['wait long', 'ledger.txt:1: "long" is no number of seconds'],
-  ['balance 1\nclients 4', 'ledger.txt:2: "clients" must stand before the first command'],
-  ['clients none', 'ledger.txt:1: "none" is no number of clients: expected 1 to 100'],
+  ['transfer 1 bob 1', 'ledger.txt:1: invalid client "bob": expected a number'],
+  ['transfer 1 2 4.255', 'ledger.txt:1: invalid amount "4.255": expected dollars with at most two decimal places'],
+  ['transfer 1 2 many', 'ledger.txt:1: invalid amount "many"'],
+  ['print ledger', 'ledger.txt:1: cannot print "ledger": expected one of blockchain, balance table, message log'],
+  ['wait long', 'ledger.txt:1: "long" is not a valid number of seconds'],
+  ['balance 1\nclients 4', 'ledger.txt:2: "clients" must come before the first command'],
+  ['clients none', 'ledger.txt:1: invalid number of clients "none": expected 1 to 100'],
   ['initial money 4', 'ledger.txt:1: expected "initial balance AMOUNT", found "initial money"'],
   ['initial balance -1', 'ledger.txt:1: the initial balance cannot be negative'],
-  ['# nothing', 'ledger.txt:1: no command in it'],
-])('%j is answered with its line and a reason', (text, message) => {
+  ['# nothing', 'ledger.txt:1: the script has no commands'],
+])('rejects %j with a line number and a reason', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
 
-test('at the only terminal nobody says who he is, and each client leaves his own', () => {
+test("defaults to client 1, and one client's quit does not end the script", () => {
   expect(read('transfer 2 4\nbalance\n2: quit\nbalance\nquit\nbalance 2').commands).toMatchObject([
     { do: { at: 'n1', operation: 'transfer', arguments: { to: 'n2', amount: 400 } } },
     { do: { at: 'n1', operation: 'balance' } },

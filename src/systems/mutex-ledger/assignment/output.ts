@@ -107,7 +107,7 @@ function groupResponses(
     const expected = count(kind);
     if (found.length === expected) return found;
     return void reportFormatError(
-      `the output has ${found.length} ${what}, but the script requires ${expected}`,
+      `wrong number of ${what}: the output has ${found.length}, but the script requires ${expected}`,
       found.at(-1)?.line,
     );
   };

@@ -9,11 +9,11 @@ function block(node: string, height: number, from: string, to: string, amount: n
   return { v: 'node', k: 'block', node, life: 1, seq: height, body: JSON.stringify({ height, from, to, amount }) };
 }
 
-test('at the start every client shows its balance', () => {
+test("prints every client's balance at startup", () => {
   expect(createLedgerPrinter(config, nodes).onStart()).toEqual(['Balance: $10', 'Balance: $10', 'Balance: $10']);
 });
 
-test('chain and table are those of the longest copy, or of the client asked for', () => {
+test('prints the chain and table of the named client, or else of the longest chain', () => {
   const printer = createLedgerPrinter(config, nodes);
   expect(printer.print('blockchain')).toEqual(['']);
   printer.onEvent(block('n2', 1, 'n2', 'n3', 150));
@@ -31,7 +31,7 @@ test('chain and table are those of the longest copy, or of the client asked for'
   ]);
 });
 
-test('where nodes report no blocks, the last table is what they told, and no table shows the money where it was at first', () => {
+test('if nodes report no blocks, takes the final table from the final read and never prints stale initial balances', () => {
   const printer = createLedgerPrinter(config, nodes);
   const transfer = { at: 'n1', operation: 'transfer', arguments: { to: 'n2', amount: 300 } };
   printer.onReply(transfer, { result: { result: 'applied', account: 'n1' } });
@@ -50,7 +50,7 @@ test('where nodes report no blocks, the last table is what they told, and no tab
   ]);
 });
 
-test('a transfer shows the balance before and after, and how it went', () => {
+test("prints a transfer's result with the balance before and after", () => {
   const printer = createLedgerPrinter(config, nodes);
   const transfer = { at: 'n1', operation: 'transfer', arguments: { to: 'n2', amount: 400 } };
   const legs = [
@@ -80,7 +80,7 @@ test('a transfer shows the balance before and after, and how it went', () => {
   ]);
 });
 
-test('the message log shows each message with the clock it left the client at, received ones when they were consumed', () => {
+test('the message log shows each message with the resulting clock, and receipts at the point of consumption', () => {
   const log = createMessageLog(['n1', 'n2', 'n3']);
   const send = (node: string, seq: number, to: string, type: string, clock: number, seen: number): EventLine => ({
     v: 'relay',

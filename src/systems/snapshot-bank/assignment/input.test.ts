@@ -1,6 +1,6 @@
 import { readSnapshotInput } from './input.js';
 
-test('nodes are numbered anew in the order of their numbers, and everything is done by master, observer or the nodes at once', () => {
+test("renumbers nodes in ascending order and assigns each command to the master, the observer or the nodes' own clients", () => {
   const script = `StartMaster
 CreateNode 10 1000
 CreateNode 2 500

@@ -7,7 +7,7 @@ function request(at: string, operation: string) {
   return { at, operation, arguments: {} };
 }
 
-test('of what goes well only receiving and beginning a snapshot is printed', () => {
+test('prints only refused sends, received messages and the start of a snapshot', () => {
   const printer = createSnapshotPrinter(config, nodes);
   const lines = [
     printer.onStart(),
@@ -16,7 +16,7 @@ test('of what goes well only receiving and beginning a snapshot is printed', () 
     printer.onReply(request('n1', 'send'), { result: { result: 'refused', balance: 3 } }),
     printer.onReply(request('n1', 'receive'), { result: { from: 'n3', message: 'Transfer', amount: 300 } }),
     printer.onReply(request('n1', 'receive'), { result: { from: 'n2', message: 'SnapshotToken', snapshot: 's1' } }),
-    printer.onReply(request('n1', 'receive'), { why: 'nothing has come' }),
+    printer.onReply(request('n1', 'receive'), { why: 'no message is waiting' }),
     printer.onReply(request('n3', 'snapshot'), { result: { result: 'begun', snapshot: 's1' } }),
     printer.onReply(request('n1', 'receiveAll'), { result: { result: 'received' } }),
     printer.finalOutput(new Map()),
@@ -35,7 +35,7 @@ test('of what goes well only receiving and beginning a snapshot is printed', () 
   ]);
 });
 
-test('a snapshot is printed by the numbers of its nodes, with every channel, empty or not', () => {
+test('prints a snapshot sorted by node number, including empty channels', () => {
   const printer = createSnapshotPrinter(config, nodes);
   const collect = (at: string, snapshot: string, balance: number, channels: Record<string, number>) =>
     printer.onReply(request(at, 'collect'), {

@@ -2,10 +2,10 @@ import { parseSnapshotScript } from './script.js';
 
 const read = (text: string) => parseSnapshotScript(text, 'bank.txt');
 
-test('a script is commands with the numbers of their lines', () => {
+test('parses commands with their line numbers', () => {
   const script = `StartMaster
 
-# node 0 is as good as any
+# 0 is a valid node number
 CreateNode 10 1000
   CreateNode   0 0   // no money
 Send 10 0 1000
@@ -34,7 +34,7 @@ this is never read`;
   ]);
 });
 
-test('snapshots come one after the other, with nodes created in between', () => {
+test('accepts consecutive snapshots with nodes created in between', () => {
   const script = `StartMaster
 CreateNode 1 5
 BeginSnapshot 1
@@ -53,41 +53,41 @@ test.each([
   [
     'StartMaster\nCreatNode 1 5',
     2,
-    '"CreatNode" is no command: expected StartMaster, CreateNode, Send, Receive, ReceiveAll, BeginSnapshot, CollectState, PrintSnapshot, KillAll',
+    'unknown command "CreatNode": expected one of StartMaster, CreateNode, Send, Receive, ReceiveAll, BeginSnapshot, CollectState, PrintSnapshot, KillAll',
   ],
-  ['StartMaster\nCreateNode 1', 2, 'expected "CreateNode NODE BALANCE", found "1" after the word'],
-  ['StartMaster now', 1, 'expected "StartMaster", found "now" after the word'],
-  [`${two}Receive`, 4, 'expected "Receive RECEIVER [SENDER]", found nothing after the word'],
-  [`${two}Receive 1 2 3`, 4, 'expected "Receive RECEIVER [SENDER]", found "1 2 3" after the word'],
-  [`${two}Send 1 2 3.5`, 4, '"3.5" is no whole number'],
-  [`${two}Send 1 two 3`, 4, '"two" is no whole number'],
-  [`${two}Send 1 2 9007199254740992`, 4, '"9007199254740992" is no whole number'],
-  [`${two}Send 1 2 -3`, 4, 'an amount must be at least 1, and not -3'],
-  [`${two}Send 1 2 0`, 4, 'an amount must be at least 1, and not 0'],
-  [`${two}Send 1 3 3`, 4, 'there is no node 3: created are 1, 2'],
+  ['StartMaster\nCreateNode 1', 2, 'expected "CreateNode NODE BALANCE", found "1" after the command name'],
+  ['StartMaster now', 1, 'expected "StartMaster", found "now" after the command name'],
+  [`${two}Receive`, 4, 'expected "Receive RECEIVER [SENDER]", found nothing after the command name'],
+  [`${two}Receive 1 2 3`, 4, 'expected "Receive RECEIVER [SENDER]", found "1 2 3" after the command name'],
+  [`${two}Send 1 2 3.5`, 4, '"3.5" is not a valid integer'],
+  [`${two}Send 1 two 3`, 4, '"two" is not a valid integer'],
+  [`${two}Send 1 2 9007199254740992`, 4, '"9007199254740992" is not a valid integer'],
+  [`${two}Send 1 2 -3`, 4, 'an amount must be at least 1, found -3'],
+  [`${two}Send 1 2 0`, 4, 'an amount must be at least 1, found 0'],
+  [`${two}Send 1 3 3`, 4, 'there is no node 3: the nodes are 1, 2'],
   [`${two}Send 1 1 3`, 4, 'a node has no channel to itself'],
   [`${two}Receive 2 2`, 4, 'a node has no channel to itself'],
-  [`${two}Receive 3`, 4, 'there is no node 3: created are 1, 2'],
-  [`${two}BeginSnapshot 3`, 4, 'there is no node 3: created are 1, 2'],
-  ['StartMaster\nSend 1 2 3', 2, 'there is no node 1: none has been created'],
-  [`${two}CreateNode 2 7`, 4, 'node 2 has been created already'],
-  [`${two}CreateNode -1 7`, 4, '-1 is no node: nodes have numbers from 0 on'],
-  [`${two}CreateNode 3 -7`, 4, 'a balance must be at least 0, and not -7'],
+  [`${two}Receive 3`, 4, 'there is no node 3: the nodes are 1, 2'],
+  [`${two}BeginSnapshot 3`, 4, 'there is no node 3: the nodes are 1, 2'],
+  ['StartMaster\nSend 1 2 3', 2, 'there is no node 1: no node has been created yet'],
+  [`${two}CreateNode 2 7`, 4, 'node 2 already exists'],
+  [`${two}CreateNode -1 7`, 4, 'invalid node -1: node numbers must be 0 or greater'],
+  [`${two}CreateNode 3 -7`, 4, 'a balance must be at least 0, found -7'],
   [
     `${two}CreateNode 3 9007199254740991`,
     4,
-    'all money together is too much to be counted exactly: keep it below 2^53',
+    'the total of all balances is too large to represent exactly: keep it below 2^53',
   ],
-  [`${two}StartMaster`, 4, 'the master has been started already'],
+  [`${two}StartMaster`, 4, 'the master is already started'],
   [
     `${two}BeginSnapshot 1\nCreateNode 3 5`,
     5,
-    'CreateNode during a snapshot: a node may come only before BeginSnapshot or after CollectState',
+    'CreateNode during a snapshot: create nodes before BeginSnapshot or after CollectState',
   ],
   [
     `${two}BeginSnapshot 1\nBeginSnapshot 2`,
     5,
-    'BeginSnapshot during a snapshot: the one before has not been collected',
+    'BeginSnapshot during a snapshot: the previous one has not been collected',
   ],
   [`${two}CollectState`, 4, 'CollectState without a snapshot: expected BeginSnapshot before it'],
   [
@@ -100,12 +100,12 @@ test.each([
     5,
     'PrintSnapshot without a collected snapshot: expected CollectState before it',
   ],
-  ['# nothing', 1, 'no node is created in it: expected "StartMaster", "CreateNode 1 1000"'],
-])('%j is answered with its line and a reason', (text, line, reason) => {
+  ['# nothing', 1, 'the script creates no node: expected lines such as "StartMaster" and "CreateNode 1 1000"'],
+])('rejects %j with a line number and a reason', (text, line, reason) => {
   expect(() => read(text)).toThrow(new Error(`bank.txt:${line}: ${reason}`));
 });
 
-test('there are a hundred nodes at most', () => {
+test('rejects more than 100 nodes', () => {
   const nodes = Array.from({ length: 101 }, (_, i) => `CreateNode ${i} 1`).join('\n');
-  expect(() => read(`StartMaster\n${nodes}`)).toThrow('bank.txt:102: there are 100 nodes already, which is the most');
+  expect(() => read(`StartMaster\n${nodes}`)).toThrow('bank.txt:102: too many nodes: the limit is 100');
 });
