@@ -17,7 +17,7 @@ function createServerFile(name: string, mode: number): string {
   return file;
 }
 
-test('the first program of that name on PATH is taken, and what is no program is passed over', () => {
+test('finds the first executable nats-server on PATH, skipping folders and non-executable files', () => {
   createServerFile('text', 0o644);
   mkdirSync(join(folder, 'dir', 'nats-server'), { recursive: true });
   const first = createServerFile('first', 0o755);
@@ -26,14 +26,14 @@ test('the first program of that name on PATH is taken, and what is no program is
   expect(findNatsServer({ PATH })).toBe(first);
 });
 
-test('NATS_SERVER_BIN is taken before PATH, and nothing instead of it', () => {
+test('prefers NATS_SERVER_BIN, and does not fall back to PATH if it is invalid', () => {
   const named = createServerFile('named', 0o755);
   const onPath = createServerFile('path', 0o755);
   expect(findNatsServer({ NATS_SERVER_BIN: named, PATH: join(onPath, '..') })).toBe(named);
   expect(findNatsServer({ NATS_SERVER_BIN: join(folder, 'none'), PATH: join(onPath, '..') })).toBeUndefined();
 });
 
-test('nowhere is nothing', () => {
+test('returns undefined if there is no nats-server', () => {
   expect(findNatsServer({ PATH: folder })).toBeUndefined();
   expect(findNatsServer({})).toBeUndefined();
 });

@@ -10,6 +10,13 @@ import { eventSubject, inSubject, outSubject } from './subjects.js';
 const KINDS = (findNatsServer() === undefined ? ['embedded'] : ['embedded', 'server']) as ('embedded' | 'server')[];
 const PLAN = { run: 'r1', nodes: ['n1', 'n2'] };
 
+/** Returns the URLs of brokers that have been started and stopped again, so that connections to them are refused. */
+async function stoppedBrokerUrls(count: number): Promise<string[]> {
+  const brokers = await Promise.all(Array.from({ length: count }, () => openBroker('embedded', PLAN)));
+  await Promise.all(brokers.map((broker) => broker.stop()));
+  return brokers.map(({ url }) => url);
+}
+
 describe.each(KINDS)('%s', (kind) => {
   let broker: Broker;
   const errors: BrokerClientError[] = [];
@@ -34,17 +41,17 @@ describe.each(KINDS)('%s', (kind) => {
     }
   }
 
-  test('it enforces identities and names itself without credentials', () => {
+  test('enforces identities and has a URL without credentials', () => {
     expect({ kind: broker.kind, identities: broker.identities }).toEqual({ kind, identities: 'enforced' });
     expect(broker.url).toMatch(/^nats:\/\/127\.0\.0\.1:\d+$/);
   });
 
-  test('a life may use its own subjects, and is told on for all others', async () => {
+  test('lets an incarnation use its own subjects and reports its attempts to use others', async () => {
     const harness = await connectNats(broker.url, broker.harness, 'harness');
     const incarnation = await connectNats(broker.url, await broker.credentialsFor('n1', 1), 'n1');
     const received: string[] = [];
     harness.subscribe('>', ({ subject }) => received.push(subject));
-    incarnation.subscribe(inSubject('r1', 'n1', 1), ({ subject }) => received.push(`life ${subject}`));
+    incarnation.subscribe(inSubject('r1', 'n1', 1), ({ subject }) => received.push(`own ${subject}`));
     incarnation.subscribe(inSubject('r1', 'n2', 1), ({ subject }) => received.push(`spy ${subject}`));
     await incarnation.flush();
     await harness.flush();
@@ -57,7 +64,7 @@ describe.each(KINDS)('%s', (kind) => {
     await harness.flush();
     await incarnation.flush();
     const inboxes = [inSubject('r1', 'n1', 1), inSubject('r1', 'n2', 1)];
-    expect(received.sort()).toEqual([...own, ...inboxes, `life ${inboxes[0]}`].sort());
+    expect(received.sort()).toEqual([...own, ...inboxes, `own ${inboxes[0]}`].sort());
     await waitUntil(() => errors.length === 4);
     const refused = (word: string, subject: string) => `${word} to "${subject}"`;
     expect(errors.map(({ kind: what, user, detail }) => [what, user, detail]).sort()).toEqual(
@@ -70,7 +77,7 @@ describe.each(KINDS)('%s', (kind) => {
     await harness.close();
   });
 
-  test('the same life has the same credentials, another one others', async () => {
+  test('gives each incarnation its own stable credentials', async () => {
     const [first, again, second] = [
       await broker.credentialsFor('n1', 1),
       await broker.credentialsFor('n1', 1),
@@ -86,8 +93,8 @@ describe.each(KINDS)('%s', (kind) => {
 
   test.each([
     ['a payload over 8 MiB', 'PUB ts.r1.ev.n2.1 8388609\r\n', 'oversize'],
-    ['bytes that are no protocol', 'HELLO\r\n', 'protocol-error'],
-  ])('%s is told with the name of its sender', async (_, bytes, what) => {
+    ['an unknown command', 'HELLO\r\n', 'protocol-error'],
+  ])('reports %s with the user name of its sender', async (_, bytes, what) => {
     const { user, password } = (await broker.credentialsFor('n2', 1))!;
     const socket = connect(Number(new URL(broker.url).port), '127.0.0.1');
     socket.on('error', () => {});
@@ -98,7 +105,7 @@ describe.each(KINDS)('%s', (kind) => {
   });
 });
 
-test('--nats is read, or answered with what was expected', () => {
+test('parses --nats, and gives the expected format for an invalid value', () => {
   expect(parseBrokerChoice('embedded')).toBe('embedded');
   expect(parseBrokerChoice('server')).toBe('server');
   const servers = ['nats://example.org:4222'];
@@ -113,10 +120,10 @@ test('--nats is read, or answered with what was expected', () => {
   });
   const expected = 'expected "embedded", "server" or a URL such as nats://user:password@127.0.0.1:4222';
   for (const text of ['', 'embeded', 'localhost:4222', 'http://localhost', 'nats://'])
-    expect(() => parseBrokerChoice(text)).toThrow(`"${text}" names no broker: ${expected}`);
+    expect(() => parseBrokerChoice(text)).toThrow(`invalid broker "${text}": ${expected}`);
 });
 
-test('a URL keeps its credentials to itself, and trusts everybody', async () => {
+test('an existing broker has a URL without credentials, and shares them among all nodes', async () => {
   const broker = await openBroker(parseBrokerChoice('nats://me:it%27s%20me@127.0.0.1:4222'), PLAN);
   const me = { user: 'me', password: "it's me" };
   const { kind, url, identities, harness } = broker;
@@ -129,37 +136,41 @@ test('a URL keeps its credentials to itself, and trusts everybody', async () => 
   expect(await broker.credentialsFor('n1', 1)).toEqual(me);
 });
 
-test('a URL where nobody answers is named', async () => {
-  await expect(connectNats('nats://127.0.0.1:1', undefined, 'x')).rejects.toThrow(
-    'cannot connect to the NATS broker at nats://127.0.0.1:1: nothing answers there; is the server running?',
+test('names the URL when the connection is refused', async () => {
+  const [url] = await stoppedBrokerUrls(1);
+  await expect(connectNats(url!, undefined, 'x')).rejects.toThrow(
+    `cannot connect to the NATS broker at ${url}: connection refused; is the server running?`,
   );
 });
 
-test('of several servers the first that answers is taken, or all are named', async () => {
+test('uses the first reachable server in a list, and names all of them if none is reachable', async () => {
   const broker = await openBroker('embedded', PLAN);
+  const [first, second] = (await stoppedBrokerUrls(2)).map((url) => new URL(url).host);
   const { user, password } = broker.harness!;
   const login = `${user}:${password}`;
-  const listed = broker.url.replace('//', `//${login}@`).replace('nats://', `nats://${login}@127.0.0.1:1,nats://`);
+  const listed = broker.url.replace('//', `//${login}@`).replace('nats://', `nats://${login}@${first},nats://`);
   expect(await openBroker(parseBrokerChoice(listed), PLAN)).toMatchObject({ url: broker.url });
   await broker.stop();
-  await expect(openBroker(parseBrokerChoice('nats://127.0.0.1:1,127.0.0.1:2'), PLAN)).rejects.toThrow(
-    /127\.0\.0\.1:1: nothing answers there.*127\.0\.0\.1:2: nothing answers there/,
+  await expect(openBroker(parseBrokerChoice(`nats://${first},${second}`), PLAN)).rejects.toThrow(
+    new RegExp(`${first}: connection refused.*${second}: connection refused`),
   );
 });
 
-test('tls:// takes no broker in clear, and tells it no password', async () => {
+test('tls:// refuses a server without TLS instead of sending it the password', async () => {
   const broker = await openBroker('embedded', PLAN);
   const address = broker.url.replace('nats:', 'tls:');
-  await expect(connectNats(address, broker.harness, 'x')).rejects.toThrow('it offers no TLS, which tls:// asks for');
+  await expect(connectNats(address, broker.harness, 'x')).rejects.toThrow(
+    'the server does not support TLS, which tls:// requires',
+  );
   await broker.stop();
 });
 
-test('a nats-server that cannot be found is explained', async () => {
+test('explains an invalid NATS_SERVER_BIN', async () => {
   const before = process.env.NATS_SERVER_BIN;
   process.env.NATS_SERVER_BIN = '/no/such/nats-server';
   try {
     await expect(openBroker('server', PLAN)).rejects.toThrow(
-      'NATS_SERVER_BIN names "/no/such/nats-server", which is no program that can be run',
+      'NATS_SERVER_BIN is set to "/no/such/nats-server", which is not an executable file',
     );
   } finally {
     if (before === undefined) delete process.env.NATS_SERVER_BIN;

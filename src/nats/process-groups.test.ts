@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { compiledEntry } from '../support/package-root.js';
 
-/** A runner that guards a group of two processes, says their ids, and waits. */
+/** A program that guards a group of two processes, prints their pids, and waits. */
 const RUNNER = `
 import { spawn } from 'node:child_process';
 import { guardGroup } from ${JSON.stringify(`file://${compiledEntry('src/nats/process-groups.ts')}`)};
@@ -16,16 +16,19 @@ function isAlive(pid: number): boolean {
   return state !== '' && !state.startsWith('Z');
 }
 
-test.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)('a runner that ends by %s leaves no process', async (signal) => {
-  const runner = spawn(process.execPath, ['--input-type=module', '-e', RUNNER], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const pids = await new Promise<number[]>((resolve) => {
-    runner.stdout.once('data', (text) => resolve(String(text).trim().split(' ').map(Number)));
-  });
-  expect(pids.map(isAlive)).toEqual([true, true]);
-  runner.kill(signal);
-  await new Promise((resolve) => runner.once('exit', resolve));
-  // They would sleep for longer than a test may take.
-  while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
-});
+test.each(['SIGKILL', 'SIGINT', 'SIGTERM'] as const)(
+  'kills the guarded processes when the runner gets %s',
+  async (signal) => {
+    const runner = spawn(process.execPath, ['--input-type=module', '-e', RUNNER], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    const pids = await new Promise<number[]>((resolve) => {
+      runner.stdout.once('data', (text) => resolve(String(text).trim().split(' ').map(Number)));
+    });
+    expect(pids.map(isAlive)).toEqual([true, true]);
+    runner.kill(signal);
+    await new Promise((resolve) => runner.once('exit', resolve));
+    // The processes sleep for longer than the test's timeout, so this loop ends only if they are killed.
+    while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
+  },
+);

@@ -3,7 +3,7 @@ import { createPermissionMonitor } from './server-monitor.js';
 
 const connectEvent = (id: number, user: string) => Buffer.from(JSON.stringify({ client: { id, user, acc: 'RUN' } }));
 
-/** What servers of these versions wrote about n1.1, which was connection 6, when it published to "ts.x.out.n2.1.c1". */
+/** What each server version logged when n1.1 (connection 6) published to "ts.x.out.n2.1.c1". */
 const LOG_LINES: [string, string, Partial<BrokerClientError>][] = [
   [
     '2.9.10',
@@ -18,16 +18,16 @@ const LOG_LINES: [string, string, Partial<BrokerClientError>][] = [
   [
     '2.9.10, with a percent sign in the name of the connection',
     '127.0.0.1:55208 - cid:6 - "v2.29.3:nats.js:50 %!o(string=User "n1.1")f \\"it\\"" - Publish Violation - ts.x.out.n2.1.c1, Subject %!q(MISSING)',
-    { detail: 'tried to publish where it may not' },
+    { detail: 'tried to publish to a forbidden subject' },
   ],
   [
     '2.15.3, with a percent sign in the name of the connection',
     '127.0.0.1:47600 - cid:6 - "v2.29.3:nats.js:ts.x.out.n2.1.c1 %!q(MISSING)" - "RUN/user:n1.1" - Publish Violation - Subject %!q(MISSING)',
-    { detail: 'tried to publish where it may not' },
+    { detail: 'tried to publish to a forbidden subject' },
   ],
 ];
 
-test.each(LOG_LINES)('a refusal as nats-server %s logs it', (_, text, fields) => {
+test.each(LOG_LINES)('parses a permission violation logged by nats-server %s', (_, text, fields) => {
   const line = `[29664] 2026/12/18 04:40:27.811349 [ERR] ${text}`;
   const reported: BrokerClientError[] = [];
   const monitor = createPermissionMonitor((clientError) => reported.push(clientError));
@@ -45,7 +45,7 @@ test.each(LOG_LINES)('a refusal as nats-server %s logs it', (_, text, fields) =>
   expect(early).toEqual(expected);
 });
 
-test('other lines tell of no refusal', () => {
+test('ignores other log lines', () => {
   const reported: BrokerClientError[] = [];
   const monitor = createPermissionMonitor((clientError) => reported.push(clientError));
   monitor.onConnectEvent(connectEvent(6, 'n1.1'));

@@ -5,19 +5,22 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { runCli } from '../support/cli/run-cli.js';
 import { buildGoNode, type ExampleLanguage, PYTHON, testWithLanguages } from '../support/examples/languages.js';
 
-/** Each example node keeps its contract, and a copy of it with a bug is found out, for what it does. */
+/** Each example node conforms to its contract, and a copy with a planted bug fails with the expected violation. */
 
 interface Example {
   system: string;
   language: ExampleLanguage;
-  /** The node passes so many of the easiest scenarios. Where there is no number, `examples.spec.ts` of its system tries it in more. */
+  /**
+   * How many of the easiest scenarios to run. If absent, the system's `examples.test.ts` tests the node more
+   * thoroughly.
+   */
   first?: number;
-  /** The scenario of the reference that finds the bug. */
+  /** The reference scenario that exposes the bug. */
   scenario: string;
-  /** What the copy has otherwise. */
+  /** The source text to replace with `buggyLine`. It must occur exactly once. */
   line: string;
   buggyLine: string;
-  /** What is told of it. */
+  /** The expected violation. */
   message: RegExp;
 }
 
@@ -47,8 +50,8 @@ const EXAMPLES: Example[] = [
     language: 'python',
     first: 3,
     scenario: 'read-waits',
-    line: 'if self.has(**one[1])',
-    buggyLine: "if one[1]['type'] == 'query' or self.has(**one[1])",
+    line: 'if self.has_applied(**entry[1])',
+    buggyLine: "if entry[1]['type'] == 'query' or self.has_applied(**entry[1])",
     message: /read-your-writes\/stale-read: c1 read 100 at n2 without its own deposit c1-1 of 40, made at n1\b/,
   },
   {
@@ -75,8 +78,8 @@ const EXAMPLES: Example[] = [
     language: 'javascript',
     first: 1,
     scenario: 'one-node',
-    line: 'lacksMoney(payment) ?',
-    buggyLine: 'lacksMoney(payment) && payment.clusters ?',
+    line: 'wouldOverdraw(transfer) ?',
+    buggyLine: 'wouldOverdraw(transfer) && transfer.clusters ?',
     message: /money-conservation\/overdraft: transfer c1-4 \(1 pays 5 3\) was carried out, although 1 held only 1\b/,
   },
   {
@@ -84,15 +87,15 @@ const EXAMPLES: Example[] = [
     language: 'javascript',
     first: 2,
     scenario: 'two-nodes',
-    line: 'if (lacksMoney(payment))',
-    buggyLine: 'if (lacksMoney(payment) && changed.length === 2)',
+    line: 'if (wouldOverdraw(transfer))',
+    buggyLine: 'if (wouldOverdraw(transfer) && changed.length === 2)',
     message: /money-conservation\/overdraft: transfer c1-3 \(1 pays 11 5\) was carried out, although 1 held only 4\b/,
   },
   {
     system: 'shard-bank',
     language: 'python',
     scenario: 'one-node',
-    line: 'elif self.lacks_money(payment):',
+    line: 'elif self.would_overdraw(transfer):',
     buggyLine: 'elif False:',
     message: /money-conservation\/overdraft: transfer c1-4 \(1 pays 5 3\) was carried out, although 1 held only 1\b/,
   },
@@ -118,13 +121,16 @@ const EXAMPLES: Example[] = [
     system: 'mutex-ledger',
     language: 'go',
     scenario: 'who-comes-first',
-    line: 'max(n.clock, heard) + 1',
+    line: 'max(n.clock, received) + 1',
     buggyLine: 'n.clock + 1',
     message: /lamport-clock\/receive: n\d took in a message of clock \d+ and then claimed clock \d+/,
   },
 ];
 
-/** What a handler or a timer throws must not be swallowed by NATS or an event loop: who copies the link relies on that. */
+/**
+ * NATS and the event loop must not swallow an exception from a handler or a timer. Users who copy the link rely on
+ * that.
+ */
 const THROWING: [string, Pick<Example, 'system' | 'language' | 'line' | 'buggyLine'>][] = [
   [
     'a handler',
@@ -135,8 +141,8 @@ const THROWING: [string, Pick<Example, 'system' | 'language' | 'line' | 'buggyLi
     {
       system: 'branch-bank',
       language: 'python',
-      line: 'call_later(self.patience, self.send_again)',
-      buggyLine: 'call_later(self.patience, divmod, 1, 0)',
+      line: 'call_later(self.retransmit_interval, self.retransmit)',
+      buggyLine: 'call_later(self.retransmit_interval, divmod, 1, 0)',
     },
   ],
   [
@@ -145,7 +151,7 @@ const THROWING: [string, Pick<Example, 'system' | 'language' | 'line' | 'buggyLi
   ],
 ];
 
-/** The file that a node's protocol stands in, and how the node is called, from its folder. */
+/** For each language, the file in which to plant bugs and the command that starts the node in a given folder. */
 const PROGRAMS: Record<ExampleLanguage, { file: string; command: (folder: string) => string }> = {
   javascript: { file: 'node.mjs', command: (folder) => `node ${folder}/node.mjs` },
   python: { file: 'node.py', command: (folder) => `${PYTHON} ${folder}/node.py` },
@@ -155,7 +161,7 @@ const PROGRAMS: Record<ExampleLanguage, { file: string; command: (folder: string
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-examples-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The command of a copy of a node, in which one line stands otherwise. */
+/** Copies an example node, plants a bug in the copy, and returns the command that starts it. */
 function createBuggyCopy({
   system,
   language,
@@ -174,7 +180,7 @@ function createBuggyCopy({
   return command(node);
 }
 
-/** What `conform` says last, after the easiest scenarios. */
+/** Runs `conform` on the easiest scenarios and returns its exit code and final paragraph. */
 async function runConform(system: string, node: string, first: number): Promise<{ code: number; message: string }> {
   const args = ['conform', system, '--node', node, '--first', String(first), '--out', join(folder, 'runs')];
   const { code, out } = await runCli(args);
@@ -185,7 +191,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
   const { system, language, first, scenario, message } = example;
 
   if (first !== undefined)
-    testWithLanguages(language)('keeps its contract', async () => {
+    testWithLanguages(language)('conforms to its contract', async () => {
       const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
       expect(await runConform(system, node, first)).toEqual({
         code: 0,
@@ -193,7 +199,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
       });
     });
 
-  testWithLanguages(language)('is found out with a bug', async () => {
+  testWithLanguages(language)('fails with the expected violation when a bug is planted', async () => {
     const args = [
       'run',
       `${system}/reference-${scenario}`,
@@ -207,7 +213,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
 });
 
 describe.each(THROWING)('%s that throws', (_what, example) => {
-  testWithLanguages(example.language)(`ends a node in ${example.language}, and is told`, async () => {
+  testWithLanguages(example.language)(`terminates a ${example.language} node, and the error is reported`, async () => {
     const expected = {
       code: 1,
       message: expect.stringMatching(/n\d (ended|exited) .*code 1: .*(ZeroDivision|Range)Error/),

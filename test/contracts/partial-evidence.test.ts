@@ -8,7 +8,7 @@ import { runInSimulation } from '../../src/run/simulate.js';
 import { createHistoryEditor, type EditableEvent, editableEventsOf } from '../../src/selftest/history-editor.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** Local events are optional, each kind by itself: whoever leaves one out, everywhere or at one node, is not to be blamed for it. */
+/** Each kind of local event is optional. Omitting one, on all nodes or on one node, must not cause a violation. */
 test.each([
   'mutex-ledger/reference-slow-replies',
   'snapshot-bank/reference-late-nodes',
@@ -16,7 +16,7 @@ test.each([
   'branch-bank/reference-lossy-partition',
   'paxos-bank/reference-own-writes',
   'shard-bank/reference-in-doubt',
-])('%s accuses no node that gives a part of its evidence', (name) => {
+])('%s has no violations when some local events are omitted', (name) => {
   const log = runInSimulation(openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`))).log!;
   const events = editableEventsOf(log);
   const reported = events.filter(({ v, k }) => v === 'node' && k !== 'recv' && k !== 'timer');
@@ -42,7 +42,9 @@ test.each([
   expect(falsePositives).toEqual({});
 });
 
-/** Of nodes that run the same program one does not leave out what the others report. */
+/**
+ * Gives a node its own program, because nodes that run the same program are expected to report the same kinds of event.
+ */
 function withOwnProgram({ header }: History, node: string): History['header'] {
   const scenario = structuredClone(header.scenario) as { nodes?: Record<string, object> };
   scenario.nodes = { ...scenario.nodes, [node]: { ...scenario.nodes?.[node], run: { command: ['./its-own'] } } };

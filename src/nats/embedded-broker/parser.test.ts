@@ -3,7 +3,7 @@ import { createNatsParser, type NatsCommandHandlers, type NatsParser } from './p
 
 const LIMITS = { maxControlLine: 64, maxPayload: 100 };
 
-/** Parses pieces and writes down what was understood. */
+/** Feeds pieces of input to a parser and returns the handler calls that it made. */
 function parse(pieces: readonly Buffer[], prepare: (parser: NatsParser) => void = () => {}): unknown[] {
   const calls: unknown[] = [];
   const handlers: NatsCommandHandlers = {
@@ -46,17 +46,17 @@ const ALL_CALLS = [
   'pong',
 ];
 
-/** Cuts bytes at the given places. */
+/** Splits bytes at the given offsets. */
 function split(bytes: Buffer, offsets: readonly number[]): Buffer[] {
   const cuts = [0, ...[...offsets].sort((a, b) => a - b), bytes.length];
   return cuts.slice(1).map((end, i) => bytes.subarray(cuts[i]!, end));
 }
 
-test('every command is understood', () => {
+test('parses every command', () => {
   expect(parseText(ALL_COMMANDS)).toEqual(ALL_CALLS);
 });
 
-test('it makes no difference where the bytes are split', () => {
+test('parses the same commands wherever the input is split', () => {
   const bytes = Buffer.from(ALL_COMMANDS, 'latin1');
   expect(parse(Array.from(bytes, (byte) => Buffer.of(byte)))).toEqual(ALL_CALLS);
   const offsets = fc.array(fc.nat(bytes.length), { maxLength: 12 });
@@ -68,7 +68,7 @@ test('it makes no difference where the bytes are split', () => {
   );
 });
 
-test('whatever the bytes, the same is understood however they are split, and nothing after a failure', () => {
+test('parses arbitrary input the same way wherever it is split, and stops at the first error', () => {
   const line = fc.constantFrom('PUB a 2\r\nhi\r\n', 'PUB a 2\r\nhix', 'SUB a 1\r\n', 'PING\r\n', 'PUB a 101\r\n', 'X');
   const noise = fc.oneof(line, fc.string({ maxLength: 6 }));
   fc.assert(
@@ -83,7 +83,7 @@ test('whatever the bytes, the same is understood however they are split, and not
           ),
         ),
       ).toEqual(whole);
-      const failure = whole.findIndex((calls) => typeof calls === 'object' && calls !== null && 'failed' in calls);
+      const failure = whole.findIndex((call) => typeof call === 'object' && call !== null && 'failed' in call);
       expect([-1, whole.length - 1]).toContain(failure);
     }),
     { seed: 1, numRuns: 500 },
@@ -91,32 +91,32 @@ test('whatever the bytes, the same is understood however they are split, and not
 });
 
 test.each([
-  ['a verb that does not exist, at its first letter', 'G', 'unknown-operation'],
-  ['a verb that does not exist, at its second letter', 'PX', 'unknown-operation'],
+  ['an unknown verb, at its first letter', 'G', 'unknown-operation'],
+  ['an unknown verb, at its second letter', 'PX', 'unknown-operation'],
   ['an empty line', '\r\n', 'unknown-operation'],
-  ['no blank after PUB', 'PUB\r\n', 'unknown-operation'],
+  ['PUB without a following space', 'PUB\r\n', 'unknown-operation'],
   ['bytes after the payload', 'PUB a 2\r\nhix', 'unknown-operation'],
   ['a lone carriage return after the payload', 'PUB a 2\r\nhi\rx', 'unknown-operation'],
-  ['a payload over the limit, at its announcement', 'PUB a 101\r\n', 'oversize'],
-  ['a size that is no number', 'PUB a x\r\n', 'wrong-arguments'],
-  ['a size below zero', 'PUB a -1\r\n', 'wrong-arguments'],
+  ['an oversized payload, as soon as its size is declared', 'PUB a 101\r\n', 'oversize'],
+  ['a non-numeric size', 'PUB a x\r\n', 'wrong-arguments'],
+  ['a negative size', 'PUB a -1\r\n', 'wrong-arguments'],
   ['a size of ten digits', 'PUB a 1000000000\r\n', 'wrong-arguments'],
-  ['no size', 'PUB a\r\n', 'wrong-arguments'],
-  ['nothing to publish', 'PUB \r\n', 'wrong-arguments'],
+  ['PUB without a size', 'PUB a\r\n', 'wrong-arguments'],
+  ['PUB without arguments', 'PUB \r\n', 'wrong-arguments'],
   ['too many arguments', 'PUB a b c 1\r\n', 'wrong-arguments'],
-  ['more header than message', 'HPUB a 3 2\r\n', 'wrong-arguments'],
-  ['a subscription without id', 'SUB a\r\n', 'wrong-arguments'],
-  ['a subscription with four arguments', 'SUB a b c d\r\n', 'wrong-arguments'],
-  ['an unsubscription of nothing', 'UNSUB \r\n', 'wrong-arguments'],
-  ['a line that does not end', `PUB ${'a'.repeat(70)}`, 'control-line'],
-  ['a line that ends too late', `SUB ${'a'.repeat(70)} 1\r\n`, 'control-line'],
-  ['an endless CONNECT', `CONNECT ${'{'.repeat(70)}`, 'control-line'],
-  ['a complaint from a client', '-ERR x\r\n', 'wrong-arguments'],
-])('%s ends it', (_, text, why) => {
+  ['a header size above the total size', 'HPUB a 3 2\r\n', 'wrong-arguments'],
+  ['SUB without an id', 'SUB a\r\n', 'wrong-arguments'],
+  ['SUB with four arguments', 'SUB a b c d\r\n', 'wrong-arguments'],
+  ['UNSUB without arguments', 'UNSUB \r\n', 'wrong-arguments'],
+  ['an unterminated line over the limit', `PUB ${'a'.repeat(70)}`, 'control-line'],
+  ['a terminated line over the limit', `SUB ${'a'.repeat(70)} 1\r\n`, 'control-line'],
+  ['an unterminated CONNECT over the limit', `CONNECT ${'{'.repeat(70)}`, 'control-line'],
+  ['-ERR from a client', '-ERR x\r\n', 'wrong-arguments'],
+])('rejects %s', (_, text, why) => {
   expect(parseText(`PING\r\n${text}`)).toEqual(['ping', { failed: why }]);
 });
 
-test('a payload at the limit and a line at the limit are taken', () => {
+test('accepts a payload and a line that are exactly at the limit', () => {
   const payload = 'x'.repeat(100);
   const subject = 'a'.repeat(61);
   expect(parseText(`PUB a 100\r\n${payload}\r\nSUB ${subject} 1\r\n`)).toEqual([
@@ -125,7 +125,7 @@ test('a payload at the limit and a line at the limit are taken', () => {
   ]);
 });
 
-test('before the login only CONNECT is listened to', () => {
+test('accepts only CONNECT before the login', () => {
   const text = Buffer.from('CONNECT {}\r\nPING\r\n');
   expect(parse([text], (parser) => (parser.connectOnly = true))).toEqual([
     ['connect', '{}\r'],
@@ -133,6 +133,6 @@ test('before the login only CONNECT is listened to', () => {
   ]);
 });
 
-test('a stopped parser understands nothing more', () => {
+test('ignores all input after it is stopped', () => {
   expect(parse([Buffer.from('PING\r\n')], (parser) => parser.stop())).toEqual([]);
 });

@@ -1,21 +1,21 @@
 import { isSubjectAllowed, needsDenyFilter } from './permissions.js';
 
-test('without a permission everything is allowed', () => {
+test('allows every subject if no permission is set', () => {
   expect(isSubjectAllowed(undefined, 'a.>')).toBe(true);
   expect(isSubjectAllowed({}, 'a')).toBe(true);
 });
 
-test('what is allowed is all that is allowed, and what is denied wins', () => {
+test('allows only subjects on the allow list, and lets the deny list override it', () => {
   const permission = { allow: ['a.*', 'b'], deny: ['a.secret'] };
   const subjects = ['a.x', 'a.*', 'b', 'a.secret', 'a.>', 'a', 'c'];
   expect(subjects.filter((subject) => isSubjectAllowed(permission, subject))).toEqual(['a.x', 'a.*', 'b']);
 });
 
-test('an empty list allows nothing', () => {
+test('allows nothing if the allow list is empty', () => {
   expect(isSubjectAllowed({ allow: [] }, 'a')).toBe(false);
 });
 
-test('only a wildcard beside a denial must be filtered', () => {
+test('filters a subscription only if it has a wildcard and there is a deny list', () => {
   expect(needsDenyFilter({ deny: ['a.b'] }, 'a.*')).toBe(true);
   expect(needsDenyFilter({ deny: ['a.b'] }, 'a.c')).toBe(false);
   expect(needsDenyFilter({ allow: ['a.*'] }, 'a.*')).toBe(false);

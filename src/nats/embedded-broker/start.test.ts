@@ -20,7 +20,10 @@ async function start(options: Partial<EmbeddedBrokerOptions> = {}) {
   cleanups.push(broker.stop);
   return {
     broker,
-    /** All that there were. They come by the thread's port, which a socket may overtake, and before the news of its end. */
+    /**
+     * Stops the broker and returns all errors. A socket can overtake the worker's error messages, but its stop reply
+     * cannot.
+     */
     async errors() {
       await broker.stop();
       return errors;
@@ -45,7 +48,7 @@ function openRawClient(broker: EmbeddedBroker) {
 const login = (user: string, password: string) =>
   `CONNECT ${JSON.stringify({ user, pass: password, verbose: false, pedantic: false })}\r\n`;
 
-test('users come and go while it runs', async () => {
+test('adds and removes users while it runs', async () => {
   const { broker, errors } = await start({ users: [{ user: 'a', password: '1' }] });
   const early = openRawClient(broker);
   early.send(`${login('b', '2')}PING\r\n`);
@@ -56,12 +59,10 @@ test('users come and go while it runs', async () => {
   expect(await late.received('PONG\r\n')).toEqual({ text: 'PONG\r\n', closed: false });
   await broker.removeUser('b');
   expect(await late.received()).toEqual({ text: "PONG\r\n-ERR 'Authorization Violation'\r\n", closed: true });
-  expect(await errors()).toEqual([
-    { kind: 'login-refused', user: '', detail: 'somebody tried to log in as "b" and was refused' },
-  ]);
+  expect(await errors()).toEqual([{ kind: 'login-refused', user: '', detail: 'a client failed to log in as "b"' }]);
 });
 
-test('connections are cut, all but those of one user', async () => {
+test('disconnects all clients except those of one user', async () => {
   const users = ['keeps', 'loses'].map((user) => ({ user, password: '1' }));
   const { broker, errors } = await start({ users });
   const [keeps, loses] = [openRawClient(broker), openRawClient(broker)];
@@ -76,7 +77,7 @@ test('connections are cut, all but those of one user', async () => {
   expect(await errors()).toEqual([]);
 });
 
-test('a token lets in who has it', async () => {
+test('accepts the right token and rejects a wrong one', async () => {
   const { broker } = await start({ token: 'open sesame' });
   const right = openRawClient(broker);
   right.send('CONNECT {"verbose":false,"auth_token":"open sesame"}\r\nPING\r\n');
@@ -86,13 +87,13 @@ test('a token lets in who has it', async () => {
   expect(await wrong.received()).toEqual({ text: "-ERR 'Authorization Violation'\r\n", closed: true });
 });
 
-test('a slow consumer is told by name', async () => {
-  const { broker, firstError } = await start({ users: [{ user: 'lazy', password: '1' }], maxPending: 100_000 });
+test('reports a slow consumer with its user name', async () => {
+  const { broker, firstError } = await start({ users: [{ user: 'slow', password: '1' }], maxPending: 100_000 });
   const slow = openRawClient(broker);
-  slow.send(`${login('lazy', '1')}SUB a 1\r\nPING\r\n`);
+  slow.send(`${login('slow', '1')}SUB a 1\r\nPING\r\n`);
   await slow.received('PONG\r\n');
   slow.pause();
-  const publisher = await connectNats(broker.url, { user: 'lazy', password: '1' }, 'speaker');
+  const publisher = await connectNats(broker.url, { user: 'slow', password: '1' }, 'publisher');
   cleanups.push(publisher.close);
   const block = Buffer.alloc(90_000);
   for (let i = 0; i < 200; i++) {
@@ -102,22 +103,22 @@ test('a slow consumer is told by name', async () => {
   const seen = await firstError();
   expect({ ...seen, detail: seen!.detail.replace(/\d+/, 'N') }).toEqual({
     kind: 'slow-consumer',
-    user: 'lazy',
-    detail: 'was cut off with N bytes waiting for it',
+    user: 'slow',
+    detail: 'was disconnected as a slow consumer with N bytes queued',
   });
 });
 
-test('who asks without end and reads no answer is cut off', async () => {
-  const { broker, firstError } = await start({ users: [{ user: 'lazy', password: '1' }], maxPending: 100_000 });
+test('disconnects a client that keeps sending commands without reading the responses', async () => {
+  const { broker, firstError } = await start({ users: [{ user: 'slow', password: '1' }], maxPending: 100_000 });
   const slow = openRawClient(broker);
-  slow.send(`${login('lazy', '1')}PING\r\n`);
+  slow.send(`${login('slow', '1')}PING\r\n`);
   await slow.received('PONG\r\n');
   slow.pause();
   for (let i = 0; i < 32; i++) slow.send('PING\r\n'.repeat(100_000));
-  expect(await firstError()).toMatchObject({ kind: 'slow-consumer', user: 'lazy' });
+  expect(await firstError()).toMatchObject({ kind: 'slow-consumer', user: 'slow' });
 });
 
-test('a connection has so many subscriptions, and no more', async () => {
+test('limits the number of subscriptions per connection', async () => {
   const { broker, errors } = await start({ users: [{ user: 'a', password: '1' }], maxSubscriptions: 2 });
   const client = openRawClient(broker);
   client.send(`${login('a', '1')}SUB x 1\r\nSUB x 2\r\nSUB x 3\r\nSUB x 2\r\nPUB x 1\r\n.\r\nPING\r\n`);
@@ -125,13 +126,13 @@ test('a connection has so many subscriptions, and no more', async () => {
   const delivered = 'MSG x 1 1\r\n.\r\nMSG x 2 1\r\n.\r\n';
   expect(await client.received('PONG\r\n')).toEqual({ text: `${refused}${delivered}PONG\r\n`, closed: false });
   expect(await errors()).toEqual([
-    { kind: 'subscribe-refused', user: 'a', subject: 'x', detail: 'has 2 subscriptions and wanted one more' },
+    { kind: 'subscribe-refused', user: 'a', subject: 'x', detail: 'exceeded the limit of 2 subscriptions' },
   ]);
 });
 
-test('who floods a patient reader waits for it, nothing is lost, and nobody else waits', async () => {
-  const users = [
-    { user: 'reader', password: '1', patient: true },
+test('pauses only the publisher that floods a backpressure user, and loses no messages', async () => {
+  const users: EmbeddedBrokerOptions['users'] = [
+    { user: 'reader', password: '1', backpressure: true },
     { user: 'flooder', password: '2' },
     { user: 'other', password: '3' },
   ];
@@ -158,15 +159,15 @@ test('who floods a patient reader waits for it, nothing is lost, and nobody else
   expect([text.split('MSG flood').length - 1, closed, await errors()]).toEqual([64, false, []]);
 });
 
-test('a port that is taken is said so', async () => {
+test('rejects if the port is in use', async () => {
   const { broker } = await start();
   await expect(startEmbeddedBroker({ port: broker.port })).rejects.toThrow(
     `the embedded broker cannot listen: listen EADDRINUSE: address already in use 127.0.0.1:${broker.port}`,
   );
 });
 
-test('stopping twice is stopping once', async () => {
+test('can be stopped twice, and rejects requests afterwards', async () => {
   const { broker } = await start();
   await Promise.all([broker.stop(), broker.stop()]);
-  await expect(broker.addUser({ user: 'a', password: '1' })).rejects.toThrow('the embedded broker ended');
+  await expect(broker.addUser({ user: 'a', password: '1' })).rejects.toThrow('the embedded broker stopped');
 });

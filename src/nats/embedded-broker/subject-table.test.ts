@@ -8,7 +8,7 @@ const patterns = fc
   .tuple(fc.array(fc.constantFrom('a', 'b', 'cc', '*'), { minLength: 1, maxLength: 4 }), fc.boolean())
   .map(([words, open]) => (open ? [...words, '>'] : words).join('.'));
 
-/** The definition, word by word. */
+/** A simple reference implementation of subject matching. */
 function matches(pattern: string, subject: string): boolean {
   const source = pattern
     .split('.')
@@ -17,29 +17,29 @@ function matches(pattern: string, subject: string): boolean {
   return new RegExp(`^${source}$`).test(subject);
 }
 
-test('a table finds exactly the patterns that match, whatever was added and removed before', () => {
+test('finds exactly the matching patterns after any sequence of additions and removals', () => {
   const steps = fc.array(fc.tuple(fc.boolean(), patterns), { maxLength: 40 });
   fc.assert(
     fc.property(steps, subjects, (changes, subject) => {
       const table = createSubjectTable<string>();
-      const there = new Set<string>();
+      const present = new Set<string>();
       for (const [add, pattern] of changes) {
         if (add) {
           table.add(pattern, pattern);
-          there.add(pattern);
+          present.add(pattern);
         } else {
           table.remove(pattern, pattern);
-          there.delete(pattern);
+          present.delete(pattern);
         }
       }
-      expect(table.size).toBe(there.size);
-      expect(table.match(subject).sort()).toEqual([...there].filter((pattern) => matches(pattern, subject)).sort());
+      expect(table.size).toBe(present.size);
+      expect(table.match(subject).sort()).toEqual([...present].filter((pattern) => matches(pattern, subject)).sort());
     }),
     RUNS,
   );
 });
 
-test('one item under two patterns is found twice, once under each', () => {
+test('returns an item once for each of its matching patterns', () => {
   const table = createSubjectTable<string>();
   table.add('a.*', 'x');
   table.add('a.>', 'x');
@@ -47,14 +47,14 @@ test('one item under two patterns is found twice, once under each', () => {
   expect(table.match('a.b')).toEqual(['x', 'x']);
 });
 
-test('a subject with an empty word matches nothing', () => {
+test('matches nothing for a subject with an empty word', () => {
   const table = createSubjectTable<string>();
   table.add('>', 'x');
   table.add('a.*.b', 'x');
   expect(['', '.', 'a.', '.a', 'a..b'].map((subject) => table.match(subject))).toEqual([[], [], [], [], []]);
 });
 
-test('covering: every subject of the narrow pattern is one of the wide', () => {
+test('a pattern covers another only if it matches all subjects of the other', () => {
   fc.assert(
     fc.property(patterns, patterns, subjects, (wide, narrow, subject) => {
       if (patternCovers(wide, narrow) && matches(narrow, subject)) expect(matches(wide, subject)).toBe(true);
@@ -75,7 +75,7 @@ test('covering: every subject of the narrow pattern is one of the wide', () => {
   expect(pairs.map(([wide, narrow]) => patternCovers(wide, narrow))).toEqual(pairs.map(([, , expected]) => expected));
 });
 
-test('what may be subscribed and published to', () => {
+test('validates patterns for subscribing and subjects for publishing', () => {
   const all = ['a', 'a.b', '*', '>', 'a.*.b', 'a.>', 'a.>.b', 'foo*', 'a>', 'a..b', '.a', 'a.', ''];
   expect(all.filter(isValidPattern)).toEqual(['a', 'a.b', '*', '>', 'a.*.b', 'a.>', 'foo*', 'a>']);
   expect(all.filter(isLiteralSubject)).toEqual(['a', 'a.b', 'foo*', 'a>']);

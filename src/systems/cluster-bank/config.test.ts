@@ -2,7 +2,7 @@ import { clusterBankBalances, configureClusterBank } from './config.js';
 
 const nodes = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
-test('nodes and items are divided in their order, by default into clusters of three nodes', () => {
+test('divides nodes and accounts in order, by default into clusters of three nodes', () => {
   const config = configureClusterBank({}, nodes(9));
   expect(config.groups).toEqual({
     g1: { nodes: ['n1', 'n2', 'n3'], accounts: ['1..3000'] },
@@ -18,9 +18,9 @@ test('nodes and items are divided in their order, by default into clusters of th
 });
 
 test.each([
-  [{ clusters: 4 }, 3, '3 nodes cannot make 4 clusters'],
-  [{ clusters: 2, items: 1 }, 6, '1 items cannot be divided among 2 clusters'],
-  [{ heartbeatMs: 50, patienceMs: 60 }, 3, 'patienceMs must be twice heartbeatMs at least (100)'],
-])('%j makes no sense for %i nodes', (given, count, why) => {
+  [{ clusters: 4 }, 3, 'cannot divide 3 nodes into 4 clusters'],
+  [{ clusters: 2, items: 1 }, 6, 'cannot divide 1 accounts among 2 clusters'],
+  [{ heartbeatMs: 50, patienceMs: 60 }, 3, 'patienceMs must be at least twice heartbeatMs (100)'],
+])('rejects %j for %i nodes', (given, count, why) => {
   expect(() => configureClusterBank(given, nodes(count))).toThrow(why);
 });

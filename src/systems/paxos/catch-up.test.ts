@@ -6,7 +6,7 @@ import { createLogExecutor } from './executor.js';
 import type { PaxosIo } from './io.js';
 import { createLockTable } from './locks.js';
 
-/** A node that has carried out so many numbers, with what it sends and the timers it sets. */
+/** Creates a node that has executed the log up to a slot, and captures its messages and timers. */
 function createNodeAt(executed: number, state = '', ...open: number[]) {
   const sent: Body[] = [];
   const timers: (() => void)[] = [];
@@ -32,7 +32,7 @@ function createNodeAt(executed: number, state = '', ...open: number[]) {
   return { sent, timers, catchUp: createCatchUp(io, log, executor, 100) };
 }
 
-test('a checkpoint that is too long for a message comes in parts, in any order and more than once', () => {
+test('splits a long checkpoint into parts and reassembles them despite reordering and duplicates', () => {
   const state = '"'.repeat(500_000);
   const { sent, catchUp } = createNodeAt(90, state);
   catchUp.sendMissing('n2', { executed: 3, open: [] });
@@ -50,7 +50,7 @@ test('a checkpoint that is too long for a message comes in parts, in any order a
   ).toBe(true);
 });
 
-test('a node that was sent a checkpoint is given time to take it in', () => {
+test('does not send a node another checkpoint until the cooldown has passed', () => {
   const { sent, timers, catchUp } = createNodeAt(90);
   const sendMissing = () => catchUp.sendMissing('n2', { executed: 3, open: [] });
   sendMissing();
@@ -61,7 +61,7 @@ test('a node that was sent a checkpoint is given time to take it in', () => {
   expect(sent).toHaveLength(2);
 });
 
-test('who is ahead is sent nothing, and who waits for a decision that is not kept any more is sent what came of it', () => {
+test('sends nothing to a node that is ahead, and a checkpoint to one that needs a discarded decision', () => {
   const { sent, catchUp } = createNodeAt(90);
   catchUp.sendMissing('n2', { executed: 95, open: [93] });
   expect(sent).toEqual([]);
@@ -71,7 +71,7 @@ test('who is ahead is sent nothing, and who waits for a decision that is not kep
   expect(waiting.catchUp.receivePart('n1', sent[0] as Body & CheckpointPart)).toMatchObject({ executed: 90, open: [] });
 });
 
-test('a checkpoint does not take back a decision that was carried out', () => {
+test('ignores a checkpoint that would undo an executed decision', () => {
   const { sent, catchUp } = createNodeAt(90, '', 88);
   catchUp.sendMissing('n2', { executed: 3, open: [] });
   const [part] = sent as (Body & CheckpointPart)[];

@@ -3,7 +3,7 @@ import { NO_BALLOT } from './ballot.js';
 import { createLeaderElection } from './election.js';
 import type { PaxosIo } from './io.js';
 
-test('a leader makes way for a higher ballot, and not for a late NACK that names its own', () => {
+test('a leader steps down for a NACK with a higher ballot, but not for a late one with its own ballot', () => {
   const election = createLeaderElection({
     io: { id: 'n1', members: ['n1', 'n2', 'n3'], whenDurable() {} } as unknown as PaxosIo,
     acceptor: { promised: NO_BALLOT, raisePromise() {} } as unknown as Acceptor,

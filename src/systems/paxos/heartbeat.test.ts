@@ -6,7 +6,7 @@ import type { PaxosIo } from './io.js';
 const ballot: PaxosBallot = [1, 'n1'];
 const progress = { executed: 0, open: [] };
 
-/** The heartbeat of n1; `beat` lets time pass until the next one. */
+/** Creates the heartbeat of leader n1. `beat` fires the next heartbeat timer. */
 function createLeaderOf(...members: string[]) {
   const rounds: number[] = [];
   const timers: (() => void)[] = [];
@@ -28,11 +28,11 @@ function createLeaderOf(...members: string[]) {
     onQuorumLost: () => lost.push('majority'),
   });
   const reply = (src: string, round: number) => heartbeat.onReply(src, { ballot, round, progress });
-  return { heartbeat, answer: reply, rounds, lost, beat: () => timers.shift()!() };
+  return { heartbeat, reply, rounds, lost, beat: () => timers.shift()!() };
 }
 
-test('who asks whether a node leads is told after a majority has answered a question asked since', () => {
-  const { heartbeat, answer: reply, rounds, beat } = createLeaderOf('n1', 'n2', 'n3');
+test('confirms leadership only when a quorum replies to a round that started after the request', () => {
+  const { heartbeat, reply, rounds, beat } = createLeaderOf('n1', 'n2', 'n3');
   const done: string[] = [];
   beat();
   heartbeat.confirmLeadership(() => done.push('first'));
@@ -46,7 +46,7 @@ test('who asks whether a node leads is told after a majority has answered a ques
   expect(done).toEqual(['first', 'second']);
 });
 
-test('a cluster of one node is a majority by itself', () => {
+test('a single node is its own quorum', () => {
   const { heartbeat, lost, beat } = createLeaderOf('n1');
   let isConfirmed = false;
   heartbeat.confirmLeadership(() => {
@@ -56,8 +56,8 @@ test('a cluster of one node is a majority by itself', () => {
   expect([isConfirmed, lost]).toEqual([true, []]);
 });
 
-test('a leader that no majority answers makes way', () => {
-  const { answer: reply, lost, rounds, beat } = createLeaderOf('n1', 'n2', 'n3');
+test('reports a lost quorum when the followers stop replying', () => {
+  const { reply, lost, rounds, beat } = createLeaderOf('n1', 'n2', 'n3');
   for (let i = 0; i < 5; i++) {
     beat();
     reply('n2', rounds.at(-1)!);

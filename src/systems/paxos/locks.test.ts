@@ -1,6 +1,6 @@
 import { createLockTable } from './locks.js';
 
-test('a transaction takes all of its items or none, and only its own are freed with it', () => {
+test("acquires all keys or none, and releases only the transaction's own locks", () => {
   const locks = createLockTable();
   expect(locks.acquire('t1', ['a', 'b'])).toBe(true);
   expect(locks.acquire('t2', ['c', 'b'])).toBe(false);
@@ -17,7 +17,7 @@ test('a transaction takes all of its items or none, and only its own are freed w
   ]);
 });
 
-test('who has taken no item is among the holders, so that a leader that is replaced forgets it like any other', () => {
+test('lists a transaction with no keys as a holder, so that a deposed leader releases it like any other', () => {
   const locks = createLockTable();
   locks.acquire('refusal', []);
   expect([locks.holds('refusal'), locks.holders()]).toEqual([true, ['refusal']]);

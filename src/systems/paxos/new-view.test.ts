@@ -9,18 +9,18 @@ const accepted = (number: number, ballot: PaxosBallot, tx: string, phase: SlotPh
   value: { tx },
 });
 
-/** Entries as "7 t1", decisions as "7! t1", no-ops as "7 -". */
+/** Formats entries as "7 t1", decisions as "7! t1" and no-ops as "7 -". */
 const formatView = (executed: number, ...logs: AcceptedProposal[][]) =>
   computeNewView(executed, logs).map(
     ({ number, phase, value }) => `${number}${phase === 'entry' ? '' : '!'} ${value?.tx ?? '-'}`,
   );
 
-test('of what was accepted for a number the highest ballot counts, by number and then by node', () => {
+test('picks the value with the highest ballot, comparing by number and then by node', () => {
   const logs = [[accepted(1, [2, 'n1'], 'old')], [accepted(1, [2, 'n2'], 'new')], [accepted(1, [1, 'n3'], 'oldest')]];
   expect(formatView(0, ...logs)).toEqual(['1 new']);
 });
 
-test('gaps are filled with no-ops, and what has been carried out is left out', () => {
+test('fills gaps with no-ops and omits executed slots', () => {
   expect(formatView(4, [accepted(4, [1, 'n1'], 't4'), accepted(7, [1, 'n1'], 't7')], [])).toEqual([
     '5 -',
     '6 -',
@@ -29,7 +29,7 @@ test('gaps are filled with no-ops, and what has been carried out is left out', (
   expect(formatView(4, [], [])).toEqual([]);
 });
 
-test('a decision is proposed again where one was accepted, and is never made up', () => {
+test('re-proposes accepted decisions and never invents one', () => {
   const logs = [
     [accepted(2, [1, 'n1'], 't2'), accepted(2, [3, 'n1'], 't2', 'decision')],
     [accepted(3, [1, 'n1'], 't3')],

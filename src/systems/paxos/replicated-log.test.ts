@@ -6,7 +6,7 @@ import { runPaxosTrial } from '../../../test/support/paxos/trial.js';
 
 const seeds = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
 
-test('a cluster survives everything, and keeps what it has answered for', () => {
+test('a cluster stays consistent and keeps every acknowledged write under random faults', () => {
   const trials = [
     ...seeds(1, 16).map((seed) => ({ seed, size: 3 })),
     ...seeds(1, 4).map((seed) => ({ seed, size: 5 })),
@@ -17,12 +17,12 @@ test('a cluster survives everything, and keeps what it has answered for', () => 
   expect([...seen]).toEqual(expect.arrayContaining(['NEW-VIEW', 'NACK', 'CATCH-UP', 'CHECKPOINT', 'killed at ACCEPT']));
 });
 
-test('where whoever is asked comes to lead, all is well, too', () => {
+test('a cluster with preemptive elections stays consistent under random faults', () => {
   const outcomes = seeds(1, 8).map((seed) => ({ seed, ...runPaxosTrial({ seed, program: contactServerNode }) }));
   expect(outcomes.filter(({ problems }) => problems.length > 0)).toEqual([]);
 });
 
-test('a leader that hears nobody makes way, though everybody hears it', () => {
+test('a leader that can send but not receive steps down', () => {
   const members = ['n1', 'n2', 'n3'];
   let leader = '';
   const network = createTrialNetwork(1, { g1: members }, singleClusterNode, {
@@ -40,14 +40,14 @@ test('a leader that hears nobody makes way, though everybody hears it', () => {
   expect(clients.areDone).toBe(true);
 });
 
-/** Each planted bug is found on one of these. The campaign `consensus` looks for them from any seed on. */
+/** Each planted bug shows on at least one of these seeds. The `consensus` campaign searches from any starting seed. */
 const SEEDS = seeds(1, 20);
 
-/** It shows only where three leaders meet in one number: the campaign finds it, and new-view.test.ts holds the rule. */
-const RARE_BUG = 'prefers what was accepted first';
+/** This bug needs three leaders to compete for one slot. The campaign finds it, and new-view.test.ts covers the rule. */
+const RARE_BUG = 'prefers the value with the lowest ballot';
 
 test.each(Object.keys(SINGLE_CLUSTER_BUGS).filter((name) => name !== RARE_BUG))(
-  'the judge finds a cluster that %s',
+  'the trial checker catches a node that %s',
   (name) => {
     const program = SINGLE_CLUSTER_BUGS[name]!;
     const found = SEEDS.some((seed) => runPaxosTrial({ seed, program }).problems.length > 0);

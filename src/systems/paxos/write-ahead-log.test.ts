@@ -4,7 +4,7 @@ import { createWriteAheadLog, type WalRecord } from './write-ahead-log.js';
 
 const promised = (number: number): WalRecord => ({ promised: [number, 'n1'] });
 
-/** A disk whose syncs end when the test says so. */
+/** Creates a disk whose syncs complete only when the test calls them. */
 function createManualDisk() {
   const syncs: ((error?: string) => void)[] = [];
   return { disk: createMemoryDisk((done) => void syncs.push(done)), syncs };
@@ -12,7 +12,7 @@ function createManualDisk() {
 
 const recover = (disk: Disk) => createWriteAheadLog(disk, () => []).recovered;
 
-test('a torn end is cut off, and what is written after it is found', () => {
+test('truncates a torn tail, so that later records are recovered', () => {
   const { disk } = createManualDisk();
   const first = createWriteAheadLog(disk, () => []);
   for (const number of [1, 2, 3]) first.append(promised(number));
@@ -23,7 +23,7 @@ test('a torn end is cut off, and what is written after it is found', () => {
   expect(recover(disk)).toEqual([promised(1), promised(2), promised(4)]);
 });
 
-test('a log ends where a bit has turned over, and where nothing but zeros was written', () => {
+test('stops recovery at a corrupt record and at a run of zeros', () => {
   const { disk } = createManualDisk();
   const log = createWriteAheadLog(disk, () => []);
   log.append(promised(1));
@@ -38,7 +38,7 @@ test('a log ends where a bit has turned over, and where nothing but zeros was wr
   expect(disk.contents()).toHaveLength(length);
 });
 
-test('what waits for the disk is done once everything before it is safe, and those who wait share a sync', () => {
+test('runs callbacks once all earlier writes are durable, and batches them into one sync', () => {
   const { disk, syncs } = createManualDisk();
   const log = createWriteAheadLog(disk, () => []);
   const done: string[] = [];
@@ -55,7 +55,7 @@ test('what waits for the disk is done once everything before it is safe, and tho
   expect({ done, syncs: syncs.length }).toEqual({ done: ['first', 'second', 'third', 'at once'], syncs: 0 });
 });
 
-test('after a sync that has failed the log is written anew, and nobody is told before that is safe', () => {
+test('rewrites the log after a failed sync, and runs callbacks only once the rewrite is durable', () => {
   const { disk, syncs } = createManualDisk();
   const log = createWriteAheadLog(disk, () => [promised(7)]);
   let isCalled = false;
@@ -64,7 +64,7 @@ test('after a sync that has failed the log is written anew, and nobody is told b
     isCalled = true;
   });
   syncs.shift()!('the disk reports an error');
-  expect({ isTold: isCalled, recovered: recover(disk) }).toEqual({ isTold: false, recovered: [promised(7)] });
+  expect({ isCalled, recovered: recover(disk) }).toEqual({ isCalled: false, recovered: [promised(7)] });
   syncs.shift()!();
   expect(isCalled).toBe(true);
 });

@@ -21,17 +21,19 @@ import {
   withoutSubjectHeader,
 } from '../../support/nats/protocol-cases.js';
 
-/** What a NATS broker must do for us, asked of ours and of a real one. */
+/**
+ * The behavior that Touchstone requires of a NATS broker, tested against the embedded broker and a real nats-server.
+ */
 
 const BROKERS: [string, (options: ContractBrokerOptions) => Promise<ContractBroker>][] = [
   ['embedded', startContractEmbedded],
 ];
 if (findNatsServer() !== undefined) BROKERS.push(['nats-server', startContractServer]);
 else if (process.env.CI === 'true') {
-  test('a nats-server is there', () => {
-    throw new Error('no nats-server on PATH and none named by NATS_SERVER_BIN: the contract needs both brokers in CI');
+  test('nats-server is installed', () => {
+    throw new Error('nats-server was not found on PATH or in NATS_SERVER_BIN: CI must test both brokers');
   });
-} else test.skip('nats-server: none on PATH and none named by NATS_SERVER_BIN', () => {});
+} else test.skip('nats-server was not found on PATH or in NATS_SERVER_BIN', () => {});
 
 describe.each(BROKERS)('%s', (_, start) => {
   let broker: ContractBroker;
@@ -55,7 +57,7 @@ describe.each(BROKERS)('%s', (_, start) => {
     for (const close of cleanups.splice(0).reverse()) await close();
   });
 
-  describe('as it comes', () => {
+  describe('without users', () => {
     let shared: ContractBroker;
     beforeAll(async () => {
       shared = await start({ maxPayload: 1048576 });
@@ -65,7 +67,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       broker = shared;
     });
 
-    test.each(NATS_PROTOCOL_CASES)('%s', async (_name, sent, received) => {
+    test.each(NATS_PROTOCOL_CASES)('handles %s', async (_name, sent, received) => {
       const socket = openRawClient();
       socket.send(Buffer.from(sent, 'latin1'));
       const closed = !received.endsWith('PONG\r\n');
@@ -73,7 +75,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       expect({ ...response, text: withoutSubjectHeader(response.text) }).toEqual({ text: received, closed });
     });
 
-    test('a PUB that comes byte by byte', async () => {
+    test('parses a PUB that arrives byte by byte', async () => {
       const socket = openRawClient();
       for (const letter of `${QUIET_CONNECT}SUB a 1\r\nPUB a 5\r\nhello\r\nPING\r\n`) {
         socket.send(letter);
@@ -82,10 +84,10 @@ describe.each(BROKERS)('%s', (_, start) => {
       expect(await socket.received('PONG\r\n')).toEqual({ text: 'MSG a 1 5\r\nhello\r\nPONG\r\n', closed: false });
     });
 
-    test('a line of 10 MB ends its connection and harms nobody else', async () => {
+    test('closes a connection that sends a 10 MB line, and keeps serving others', async () => {
       const socket = openRawClient();
       socket.send(`${QUIET_CONNECT}PUB ${'a'.repeat(10_000_000)} 2\r\nhi\r\n`);
-      // The complaint may be lost, since bytes that nobody reads any more are still on their way.
+      // The error message may be lost, because the broker closes the socket while unread bytes are still in flight.
       const { text, closed } = await socket.received();
       expect(['', LONG_LINE_ERROR]).toContain(text);
       expect(closed).toBe(true);
@@ -94,7 +96,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       expect(await other.received('PONG\r\n')).toEqual({ text: 'PONG\r\n', closed: false });
     });
 
-    test('it tells what it can do', async () => {
+    test('advertises its features in INFO', async () => {
       expect(await openRawClient().info()).toMatchObject({
         headers: true,
         max_payload: 1048576,
@@ -103,7 +105,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       });
     });
 
-    test('who takes no headers gets the payload alone', async () => {
+    test('strips headers for a client that does not support them', async () => {
       const socket = openRawClient();
       socket.send(`${QUIET_CONNECT}SUB a 1\r\nPING\r\n`);
       await socket.received('PONG\r\n');
@@ -111,7 +113,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       expect((await socket.received('hi\r\n')).text).toBe('PONG\r\nMSG a 1 2\r\nhi\r\n');
     });
 
-    test('wildcards reach who asked, once for each subscription', async () => {
+    test('delivers a message once to each matching wildcard subscription', async () => {
       const [publisher, subscriber] = [await openClient(), await openClient()];
       const received: string[] = [];
       for (const pattern of ['a.b', 'a.*', '*.b', 'a.>', '>', 'a.b.*', 'a', 'x.>'])
@@ -135,7 +137,7 @@ describe.each(BROKERS)('%s', (_, start) => {
       expect(received.sort()).toEqual(expected.sort());
     });
 
-    test('one of each queue group, and everybody outside', async () => {
+    test('delivers to one member of each queue group and to every plain subscriber', async () => {
       const members = [openRawClient(), openRawClient(), openRawClient()];
       const queues = ['q', 'q', 'r'];
       for (const [i, member] of members.entries())
@@ -157,7 +159,7 @@ PING
       expect(Math.min(counts[0]!, counts[1]!)).toBeGreaterThan(0);
     });
 
-    test('headers and a reply subject come through', async () => {
+    test('preserves headers and the reply subject', async () => {
       const nats = await openClient();
       const received: NatsMessage[] = [];
       nats.subscribe('a', (message) => received.push(message));
@@ -171,16 +173,16 @@ PING
       ]);
     });
 
-    test('a request to nobody is told so before the next ping is answered', async () => {
+    test('sends "no responders" for a request without subscribers, before the next PONG', async () => {
       const nats = await openClient();
-      const answers: boolean[] = [];
-      nats.subscribe('back', (message) => answers.push(isNoResponders(message)));
-      nats.publish('nobody', 'hi', undefined, 'back');
+      const statuses: boolean[] = [];
+      nats.subscribe('back', (message) => statuses.push(isNoResponders(message)));
+      nats.publish('unsubscribed', 'hi', undefined, 'back');
       await nats.flush();
-      expect(answers).toEqual([true]);
+      expect(statuses).toEqual([true]);
     });
 
-    test('each publisher is heard in its own order', async () => {
+    test("preserves the order of each publisher's messages", async () => {
       const subscriber = await openClient();
       const received = new Map<string, number[]>([
         ['p0', []],
@@ -204,7 +206,7 @@ PING
       expect([...received.values()]).toEqual([all, all, all]);
     });
 
-    test('a message of a megabyte arrives whole', async () => {
+    test('delivers a 1 MiB message intact', async () => {
       const nats = await openClient();
       const sent = Buffer.alloc(1048576, 'touchstone');
       let got: Uint8Array = new Uint8Array(0);
@@ -241,35 +243,35 @@ PING
     });
 
     test.each([
-      ['who does not log in first', 'PING\r\n', REFUSED],
-      ['who names no user', `${QUIET_CONNECT}PING\r\n`, REFUSED],
+      ['a command before CONNECT', 'PING\r\n', REFUSED],
+      ['a CONNECT without a user', `${QUIET_CONNECT}PING\r\n`, REFUSED],
       ['a wrong password', 'CONNECT {"user":"all","pass":"b-secret"}\r\n', REFUSED],
       ['an unknown user', 'CONNECT {"user":"none","pass":""}\r\n', REFUSED],
       ['the right password', `${ALL}PING\r\n`, 'PONG\r\n'],
       [
-        'a forged publication',
+        "a publication to another user's subject",
         `${SOME}PUB out.other.x 2\r\nhi\r\nPUB out.some.x 2\r\nhi\r\nPING\r\n`,
         `-ERR 'Permissions Violation for Publish to "out.other.x"'\r\nPONG\r\n`,
       ],
       [
-        'a subscription to what others are told',
+        "a subscription to another user's subjects",
         `${SOME}SUB in.other 1\r\nSUB in.* 2\r\nSUB > q 3\r\nSUB in.some 4\r\nPING\r\n`,
         `-ERR 'Permissions Violation for Subscription to "in.other"'\r\n` +
           `-ERR 'Permissions Violation for Subscription to "in.*"'\r\n` +
           `-ERR 'Permissions Violation for Subscription to ">" using queue "q"'\r\nPONG\r\n`,
       ],
-    ])('%s', async (_name, sent, received) => {
+    ])('handles %s', async (_name, sent, received) => {
       const socket = openRawClient();
       socket.send(sent);
       const closed = !received.endsWith('PONG\r\n');
       expect(await socket.received(closed ? undefined : 'PONG\r\n')).toEqual({ text: received, closed });
     });
 
-    test('INFO says that a login is needed', async () => {
+    test('advertises in INFO that a login is required', async () => {
       expect(await openRawClient().info()).toMatchObject({ auth_required: true });
     });
 
-    test('a refused publication reaches nobody; an allowed one does', async () => {
+    test('delivers permitted publications and drops the others', async () => {
       const [all, some] = [await openClient(USERS[0]), await openClient(USERS[1])];
       const received: string[] = [];
       const errors: string[] = [];
@@ -285,7 +287,7 @@ PING
       expect(errors).toEqual(refused.map((subject) => `publish to "${subject}" is not permitted`));
     });
 
-    test('what is denied is kept out of a wildcard', async () => {
+    test('filters denied subjects out of a wildcard subscription', async () => {
       const [all, some] = [await openClient(USERS[0]), await openClient(USERS[1])];
       const received: string[] = [];
       some.subscribe('news.>', ({ subject }) => received.push(subject));
@@ -296,19 +298,19 @@ PING
       expect(received).toEqual(['news.a', 'news.secret.b']);
     });
 
-    test('a wrong login is explained', async () => {
+    test('the client explains a rejected login', async () => {
       await expect(connectNats(broker.url, { user: 'all', password: 'x' }, 'contract')).rejects.toThrow(
-        `cannot connect to the NATS broker at ${broker.url}: it refused the user name or password`,
+        `cannot connect to the NATS broker at ${broker.url}: the server rejected the user name or password`,
       );
     });
   });
 
-  test('who does not log in in time is shown out', async () => {
+  test('disconnects a client that does not log in in time', async () => {
     await startWithOptions({ users: [{ user: 'u', password: 'p' }], authTimeout: 200 });
     expect(await openRawClient().received()).toEqual({ text: "-ERR 'Authentication Timeout'\r\n", closed: true });
   });
 
-  test('who answers no ping is shown out', async () => {
+  test('disconnects a client that does not reply to pings', async () => {
     await startWithOptions({ pingInterval: 100, maxPingsOut: 1 });
     const socket = openRawClient();
     socket.send(QUIET_CONNECT);
@@ -319,7 +321,7 @@ PING
     });
   });
 
-  test('who does not read is cut off, and the others get everything', async () => {
+  test('disconnects a slow consumer and still delivers everything to other subscribers', async () => {
     await startWithOptions({ maxPending: 4 * 1024 * 1024 });
     const slow = openRawClient();
     slow.send(`${QUIET_CONNECT}SUB flood 1\r\nPING\r\n`);
@@ -343,7 +345,7 @@ PING
     expect(text.split('MSG flood').length - 1).toBeLessThan(64);
   });
 
-  test('when it stops, its clients are told at once', async () => {
+  test('closes client connections immediately when it stops', async () => {
     await startWithOptions({});
     const nats = await openClient();
     const ended = new Promise<string>((resolve) => nats.onEnd(resolve));

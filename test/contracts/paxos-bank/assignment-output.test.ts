@@ -14,7 +14,7 @@ const INPUT = `Set Number,Transactions,Live Nodes
 ,"(4000, 7000, 10)",
 `;
 
-/** In words and marks of its own. */
+/** A correct output, with different wording and status marks than Touchstone's own. */
 const OUTPUT = `=== Processing set 1 ===
 ✅ 11→12: 3
 ✅ 11→4000: 2 (cross)
@@ -56,17 +56,17 @@ function failureReason(change: (output: string) => string): string {
   return verdict === 'fail' ? because : verdict;
 }
 
-test('what the rules allow is accepted, in the words of others', () => {
+test("accepts a correct output in another program's format", () => {
   expect(checkAssignmentOutput('paxos-bank', INPUT, OUTPUT)).toMatchObject({ verdict: 'pass' });
 });
 
-test('tables alone are enough: one for each set, or one for the last', () => {
+test('accepts an output of tables alone, with one for each set or only one for the last', () => {
   const lines = OUTPUT.split('\n').filter((line) => /^Node/.test(line));
   expect(checkAssignmentOutput('paxos-bank', INPUT, lines.join('\n')).verdict).toBe('pass');
   expect(checkAssignmentOutput('paxos-bank', INPUT, lines.slice(9).join('\r\n')).verdict).toBe('pass');
 });
 
-test('who was cut off may have missed the last payment before that, but not half of it', () => {
+test('allows a disconnected node to miss the last transfer before its failure, but not half of it', () => {
   const input = '1,"(1, 2, 3)",\n,"(1, 3, 1)",\n,F(n3),\n,"(2, 3, 5)",\n';
   const output = (third: string) => `Node 1: 1=6, 2=8, 3=16\nNode 2: 1=6, 2=8, 3=16\nNode 3: ${third}\n`;
   const rest = [4, 5, 6, 7, 8, 9].map((node) => `Node ${node}: (No modified items)\n`).join('');
@@ -77,36 +77,36 @@ test('who was cut off may have missed the last payment before that, but not half
 
 test.each<[string, (output: string) => string, string]>([
   [
-    'money that was paid twice',
+    'a transfer that was applied twice',
     (output) => output.replace('Node 2: 11=5, 12=9', 'Node 2: 11=5, 12=12'),
     'n2 says that 12 holds 12, and it held 9: as if the payment (11, 12, 3) had been carried out twice',
   ],
   [
-    'money that never came',
+    'a credit that never arrived',
     (output) => output.replace('Node 5: 4000=12', 'Node 5: (No modified items)'),
     'n5 says that 4000 holds 10, and it held 12: as if the payment (11, 4000, 2) had never reached it',
   ],
   [
-    'a payment that was refused though the money was there',
+    'a refusal despite sufficient funds',
     (output) => output.replace('✅ 12→13: 4', '❌ 12→13: 4 - Insufficient balance'),
     'the payment (12, 13, 4) was refused, although 12 held 13 by then',
   ],
   [
-    'a payment that was told as done without a majority',
+    'a transfer shown as applied without a quorum',
     (output) => output.replace('❌ 11->12: 1 - no quorum', '✅ 11->12: 1'),
-    'the payment (11, 12, 1) is told as done, though its clusters had no majority up',
+    'transfer (11, 12, 1) is shown as applied, but one of its clusters had no quorum',
   ],
   [
-    'a balance of which nobody knows whose it is',
+    'balances without an account',
     (output) => output.replace('> PrintBalance(12)\n', ''),
-    'balances are told, but not of which item',
+    'the line lists balances but no account is named',
   ],
   [
-    'a node that was up and is told to give no answer',
+    'a connected node shown as not responding',
     (output) => output.replace('n2 : 9, n3', 'n2 : ERROR, n3'),
-    'n2 was up, and its balances are not told',
+    'n2 was connected, but the output shows no balances for it',
   ],
-])('refused, with the reason: %s', (_, change, why) => expect(failureReason(change)).toContain(why));
+])('fails with the reason for %s', (_, change, why) => expect(failureReason(change)).toContain(why));
 
 const ALL_NODES = '"[n1, n2, n3, n4, n5, n6, n7, n8, n9]"';
 const [PRINT_DB_INPUT, PRINT_BALANCE_INPUT] = [
@@ -123,14 +123,14 @@ test.each([
   ['n1 [(5, 6), (6, 14)]\nn2 [(5, 6), (6, 14)]\nn3 [(5, 6), (6, 14)]'],
   ['| n1 | 5=$6 | 6=$14 |\n| n2 | 5=$6 | 6=$14 |\n| n3 | 5=$6 | 6=$14 |'],
   ['Node 1:\n  5 = 6\n  6 = 14\nNode 2:\n  5 = 6\n  6 = 14\nNode 3:\n  5 = 6\n  6 = 14\nNode 4:\nNode 5:'],
-])('tables as people print them: %s', (table) => {
+])('parses the table format %s', (table) => {
   const verdict = (text: string) =>
     checkAssignmentOutput('paxos-bank', PRINT_DB_INPUT, `5->6: 4 ok\nPrintDB\n${text}\n`).verdict;
   expect([verdict(table), verdict(table.replace('14', '18'))]).toEqual(['pass', 'fail']);
 });
 
 test.each(['Balance of 5: 6', '(5): 6', 'Read 5 -> 6', 'Item 5 has 6', '5 = $6'])(
-  'a read as people print it: %s',
+  'parses the read format %s',
   (line) => {
     const verdict = (text: string) => checkAssignmentOutput('paxos-bank', READ_INPUT, `5->6: 4 ok\n${text}\n`).verdict;
     expect([verdict(line), verdict(line.replace(/6$/, '999'))]).toEqual(['pass', 'fail']);
@@ -138,7 +138,7 @@ test.each(['Balance of 5: 6', '(5): 6', 'Read 5 -> 6', 'Item 5 has 6', '5 = $6']
 );
 
 test.each(['declined', 'not ok', 'success=false', 'rolled back', 'NO', 'unsuccessful', '🚫', 'was not carried out'])(
-  'a payment that failed in other words: %s',
+  'treats the status "%s" as a failed transfer',
   (words) => {
     const verdict = (text: string) =>
       checkAssignmentOutput('paxos-bank', PRINT_BALANCE_INPUT, `5->6: 4 ${words}\n${text}`).verdict;
@@ -157,7 +157,7 @@ test.each([
   'Success: aborted=False',
   'blub',
   '',
-])('a payment that went well, or of which only balances tell: %s', (words) =>
+])('accepts an applied transfer with the status "%s"', (words) =>
   expect(
     checkAssignmentOutput('paxos-bank', PRINT_BALANCE_INPUT, `5->6: 4 ${words}\n${appliedBalances}`),
   ).toMatchObject({ verdict: 'pass' }),
@@ -165,30 +165,30 @@ test.each([
 
 test.each([
   [
-    'a program that died',
+    'a program that crashed',
     PRINT_DB_INPUT,
     '(5, 6, 4) ok\nTraceback (most recent call last):\n',
-    'nothing can be read as the answer to PrintDB in line 2',
+    'found no output for PrintDB on line 2',
   ],
-  ['a read without an answer', READ_INPUT, '5->6: 4 ok\n', 'nothing can be read as the balance of 5 that line 2'],
+  ['a read without a result', READ_INPUT, '5->6: 4 ok\n', 'found no output for the read of account 5 on line 2'],
   [
-    'a node that is left out',
+    'a table that omits a node',
     PRINT_DB_INPUT,
     '5->6: 4 ok\nPrintDB\nNode 1: 5=6, 6=14\nNode 2: 5=6, 6=14\n',
     'the balances of n3 are missing',
   ],
   [
-    'words that nobody knows',
+    'an unrecognized status',
     PRINT_DB_INPUT.split('\n')[0]!,
     '5->6: 4 blub\n',
-    'nobody can say whether the payment (5, 6, 4) was carried out',
+    'the output does not show whether transfer (5, 6, 4) was applied',
   ],
-])('neither right nor wrong: %s', (_, input, output, why) => {
+])('returns unknown for %s', (_, input, output, why) => {
   const { verdict, because } = checkAssignmentOutput('paxos-bank', input, output);
   expect([verdict, because]).toEqual(['unknown', expect.stringContaining(why)]);
 });
 
-test('who is cut off tells the same whenever he is asked', () => {
+test('requires the balances of a disconnected node to date from a single moment', () => {
   const input = `1,"(1, 2, 5)",${ALL_NODES}\n,F(n3),\n,PrintBalance(1),\n,PrintBalance(2),\n`;
   const output = (first: number, second: number) =>
     `✓ 1→2: 5\nPrintBalance(1)\nn1 : 5, n2 : 5, n3 : ${first}\nPrintBalance(2)\nn1 : 15, n2 : 15, n3 : ${second}\n`;
@@ -198,7 +198,9 @@ test('who is cut off tells the same whenever he is asked', () => {
   expect(verdicts).toEqual(['pass', 'pass', 'fail']);
 });
 
-/** Payments before and after a read of the latest balance, and an eventual read that tells any number. */
+/**
+ * Generates transfers before and after a read of the latest balance, and then an eventual read with a random result.
+ */
 function generateEventualRead(seed: number): { input: string; output: string } {
   const random = randomSequence(keyedRandom(seed, 'eventual', 'outputs'));
   const upTo = (max: number) => integerIn(random(), 0, max);
@@ -221,7 +223,7 @@ function generateEventualRead(seed: number): { input: string; output: string } {
   };
 }
 
-test('an eventual read is refused exactly when no order of the payments gives the item that balance', () => {
+test('fails an eventual read exactly when no order of the transfers gives the account that balance', () => {
   const possible = Array.from({ length: 150 }, (_, seed) => {
     const { input, output } = generateEventualRead(seed);
     const isPossible = isPossiblePaxosOutput(input, output);
@@ -232,7 +234,7 @@ test('an eventual read is refused exactly when no order of the payments gives th
   expect(new Set(possible)).toEqual(new Set([true, false]));
 });
 
-test('an eventual read of what the item never held says so', () => {
+test('lists the possible balances when an eventual read returns an impossible one', () => {
   const input = `1,"(5, 6, 4)",${ALL_NODES}\n,"(6, eventual)",\n`;
   const { verdict, because } = checkAssignmentOutput('paxos-bank', input, '5->6: 4 ok\nBalance(6) = 18\n');
   expect([verdict, because]).toEqual([
@@ -248,43 +250,53 @@ const outputWithLogs = (third: string, others = BOTH_ENTRIES) =>
   `✓ 1→10: 3\n✓ 10→2: 13\nPrintLog\n${[1, 2, 3, 4, 5].map((node) => `n${node}: ${node === 3 ? third : others}\n`).join('')}`;
 
 test.each([
-  ['as it should be', outputWithLogs(BOTH_ENTRIES), 'pass', ''],
-  ['in letters', outputWithLogs('Seq: 1 (A, J, 3) committed; Seq: 2 (J, B, 13) executed'), 'pass', ''],
+  ['that is correct', outputWithLogs(BOTH_ENTRIES), 'pass', ''],
+  ['with letters as accounts', outputWithLogs('Seq: 1 (A, J, 3) committed; Seq: 2 (J, B, 13) executed'), 'pass', ''],
   [
-    'with another payment, which is only accepted',
+    'with an extra entry that is only accepted',
     outputWithLogs(`${FIRST_ENTRY}, Seq=2 Txn=(10->2:13) E, Seq=3 Txn=(1->10:3) A`),
     'pass',
     '',
   ],
   [
-    'in another order',
+    'in a different order than the others',
     outputWithLogs('Seq=1 Txn=(10->2:13) E, Seq=2 Txn=(1->10:3) E'),
     'fail',
-    'n3 has the payment (10, 2, 13) at number 1 of its log, and n1 has the payment (1, 10, 3) there',
+    'n3 shows transfer (10, 2, 13) as committed in slot 1, but n1 shows transfer (1, 10, 3) as committed in that slot',
   ],
   [
-    'with a payment of nobody',
+    'with a transfer that is not in the input',
     outputWithLogs(`${BOTH_ENTRIES}, Seq=3 Txn=(7->8:99) A`),
     'fail',
-    'n3 has the payment (7, 8, 99) in its log, which nobody has asked for',
+    'n3 has transfer (7, 8, 99) in its log, but the input never requested it',
   ],
   [
-    'without a payment',
+    'that lacks an applied transfer',
     outputWithLogs(FIRST_ENTRY),
     'unknown',
-    'the payment (10, 2, 13) is told as done, and is not in the log of n3',
+    'transfer (10, 2, 13) is shown as applied, but it is not in the log of n3',
   ],
-  ['of nobody', outputWithLogs('(empty)', '(empty)'), 'unknown', 'is not in the log of n1 that line 3'],
-  ['of all but one', outputWithLogs('').replace('n3: \n', ''), 'unknown', 'the log of n3 is missing'],
-  ['that is not there', outputWithLogs('').split('PrintLog')[0]!, 'unknown', 'the answer to PrintLog in line 3'],
-])('a log %s', (_, output, verdict, why) =>
+  [
+    'that is empty on every node',
+    outputWithLogs('(empty)', '(empty)'),
+    'unknown',
+    'is not in the log of n1 printed for PrintLog on line 3',
+  ],
+  ['that is missing for one node', outputWithLogs('').replace('n3: \n', ''), 'unknown', 'the log of n3 is missing'],
+  [
+    'that is missing for all nodes',
+    outputWithLogs('').split('PrintLog')[0]!,
+    'unknown',
+    'found no output for PrintLog on line 3',
+  ],
+])('checks a log %s', (_, output, verdict, why) =>
   expect(checkAssignmentOutput('paxos-bank', ONE_CLUSTER, output)).toMatchObject({
     verdict,
     because: expect.stringContaining(why),
   }),
 );
 
-test('what a server has carried out has to be there, and to have been asked for', () => {
+test('requires a datastore to contain the applied transfers and no unrequested ones', () => {
   const input = `1,"(5, 6, 4)",${ALL_NODES}\n,PrintDatastore,\n`;
   const stores = (first: string) =>
     Array.from({ length: 9 }, (_, i) => `S${i + 1}: ${i < 3 ? first : '(empty)'}\n`).join('');
@@ -294,26 +306,26 @@ test('what a server has carried out has to be there, and to have been asked for'
   expect(verdicts).toEqual(['pass', 'fail', 'unknown', 'unknown']);
 });
 
-test('an item may still be held by a payment between clusters that is told as done', () => {
+test('allows a lock conflict with an acknowledged cross-cluster transfer until the next pause', () => {
   const input = (between: string) => `1,"(6001, 1, 3)",${ALL_NODES}\n,${between},\n,"(3002, 1, 6)",\n`;
-  const output = '✓ 6001→1: 3\nF(n9)\nBalance(2) = 10\n✗ 3002→1: 6 - aborted: another one held its receiver\n';
+  const output = '✓ 6001→1: 3\nF(n9)\nBalance(2) = 10\n✗ 3002→1: 6 - aborted: an account was locked\n';
   const verdicts = ['(2)', 'F(n9)'].map(
     (between) => checkAssignmentOutput('paxos-bank', input(between), output).verdict,
   );
   expect(verdicts).toEqual(['pass', 'fail']);
 });
 
-test('what is not judged is said', () => {
+test('warns about print commands whose output is not checked', () => {
   const warnings: string[] = [];
   const input = {
     file: 'input',
     text: `1,"(5, 6, 4)",${ALL_NODES}\n,PrintStatus(1),\n,PrintStatus(2),\n,PrintView,\n`,
   };
   paxosBank.readOutput!(input, [{ file: 'output', text: '✓ 5→6: 4\n' }], (text) => warnings.push(text));
-  expect(warnings).toEqual(['what PrintStatus and PrintView should print is not judged, nor whether it is there']);
+  expect(warnings).toEqual(['the output of PrintStatus and PrintView is not checked and may be absent']);
 });
 
-test('two runs in one folder are told, and break nothing', () => {
+test('fails an output that contains two runs, without crashing', () => {
   const output = '5->6: 4 ok\nPrintBalance(5)\nn1 : 6, n2 : 6, n3 : 6\nPrintBalance(6)\nn1 : 14, n2 : 14, n3 : 14\n';
   expect(
     checkAssignmentOutput(
@@ -326,27 +338,27 @@ test('two runs in one folder are told, and break nothing', () => {
   });
 });
 
-test('nodes that there are not', () => {
+test('rejects an input that names a nonexistent node', () => {
   const input = (list: string, node: string) => `1,"(5, 6, 4)","${list}"\n,F(${node}),\n`;
   expect(() => checkAssignmentOutput('paxos-bank', input('[n1, n2, n9]', 'n12'), '5->6: 4 ok')).toThrow(
-    'input:2: there is no node n12: there are 9',
+    'input:2: there is no node n12: the bank has 9 nodes',
   );
   expect(() => checkAssignmentOutput('paxos-bank', input('[n1, n2, n10]', 'n1'), '5->6: 4 ok')).toThrow(
     'input:1: there is no node n10',
   );
 });
 
-test('an item that there is not cannot be paid', () => {
+test('requires a transfer from a nonexistent account to fail', () => {
   const input = `1,"(3001, 2, 9)",${ALL_NODES}\n`;
   const verdict = (output: string) => checkAssignmentOutput('shard-bank', input, output).verdict;
   expect([
     verdict('✓ 3001→2: 9\n'),
-    verdict('✗ 3001→2: 9 - there is no item 3001\nPrintDB\nNode 1: (No modified items)\n'),
+    verdict('✗ 3001→2: 9 - there is no account 3001\nPrintDB\nNode 1: (No modified items)\n'),
   ]).toEqual(['fail', 'pass']);
 });
 
-test('an output that says nothing of any payment', () => {
+test('rejects an output without any transfer or balance', () => {
   expect(() => checkAssignmentOutput('paxos-bank', INPUT, 'hello\n')).toThrow(
-    'output:1: nothing in it is a payment or a balance',
+    'output:1: the output has no transfers or balances',
   );
 });

@@ -55,9 +55,9 @@ function simulate(text: string) {
   return checkInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
 }
 
-test('a forwarded payment that comes three times is taken once, so that no copy does what the first one was refused', () => {
+test('processes a FORWARD that is delivered three times only once, so a duplicate cannot apply a rejected transfer', () => {
   const log = simulate(`
-scenario: copies of a FORWARD
+scenario: duplicated FORWARD
 system: paxos-bank
 steps:
   - {until: settled}
@@ -70,10 +70,10 @@ faults:
   expect([countDelivered('FORWARD'), countDelivered('ANSWER')]).toEqual([3, 1]);
 });
 
-test('a node that is alone in its cluster is given the time to lead again, and to end what it had prepared', () => {
+test('waits for the only node of a cluster to be re-elected and finish its prepared transfer', () => {
   for (const seed of [1, 2, 3, 4]) {
     const { verdict, unmet } = simulate(`
-scenario: alone, and back
+scenario: single-node cluster restarts
 system: paxos-bank
 seed: ${seed}
 nodes: {count: 2}
@@ -89,7 +89,7 @@ finally: {balances: {1: 9, 11: 11}}`);
   }
 });
 
-test('a leader whose refusal was lost with its ballot proposes it again when it leads again', () => {
+test('a re-elected leader re-proposes a refusal that was lost with its previous ballot', () => {
   const { checks } = simulate(`
 scenario: a refusal is lost with its ballot
 system: paxos-bank
@@ -111,9 +111,9 @@ limits: {timeout: 300ms, settle: 120s}`);
   expect(checks.find(({ checker }) => checker === 'progress')).toMatchObject({ verdict: 'pass' });
 });
 
-test('patient nodes are given the time to come to rest, and a limit in which they cannot is refused', () => {
+test('waits for nodes with a long election timeout to settle, and rejects a settle limit that is too short', () => {
   const text = `
-scenario: patient nodes
+scenario: long election timeout
 system: paxos-bank
 config: {items: 2, heartbeatMs: 1000, patienceMs: 10000}
 steps:

@@ -9,7 +9,7 @@ import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
 
-/** A node and a client in Python, written from these specs. They are processes, so this takes a few seconds. */
+/** Tests the Python example node and client. They run as processes, so this takes a few seconds. */
 
 const testWithPython = testWithLanguages('python');
 
@@ -24,22 +24,22 @@ const open = (file: string) => openScenario(join(PACKAGE_ROOT, file));
 const NODE = [PYTHON, 'examples/shard-bank/python/node.py'];
 const CLIENT = 'examples/shard-bank/python/client.py';
 
-testWithPython('nine of them lead in turn, and pay between their clusters', async () => {
+testWithPython('nine Python nodes take turns as leader and apply cross-cluster transfers', async () => {
   const scenario = open('scenarios/shard-bank/reference-contact-servers.yaml');
-  expect(await runAndSummarize(withNodeCommand(scenario, NODE))).toEqual({ ...PASSED, livesOfN2: 1 });
+  expect(await runAndSummarize(withNodeCommand(scenario, NODE))).toEqual({ ...PASSED, incarnationsOfN2: 1 });
 });
 
-testWithPython('a client coordinates payments between them', async () => {
+testWithPython('the Python client coordinates transfers between Python nodes', async () => {
   const scenario = withNodeCommand(open('scenarios/shard-bank/reference-two-nodes.yaml'), NODE);
   expect(await runAndSummarize(withClientCommand(scenario, [PYTHON, CLIENT]))).toEqual(PASSED_WITHOUT_REPLICAS);
 });
 
-testWithPython('clients fall between the phases of payments among reference nodes, and come back', async () => {
+testWithPython('Python clients crash between the two phases and restart, against reference nodes', async () => {
   const scenario = withClientCommand(open('examples/shard-bank/clients-fall.yaml'), [PYTHON, CLIENT]);
   expect(await runAndSummarize(scenario)).toEqual(PASSED_WITHOUT_REPLICAS);
 });
 
-testWithPython('a client that commits with one vote is found out', async () => {
+testWithPython('catches a client that commits with only one vote', async () => {
   const copy = join(out, 'one_vote.py');
   copyFileSync(join(PACKAGE_ROOT, 'examples/link.py'), join(out, 'link.py'));
   writeFileSync(copy, readFileSync(join(PACKAGE_ROOT, CLIENT), 'utf8').replace('commits = all(', 'commits = any('));
@@ -50,15 +50,15 @@ testWithPython('a client that commits with one vote is found out', async () => {
   );
 });
 
-testWithPython('one falls among reference nodes, and comes back', async () => {
-  expect(await runAndSummarize(open('examples/shard-bank/one-falls.yaml'))).toEqual({ ...PASSED, livesOfN2: 2 });
+testWithPython('a Python node crashes and restarts among reference nodes', async () => {
+  expect(await runAndSummarize(open('examples/shard-bank/one-falls.yaml'))).toEqual({ ...PASSED, incarnationsOfN2: 2 });
 });
 
-/** Only a simulated disk can be looked at: durability is not judged here. */
+/** Durability is not checked here, because only a simulated disk can be inspected. */
 const PASSED = { broken: undefined, rules: [], undecided: ['durability'], unmet: [], asExpected: true };
 
-/** Clusters of one node have no copies to compare. */
-const PASSED_WITHOUT_REPLICAS = { ...PASSED, undecided: ['durability', 'replica-agreement'], livesOfN2: 1 };
+/** Clusters of one node have no replicas to compare. */
+const PASSED_WITHOUT_REPLICAS = { ...PASSED, undecided: ['durability', 'replica-agreement'], incarnationsOfN2: 1 };
 
 const brokerOptions = () => ({ host: { kind: 'nats', broker: 'embedded' }, out }) as const;
 
@@ -66,6 +66,6 @@ async function runAndSummarize(scenario: Scenario) {
   const result = await runScenario(scenario, brokerOptions());
   const { broken, checks, unmet, asExpected, log } = result;
   const undecided = checks.filter(({ verdict }) => verdict === 'unknown').map(({ checker }) => checker);
-  const livesOfN2 = log?.processes.filter(({ participant }) => participant === 'n2').length;
-  return { broken, rules: violatedRules(checks), undecided, unmet, asExpected, livesOfN2 };
+  const incarnationsOfN2 = log?.processes.filter(({ participant }) => participant === 'n2').length;
+  return { broken, rules: violatedRules(checks), undecided, unmet, asExpected, incarnationsOfN2 };
 }

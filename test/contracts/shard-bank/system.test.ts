@@ -40,7 +40,7 @@ testSystem(shardBank, {
   'clients-fall': ['held-by-client'],
 });
 
-/** c1 pays from the first cluster to the second, twice, after somebody has paid within the first. */
+/** c2 makes a transfer within the first cluster. Then c1 makes two transfers from the first cluster to the second. */
 function crossClusterScenario(extraArguments: object, faults: object[] = []) {
   const crossClusterStep = { client: 'c1', do: { transfer: { from: 1, to: 11, amount: 4, ...extraArguments } } };
   const steps = [{ client: 'c2', do: { transfer: { from: 2, to: 3, amount: 1 } } }, crossClusterStep, crossClusterStep];
@@ -48,21 +48,21 @@ function crossClusterScenario(extraArguments: object, faults: object[] = []) {
   return parseScenario(JSON.stringify(scenario), 'x.yaml', SCENARIO_CONTEXT);
 }
 
-test("the receiver's contact server is of the receiver's cluster", () => {
+test("requires `via` to be a node of the receiver's cluster", () => {
   expect(() => crossClusterScenario({ via: 'n2' })).toThrow(
     /n2 does not hold the account 11.*expected n4, n5 or n6, or no "via"/s,
   );
   expect(checkInSimulation(crossClusterScenario({ via: 'n5' })).verdict.verdict).toBe('pass');
 });
 
-test('a client that falls when it has asked one cluster of two has not been told that all is done', () => {
+test('does not treat a transfer as acknowledged if its client crashes after asking only one cluster to prepare', () => {
   const { verdict } = checkInSimulation(
     crossClusterScenario({}, [{ when: { message: '2PC-PREPARE', nth: 1 }, for: '2ms', crash: 'c1' }]),
   );
   expect(verdict).toMatchObject({ verdict: 'pass' });
 });
 
-test('what a client that stays down leaves in doubt, and what it leaves undone, is told', () => {
+test('reports the in-doubt transfer and the unstarted operations of a client that stays down', () => {
   const { verdict, checks } = checkInSimulation(
     crossClusterScenario({}, [{ when: { message: '2PC-PREPARED', nth: 2 }, crash: 'c1' }]),
   );

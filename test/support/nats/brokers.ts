@@ -7,13 +7,13 @@ import type { BrokerUser } from '../../../src/nats/embedded-broker/options.js';
 import { startEmbeddedBroker } from '../../../src/nats/embedded-broker/start.js';
 import { findNatsServer } from '../../../src/nats/find-server.js';
 
-/** The two brokers that keep one contract, started with the same options, and a client without a library. */
+/** Starts either broker with the same options for the contract tests, and provides a raw TCP client. */
 
 export interface ContractBrokerOptions {
   users?: BrokerUser[];
   maxPayload?: number;
   maxPending?: number;
-  /** Milliseconds. */
+  /** In milliseconds, like `pingInterval`. */
   authTimeout?: number;
   pingInterval?: number;
   maxPingsOut?: number;
@@ -49,7 +49,7 @@ export async function startContractServer(options: ContractBrokerOptions): Promi
   const server = spawn(findNatsServer()!, ['-c', join(folder, 'nats.conf')], { stdio: 'ignore' });
   const exited = new Promise<void>((resolve) => server.once('exit', () => resolve()));
   for (;;) {
-    if (server.exitCode !== null) throw new Error(`nats-server ended with ${server.exitCode}`);
+    if (server.exitCode !== null) throw new Error(`nats-server exited with code ${server.exitCode}`);
     const url = readServerUrl(folder);
     if (url !== undefined) {
       return {
@@ -78,7 +78,9 @@ function readServerUrl(folder: string): string | undefined {
 
 export interface RawNatsClient {
   send(bytes: string | Buffer): void;
-  /** Everything heard since the INFO line, once it ends with `ending` or the broker has closed. */
+  /**
+   * Returns everything received after the INFO line, once that ends with `ending` or the broker closes the connection.
+   */
   received(ending?: string): Promise<{ text: string; closed: boolean }>;
   info(): Promise<Record<string, unknown>>;
   pause(): void;
@@ -86,7 +88,7 @@ export interface RawNatsClient {
   close(): void;
 }
 
-/** Longest ending that `heard` can wait for. */
+/** The longest `ending` that `received` can wait for. */
 const MAX_ENDING_LENGTH = 2000;
 
 export function connectRawClient(port: number): RawNatsClient {

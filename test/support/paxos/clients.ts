@@ -1,7 +1,7 @@
 import type { Body, Message } from '../../../src/node-api/message.js';
 import type { TrialClusters, TrialNetwork } from './simulated-network.js';
 
-/** Clients write one thing after the other, and ask for it, here and there, until they are told what came of it. */
+/** Clients that write sequentially. Each retries its write on random nodes until it gets a result. */
 export interface TrialClients {
   readonly areDone: boolean;
   receive(message: Message): void;
@@ -9,7 +9,6 @@ export interface TrialClients {
 
 const CLIENTS = 3;
 const WRITES = 14;
-/** How long a client waits for an answer. */
 const REPLY_TIMEOUT_NS = 25e6;
 
 export function createTrialClients(

@@ -5,7 +5,7 @@ import { createTwoPhaseCommit, type TwoPhaseCommit } from '../../../src/systems/
 import type { TrialProgram } from './simulated-network.js';
 import { TRIAL_LOG_OPTIONS, type WriteRequest, type WriteResult } from './single-cluster-node.js';
 
-/** Lists of transactions again, kept by several clusters: a transaction may change items of two. */
+/** A test node that keeps a list of transactions for each item. A transaction may change items in two clusters. */
 export const crossClusterNode: TrialProgram = (node, { clusters }) => {
   const lists = new Map<string, string[]>();
   const waiting = new Map<string, Message[]>();
@@ -25,13 +25,13 @@ export const crossClusterNode: TrialProgram = (node, { clusters }) => {
       const restored = new Map(saved as [string, string[]][]);
       for (const [item, list] of lists)
         if ((restored.get(item)?.length ?? 0) < list.length)
-          node.record('surprise', { what: `${item} was taken back` });
+          node.record('surprise', { what: `a checkpoint rolled back ${item}` });
       lists.clear();
       for (const [item, list] of saved as [string, string[]][]) lists.set(item, [...list]);
     },
   };
 
-  /** Where a transaction stands as soon as it is written. */
+  /** Returns the index that a transaction will have in the list of each of its items. */
   function placesOf(command: LogCommand): WriteResult['places'] {
     return Object.fromEntries(store.keys(command).map((item) => [item, lists.get(item)?.length ?? 0]));
   }

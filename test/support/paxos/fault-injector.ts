@@ -1,15 +1,16 @@
 import type { TrialNetwork } from './simulated-network.js';
 
-/** All that can go wrong, one after the other and at once, until there is peace. */
+/** Injects random, overlapping faults until `heal` is called. */
 export interface TrialFaultInjector {
   start(): void;
-  /** Heals everything. */
   heal(): void;
-  /** A node has come to lead its cluster. */
+  /** Records a new leader, which some faults target. */
   onElected(node: string): void;
 }
 
-/** A partition: whether a link is cut, for a node drawn for it. */
+/**
+ * The partition shapes. Each returns whether the link from `a` to `b` is cut, given a randomly chosen `target` node.
+ */
 const PARTITIONS: Readonly<
   Record<string, (a: string, b: string, target: string, nodes: readonly string[]) => boolean>
 > = {
@@ -17,12 +18,12 @@ const PARTITIONS: Readonly<
   deaf: (_a, b, target) => b === target,
   mute: (a, _b, target) => a === target,
   bridge: (a, b, target) => a !== target && b !== target,
-  ring: (a, b, _one, nodes) => (nodes.indexOf(a) + 1) % nodes.length !== nodes.indexOf(b),
+  ring: (a, b, _target, nodes) => (nodes.indexOf(a) + 1) % nodes.length !== nodes.indexOf(b),
   halves: (a, b, target) => a < target !== b < target,
   all: () => true,
 };
 
-/** What a node may be about to say when it falls. */
+/** The message types that a node may crash just before sending. */
 const CRASH_POINTS = [
   ...['PREPARE', 'ACK', 'NEW-VIEW', 'ACCEPT', 'ACCEPTED', 'COMMIT', 'HEARTBEAT', 'CATCH-UP', 'CHECKPOINT'],
   ...['2PC-PREPARE', '2PC-PREPARED', '2PC-COMMIT', '2PC-ABORT', '2PC-ACK'],
@@ -31,7 +32,9 @@ const CRASH_POINTS = [
 export function createTrialFaultInjector(network: TrialNetwork): TrialFaultInjector {
   const { nodes, pick, random, schedule } = network;
   let leader = nodes[0]!;
-  /** Whoever says the first of these falls, after so many copies of it. */
+  /**
+   * Pending crashes, in order. After `copies` messages of the first type, the next node to send one crashes instead.
+   */
   let crashPoints: { type: string; copies: number }[] = [];
 
   network.shouldCrash = (_node, type) => {
@@ -67,14 +70,14 @@ export function createTrialFaultInjector(network: TrialNetwork): TrialFaultInjec
     partition,
     () => crashAt(pick(CRASH_POINTS)),
     () => crashAt('ACCEPT', 'COMMIT', 'NEW-VIEW'),
-    // What a leader accepts that is cut off meets what its successor has had chosen, and told nobody.
+    // An isolated leader accepts one value while its successor gets another chosen and crashes before announcing it.
     () => {
       cut('isolated', leader);
       crashAt('COMMIT');
     },
     () => network.kill(pick(nodes), 'kill soon'),
     () => network.pause(pick(nodes), random() * 100e6),
-    // It goes on as if nothing had happened, when somebody else leads.
+    // The leader resumes after another has been elected, without knowing it.
     () => network.pause(leader, 80e6 + random() * 100e6),
     () => network.simulator.setDisk!(pick(nodes), { fail: pick([0, 0.3]), slow: { constant: pick([0, 5e6]) } }),
     () => {

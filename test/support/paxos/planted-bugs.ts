@@ -5,12 +5,12 @@ import { crossClusterNode } from './cross-cluster-node.js';
 import type { TrialProgram } from './simulated-network.js';
 import { singleClusterNode } from './single-cluster-node.js';
 
-/** The program in a context that is not what it seems. */
+/** Wraps a program so that it runs with an altered node context. */
 function withContext(change: (node: NodeContext) => Partial<NodeContext>, program = singleClusterNode): TrialProgram {
   return (node, config) => program({ ...node, ...change(node) }, config);
 }
 
-/** What it sends, altered; undefined: it says nothing. */
+/** Wraps a program so that its outgoing messages are altered. If `alter` returns undefined, the message is dropped. */
 function withAlteredMessages(alter: (body: Body) => Body | undefined, program?: TrialProgram): TrialProgram {
   const change = (node: NodeContext): Partial<NodeContext> => ({
     send(dest, body) {
@@ -21,17 +21,17 @@ function withAlteredMessages(alter: (body: Body) => Body | undefined, program?: 
   return withContext(change, program);
 }
 
-/** Bugs that the judge must find, planted around the programs: their own lines stay as they are. Of one cluster: */
+/** Bugs in one cluster that the trial checker must catch. They wrap the program instead of patching its source. */
 export const SINGLE_CLUSTER_BUGS: Readonly<Record<string, TrialProgram>> = {
   'votes before the disk is synced': withContext(({ disk }) => ({ disk: { ...disk, sync: (done) => done() } })),
-  'forgets everything when it falls': withContext(({ disk }) => {
+  'loses its disk in a crash': withContext(({ disk }) => {
     disk.truncate(0);
     return {};
   }),
-  'keeps from candidates what it has accepted': withAlteredMessages((body) =>
+  'omits accepted values from its promises': withAlteredMessages((body) =>
     body.type === 'ACK' ? { ...body, accepted: [] } : body,
   ),
-  'prefers what was accepted first': withAlteredMessages((body) =>
+  'prefers the value with the lowest ballot': withAlteredMessages((body) =>
     body.type === 'ACK'
       ? {
           ...body,
@@ -42,7 +42,7 @@ export const SINGLE_CLUSTER_BUGS: Readonly<Record<string, TrialProgram>> = {
         }
       : body,
   ),
-  'commits without a majority': withContext((node) => ({
+  'commits without a quorum': withContext((node) => ({
     send(dest, body) {
       const msgId = node.send(dest, body);
       const { ballot, entries } = body;
@@ -50,19 +50,19 @@ export const SINGLE_CLUSTER_BUGS: Readonly<Record<string, TrialProgram>> = {
       return msgId;
     },
   })),
-  'hands on half a checkpoint': withAlteredMessages((body) =>
+  'sends incomplete checkpoints': withAlteredMessages((body) =>
     body.type === 'CHECKPOINT'
       ? { ...body, text: JSON.stringify({ ...JSON.parse(body.text as string), changedBy: [] }) }
       : body,
   ),
-  'never catches anybody up': withAlteredMessages((body) =>
+  'never sends catch-up messages': withAlteredMessages((body) =>
     /^(CATCH-UP|CHECKPOINT)$/.test(body.type) ? undefined : body,
   ),
 };
 
-/** Of two clusters: */
+/** Bugs in two-phase commit between two clusters. */
 export const CROSS_CLUSTER_BUGS: Readonly<Record<string, TrialProgram>> = {
-  'has the other cluster commit what it has aborted': withAlteredMessages(
+  'sends a commit for an aborted transaction': withAlteredMessages(
     (body) => (body.type === '2PC-ABORT' ? { ...body, type: '2PC-COMMIT' } : body),
     crossClusterNode,
   ),
@@ -76,7 +76,7 @@ export const CROSS_CLUSTER_BUGS: Readonly<Record<string, TrialProgram>> = {
       },
     };
   },
-  'aborts by itself what it has voted for': (node, config) => {
+  'aborts on its own after voting to commit': (node, config) => {
     const handlers = crossClusterNode(node, config);
     return {
       ...handlers,

@@ -4,27 +4,27 @@ import type { Body, EventFields, Message } from '../../../src/node-api/message.j
 import type { NodeProgram } from '../../../src/node-api/program.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
 
-/** The nodes of each cluster, by its name. */
+/** The nodes of each cluster, by cluster name. */
 export type TrialClusters = Readonly<Record<string, readonly string[]>>;
 export type TrialProgram = NodeProgram<{ clusters: TrialClusters }>;
 
-/** Nodes in simulation, and rough links between them. */
+/** Simulated nodes, connected by unreliable links. */
 export interface TrialNetwork {
   readonly nodes: readonly string[];
   readonly simulator: Simulator;
-  /** A number in [0, 1). */
+  /** Returns a random number in [0, 1). */
   random(): number;
   pick<Item>(items: readonly Item[]): Item;
-  /** Does something so many ns from now. */
+  /** Runs an action after `ns` nanoseconds of virtual time. */
   schedule(ns: number, action: () => void): void;
-  /** Sends a message over the links, which may lose, repeat and delay it. */
+  /** Sends a message, which the network may lose, duplicate or delay. */
   post(message: Message): void;
-  /** Links that carry nothing, as "n1>n2". */
+  /** The links that drop all messages, written as "n1>n2". */
   cutLinks: ReadonlySet<string>;
   readonly areAllUp: boolean;
-  /** Nodes fall and links lose things only before that. */
+  /** Once true, nodes no longer crash and links no longer lose messages. */
   isHealed: boolean;
-  /** Who falls at once, instead of saying this. */
+  /** Whether a node should crash instead of sending a message of this type. */
   shouldCrash(node: string, type: string): boolean;
   kill(node: string, how: 'kill' | 'kill soon'): void;
   pause(node: string, ns: number): void;
@@ -33,10 +33,10 @@ export interface TrialNetwork {
 }
 
 export interface TrialNetworkListener {
-  /** A node has sent a message. */
+  /** Called for each message that a node sends. */
   onSend(message: Message): void;
   onLocalEvent(node: string, incarnation: number, event: EventFields): void;
-  /** Somebody who is no node is told something. */
+  /** Called when a message reaches a client or the harness. */
   onClientMessage(message: Message): void;
 }
 
@@ -75,8 +75,8 @@ export function createTrialNetwork(
         network.post(message);
       },
       reported: (id, incarnation, payload) => listener.onLocalEvent(id, incarnation, decodeEvent(payload)),
-      exited(id, _incarnation, { planned, stderrTail: lastWords }) {
-        if (!planned) throw new Error(`${id} of seed ${seed} has thrown: ${lastWords}`);
+      exited(id, _incarnation, { planned, stderrTail }) {
+        if (!planned) throw new Error(`${id} threw an exception with seed ${seed}: ${stderrTail}`);
         incarnations.get(id)!.isUp = false;
         network.schedule(network.isHealed ? 0 : random() * network.pick([20e6, 300e6]), () => start(id));
       },

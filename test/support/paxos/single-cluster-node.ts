@@ -7,13 +7,15 @@ import {
 } from '../../../src/systems/paxos/replicated-log.js';
 import type { TrialProgram } from './simulated-network.js';
 
-/** Where a transaction stands among those that have changed an item, by item; `decided` once it was only prepared. */
+/**
+ * `places` is the transaction's index in the list of each of its items. `decided` is set if it went through a decision.
+ */
 export interface WriteResult {
   places: Record<string, number>;
   decided?: 'commit' | 'abort';
 }
 
-/** What a client asks a node of the cluster for. */
+/** A client's request to append a transaction to the lists of some items. */
 export interface WriteRequest {
   tx: string;
   items: string[];
@@ -23,12 +25,12 @@ export interface WriteRequest {
 export const TRIAL_LOG_OPTIONS = { heartbeatMs: 10, patienceMs: 40, checkpointEvery: 4 };
 
 /**
- * A replicated thing to test the log with: a list of transactions for each item. A transaction that is only prepared is
- * decided by whoever leads, as its dice fall, so that two leaders may want different things.
+ * A test node for the replicated log. It keeps a list of transactions for each item. The leader decides each prepared
+ * transaction at random, so two leaders may propose different decisions.
  */
 export const singleClusterNode = createListProgram({});
 
-/** The same; but a node that is asked something leads for it, instead of sending the client elsewhere. */
+/** A variant that becomes the leader when it receives a request, instead of redirecting the client. */
 export const contactServerNode = createListProgram({ preemptive: true });
 
 function createListProgram(electionOptions: Pick<ReplicatedLogOptions, 'preemptive'>): TrialProgram {
@@ -57,7 +59,7 @@ function createListProgram(electionOptions: Pick<ReplicatedLogOptions, 'preempti
         const restored = new Map(saved as [string, string[]][]);
         for (const [item, list] of lists)
           if ((restored.get(item)?.length ?? 0) < list.length)
-            node.record('surprise', { what: `${item} was taken back` });
+            node.record('surprise', { what: `a checkpoint rolled back ${item}` });
         lists.clear();
         for (const [item, list] of saved as [string, string[]][]) lists.set(item, [...list]);
       },
@@ -79,7 +81,7 @@ function createListProgram(electionOptions: Pick<ReplicatedLogOptions, 'preempti
       log?.decide(number, { tx, decision: node.random() < 0.5 ? 'commit' : 'abort' });
     }
 
-    /** Questions that came while somebody else led. */
+    /** Requests that arrived while this node was not serving. */
     let deferred: Message[] = [];
     const onServing = () => {
       for (const [number, { tx }] of log!.open) decide(number, tx);

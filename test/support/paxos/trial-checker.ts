@@ -5,18 +5,18 @@ import type { TrialClusters } from './simulated-network.js';
 import type { WriteResult } from './single-cluster-node.js';
 
 /**
- * Judges clusters by what was said, knowing nothing of how they work: what is chosen follows from the votes alone, and
- * what clients were told must be there in the end.
+ * Checks a trial from its messages and events alone. It derives the chosen values from the votes, and it requires every
+ * acknowledged write to be in the final state.
  */
 export interface TrialChecker {
   onSend(message: Message): void;
   onLocalEvent(node: string, incarnation: number, event: EventFields): void;
-  /** A client wants something written to items. */
+  /** Records a client's request to write to some items. */
   onRequest(tx: string, items: readonly string[]): void;
   onReply(tx: string, written: WriteResult): void;
-  /** What a node holds at the end: by item, the transactions that have changed it; and how many are open. */
+  /** Records a node's final state: the transactions of each item, and the number of open transactions. */
   onFinalState(node: string, state: [item: string, list: string[]][], open: number): void;
-  /** What is wrong, as sentences, each kind once. */
+  /** Returns the first problem of each kind. */
   problems(): string[];
 }
 
@@ -28,7 +28,7 @@ interface Votes {
 export function createTrialChecker(clusters: TrialClusters): TrialChecker {
   const problemsByKind = new Map<string, string>();
   const clusterOf = (node: string) => Object.keys(clusters).find((name) => clusters[name]!.includes(node))!;
-  /** Values by instance and ballot, as leaders have proposed them; those who have voted for them; those chosen. */
+  /** The proposed value and the voters by instance and ballot, and the chosen value by instance. */
   const proposed = new Map<string, string>();
   const votes = new Map<string, Set<string>>();
   const chosen = new Map<string, string>();
@@ -71,19 +71,22 @@ export function createTrialChecker(clusters: TrialClusters): TrialChecker {
     }
   }
 
-  /** What clients were told is there, and each transaction is in all of its items or in none, once. */
+  /**
+   * Checks that every reply matches the final state, and that each transaction is in all of its items once, or in none.
+   */
   function checkReplies(): void {
     const lists = new Map([...finalStates.values()].flatMap((state) => JSON.parse(state) as [string, string[]][]));
     for (const [tx, items] of requests) {
       const present = items.filter((item) => lists.get(item)?.includes(tx));
       if (present.length > 0 && present.length < items.length)
-        addProblem('half a transaction', `${tx}: only in ${present}`);
+        addProblem('partially applied transaction', `${tx}: only in ${present}`);
       const { places, decided } = JSON.parse(replies.get(tx) ?? '{"places":{}}') as WriteResult;
       const entry = decided === undefined ? tx : `${tx} ${decided}`;
       for (const [item, place] of Object.entries(places))
-        if (lists.get(item)?.[place] !== entry) addProblem('an answer was not kept', `${entry} is not in ${item}`);
+        if (lists.get(item)?.[place] !== entry)
+          addProblem('final state contradicts a reply', `${entry} is not in ${item}`);
       if (replies.has(tx) && Object.keys(places).length === 0 && present.length > 0)
-        addProblem('an answer was not kept', `${tx} was aborted, and is in ${present}`);
+        addProblem('final state contradicts a reply', `${tx} was aborted but is in ${present}`);
     }
     for (const [item, list] of lists)
       if (new Set(list).size < list.length) addProblem('executed twice', `${item}: ${list.join(', ')}`);
@@ -96,7 +99,7 @@ export function createTrialChecker(clusters: TrialClusters): TrialChecker {
     },
     onLocalEvent(node, incarnation, event) {
       if (event.kind === 'accepted') recordVotes(node, event as never);
-      if (event.kind === 'surprise') addProblem('executed on other grounds than proposed', `${node}: ${event.what}`);
+      if (event.kind === 'surprise') addProblem('executed on an unexpected state', `${node}: ${event.what}`);
       if (event.kind !== 'execute') return;
       const { number, phase, tx } = event as unknown as { number: number; phase: string; tx: string };
       const instance = instanceOf(node, { number, phase });
@@ -113,7 +116,7 @@ export function createTrialChecker(clusters: TrialClusters): TrialChecker {
     onReply(tx, written) {
       const reply = JSON.stringify(written);
       const before = replies.get(tx) ?? reply;
-      if (before !== reply) addProblem('two answers', `${tx}: ${before}, ${reply}`);
+      if (before !== reply) addProblem('conflicting replies', `${tx}: ${before}, ${reply}`);
       replies.set(tx, reply);
     },
     onFinalState(node, state, open) {

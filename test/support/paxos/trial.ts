@@ -5,25 +5,25 @@ import { createTrialNetwork, type TrialProgram } from './simulated-network.js';
 import type { WriteResult } from './single-cluster-node.js';
 import { createTrialChecker } from './trial-checker.js';
 
-/** Clusters under everything that can happen to them, and clients that insist on their answers. */
+/** One simulated run of clusters under random faults, with clients that retry until they get a result. */
 export interface PaxosTrial {
   seed: number;
   program: TrialProgram;
-  /** How many clusters, and how many nodes each. */
+  /** The number of clusters, and the number of nodes in each (`size`). */
   clusters?: number;
   size?: number;
 }
 
 export interface PaxosTrialOutcome {
-  /** What is wrong, as sentences. */
+  /** Descriptions of the violations found. */
   problems: string[];
   counts: Record<string, number>;
 }
 
-/** How long things go wrong, and how long it may take after that until all is well, in ns. */
+/** How long faults are injected, and how long the clients then have to finish. */
 const FAULT_PERIOD_NS = 800e6;
 const RECOVERY_TIMEOUT_NS = 4000e6;
-/** How long the nodes have at the end to tell each other everything. */
+/** How long the nodes have at the end to catch up with each other. */
 const SETTLE_NS = 150e6;
 
 export function runPaxosTrial({ seed, program, clusters: count = 1, size = 3 }: PaxosTrial): PaxosTrialOutcome {
@@ -68,7 +68,7 @@ export function runPaxosTrial({ seed, program, clusters: count = 1, size = 3 }: 
   for (const id of network.nodes) network.post({ src: 'harness', dest: id, body: { type: 'dump' } });
   simulator.run(() => dumped.size === network.nodes.length || simulator.now() > settledAt + SETTLE_NS);
   const problems = checker.problems();
-  if (!isDone) problems.push('no progress: a client still waits');
-  if (dumped.size < network.nodes.length) problems.push('no progress: a node does not answer');
+  if (!isDone) problems.push('no progress: a client is still waiting');
+  if (dumped.size < network.nodes.length) problems.push('no progress: a node did not reply to dump');
   return { problems, counts: network.counts };
 }

@@ -23,8 +23,8 @@ const EXPECTED = [
 ];
 
 test.each<[string, (clean: string) => string]>([
-  ['as the task has it', (clean) => clean],
-  ['with other line ends', (clean) => clean.replaceAll('\n', '\r\n')],
+  ["in the assignment's format", (clean) => clean],
+  ['with CR LF line endings', (clean) => clean.replaceAll('\n', '\r\n')],
   ['with tabs', (clean) => clean.replace(/,(?=["([FSTL])|^,/gm, '\t')],
   ['with semicolons', (clean) => clean.replace(/,(?=["([FTL])|^,/gm, ';')],
   ['without quotes', (clean) => clean.replaceAll('"', '')],
@@ -40,20 +40,20 @@ test.each<[string, (clean: string) => string]>([
         .replace(/^(\d);/gm, '$1,0;')
         .replace('(101, 102, 4)', '(101; 102; 4,0)'),
   ],
-  ['with empty cells by name', (clean) => clean.replace(/^,/gm, 'nan,').replace(/,$/gm, ',None')],
-  ['without the letter of nodes', (clean) => clean.replace(/\[.*?\]/g, (list) => list.replaceAll('n', ''))],
-])('an input %s', (_, change) => expect(parseTransferSets(change(CLEAN), 'input.csv')).toEqual(EXPECTED));
+  ['with nan and None in empty cells', (clean) => clean.replace(/^,/gm, 'nan,').replace(/,$/gm, ',None')],
+  ['with bare node numbers', (clean) => clean.replace(/\[.*?\]/g, (list) => list.replaceAll('n', ''))],
+])('parses an input %s', (_, change) => expect(parseTransferSets(change(CLEAN), 'input.csv')).toEqual(EXPECTED));
 
 test.each([
   ['a title', 'Tests of week 3,,\n,,\n'],
-  ['two headings', 'Set,Transactions,Nodes\n'],
-  ['what tells Excel its separator', 'sep=,\n'],
-])('above the heading stands %s', (_, top) => {
+  ['a second heading', 'Set,Transactions,Nodes\n'],
+  ["Excel's separator line", 'sep=,\n'],
+])('skips %s above the heading', (_, top) => {
   const commands = parseTransferSets(top + CLEAN, 'input.csv').flatMap((set) => set.commands);
   expect(commands.map(({ line }) => line - top.split('\n').length + 1)).toEqual([2, 3, 4, 5]);
 });
 
-test('a cell of two lines', () => {
+test('parses a cell that spans two lines', () => {
   expect(parseTransferSets('1,"(1, 2,\n3)","[n1,\n n2]"\n,(4)', 'input.csv')).toMatchObject([
     {
       live: [1, 2],
@@ -65,12 +65,12 @@ test('a cell of two lines', () => {
   ]);
 });
 
-test('without a heading, with contact servers', () => {
+test('parses an input with contact servers and no heading', () => {
   const [set] = parseTransferSets('1,"(1, 2, 3)","[S1, S2, S4, S5, S7]","[S2, S5, S7]"\n', 'input.csv');
   expect(set).toMatchObject({ live: [1, 2, 4, 5, 7], contacts: [2, 5, 7] });
 });
 
-test('what users of the original type at its prompt', () => {
+test("parses the commands of the assignment's interactive prompt", () => {
   const [set] = parseTransferSets(
     'send 1 2 3\nbalance 1\nprintbalance 1\nPrintStatus(4)\nprintdb\nquit\nsend 3 4 5\n',
     'typed',
@@ -84,7 +84,7 @@ test('what users of the original type at its prompt', () => {
   ]);
 });
 
-test('ways to read, and letters', () => {
+test('parses read modes, and letters as account names', () => {
   const [set] = parseTransferSets('1,"(A, J, 3, linearizable)",[]\n,"(B, eventual)"\n,"(C, ryw)"\n,LF\n', 'input.csv');
   expect(set!.live).toBeUndefined();
   expect(set!.commands).toMatchObject([
@@ -96,18 +96,18 @@ test('ways to read, and letters', () => {
 });
 
 test.each<[string, string]>([
-  ['1,"(1, 2)",', 'input.csv:1: (1, 2): it names no amount'],
-  ['1,"(1, 2, x)",', 'input.csv:1: "x" is no amount: expected a whole number'],
-  ['1,"(1, 2, 3)",\n,"(1, 2, 3, 4, 5)",', 'input.csv:2: (1, 2, 3, 4, 5) is a payment to two receivers at once'],
-  ['1,"(1, 2, 3)",\n,"(1, 2, 3"', 'input.csv:2: "(1, 2, 3"" cannot be read'],
+  ['1,"(1, 2)",', 'input.csv:1: (1, 2): the amount is missing'],
+  ['1,"(1, 2, x)",', 'input.csv:1: invalid amount "x": expected an integer'],
+  ['1,"(1, 2, 3)",\n,"(1, 2, 3, 4, 5)",', 'input.csv:2: (1, 2, 3, 4, 5) is a transfer to two receivers'],
+  ['1,"(1, 2, 3)",\n,"(1, 2, 3"', 'input.csv:2: cannot parse "(1, 2, 3""'],
   ['1,"(1, 2, 3)",\n,printbalence 3,', 'did you mean printbalance?'],
-  ['1,"(1, 2, 3,5)",', 'input.csv:1: (1, 2, 3, 5) has four numbers: amounts are whole ones'],
-  ['1,(1),\n#REF!,"(1, 2, 3)",', 'input.csv:2: #REF! stands here: a spreadsheet could not work out this cell'],
-  ['1,F(x),', '"x" is no node: expected n1, n2 and so on'],
-  ['1,"(1, 2, 3)",[n1],\n,"(1, 2, 3)",[n2]', 'input.csv:2: the live nodes change in the midst of set 1'],
+  ['1,"(1, 2, 3,5)",', 'input.csv:1: (1, 2, 3, 5) has four numbers: amounts must be integers'],
+  ['1,(1),\n#REF!,"(1, 2, 3)",', 'input.csv:2: the cell contains the spreadsheet error #REF!'],
+  ['1,F(x),', 'invalid node "x": expected n1, n2 and so on'],
+  ['1,"(1, 2, 3)",[n1],\n,"(1, 2, 3)",[n2]', 'input.csv:2: the live nodes change in the middle of set 1'],
   ['1,"(1, 2, 3)",[S1],[S1],[S2]', 'the third list names Byzantine servers'],
-  ['', 'no payment in it'],
-])('%j is refused', (text, why) => {
+  ['', 'the input has no transfers'],
+])('rejects %j', (text, why) => {
   const read = () => parseTransferSets(text, 'input.csv');
   expect(read).toThrow(AssignmentInputError);
   expect(read).toThrow(why);
@@ -118,6 +118,6 @@ test.each([
   ['id\ttransactions\tlive\n1\t(1, 2, 3)\t[n1, n2, n3]', 1],
   ['1,"(1, 2, 3)",[n1]\n,PrintDB,PrintView', 3],
   ['PrintDB,PrintView\n1,"(1, 2, 3)"', 3],
-])('a heading in any language is none of the commands: %s', (text, commands) => {
+])('distinguishes a heading in any language from commands: %s', (text, commands) => {
   expect(parseTransferSets(text, 'input.csv').flatMap((set) => set.commands)).toHaveLength(commands);
 });
