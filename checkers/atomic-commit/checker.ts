@@ -13,6 +13,7 @@ import {
   withCause,
 } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
+import { extendCause } from '../diagnosis/extend-cause.js';
 import { explainLogState } from '../diagnosis/log-state.js';
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
 import { checkCoordinatorResult, checkPrepareTerms } from './coordinator.js';
@@ -26,36 +27,35 @@ import {
 } from './two-phase-commit.js';
 
 /**
- * Transactions that change accounts of two groups: both carry one out, or neither. What the groups say to each other is
- * judged, and what their nodes do. A participant that has voted and hears nothing is blocked: that is no mistake, and is
- * counted. O(events).
+ * Checks two-phase commit: a transaction that spans two clusters is applied by both or by neither. The checker looks at
+ * the messages between the clusters and at the nodes' local events. A participant that has voted and receives no decision
+ * is blocked, which the protocol allows, so such transactions are only counted. O(events).
  */
 export const atomicCommit: Checker = {
   name: 'atomic-commit',
-  says: 'a transaction between groups is carried out by both of them or by neither',
+  says: 'a cross-cluster transaction is applied by both clusters or by neither',
   rules: {
     ...safetyRules({
-      decision: 'nobody is told to commit a transaction of which anybody says that it is aborted',
-      terms: 'groups are asked to prepare what the client has asked for',
-      reversal: 'no node gives up what it has carried out, or carries out what it has given up',
-      split: 'what one group carries out, the other one does not give up',
-      phases: 'first it is prepared, then voted for, then decided, then carried out, and only then acknowledged',
-      unilateral: 'who has voted to commit gives nothing up before the coordinator says so',
+      decision: 'a transaction never gets both a commit and an abort decision',
+      terms: 'a prepare message has the same accounts and amount as the client request',
+      reversal: 'a node never both applies and aborts the same transaction',
+      split: 'if one cluster applies a transaction, the other does not abort it',
+      phases: 'a transaction goes through its phases in order: prepare, vote, decide, apply, acknowledge',
+      unilateral: 'a participant that voted to commit does not abort before the coordinator decides to',
     }),
-    ...livenessRules({ half: 'at rest, what one group has carried out the other one has carried out, too' }),
+    ...livenessRules({
+      half: 'once the system settles, a transaction applied by one cluster is also applied by the other',
+    }),
   },
-  needs: { decided: 'a transaction between groups that was committed or aborted' },
-  evidence: 'every node reports by local events what it holds, releases and posts',
+  needs: { decided: 'a cross-cluster transaction that committed or aborted' },
+  evidence: 'every node reported its locks, releases and balance changes as local events',
   check,
 };
 
 function check(history: History): Findings {
   const { spec } = history.header;
   if (spec.atomicCommit === undefined || spec.postings?.hold === undefined)
-    return unsupportedFindings(
-      atomicCommit,
-      `the spec of ${spec.name} does not say by which messages groups commit together`,
-    );
+    return unsupportedFindings(atomicCommit, `the spec of ${spec.name} does not name its two-phase commit messages`);
   const findings = createFindings(history);
   const checkPhases = createPhaseCheck(findings);
   const counts = { committed: 0, aborted: 0, blocked: 0 };
@@ -71,20 +71,21 @@ function check(history: History): Findings {
     else if (firstCommitAction(transaction, 'abort') ?? firstCommitAction(transaction, 'release')) counts.aborted++;
     else if (firstCommitAction(transaction, 'hold')) {
       counts.blocked++;
-      const why = 'whoever has voted for it waits for a decision, and may do nothing else';
-      findings.warn(`${transaction.tx} is in doubt: ${why}`);
+      findings.warn(
+        `${transaction.tx} is in doubt: participants that voted to commit are blocked until they get a decision`,
+      );
     }
   }
   checkBothApplied(findings);
   return findings.done({ decided: counts.committed + counts.aborted, ...counts });
 }
 
-/** A transaction has one decision, whoever speaks of it. */
+/** A transaction must not get both a commit and an abort message, whichever participants send them. */
 function checkDecision(findings: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx } = transaction;
   const [commit, abort] = [firstCommitAction(transaction, 'commit'), firstCommitAction(transaction, 'abort')];
   if (commit === undefined || abort === undefined) return;
-  const summary = `${commit.node} told ${commit.to} to commit ${tx}, and ${abort.node} told ${abort.to} that it is aborted`;
+  const summary = `${tx} has conflicting decisions: ${commit.node} sent a commit to ${commit.to}, and ${abort.node} sent an abort to ${abort.to}.`;
   findings.tell('decision', () =>
     withCause(
       explainConflictingDecisions(findings.history, transaction, commit, abort),
@@ -95,7 +96,7 @@ function checkDecision(findings: FindingsBuilder, transaction: CrossClusterTrans
   );
 }
 
-/** Which of the two has said something else than its own group said or did. */
+/** Finds which of the two senders contradicted its own cluster. */
 function explainConflictingDecisions(
   history: History,
   transaction: CrossClusterTransaction,
@@ -105,22 +106,22 @@ function explainConflictingDecisions(
   const { tx } = transaction;
   const release = firstCommitAction(transaction, 'release', commit.group);
   if (!isMissing(release, commit))
-    return withCause(
+    return extendCause(
       explainLogState(history, tx, commit),
-      `${release!.node} had given it up before the commit was sent`,
+      `${release!.node} had aborted ${tx} before the commit was sent`,
       commitActionStep(release),
     );
   const vote = firstCommitAction(transaction, 'vote', abort.group);
   if (vote === undefined) return undefined;
   const when = vote.row > abort.row ? 'before' : 'after';
-  return withCause(
+  return extendCause(
     explainLogState(history, tx, abort),
-    `${abort.node} said so ${when} its own group voted to commit`,
+    `${abort.node} sent the abort ${when} its own cluster voted to commit`,
     commitActionStep(vote),
   );
 }
 
-/** What nodes do agrees: with what they did before, or else with what others do. */
+/** A transaction must not be both applied and aborted, either on one node (`reversal`) or on two (`split`). */
 function checkEffects(findings: FindingsBuilder, { tx, actions }: CrossClusterTransaction): void {
   const releases = actions.filter(({ kind }) => kind === 'release');
   const posts = releases.length === 0 ? [] : actions.filter(({ kind }) => kind === 'post');
@@ -129,11 +130,14 @@ function checkEffects(findings: FindingsBuilder, { tx, actions }: CrossClusterTr
   if (post === undefined) return;
   const release = releases.find(({ node }) => node === reversed?.node) ?? releases[0];
   const [before, after] = post.row < release.row ? [post, release] : [release, post];
-  const [verb, earlierVerb] = after === post ? ['carried out', 'given up'] : ['gave up', 'carried out'];
+  const [verb, earlierVerb] = after === post ? ['applied', 'aborted'] : ['aborted', 'applied'];
   const [rule, summary] =
     reversed === undefined
-      ? ['split', `${post.node} carried out ${tx}, and ${release.node} gave it up: half of it is done`]
-      : ['reversal', `${after.node} ${verb} ${tx}, which it had ${earlierVerb} before`];
+      ? [
+          'split',
+          `${post.node} applied ${tx}, but ${release.node} aborted it. Only half of the transaction took effect.`,
+        ]
+      : ['reversal', `${after.node} ${verb} ${tx} after it had already ${earlierVerb} it.`];
   findings.tell(rule, () =>
     withCause(
       reversed && explainLogState(findings.history, tx, before),
@@ -144,7 +148,7 @@ function checkEffects(findings: FindingsBuilder, { tx, actions }: CrossClusterTr
   );
 }
 
-/** Who has voted to commit has given the decision away. */
+/** A participant that has voted to commit must wait for the coordinator's decision before it aborts. */
 function checkUnilateralAbort(findings: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx, actions } = transaction;
   for (const group of votersOf(transaction)) {
@@ -154,18 +158,21 @@ function checkUnilateralAbort(findings: FindingsBuilder, transaction: CrossClust
     ];
     const abort = actions.find((action) => action.kind === 'abort' && action.group !== group);
     if (release === undefined || !isMissing(abort, release)) continue;
-    const summary = `${release.node} gave up ${tx}, which ${vote.node} had voted to commit, before the coordinator had decided: it may commit`;
+    const summary = `${release.node} aborted ${tx} without a decision from the coordinator. ${vote.node} had voted to commit, so the coordinator could still commit it.`;
     findings.violation(
       'unilateral',
       summary,
       commitActionStep(vote),
       commitActionStep(release),
-      commitActionStep(abort, 'only later '),
+      commitActionStep(abort, TOO_LATE),
     );
   }
 }
 
-/** Who acknowledges a decision is not told it again. That it came too early shows when the node reports the end afterwards. */
+/**
+ * The coordinator stops resending a decision once it is acknowledged, so a cluster must execute the decision first. An
+ * early acknowledgment is detected when the same node reports the outcome afterwards.
+ */
 function checkAcknowledgment(findings: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx, actions } = transaction;
   for (const group of votersOf(transaction)) {
@@ -175,12 +182,12 @@ function checkAcknowledgment(findings: FindingsBuilder, transaction: CrossCluste
     );
     const own = ends.find(({ node }) => node === ack?.node);
     if (ack === undefined || own === undefined || ends[0].row < ack.row) continue;
-    const summary = `${ack.node} acknowledged the decision on ${tx} before its group had carried it out: if ${ack.node} falls, nobody there knows of it`;
-    findings.violation('phases', summary, commitActionStep(ack), commitActionStep(own, 'only later '));
+    const summary = `${ack.node} acknowledged the decision on ${tx} before its cluster had executed it. If ${ack.node} crashes at that point, the cluster loses the decision.`;
+    findings.violation('phases', summary, commitActionStep(ack), commitActionStep(own, TOO_LATE));
   }
 }
 
-/** At rest both groups have carried out what one of them has. */
+/** Once the system has settled, a transaction that one cluster applied must also be applied by the other. */
 function checkBothApplied(findings: FindingsBuilder): void {
   const { history } = findings;
   const notFinal = whyNoFinalState(history) ?? whyNoQuorum(history);
@@ -194,33 +201,36 @@ function checkBothApplied(findings: FindingsBuilder): void {
     if (applied === undefined || missingGroup === undefined || firstCommitAction(transaction, 'release', missingGroup))
       continue;
     if (!nodes[missingGroup].every((node) => reporting.has(node))) {
-      findings.unjudged('half', 'unsupported', `not every node of ${names[missingGroup]} reports what it carries out`);
+      findings.unjudged('half', 'unsupported', `not every node of ${names[missingGroup]} reports its balance changes`);
       continue;
     }
     findings.tell('half', () =>
       withCause(
         explainStuckTransaction(history, tx),
-        `${names[applied.group]} carried out ${tx}, and ${names[missingGroup]} never did: half of it is missing`,
+        `${names[applied.group]} applied ${tx}, but ${names[missingGroup]} never did. Only half of the transaction took effect.`,
         commitActionStep(applied),
         commitActionStep(firstCommitAction(transaction, 'hold', missingGroup)),
-        step('the system has come to rest', runMilestonesOf(history).settled),
+        step('the system settles', runMilestonesOf(history).settled),
       ),
     );
   }
 }
 
-/** Each phase begins when the one before it is over. Of several mistakes in a transaction the first is the cause. */
+/** Marks a step that should have preceded the offending action but followed it. */
+const TOO_LATE = ' (too late)';
+
+/** Each phase must start after the previous one. Only the first violation in a transaction is reported, as it is the cause. */
 function createPhaseCheck(findings: FindingsBuilder): (transaction: CrossClusterTransaction) => void {
   const { names } = ownershipTimelineOf(findings.history);
-  const nameOf = (group: number) => names[group] ?? 'the other group';
+  const nameOf = (group: number) => names[group] ?? 'the other cluster';
   const whyHoldUnreported = createSilentHolderLookup(findings.history);
 
   return (transaction) => {
     const { tx, clusters, actions } = transaction;
     const reportIfEarly = (action: CommitAction, before: CommitAction | undefined, verb: string, missing: string) => {
       if (!isMissing(before, action)) return false;
-      const summary = `${action.node} ${verb} ${tx} before ${missing}`;
-      findings.violation('phases', summary, commitActionStep(before, 'only later '), commitActionStep(action));
+      const summary = `${action.node} ${verb} ${tx} before ${missing}.`;
+      findings.violation('phases', summary, commitActionStep(before, TOO_LATE), commitActionStep(action));
       return true;
     };
     const voters = votersOf(transaction);
@@ -230,32 +240,35 @@ function createPhaseCheck(findings: FindingsBuilder): (transaction: CrossCluster
         firstCommitAction(transaction, 'vote', group)!,
       ];
       const unreported = isMissing(held, vote) ? whyHoldUnreported(transaction, vote) : undefined;
-      const risk = `if ${vote.node} falls, nobody there knows of it`;
+      const risk = `If ${vote.node} crashes at that point, the cluster has no record of the vote`;
       if (unreported !== undefined) findings.unjudged('phases', 'unsupported', unreported);
-      else if (reportIfEarly(vote, held, 'voted to commit', `${nameOf(group)} had prepared it: ${risk}`)) return;
+      else if (reportIfEarly(vote, held, 'voted to commit', `${nameOf(group)} had prepared it. ${risk}`)) return;
     }
     const [vote, commit] = [firstCommitAction(transaction, 'vote'), firstCommitAction(transaction, 'commit')];
-    // Whoever coordinates needs the votes of all others; where it is a client, of every group.
+    // A coordinating cluster needs the votes of all other clusters. A coordinating client needs every cluster's vote.
     const others = clusters.filter((group) => group !== commit?.group);
     const votes = others.length === 0 ? [vote] : others.map((group) => firstCommitAction(transaction, 'vote', group));
-    const all = others.length > 1 ? 'both groups' : 'the other group';
+    const all = others.length > 1 ? 'both clusters' : 'the other cluster';
     const isPremature = (one: CommitAction | undefined) =>
-      commit !== undefined && reportIfEarly(commit, one, `told ${commit.to} to commit`, `${all} had voted for it`);
+      commit !== undefined && reportIfEarly(commit, one, `sent ${commit.to} a commit for`, `${all} had voted for it`);
     if (votes.some(isPremature)) return;
     actions.some((post) => {
       if (post.kind !== 'post') return false;
-      if (!voters.has(post.group)) return reportIfEarly(post, vote, 'carried out', 'the other group had voted for it');
-      return reportIfEarly(post, commit, 'carried out', `anybody had told ${nameOf(post.group)} to commit it`);
+      if (!voters.has(post.group)) return reportIfEarly(post, vote, 'applied', 'the other cluster had voted for it');
+      return reportIfEarly(post, commit, 'applied', `a commit decision was sent to ${nameOf(post.group)}`);
     });
   };
 }
 
-/** Whether what has to come first had not happened by then. */
+/** Whether the prerequisite `before` had not yet happened at the time of the given action. */
 function isMissing(before: CommitAction | undefined, { row }: CommitAction): boolean {
   return before === undefined || before.row > row;
 }
 
-/** Why a group may have held accounts before its vote without a word, if so. */
+/**
+ * Returns a function that explains why a cluster may have taken its locks before voting without reporting them, or
+ * returns undefined if the missing lock event is conclusive.
+ */
 function createSilentHolderLookup(
   history: History,
 ): (transaction: CrossClusterTransaction, vote: CommitAction) => string | undefined {
@@ -266,10 +279,11 @@ function createSilentHolderLookup(
   return ({ actions }, { node, group }) => {
     const silentMember = nodes[group]?.find((member) => silent.has(member));
     const neverReports = !reportingNodes(history).has(node) || byProgram.has(node);
-    // Where its twins report it, what its group does later still shows that it had been prepared.
+    // If peers running the same program report their locks, the missing event counts against this cluster, unless its
+    // later local events show that it had prepared.
     const hasActed = actions.some((action) => action.group === group && action.to === undefined);
     return silentMember !== undefined && (hasActed || neverReports)
-      ? `${silentMember} does not report when it holds an account`
+      ? `${silentMember} does not report its locks`
       : undefined;
   };
 }

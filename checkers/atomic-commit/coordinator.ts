@@ -15,7 +15,7 @@ import {
 
 const TERMS = ['from', 'to', 'amount'];
 
-/** The harness names a transaction, too, when it asks what became of it. */
+/** Client invocations by transaction. Excludes the harness's final outcome queries, which also name a transaction. */
 const invokesByTx = oncePerHistory((history) => {
   const { invoke, isHarness } = clientOperationsOf(history);
   return groupByKey(
@@ -24,13 +24,13 @@ const invokesByTx = oncePerHistory((history) => {
   );
 });
 
-/** Participants do what they are asked. Whoever asks them for something else than the client wanted is to blame for it. */
+/** A prepare message must match the client's request. Participants trust it, so a mismatch is the coordinator's bug. */
 export function checkPrepareTerms({ history, violation }: FindingsBuilder, transaction: CrossClusterTransaction): void {
   const { tx, actions } = transaction;
   const request = transferRequestsOf(history).get(tx);
   const clientPrepare = firstCommitAction(transaction, 'prepare', -1);
   if (request === undefined && clientPrepare !== undefined) {
-    const summary = `${clientPrepare.node} asked ${clientPrepare.to} to prepare ${tx}, which is the name of no operation that it was given`;
+    const summary = `${clientPrepare.node} asked ${clientPrepare.to} to prepare ${tx}, but no client operation has that transaction id.`;
     return violation('terms', summary, commitActionStep(clientPrepare));
   }
   if (request === undefined) return;
@@ -45,15 +45,15 @@ export function checkPrepareTerms({ history, violation }: FindingsBuilder, trans
       );
     };
     const term = differenceTo(request.row);
-    // A client may ask again under the same name for something else.
+    // A client may reuse a transaction id with different terms, so any of its invocations may match.
     const matchesInvocation = (invoke: number) => differenceTo(invoke) === undefined;
     if (term === undefined || invokesByTx(history).get(history.tx[request.row])!.some(matchesInvocation)) continue;
-    const summary = `${action.node} asked ${action.to} to prepare ${tx} with "${term}" ${prepared[term]}, but it is ${formatTransferRequest(request)}`;
-    return violation('terms', summary, step('what was wanted', request.row), commitActionStep(action));
+    const summary = `${action.node} asked ${action.to} to prepare ${tx} with "${term}" set to ${prepared[term]}, but the client requested ${formatTransferRequest(request)}.`;
+    return violation('terms', summary, step(`${request.client} requests ${tx}`, request.row), commitActionStep(action));
   }
 }
 
-/** A client that coordinates calls done only what it has committed. */
+/** A coordinating client may report a transaction as applied only if it sends a commit decision. */
 export function checkCoordinatorResult(
   { history, violation }: FindingsBuilder,
   transaction: CrossClusterTransaction,
@@ -63,17 +63,20 @@ export function checkCoordinatorResult(
   const applied = transferRequestsOf(history).get(tx)?.applied;
   if (prepare === undefined || applied === undefined || firstCommitAction(transaction, 'commit')) return;
   if (abort === undefined && runMilestonesOf(history).done < 0) return;
-  const conflict = abort === undefined ? 'never told anybody to commit it' : `told ${abort.to} that it is aborted`;
-  const summary = `${prepare.node}, which coordinates ${tx}, reported it as done, but ${conflict}`;
+  const conflict = abort === undefined ? 'never sent a commit decision' : `sent an abort to ${abort.to}`;
+  const summary = `coordinator ${prepare.node} reported ${tx} as applied, but it ${conflict}.`;
   violation(
     'decision',
     summary,
     commitActionStep(abort ?? prepare),
-    step(`${prepare.node} reports it as done`, applied),
+    step(`${prepare.node} reports ${tx} as applied`, applied),
   );
 }
 
-/** Where a client coordinates and has told no decision, that is why accounts are held; and who claims to know one all the same. */
+/**
+ * Explains locks that are still held because the coordinating client never sent a decision. Also names a node that
+ * claims to know the outcome anyway.
+ */
 export function explainUndecided(history: History, tx: string): Explanation | undefined {
   const transaction = crossClusterTransactionsOf(history).get(tx);
   const prepare = transaction && firstCommitAction(transaction, 'prepare', -1);
@@ -83,10 +86,10 @@ export function explainUndecided(history: History, tx: string): Explanation | un
   const claimNote =
     claim === undefined
       ? ''
-      : `, and yet ${claim.node} says at the end that it was ${claim.outcome === 'applied' ? '' : 'never '}done`;
+      : `, yet ${claim.node} reports at the end that ${tx} was ${claim.outcome === 'applied' ? '' : 'never '}applied`;
   return [
-    `${prepare.node}, which coordinates it, never told anybody a decision${claimNote}`,
+    `coordinator ${prepare.node} never sent a decision${claimNote}`,
     commitActionStep(prepare),
-    step(claim ? `${claim.node} answers "${claim.outcome}"` : '', claim?.row),
+    step(claim ? `${claim.node} replies "${claim.outcome}" to the final outcome query` : '', claim?.row),
   ];
 }

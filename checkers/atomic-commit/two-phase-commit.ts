@@ -15,27 +15,28 @@ import type { ViolationStep } from '../core/verdict.js';
 
 const MESSAGES = ['prepare', 'vote', 'commit', 'abort', 'acknowledge'] as const;
 
-/** What somebody says of a transaction by a message, or does about it. */
+/** A two-phase commit message, or a local event that locks, releases or changes an account for a transaction. */
 export interface CommitAction {
   kind: (typeof MESSAGES)[number] | AccountAction['action'];
+  tx: string;
   row: number;
   node: string;
-  /** The group of the node; a client that coordinates has none, and is -1. */
+  /** The sender's cluster, or -1 for a coordinating client. */
   group: number;
-  /** Whom a message is for. */
+  /** The recipient. Only messages have one. */
   to?: string;
 }
 
-/** A transaction that concerns two groups. */
+/** A transaction that spans two clusters. */
 export interface CrossClusterTransaction {
   tx: string;
-  /** The groups that it is to change, by what its client asked for. */
+  /** The clusters that own the accounts named in the client's request. */
   clusters: readonly number[];
-  /** First what is said, then what is done, each in the order of the history; last, votes that are taken back. */
+  /** Messages first, then local events, each in history order. Retracted votes come last. */
   actions: CommitAction[];
 }
 
-/** What was said or done first of its kind, by anybody or by one group. */
+/** Returns the first action of a kind, optionally restricted to one cluster. */
 export function firstCommitAction(
   { actions }: CrossClusterTransaction,
   kind: CommitAction['kind'],
@@ -44,28 +45,28 @@ export function firstCommitAction(
   return actions.find((action) => action.kind === kind && (group === undefined || action.group === group));
 }
 
-const DESCRIPTIONS: Record<CommitAction['kind'], string> = {
-  prepare: 'asks for it to be prepared',
-  vote: 'votes to commit it',
-  commit: 'says that it is to be committed',
-  abort: 'says that it is aborted',
-  acknowledge: 'acknowledges the decision',
-  hold: 'holds what it changes',
-  release: 'gives it up',
-  post: 'carries it out',
+const VERBS: Record<CommitAction['kind'], string> = {
+  prepare: 'sends a prepare for',
+  vote: 'votes to commit',
+  commit: 'sends a commit for',
+  abort: 'sends an abort for',
+  acknowledge: 'acknowledges the decision on',
+  hold: 'locks an account for',
+  release: 'aborts',
+  post: 'applies',
 };
 
-/** A deed as a step of an argument; none where there was no such deed. */
-export function commitActionStep(action: CommitAction | undefined, prefix = ''): ViolationStep {
-  return step(action === undefined ? '' : `${prefix}${action.node} ${DESCRIPTIONS[action.kind]}`, action?.row);
+/** Formats an action as a violation step, followed by `note`. Without an action the step is empty and gets dropped. */
+export function commitActionStep(action: CommitAction | undefined, note = ''): ViolationStep {
+  return step(action === undefined ? '' : `${action.node} ${VERBS[action.kind]} ${action.tx}${note}`, action?.row);
 }
 
-/** The groups that have voted to commit it. */
+/** Returns the clusters that voted to commit. */
 export function votersOf({ actions }: CrossClusterTransaction): Set<number> {
   return new Set(actions.filter(({ kind }) => kind === 'vote').map(({ group }) => group));
 }
 
-/** By transaction, in the order in which they are met; none where groups do not commit together. */
+/** Cross-cluster transactions by id, in order of discovery. Empty if the spec has no `atomicCommit` section. */
 export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<string, CrossClusterTransaction> =
   oncePerHistory((history) => {
     const all = new Map<string, CrossClusterTransaction>();
@@ -86,10 +87,11 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
       const name = tx ?? command?.tx;
       const node = nodeAt(history, row);
       const to = history.participants[history.to[row]];
-      if (typeof name === 'string') transactionOf(name).actions.push({ kind, row, node, group: ofNode(node), to });
+      if (typeof name === 'string')
+        transactionOf(name).actions.push({ kind, tx: name, row, node, group: ofNode(node), to });
     }
     for (const holding of accountActionsOf(history)) {
-      // Who holds something awaits a decision, whatever the client has asked for.
+      // A lock implies a pending decision, even if no client request or message names the transaction.
       const transaction = holding.action === 'hold' ? transactionOf(holding.tx) : all.get(holding.tx);
       transaction?.actions.push({ ...holding, kind: holding.action });
     }
@@ -99,7 +101,7 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
 
 const RETRACTIONS: readonly unknown[] = [ERROR_CODES.abort.code, ERROR_CODES.preconditionFailed.code];
 
-/** Who has voted, and then answers a prepare or a commit by one of these errors, says that it is aborted. */
+/** A node that votes and then rejects a prepare or commit with one of the errors above has in effect sent an abort. */
 function addRetractions(history: History, all: ReadonlyMap<string, CrossClusterTransaction>): void {
   for (const { row, request, node } of clientRepliesOf(history).filter((reply) =>
     isDefiniteErrorReply(history, reply),
@@ -112,16 +114,16 @@ function addRetractions(history: History, all: ReadonlyMap<string, CrossClusterT
     const [vote, release] = ['vote', 'release'].map((kind) =>
       actions.find((one) => one.kind === kind && one.node === node),
     );
-    // Where it has given the transaction up, what it did is judged.
+    // If the node also released its lock, the rules on local events cover the case.
     if (requested && vote && vote.row < row && !release)
       actions.push({ ...vote, kind: 'abort', row, to: requested.node });
   }
 }
 
 /**
- * Transactions between groups that nobody can decide any more: all groups have prepared them, and the client that was to
- * decide has fallen before anybody who lives had heard from it, and no node claims to know the end. Two-phase commit
- * blocks then, through no mistake of a node.
+ * Returns the transactions that can no longer be decided: every cluster has prepared, the coordinating client crashed
+ * before any surviving process received its decision, and no node claims to know the outcome. Two-phase commit blocks in
+ * this case, so the remaining locks are not a bug.
  */
 export function undecidableTransactions(history: History): ReadonlySet<string> {
   const known = new Set(

@@ -5,22 +5,22 @@ import { formatIncarnation } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 import { type ApplicationDeliveries, readApplicationDeliveries } from './deliveries.js';
-import { duplicationWaiver, formatSentMessage, reportLateDelivery } from './explain.js';
+import { duplicationWaiver, formatSentMessage, reportLateDelivery, sendStep } from './explain.js';
 import { checkTotalOrder } from './total-order.js';
 
 /**
- * The order in which messages reach the application (Birman and Joseph 1987; Schiper, Eggli and Sandoz 1989): by sender,
- * by cause, or one order for all. Only what was delivered is compared, so that a message that was lost is never taken
- * for one that came in the wrong order.
+ * Checks the order in which messages are delivered to the application: FIFO, causal or total order (Birman and Joseph
+ * 1987; Schiper, Eggli and Sandoz 1989). Only delivered messages are compared, so a lost message is never mistaken for
+ * a reordered one.
  */
 export const causalDelivery: Checker = {
   name: 'causal-delivery',
-  says: 'messages reach each node in the order in which they were sent: by sender, by cause, or one order for all',
+  says: 'each node delivers messages in the order that the spec requires: FIFO, causal or total',
   rules: safetyRules({
-    fifo: 'what one node sends to another is delivered in the order in which it was sent',
-    causal: 'no message is delivered after one that was sent because of it',
-    total: 'messages that several nodes deliver are delivered in one order everywhere',
-    duplicate: 'no message is handed to the application of one node twice',
+    fifo: 'messages from one node to another are delivered in the order they were sent',
+    causal: 'no message is delivered after a message that causally depends on it',
+    total: 'all nodes deliver messages in the same order',
+    duplicate: "no message is delivered to a node's application twice",
   }),
   needs: { compared: 'two messages to one node whose order matters' },
   check,
@@ -29,15 +29,12 @@ export const causalDelivery: Checker = {
 function check(history: History): Findings {
   const { delivery, name } = history.header.spec;
   if (delivery === undefined) {
-    return unsupportedFindings(
-      causalDelivery,
-      `the spec of ${name} does not say in which order its messages are delivered`,
-    );
+    return unsupportedFindings(causalDelivery, `the spec of ${name} does not define a delivery order`);
   }
   const findings = createFindings(history);
   const deliveries = readApplicationDeliveries(history, delivery, findings);
   if (deliveries === undefined) {
-    const why = `the spec of ${name} names an event that delivers messages, and no fields by which they are told apart`;
+    const why = `the spec of ${name} names a delivery event but no fields that identify a message`;
     return unsupportedFindings(causalDelivery, why);
   }
   const compared =
@@ -56,21 +53,23 @@ function checkDuplicates(history: History, deliveries: ApplicationDeliveries, fi
       findings.unjudged('duplicate', 'precondition', waiver);
       continue;
     }
+    const message = formatSentMessage(history, sent);
     findings.tell('duplicate', () => [
-      `${receiver} handed ${formatSentMessage(history, sent)} to its application twice`,
-      step('it was sent', sent),
-      step('the first time', before),
-      step('the second time', row),
+      `${receiver} delivered ${message} to its application twice.`,
+      sendStep(history, sent),
+      step(`${receiver} delivers ${message}`, before),
+      step(`${receiver} delivers ${message} again`, row),
     ]);
   }
 }
 
 /**
- * For each process p the join M of what the senders of its deliveries knew. A delivery of the message that process k sent
- * as its s-th comes too late if M[k] is s or more: something was delivered before that was sent because of it. Exact
- * for messages to one and to many; O(processes) a delivery. What a process knows is what its application was given,
- * which is what the protocol itself can know. For `fifo` only M[k] as far as k itself told it. Answers how many
- * deliveries had one before them to be compared with.
+ * Checks FIFO or causal order, and returns how many deliveries had an earlier one to be compared with.
+ *
+ * Each process keeps a vector M: the join of the senders' vectors over all messages it has delivered. The s-th message
+ * of process k is late if M[k] >= s, because a message that depends on it was already delivered. This is exact for both
+ * unicast and broadcast, and costs O(processes) per delivery. Dependencies come only from deliveries to the application,
+ * since those are all that the protocol itself can know. For FIFO order, only k's own messages update M[k].
  */
 function checkCausalOrder(
   deliveries: ApplicationDeliveries,
@@ -79,17 +78,17 @@ function checkCausalOrder(
 ): number {
   const { history } = findings;
   let width = 0;
-  /** Only the lives of nodes count here, and have numbers of their own: clients may have any number of lives. */
+  /** Dense vector index of each node incarnation. Clients get -1, because they may have any number of incarnations. */
   const incarnations = history.processes.map(({ role }) => (role === 'node' ? width++ : -1));
   const isCausal = order === 'causal';
   const incarnationAt = (row: number) => incarnations[history.process[row]];
   const uses = isCausal ? countUses(history, deliveries) : undefined;
   const store = createVectorStore(isCausal ? width : 1, (length) => new Int32Array(length));
-  /** By row of a send: its number among its process's messages, from 1; and the place of what it knew. */
+  /** For each send: its 1-based number among the sender's messages, and the store slot of the sender's vector. */
   const number = new Int32Array(history.length);
   const vectorSlots = uses ?? new Int32Array(0);
   const sends = new Int32Array(width);
-  /** By process and process: M, and the delivery that raised it. */
+  /** For each pair of processes: the component of M, and the delivery that last raised it. */
   const joined = new Int32Array(width * width);
   const raisedBy = new Int32Array(width * width).fill(-1);
   const hasDelivered = new Uint8Array(width);
@@ -100,7 +99,7 @@ function checkCausalOrder(
     const p = incarnationAt(row);
     number[row] = ++sends[p];
     if (uses === undefined || uses[row] === 0) return;
-    // Of its own messages it knows all, whoever has heard of them.
+    // A message depends on all earlier messages of its sender, whether or not they have been delivered anywhere.
     const cell = p * width + p;
     const own = joined[cell];
     joined[cell] = sends[p];

@@ -6,10 +6,12 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import type { FindingsBuilder } from '../core/findings.js';
 
-/** Messages as they reached the application, first deliveries only, in the order of the history. */
+/** The first delivery of each message to each node's application, in history order. */
 export type ApplicationDeliveries = NonNullable<ReturnType<typeof readApplicationDeliveries>>;
 
-/** Reads the deliveries that the spec speaks of; undefined where it names an event and not by what messages are known. */
+/**
+ * Reads the deliveries that the spec orders. Returns undefined if the spec names a delivery event but no `id` fields.
+ */
 export function readApplicationDeliveries(history: History, spec: DeliverySpec, findings: FindingsBuilder) {
   const { deliver, id } = spec;
   if (deliver !== undefined && id === undefined) return undefined;
@@ -17,10 +19,10 @@ export function readApplicationDeliveries(history: History, spec: DeliverySpec, 
   const last = new Int32Array(history.length).fill(-1);
   const [at, sent, before] = Array.from({ length: 3 }, () => new Int32Array(history.length));
   let count = 0;
-  /** Further deliveries to the application: rows of the second one, the first one, and the message's send. */
+  /** Repeated deliveries: the repeat, the first delivery, and the send. */
   const duplicates: { row: number; before: number; sent: number }[] = [];
 
-  /** Of several deliveries of one message to one process the first one counts. */
+  /** Only the first delivery of a message to a process counts. Later ones are recorded as duplicates. */
   function add(message: number, row: number): void {
     let same = last[message];
     while (same >= 0 && history.process[at[same]] !== history.process[row]) same = before[same];
@@ -35,14 +37,19 @@ export function readApplicationDeliveries(history: History, spec: DeliverySpec, 
   else addConsumed(spec, sends.messageOf, add, findings);
   return {
     count,
+    /** For each delivery: the event at which it happens, and the send of its message. */
     at: at.subarray(0, count),
     sent: sent.subarray(0, count),
-    /** By delivery: the one before it of the same message; by row of a message: its last one; -1: none. */
+    /** For each delivery: the previous delivery of the same message, or -1. */
     before: before.subarray(0, count),
+    /** For each send: the last delivery of its message, or -1. */
     last,
-    /** Whether local events tell of them; else they are delivered when they are consumed. */
+    /** True if nodes report deliveries as local events. Otherwise a message counts as delivered when it is consumed. */
     byEvents: deliver !== undefined,
-    /** By row of a send: the send that began the message, which is itself unless it repeats one; -1: no message. */
+    /**
+     * For each send: the original send of the message (itself, unless it is a retransmission), or -1 if it is not
+     * ordered.
+     */
     messageOf: sends.messageOf,
     messages: sends.messages,
     duplicates,
@@ -62,13 +69,13 @@ function addReported(
   for (const row of rows) {
     const message = byId.get(identify(row));
     if (message !== undefined && message < row) add(message, row);
-    // A node that takes in what it is about to send has been delivered nothing.
+    // A node may deliver its own message before sending it. That is not a delivery of an unknown message.
     else if (message === undefined || history.process[message] !== history.process[row]) unknown++;
   }
-  if (unknown > 0) findings.warn(`${unknown} deliveries are of messages that nobody had sent`);
+  if (unknown > 0) findings.warn(`deliveries of messages that no node sent: ${unknown}`);
 }
 
-/** Messages that are delivered when they are consumed, as far as somebody knows in which order a node took them. */
+/** Adds a delivery for each consumed message, for those nodes whose consumption order is known exactly. */
 function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, findings: FindingsBuilder): void {
   const { history } = findings;
   const { count, at, delivery, exact } = consumptionOf(history);
@@ -84,12 +91,12 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
     if (messageOf[history.ref[row]] === history.ref[row]) received[history.process[row]]++;
   for (const [process, messages] of received.entries()) {
     if (!isNode[process] || exact[process] === 1 || messages < 2) continue;
-    const why = `${formatIncarnation(history, process)} does not tell in which order it takes what is delivered to it`;
+    const why = `${formatIncarnation(history, process)} does not report the order in which it consumes messages`;
     findings.unjudged(order === 'causal' ? ['fifo', 'causal'] : [order], 'ambiguous', why);
   }
 }
 
-/** All sends by nodes of the types that the spec names. With an id the first of equal ones is the message. */
+/** Finds the nodes' sends of the ordered message types. Sends with equal `id` fields are copies of the first one. */
 function readMessages(history: History, { messages: types, id }: DeliverySpec) {
   const send = history.kindOf('relay', 'send');
   const isTracked = history.types.map((type) => types.includes(type));

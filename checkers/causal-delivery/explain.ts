@@ -8,8 +8,8 @@ import { formatBrokenAssumption } from '../core/preconditions.js';
 import type { ApplicationDeliveries } from './deliveries.js';
 
 /**
- * Tells that delivery `k` came too late: delivery `earlier`, at the same process, was of a message that was sent because
- * of it, or by the same sender after it.
+ * Reports that delivery `k` is late. Delivery `earlier`, at the same process, was of a message that causally depends on
+ * it or that the same node sent after it.
  */
 export function reportLateDelivery(
   deliveries: ApplicationDeliveries,
@@ -25,28 +25,28 @@ export function reportLateDelivery(
   const waiver = reorderingWaiver(history, deliveries, row);
   if (waiver !== undefined) return findings.unjudged(rule, 'precondition', waiver);
   const receiver = formatIncarnation(history, history.process[row]);
-  const [m, n] = [formatSentMessage(history, late), formatSentMessage(history, first)];
+  const [lateName, firstName] = [formatSentMessage(history, late), formatSentMessage(history, first)];
   const path = isFifo ? [] : pathBetween(history, deliveries, late, first);
   findings.tell(rule, () => [
     isFifo
-      ? `${receiver} was given ${n} before ${m}, which the same node had sent earlier`
-      : `${receiver} was given ${n} before ${m}, without which it would not have been sent`,
-    step(`${m} was sent`, late),
-    ...path.map((sent) => step(`${formatSentMessage(history, sent)} went out after it, and knew of it`, sent)),
-    step(`${n} was sent`, first),
-    step(`${receiver} was given ${n}`, deliveries.at[earlier]),
-    step(`${receiver} was given ${m}`, row),
+      ? `${receiver} delivered ${firstName} before ${lateName}, which was sent first.`
+      : `${receiver} delivered ${firstName} before ${lateName}, on which it causally depends.`,
+    sendStep(history, late),
+    ...path.map((sent) => sendStep(history, sent, ', which carries the dependency')),
+    sendStep(history, first),
+    step(`${receiver} delivers ${firstName}`, deliveries.at[earlier]),
+    step(`${receiver} delivers ${lateName}`, row),
   ]);
 }
 
-/** The messages by which the sender of `to` had come to know of `from`, first to last: a shortest way in time. */
+/** Returns the earliest chain of messages through which the sender of `to` came to depend on `from`, in send order. */
 function pathBetween(
   { process }: History,
   { at, sent, count }: ApplicationDeliveries,
   from: number,
   to: number,
 ): number[] {
-  /** By process: the row from which it knows, and the message that told it. */
+  /** For each process: the event from which it depends on `from`, and the message that brought the dependency. */
   const knows = new Map([[process[from], { since: from, via: from }]]);
   for (let k = firstAbove(at, from); k < count && at[k] <= to; k++) {
     const sender = knows.get(process[sent[k]]);
@@ -59,24 +59,33 @@ function pathBetween(
   return path;
 }
 
-/** `the Transfer t17 of n1`. */
+/** Formats a message as `Transfer t17 from n1`. */
 export function formatSentMessage(history: History, sent: number): string {
-  const tx = history.txName(history.tx[sent]);
-  const type = history.types[history.type[sent]];
-  return `the ${type} ${tx === '' ? `${history.seq[sent]}` : tx} of ${formatIncarnation(history, history.process[sent])}`;
+  return `${formatTypeAndId(history, sent)} from ${formatIncarnation(history, history.process[sent])}`;
+}
+
+/** Builds the step `n1 sends Transfer t17`, followed by `note`. */
+export function sendStep(history: History, sent: number, note = '') {
+  const sender = formatIncarnation(history, history.process[sent]);
+  return step(`${sender} sends ${formatTypeAndId(history, sent)}${note}`, sent);
+}
+
+/** A message is identified by its transaction or, if it has none, by its sequence number. */
+function formatTypeAndId(history: History, sent: number): string {
+  return `${history.types[history.type[sent]]} ${history.txName(history.tx[sent]) || history.seq[sent]}`;
 }
 
 /**
- * Why the order of deliveries up to `row` cannot be held against the nodes: they go by the order of the links, and the
- * network let a message overtake another one, from which the system does not promise to recover.
+ * Returns why the nodes are not responsible for the delivery order up to `row`, if that is so: they deliver in arrival
+ * order, the network reordered a message, and the system does not claim to tolerate reordering.
  */
 export function reorderingWaiver(history: History, deliveries: ApplicationDeliveries, row: number): string | undefined {
   const at = networkFaults(history).overtaking;
   if (deliveries.byEvents || history.header.spec.tolerates.reordering || at > row) return undefined;
-  return formatBrokenAssumption(history.header, 'the network let a message overtake another one', at);
+  return formatBrokenAssumption(history.header, 'the network reordered messages', at);
 }
 
-/** Why a node may have been given a message twice by `row`, which it cannot be blamed for. */
+/** Returns why a node is not responsible for delivering a message twice by `row`, if that is so. */
 export function duplicationWaiver(history: History, sent: number, row: number): string | undefined {
   const at = networkFaults(history).copies.get(sent) ?? Number.POSITIVE_INFINITY;
   if (history.header.spec.tolerates.duplication || at > row) return undefined;
@@ -84,8 +93,8 @@ export function duplicationWaiver(history: History, sent: number, row: number): 
 }
 
 /**
- * Row of the first delivery of a message that was sent before one that was delivered on the same link already; and, by row
- * of the send, the second delivery of those that came twice.
+ * Finds reordering and duplication by the network. `overtaking` is the first delivery that arrives after a later message
+ * on the same link. `copies` maps each duplicated send to its second delivery.
  */
 const networkFaults = oncePerHistory((history: History) => {
   const { kind, process, processes, ref, length } = history;

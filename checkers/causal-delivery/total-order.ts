@@ -4,27 +4,29 @@ import { type FindingsBuilder, step } from '../core/findings.js';
 import type { ApplicationDeliveries } from './deliveries.js';
 import { formatSentMessage, reorderingWaiver } from './explain.js';
 
+/** One process's deliveries in order, and how many of them have been removed. */
 interface Chain {
   all: number[];
   removed: number;
 }
 
-/** At one process a message was delivered earlier than another one: places of both deliveries. */
+/** Two deliveries at one process, as indexes into the deliveries. */
 interface DeliveryPair {
   early: number;
   late: number;
 }
 
 /**
- * Whether one order of all messages agrees with the order in which each process delivered its own. Messages that are next
- * wherever they are delivered are taken away (Kahn 1962). Where all that are next wait for each other, that is told, and one
- * of them is taken away all the same. O(deliveries). Answers how many messages several processes delivered.
+ * Checks that one order of all messages is consistent with every process's delivery order, by topological sort (Kahn
+ * 1962). A message is removed once it is at the head of every chain that contains it. If no message can be removed, the
+ * cycle is reported and one of its messages is removed anyway. O(deliveries). Returns the number of messages that more
+ * than one process delivered.
  */
 export function checkTotalOrder(deliveries: ApplicationDeliveries, findings: FindingsBuilder): number {
   const { count, at, sent, last, before } = deliveries;
   const { process } = findings.history;
   const chains = new Map<number, Chain>();
-  /** By row of a message: whether it is taken away; how many of its deliveries are not the next of their chains. */
+  /** For each message: whether it is removed, and how many of its deliveries are not yet at the head of their chain. */
   const isRemoved = new Uint8Array(last.length);
   const waiting = new Int32Array(last.length);
   for (let k = 0; k < count; k++) {
@@ -46,7 +48,7 @@ export function checkTotalOrder(deliveries: ApplicationDeliveries, findings: Fin
     for (let k = last[message]; k >= 0; k = before[k]) if (nextOf(chainOf(k)) === k) advance(chainOf(k));
   }
 
-  /** Each message waits at some process for the one that is next there, which leads round a circle. */
+  /** Every remaining message waits behind the head of some chain, so following the heads must lead to a cycle. */
   function findCycle(first: number): DeliveryPair[] {
     const path: DeliveryPair[] = [];
     const visited = new Map<number, number>();
@@ -87,10 +89,10 @@ function reportCycle(
   const [{ early, late }, other] = cycle;
   findings.tell('total', () => [
     cycle.length === 2
-      ? `${receiverOf(late)} was given ${messageOf(early)} before ${messageOf(late)}, and ${receiverOf(other.late)} the other way round`
-      : `no one order of messages agrees with what ${cycle.length} nodes were given: each puts one before the next, in a circle`,
+      ? `${receiverOf(late)} delivered ${messageOf(early)} before ${messageOf(late)}, but ${receiverOf(other.late)} delivered them in the opposite order.`
+      : `the delivery orders of ${cycle.length} nodes form a cycle, so no total order is consistent with all of them.`,
     ...cycle.flatMap((pair) =>
-      [pair.early, pair.late].map((k) => step(`${receiverOf(k)} was given ${messageOf(k)}`, at[k])),
+      [pair.early, pair.late].map((k) => step(`${receiverOf(k)} delivers ${messageOf(k)}`, at[k])),
     ),
   ]);
 }

@@ -20,7 +20,7 @@ import {
   type VoteTally,
 } from './state.js';
 
-/** A node leads a ballot: it says so, or proposes in it. */
+/** Records that a node leads a ballot. It either reported that or proposed in the ballot. */
 export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEvent): void {
   const ballotState = state.ballotStateOf(group, ballot);
   const { leader, promises } = ballotState;
@@ -29,23 +29,23 @@ export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEve
   if (leader !== undefined) {
     if (!addIfAbsent(state.told, `two leaders ${group} ${ballot.key}`)) return;
     return state.tell('leader', () => [
-      `${leader.node} and ${node} both led ${cluster} in ${name}: their votes cannot be told apart`,
-      step(`${leader.node} leads in ${name}`, leader.row),
-      step(`${node} leads in the same ballot`, row),
+      `${leader.node} and ${node} both led ${cluster} in ${name}. A ballot must have one leader, or votes in it are ambiguous.`,
+      step(`${leader.node} leads ${name}`, leader.row),
+      step(`${node} leads the same ballot`, row),
     ]);
   }
   ballotState.leader = { node, row };
   if (state.withoutVoteEvents.has(node)) state.silentLeaders.set(group, node);
-  // Its own promise is no message.
+  // A leader promises its own ballot without sending a message.
   const promised = promises.size + Number(!promises.has(node));
   if (state.isMajority(promised, group)) return;
   state.tell('leader', () => [
-    `${node} led ${cluster} in ${name} when only ${state.formatFraction(promised, group)} had promised it that ballot`,
+    `${node} led ${cluster} in ${name} without a quorum of promises (${state.formatFraction(promised, group)}).`,
     quorumStep(
       'promises',
       Array.from(promises.values(), (one) => one.row),
     ),
-    step(`${node} leads all the same`, row),
+    step(`${node} starts leading anyway`, row),
   ]);
 }
 
@@ -62,7 +62,9 @@ export function onProposals(state: PaxosState, event: PaxosEvent): void {
   }
 }
 
-/** Whether a value is the one of its poll: a ballot has one for each instance. */
+/**
+ * A ballot has one value per slot. Returns whether `value` matches the tally's value, and reports a violation if not.
+ */
 function checkSingleValue(
   state: PaxosState,
   { row, node }: PaxosEvent,
@@ -75,16 +77,21 @@ function checkSingleValue(
   if (!addIfAbsent(state.told, `${pastVerb} ${group} ${instance.key} ${ballot.key}`)) return false;
   const [first, second] = formatDifferingValues(tally.value, value);
   const name = formatBallot(ballot);
-  const by = proposal === undefined ? '' : `, by its ${state.history.types[state.history.type[proposal.row]]}`;
+  const source = proposal === undefined ? '' : ` (sent in ${state.history.types[state.history.type[proposal.row]]})`;
   state.tell('value', () => [
-    `${node} ${pastVerb} ${second} as ${state.formatSlot(group, instance)} in ${name}, which had ${first} for it already${by}`,
-    step(`${name} has ${first}`, proposal?.row ?? [...votes.values()][0]),
+    `${node} ${pastVerb} ${second} in ${state.formatSlot(group, instance)}, but ${name} already had the value ${first} there${source}.`,
+    step(
+      proposal === undefined
+        ? `${[...votes.keys()][0] ?? 'a node'} votes for ${first} in ${name}`
+        : `${proposal.node} proposes ${first} in ${name}`,
+      proposal?.row ?? [...votes.values()][0],
+    ),
     step(`${node} ${presentVerb} ${second} in the same ballot`, row),
   ]);
   return false;
 }
 
-/** An acceptor votes, for a leader who has to be of its own cluster for the vote to count. */
+/** Records an acceptor's votes. A vote counts only if it goes to a leader in the acceptor's own cluster. */
 export function onVotes(state: PaxosState, event: PaxosEvent, leader: string): void {
   const { history } = state;
   const { row, node, group, ballot, instances } = event;
@@ -95,15 +102,15 @@ export function onVotes(state: PaxosState, event: PaxosEvent, leader: string): v
     const value = parseVotedValue(tx);
     const tally = state.getOrCreateTally(leaderGroup, instance, ballot, value);
     if (!checkSingleValue(state, event, tally, value, ['voted for', 'votes for'])) continue;
-    // A vote that was given before the promise, and told with it, may be sent after it.
+    // A vote that was cast before the promise, and is reported in it, may be sent after the promise.
     const breaksPromise = isLate && !promiseReportsVote(promise, instance, ballot);
     if (breaksPromise && addIfAbsent(state.told, `late ${node} ${promise.row}`)) {
       const higher = formatBallot(promise.ballot);
-      const when = history.process[promise.row] === history.process[row] ? '' : ' before it was started again';
-      const what = `${formatPaxosValue(value)} as ${state.formatSlot(leaderGroup, instance)} in ${formatBallot(ballot)}`;
+      const when = history.process[promise.row] === history.process[row] ? '' : ' before it restarted';
+      const vote = `${formatPaxosValue(value)} in ${state.formatSlot(leaderGroup, instance)} under ${formatBallot(ballot)}`;
       state.tell('promise', () => [
-        `${formatIncarnation(history, history.process[row])} voted for ${what}, although it had promised the higher ${higher}${when}`,
-        step(`${node} promises ${promise.to} to vote in no ballot below ${higher}`, promise.row),
+        `${formatIncarnation(history, history.process[row])} voted for ${vote}, but it had promised the higher ${higher}${when}.`,
+        step(`${node} promises ${promise.to} not to vote below ${higher}`, promise.row),
         step(`${node} votes in ${formatBallot(ballot)}`, row),
       ]);
     }

@@ -11,31 +11,31 @@ import { onPrepare, onPromise } from './promises.js';
 import { createPaxosState, isChosen, type PaxosEvent, type PaxosState } from './state.js';
 
 /**
- * Each cluster agrees by Paxos. What is chosen follows from the votes of acceptors alone, whatever anybody says of it: a
- * value for which a majority of the cluster has voted in one ballot. O(events + proposals).
+ * Checks Paxos within each cluster. A value is chosen when a majority of the cluster votes for it in one ballot. The
+ * checker derives this from the acceptors' votes alone and does not trust commit messages. O(events + proposals).
  */
 export const consensus: Checker = {
   name: 'consensus',
-  says: 'the nodes of a cluster agree on one value for each instance, and carry out that one',
+  says: 'the nodes of a cluster agree on one value for each log slot and execute that value',
   rules: safetyRules({
-    agreement: 'what a majority has voted for stays: no higher ballot proposes anything else',
-    leader: 'a ballot has one leader, whom a majority of its cluster has promised it',
-    value: 'a ballot has one value for each instance, and only that is voted for',
+    agreement: 'once a value is chosen for a slot, no higher ballot proposes a different value',
+    leader: 'a ballot has at most one leader, and that leader has promises from a quorum',
+    value: 'a ballot proposes at most one value per slot, and acceptors vote only for that value',
     promise:
-      'who promises a ballot tells truly and fully how it has voted, and votes in no lower one, not even in a later life',
-    'new-view': 'a new leader proposes again what the promises of its majority tell as accepted in the highest ballot',
-    unchosen: 'nothing is declared chosen or carried out but what a majority of its own cluster has voted for',
-    order: 'entries are carried out in the order of their numbers, without gaps',
+      "a promise reports the acceptor's votes accurately and completely, and the acceptor never votes in a lower ballot, even after a restart",
+    'new-view': 'for each slot, a new leader proposes the highest-ballot value reported in the promises of its quorum',
+    unchosen: 'a value is declared chosen or executed only after a quorum of its own cluster has voted for it',
+    order: 'slots are executed in order, without gaps',
   }),
-  needs: { chosen: 'a value for which a majority of a cluster has voted' },
-  evidence: 'every node tells by local events that it leads, what it votes for as a leader, and what it carries out',
+  needs: { chosen: 'a value that a quorum of a cluster voted for' },
+  evidence: 'every node reported local events for becoming leader, voting as leader, and executing a slot',
   check,
 };
 
 function check(history: History): Findings {
   const { spec } = history.header;
   if (spec.consensus === undefined)
-    return unsupportedFindings(consensus, `the spec of ${spec.name} does not say which of its messages are votes`);
+    return unsupportedFindings(consensus, `the spec of ${spec.name} does not name its Paxos messages`);
   const stateLoss = firstStateLoss(history);
   const upTo = stateLoss?.row ?? history.length;
   const state = readPaxosState(history, spec.consensus, upTo);
@@ -49,7 +49,7 @@ function check(history: History): Findings {
   return state.done({ chosen: chosen.length, ballots: ballots.length });
 }
 
-/** All ballots and polls before a row. */
+/** Reads all ballots and votes before the event `upTo`, checking the per-event rules on the way. */
 export function readPaxosState(history: History, spec: ConsensusSpec, upTo: number): PaxosState {
   const state = createPaxosState(history, spec);
   const handle = createReader(state, spec);
@@ -59,12 +59,12 @@ export function readPaxosState(history: History, spec: ConsensusSpec, upTo: numb
 
 type Handler = (state: PaxosState, event: PaxosEvent, to: string) => void;
 
-/** Hands what a row tells to the rules that look at it. */
+/** Returns a function that dispatches each Paxos message or local event to its handler. */
 function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (row: number) => void {
   const { history } = state;
   const [send, execute] = [history.kindOf('relay', 'send'), history.kindOf('node', events.execute)];
   const catchUp = history.typeOf(messages.catchUp ?? '');
-  /** With the field that names instances, if there is one. */
+  /** Each handler comes with the name of the body field that lists its slots, if there is one. */
   const byKind = new Map<number, [Handler, string?]>([
     [history.kindOf('node', events.lead), [onLead]],
     [history.kindOf('node', events.vote), [onVotes, 'accepted']],
@@ -76,7 +76,7 @@ function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (
     [history.typeOf(messages.vote), [onVotes, 'accepted']],
     [history.typeOf(messages.commit), [onCommit, 'committed']],
   ]);
-  // A message without a type is not of a type that nobody has sent.
+  // -1 means both "this type never occurs" and "this message has no type". The two must not match.
   byType.delete(-1);
 
   return (row) => {
@@ -88,7 +88,7 @@ function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (
     const body = history.body(row);
     const [ballot, instances] = [parseBallot(body.ballot), list === undefined ? [] : parseInstances(body[list])];
     if (ballot === undefined || instances === undefined) {
-      const why = `event ${row} does not say which ballot and which numbers it is about`;
+      const why = `event ${row} has no valid ballot or slot list`;
       return state.unjudged(Object.keys(consensus.rules), 'unsupported', why);
     }
     const node = nodeAt(history, row);

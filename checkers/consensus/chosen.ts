@@ -23,21 +23,27 @@ import {
   type VoteTally,
 } from './state.js';
 
-/** A leader declares that something is chosen. */
+/** Checks a leader's commit message, which declares slots chosen. */
 export function onCommit(state: PaxosState, { row, node, group, ballot, instances }: PaxosEvent): void {
   for (const [instance] of instances) {
     const tallies = state.talliesOf(group, instance);
     if (tallies.some(isChosen)) continue;
     const votes = tallies.find((tally) => tally.ballot.key === ballot.key)?.votes ?? new Map<string, number>();
-    const observed = `${node} declared ${state.formatSlot(group, instance)} chosen in ${formatBallot(ballot)}`;
+    const slot = state.formatSlot(group, instance);
     const mayBeChosen =
       state.withoutVoteEvents.has(node) && state.isMajority(votes.size + Number(!votes.has(node)), group);
     if (mayBeChosen) state.unjudged('unchosen', 'unsupported', whyVotesUnknown(node));
-    else reportUnchosen(state, { group, instance, votes }, observed, row);
+    else
+      reportUnchosen(
+        state,
+        { group, instance, votes },
+        `${node} declared ${slot} chosen in ${formatBallot(ballot)}`,
+        step(`${node} declares ${slot} chosen`, row),
+      );
   }
 }
 
-/** A node tells another one what was chosen without it, and that one has to believe it. */
+/** Checks a catch-up message. Its recipient cannot verify the values in it, so they must really be chosen. */
 export function onCatchUp(state: PaxosState, row: number): void {
   const { history } = state;
   const node = nodeAt(history, row);
@@ -50,12 +56,19 @@ export function onCatchUp(state: PaxosState, row: number): void {
     const [claimed, chosenName] =
       chosen === undefined ? [formatPaxosValue(value)] : formatDifferingValues(value, chosen.value);
     const votes = tallies.findLast((tally) => !valuesDiffer(tally.value, value))?.votes ?? new Map();
-    const observed = `${node} told ${history.participants[history.to[row]]} by ${history.types[history.type[row]]} that ${state.formatSlot(group, instance)} is ${claimed}`;
-    reportUnchosen(state, chosen ?? { group, instance, votes }, observed, row, chosenName);
+    const [to, type] = [history.participants[history.to[row]], history.types[history.type[row]]];
+    const claim = `${to} a ${type} with ${claimed} as the chosen value of ${state.formatSlot(group, instance)}`;
+    reportUnchosen(
+      state,
+      chosen ?? { group, instance, votes },
+      `${node} sent ${claim}`,
+      step(`${node} sends ${claim}`, row),
+      chosenName,
+    );
   }
 }
 
-/** A node carries out what was chosen. */
+/** Checks that a node executes the value chosen for the slot. */
 export function onExecute(state: PaxosState, row: number): void {
   const { history } = state;
   const [[instance] = []] = parseInstances([history.body(row)]) ?? [];
@@ -65,40 +78,47 @@ export function onExecute(state: PaxosState, row: number): void {
   if (instance.phase === state.ordered) checkExecutionOrder(state, row, group, instance);
   const tallies = state.talliesOf(group, instance);
   if (tallies.some((tally) => isChosen(tally) && tally.value.tx === tx)) return;
-  const observed = `${formatIncarnation(history, history.process[row])} carried out ${tx} as ${state.formatSlot(group, instance)}`;
+  const [node, entry] = [
+    formatIncarnation(history, history.process[row]),
+    `${tx} in ${state.formatSlot(group, instance)}`,
+  ];
   const chosen = tallies.find(isChosen);
   const votes = new Map(tallies.flatMap((tally) => [...tally.votes]));
   const silent = state.silentLeaders.get(group);
   if (chosen === undefined && silent !== undefined) state.unjudged('unchosen', 'unsupported', whyVotesUnknown(silent));
-  else reportUnchosen(state, chosen ?? { group, instance, votes }, observed, row);
+  else
+    reportUnchosen(
+      state,
+      chosen ?? { group, instance, votes },
+      `${node} executed ${entry}`,
+      step(`${node} executes ${entry}`, row),
+    );
 }
 
 function whyVotesUnknown(leader: string): string {
-  return `${leader} leads and does not tell for what it votes itself`;
+  return `leader ${leader} does not report its own votes`;
 }
 
-/** With the votes that there were, or the poll that has chosen something else. */
+/**
+ * Reports the use of an unchosen value. Takes either the tally of the value that was chosen instead, or just the votes.
+ */
 function reportUnchosen(
   state: PaxosState,
   { group, instance, votes, value }: Pick<VoteTally, 'group' | 'instance' | 'votes'> & Partial<VoteTally>,
   observed: string,
-  row: number,
-  name?: string,
+  offense: ViolationStep,
+  chosenName?: string,
 ): void {
   if (!addIfAbsent(state.told, `unchosen ${group} ${instance.key}`)) return;
-  const noQuorum = `for which only ${state.formatFraction(votes.size, group)} had voted`;
   const why =
-    value === undefined ? noQuorum : `although the cluster had chosen ${name ?? formatPaxosValue(value)} there`;
-  state.violation('unchosen', `${observed}, ${why}`, quorumStep('votes', votes.values()), step(observed, row));
+    value === undefined
+      ? `the slot had no quorum (votes from ${state.formatFraction(votes.size, group)})`
+      : `the cluster had chosen ${chosenName ?? formatPaxosValue(value)}`;
+  state.violation('unchosen', `${observed}, but ${why}.`, quorumStep('votes', votes.values()), offense);
 }
 
-/** In the order of the numbers, and with nothing left out that may still come to be chosen. */
-function checkExecutionOrder(
-  state: PaxosState,
-  row: number,
-  group: number,
-  { number, phase, key }: PaxosInstance,
-): void {
+/** Slots must be executed in ascending order, and only when every earlier slot is chosen. */
+function checkExecutionOrder(state: PaxosState, row: number, group: number, { number }: PaxosInstance): void {
   const { history, executed } = state;
   const process = history.process[row];
   const node = formatIncarnation(history, process);
@@ -106,22 +126,22 @@ function checkExecutionOrder(
   executed.set(process, { number, row });
   if (last !== undefined && last.number >= number)
     return state.tell('order', () => [
-      `${node} carried out ${key} after ${phase || 'number'} ${last.number}`,
-      step(`${node} carries out number ${last.number}`, last.row),
-      step(`and then number ${number}`, row),
+      `${node} executed slot ${number} after slot ${last.number}. Slots must be executed once each, in ascending order.`,
+      step(`${node} executes slot ${last.number}`, last.row),
+      step(`${node} then executes slot ${number}`, row),
     ]);
   const upTo = state.chosenUpTo(group);
   if (upTo >= number - 1 || state.silentLeaders.has(group) || !addIfAbsent(state.told, `gap ${group} ${upTo}`)) return;
   state.tell('order', () => [
-    `${node} carried out ${key} before anything was chosen for number ${upTo + 1}: what comes there will come too late`,
-    step('the last one before the gap', last?.row),
-    step(`${node} carries out number ${number}`, row),
+    `${node} executed slot ${number} before a value was chosen for slot ${upTo + 1}. That slot can no longer be executed in order.`,
+    step(`${node} executes slot ${last?.number}, its last before the gap`, last?.row),
+    step(`${node} executes slot ${number}`, row),
   ]);
 }
 
 /**
- * What has been chosen stays: every higher ballot proposes it. Whoever leads one has the promises of a majority, and one of
- * these knows of it; so this holds whichever of the two came first.
+ * Once a value is chosen, every higher ballot must propose it. The leader of a higher ballot has promises from a quorum,
+ * which intersects the quorum that chose the value, so this holds whichever of the two ballots came first in time.
  */
 export function checkPaxosAgreement(state: PaxosState): void {
   for (const all of state.tallies.values()) {
@@ -144,10 +164,10 @@ function explainDisagreement(
   const [one, other] = formatDifferingValues(chosen.value, conflicting.value);
   const [before, after] = [formatBallot(chosen.ballot), formatBallot(conflicting.ballot)];
   const slot = state.formatSlot(group, instance);
-  const votes = step(`a majority votes for ${one} in ${before}`, ...chosen.votes.values());
+  const votes = step(`a quorum votes for ${one} in ${before}`, ...chosen.votes.values());
   const proposer = conflicting.proposal?.node ?? conflicting.ballot.node;
   const proposal = step(`${proposer} proposes ${other}`, conflicting.proposal?.row);
-  // What the leader ignores is its mistake, what is kept from it is another one's.
+  // If a promise reported the vote, the leader is at fault. If the promises omitted it, the acceptor is.
   const promises = [...state.ballotStateOf(group, conflicting.ballot).promises.values()];
   const voters = promises.filter(({ node, row }) => chosen.votes.get(node)! < row);
   const informant = voters.find(
@@ -156,62 +176,66 @@ function explainDisagreement(
       !valuesDiffer(promise.reportedVotes.get(instance.key)!.value, chosen.value),
   );
   const { node, row } = informant ?? voters[0] ?? {};
-  const knew = `${node} had ${informant ? `told ${proposer} of its vote` : `told ${proposer} nothing of that vote`} when it promised`;
+  const cause = informant
+    ? `${proposer} ignored the vote reported in ${node}'s promise`
+    : `${node}'s promise to ${proposer} omitted its vote for ${one}`;
+  const promised = step(`${node} promises ${proposer}'s ballot and ${informant ? 'reports' : 'omits'} its vote`, row);
   const summary = isChosen(conflicting)
-    ? `two different values were chosen for ${slot}: ${one} in ${before}, and ${other} in ${after}`
-    : `${proposer} proposed ${other} for ${slot} in ${after}, although a majority had voted for ${one} in ${before}`;
+    ? `two values were chosen for ${slot}: ${one} in ${before}, and ${other} in ${after}.`
+    : `${proposer} proposed ${other} for ${slot} in ${after}, but a quorum had voted for ${one} in ${before}.`;
   const secondQuorum = isChosen(conflicting)
-    ? [step(`a majority votes for ${other} in ${after}`, ...conflicting.votes.values())]
+    ? [step(`a quorum votes for ${other} in ${after}`, ...conflicting.votes.values())]
     : [];
-  return [node === undefined ? summary : `${summary}; ${knew}`, votes, step(knew, row), proposal, ...secondQuorum];
+  return [node === undefined ? summary : `${summary} Cause: ${cause}.`, votes, promised, proposal, ...secondQuorum];
 }
 
 /**
- * What nodes make of a transaction, up to a row, is what their cluster has chosen for it: to commit or to abort it, and how
- * much it moves. Who is too early, and a cluster that has chosen both ways, are judged by other rules.
+ * Checks that, before the event `upTo`, nodes act on the decision (commit or abort) and the amount that their cluster
+ * chose for each transaction. Other rules cover nodes that act too early and clusters that chose both decisions.
  */
 export function checkChosenEffects(state: PaxosState, upTo: number): void {
   const chosen = new Map<string, VoteTally[]>();
   for (const tally of [...state.tallies.values()].flat())
     if (isChosen(tally) && !tally.isDisputed)
       getOrCreate(chosen, `${tally.group} ${tally.value.tx}`, () => []).push(tally);
-  /** What a cluster has chosen for a field of a transaction, each with the poll that says so. */
+  /** Returns each value that a cluster chose for one field of a transaction, with the tally that chose it. */
   const choicesOf = (group: number, tx: string, field: string) =>
     (chosen.get(`${group} ${tx}`) ?? []).flatMap((tally) => {
       const choice = tally.value.fields?.[field];
-      return choice === undefined ? [] : [{ choice, poll: tally }];
+      return choice === undefined ? [] : [{ choice, tally }];
     });
 
-  for (const { action: does, tx, group, node, row } of accountActionsOf(state.history)) {
-    const expected = does === 'post' ? 'commit' : 'abort';
-    const decisions = does === 'hold' || row >= upTo ? [] : choicesOf(group, tx, 'decision');
+  for (const { action, tx, group, node, row } of accountActionsOf(state.history)) {
+    const expected = action === 'post' ? 'commit' : 'abort';
+    const decisions = action === 'hold' || row >= upTo ? [] : choicesOf(group, tx, 'decision');
     const against = decisions.find(({ choice }) => choice === (expected === 'commit' ? 'abort' : 'commit'));
-    if (against === undefined || decisions.some(({ choice }) => choice === expected) || against.poll.chosen! > row)
+    if (against === undefined || decisions.some(({ choice }) => choice === expected) || against.tally.chosen! > row)
       continue;
-    const observed = does === 'post' ? 'carried out' : 'gave up';
-    report(
-      tx,
-      group,
-      against.poll,
-      `${node} ${observed} ${tx}, although its cluster had chosen to ${against.choice} it`,
-      row,
-    );
+    const [did, does] = action === 'post' ? ['applied', 'applies'] : ['aborted', 'aborts'];
+    const summary = `${node} ${did} ${tx}, but its cluster had chosen to ${against.choice} it.`;
+    report(tx, against.tally, summary, step(`${node} ${does} ${tx}`, row));
   }
   for (const { tx, node, amount, row } of reportedPostingsOf(state.history).all) {
     const group = state.groupOf(node);
-    // Who pays himself moves nothing.
+    // A transfer from an account to itself has an effective amount of 0.
     const amounts = amount === 0 || row >= upTo ? [] : choicesOf(group, tx, 'amount');
     if (amounts.length === 0 || amounts.some(({ choice }) => choice === amount)) continue;
-    const [{ choice, poll: tally }] = amounts;
-    report(tx, group, tally, `${node} moved ${amount} for ${tx}, for which its cluster had chosen ${choice}`, row);
+    const [{ choice, tally }] = amounts;
+    const summary = `${node} applied ${tx} with amount ${amount}, but its cluster had chosen amount ${choice}.`;
+    report(tx, tally, summary, step(`${node} applies ${tx} with amount ${amount}`, row));
   }
 
-  function report(tx: string, group: number, { proposal, votes }: VoteTally, summary: string, row: number): void {
+  function report(
+    tx: string,
+    { group, instance, proposal, votes }: VoteTally,
+    summary: string,
+    offense: ViolationStep,
+  ): void {
     if (!addIfAbsent(state.told, `effect ${group} ${tx}`)) return;
     const steps = [
-      step('it is proposed', proposal?.row),
+      step(`${proposal?.node} proposes ${tx} for ${state.formatSlot(group, instance)}`, proposal?.row),
       quorumStep('votes', votes.values()),
-      step('what the node does', row),
+      offense,
     ];
     state.violation('unchosen', summary, ...steps);
   }

@@ -3,9 +3,9 @@ import { step } from '../core/findings.js';
 import { formatBallot, latestVoteOf, type PaxosEvent, type PaxosState, type VoteTally } from './state.js';
 
 /**
- * A leader proposes what was accepted in the highest ballot among a majority that has promised (Lamport, "Paxos Made Simple",
- * P2c). Nobody knows which promises it went by, so a value is right if any majority of them allows it. This fails whether or not
- * the value that is passed over had been chosen: the leader could not know.
+ * A leader must propose the value accepted in the highest ballot among a quorum of promises (Lamport, "Paxos Made
+ * Simple", P2c). The history does not show which promises the leader used, so a value is valid if any quorum allows it.
+ * Ignoring a value is a violation even if that value was never chosen, because the leader could not know that.
  */
 export function checkNewLeaderProposal(state: PaxosState, { row, node }: PaxosEvent, tally: VoteTally): void {
   const { group, instance, ballot, value } = tally;
@@ -15,10 +15,9 @@ export function checkNewLeaderProposal(state: PaxosState, { row, node }: PaxosEv
   const own = latestVoteOf(earlier, node);
   const votes = others.flatMap(({ node: voter, row: at, reportedVotes }) => {
     const reported = reportedVotes.get(instance.key);
-    return reported === undefined ? [] : [{ ...reported, at, how: `${voter} had told it with its promise of a vote` }];
+    return reported === undefined ? [] : [{ ...reported, at, voter }];
   });
-  if (own !== undefined && !own.isDisputed)
-    votes.push({ ...own, at: own.votes.get(node)!, how: 'it had itself voted' });
+  if (own !== undefined && !own.isDisputed) votes.push({ ...own, at: own.votes.get(node)!, voter: node });
   const against = votes.filter((vote) => valuesDiffer(vote.value, value) && isLowerBallot(vote.ballot, ballot));
   if (against.length === 0 || !state.isMajority(others.length + 1, group)) return;
 
@@ -29,14 +28,21 @@ export function checkNewLeaderProposal(state: PaxosState, { row, node }: PaxosEv
   const required = binding.reduce((one, other) => (isLowerBallot(one.ballot, other.ballot) ? other : one));
   const [proposed, voted] = formatDifferingValues(value, required.value);
   const message = state.history.types[state.history.type[row]];
+  const [evidence, voteStep] =
+    required.voter === node
+      ? ['it had itself voted', `${node} votes`]
+      : [`${required.voter}'s promise reported a vote`, `${required.voter} promises and reports a vote`];
   state.tell('new-view', () => [
-    `${node}, the new leader in ballot ${ballot.number}, proposed ${proposed} as ${state.formatSlot(group, instance)} by ${message}, although ${required.how} for ${voted} there, in ${formatBallot(required.ballot)}: that may have been chosen, and has to be proposed again`,
-    step(`the vote for ${voted}`, required.at),
+    `new leader ${node} proposed ${proposed} for ${state.formatSlot(group, instance)} (${message}, ${formatBallot(ballot)}), but ${evidence} for ${voted} in ${formatBallot(required.ballot)}. That value may have been chosen, so it must be proposed again.`,
+    step(`${voteStep} for ${voted}`, required.at),
     step(`${node} proposes ${proposed}`, row),
   ]);
 }
 
-/** A leader that is killed may have accepted a proposal of its own of which no word has left it: in these ballots. */
+/**
+ * Returns the earlier ballots in which a restarted leader may have accepted its own proposal and crashed before sending
+ * it.
+ */
 function unobservedBallots(state: PaxosState, row: number, { group, instance, ballot }: VoteTally) {
   const { participant, life } = state.history.processes[state.history.process[row]];
   const observed = state.talliesOf(group, instance).map((tally) => tally.ballot.key);

@@ -12,13 +12,13 @@ import {
 import { step } from '../core/findings.js';
 import { formatBallot, isChosen, latestVoteOf, type PaxosEvent, type PaxosPromise, type PaxosState } from './state.js';
 
-/** A candidate asks for promises, and says how far it has come. Who says nothing of that is owed nothing. */
+/** Records which slots a candidate is missing. If its prepare has no `progress`, promises need not report any votes. */
 export function onPrepare(state: PaxosState, { row, group, ballot }: PaxosEvent): void {
   const { executed, open } = (state.history.body(row).progress ?? {}) as Record<string, unknown>;
   const ballotState = state.ballotStateOf(group, ballot);
   const beyond = typeof executed === 'number' ? executed : Number.POSITIVE_INFINITY;
   const awaited = new Set(Array.isArray(open) ? open : []);
-  // Nobody knows which of several questions a promise answers: it owes what all of them lack.
+  // A promise may be replying to any of several prepares, so it must report only the slots that all of them are missing.
   const before = ballotState.missing ?? { beyond, open: awaited };
   ballotState.missing = {
     beyond: Math.max(beyond, before.beyond),
@@ -26,7 +26,7 @@ export function onPrepare(state: PaxosState, { row, group, ballot }: PaxosEvent)
   };
 }
 
-/** An acceptor promises a ballot to its candidate, and tells how it has voted. */
+/** Records an acceptor's promise and checks the votes that it reports. */
 export function onPromise(state: PaxosState, { row, node, group, ballot, instances }: PaxosEvent, to: string): void {
   const promise: PaxosPromise = { row, node, to, ballot, reportedVotes: new Map() };
   for (const [instance, entry] of instances) {
@@ -40,7 +40,10 @@ export function onPromise(state: PaxosState, { row, node, group, ballot, instanc
   if (known === undefined || isLowerBallot(known.ballot, ballot)) state.promised.set(node, promise);
 }
 
-/** Of each instance the latest vote is told. What has been chosen may be told as it was chosen. */
+/**
+ * A promise must report the acceptor's latest vote for a slot, except that a chosen value may be reported with the ballot
+ * in which it was chosen. Returns false if a violation was reported.
+ */
 function checkLatestVote(
   state: PaxosState,
   group: number,
@@ -51,28 +54,31 @@ function checkLatestVote(
   const [latest, reported] = [latestVoteOf(tallies, node), reportedVotes.get(instance.key)];
   if (latest === undefined || reported === undefined || latest.isDisputed) return true;
   const { ballot, value } = reported;
-  // Where leaders do not tell their own votes, nobody knows what was chosen.
+  // If leaders do not report their own votes, any proposed value may have been chosen.
   const mayBeChosen =
     state.silentLeaders.has(group) || tallies.some((tally) => tally.ballot.key === ballot.key && isChosen(tally));
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
   if (!isOther && (mayBeChosen || !isLowerBallot(ballot, latest.ballot))) return true;
   const vote = formatPaxosValue(latest.value);
   state.tell('promise', () => [
-    `${node} told ${to} that it had voted for ${formatPaxosValue(value)} as ${state.formatSlot(group, instance)} in ${formatBallot(ballot)}; its latest vote was for ${vote} in ${formatBallot(latest.ballot)}`,
-    step(`${node} votes for ${vote}`, latest.votes.get(node)),
-    step(`what ${node} tells when it promises`, row),
+    `${node}'s promise to ${to} reported a vote for ${formatPaxosValue(value)} in ${state.formatSlot(group, instance)} under ${formatBallot(ballot)}, but its latest vote was for ${vote} under ${formatBallot(latest.ballot)}.`,
+    step(`${node} votes for ${vote} in ${formatBallot(latest.ballot)}`, latest.votes.get(node)),
+    step(`${node} promises and reports a different vote`, row),
   ]);
   return false;
 }
 
-/** What is told as accepted in a ballot was proposed in it. What is chosen may have been learnt from a later leader. */
+/**
+ * A value reported as accepted in a ballot must have been proposed in that ballot. The exception is a chosen value,
+ * which the acceptor may have learned from a later leader.
+ */
 function checkInventedVote(state: PaxosState, group: number, promise: PaxosPromise, instance: PaxosInstance): void {
   const { row, node, to, reportedVotes } = promise;
   const reported = reportedVotes.get(instance.key);
   if (reported === undefined) return;
   const tallies = state.talliesOf(group, instance);
   const tally = tallies.find(({ ballot }) => ballot.key === reported.ballot.key);
-  // A leader may have accepted a proposal of its own of which no word has left it.
+  // A leader may have accepted its own proposal without ever sending it.
   if (
     tally === undefined ? reported.ballot.node === node : tally.isDisputed || !valuesDiffer(tally.value, reported.value)
   )
@@ -86,13 +92,16 @@ function checkInventedVote(state: PaxosState, group: number, promise: PaxosPromi
       ? [formatPaxosValue(reported.value), 'nothing']
       : formatDifferingValues(reported.value, tally.value);
   state.tell('promise', () => [
-    `${node} told ${to} that it had voted for ${claimed} as ${state.formatSlot(group, instance)} in ${formatBallot(reported.ballot)}, in which ${proposed} had been proposed there`,
-    step('what was proposed', tally?.proposal?.row),
-    step(`what ${node} tells when it promises`, row),
+    `${node}'s promise to ${to} reported a vote for ${claimed} in ${state.formatSlot(group, instance)} under ${formatBallot(reported.ballot)}, but that ballot proposed ${proposed} for the slot.`,
+    step(`${tally?.proposal?.node} proposes ${proposed}`, tally?.proposal?.row),
+    step(`${node} promises and reports a vote for ${claimed}`, row),
   ]);
 }
 
-/** No vote is left out on what the candidate lacks: numbers beyond where it has come, and the ends of those that are open. */
+/**
+ * A promise must report every vote in the slots that the candidate is missing: the slots beyond its last executed one,
+ * and the decision slots of its undecided transactions.
+ */
 function checkOmittedVotes(
   state: PaxosState,
   group: number,
@@ -108,12 +117,12 @@ function checkOmittedVotes(
   ]) {
     const vote = reportedVotes.has(instance.key) ? undefined : latestVoteOf(state.talliesOf(group, instance), node);
     if (vote === undefined || !isLowerBallot(vote.ballot, ballot)) continue;
-    if (!addIfAbsent(state.told, `untold ${node} ${ballot.key}`)) return;
-    const proposal = `${formatPaxosValue(vote.value)} as ${state.formatSlot(group, instance)}`;
+    if (!addIfAbsent(state.told, `omitted ${node} ${ballot.key}`)) return;
+    const proposal = `${formatPaxosValue(vote.value)} in ${state.formatSlot(group, instance)}`;
     state.tell('promise', () => [
-      `${formatIncarnation(history, history.process[row])} promised ${formatBallot(ballot)} and left out of its ${history.types[history.type[row]]} that it had voted for ${proposal}: ${to} may propose something else there`,
-      step(`${node} votes for it in ${formatBallot(vote.ballot)}`, vote.votes.get(node)),
-      step(`${node} promises, and does not tell of it`, row),
+      `${formatIncarnation(history, history.process[row])} promised ${formatBallot(ballot)}, but its ${history.types[history.type[row]]} omitted its vote for ${proposal}. ${to} may therefore propose a different value.`,
+      step(`${node} votes for ${formatPaxosValue(vote.value)} in ${formatBallot(vote.ballot)}`, vote.votes.get(node)),
+      step(`${node} promises and omits that vote`, row),
     ]);
   }
 }

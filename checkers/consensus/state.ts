@@ -14,29 +14,31 @@ import {
 import { createFindings, step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 
-/** A ballot in its cluster. */
+/** What is known about one ballot in one cluster. */
 export interface BallotState {
   group: number;
   ballot: ObservedBallot;
-  /** What its candidate has said that it lacks: all beyond a number, and the ends of these. */
+  /**
+   * The slots that the candidate reported as missing: all slots above `beyond`, and the decisions of the `open` ones.
+   */
   missing?: { beyond: number; open: ReadonlySet<number> };
-  /** Who leads it, and since which row. */
+  /** The ballot's leader, and the event at which it started leading. */
   leader?: { node: string; row: number };
-  /** Nodes that have promised it, each with its first promise. */
+  /** Each acceptor's first promise for this ballot. */
   promises: Map<string, PaxosPromise>;
 }
 
-/** The promise of a node to a candidate. */
+/** An acceptor's promise to a candidate. */
 export interface PaxosPromise {
   row: number;
   node: string;
   to: string;
   ballot: ObservedBallot;
-  /** By instance: the vote that it tells of; undefined where that names no ballot. */
+  /** The reported vote for each slot key. Undefined if the entry has no valid ballot. */
   reportedVotes: Map<string, { ballot: ObservedBallot; value: PaxosValue } | undefined>;
 }
 
-/** Whether a promise tells its candidate of a vote in this ballot, or in a higher one. */
+/** Whether a promise reports a vote for the slot in the given ballot or a higher one. */
 export function promiseReportsVote(
   { reportedVotes }: PaxosPromise,
   { key }: PaxosInstance,
@@ -46,18 +48,18 @@ export function promiseReportsVote(
   return reported !== undefined && !isLowerBallot(reported.ballot, ballot);
 }
 
-/** What was proposed and voted for in one ballot, for one instance. */
+/** The proposal and votes for one slot in one ballot. */
 export interface VoteTally {
   group: number;
   instance: PaxosInstance;
   ballot: ObservedBallot;
   value: PaxosValue;
-  /** Another value was proposed in the same ballot: nobody can say which of them the votes were for. */
+  /** True if the ballot also proposed a different value, so it is unknown which value the votes were for. */
   isDisputed?: boolean;
   proposal?: { node: string; row: number };
-  /** Nodes that have voted, each with the row of its first vote. */
+  /** Each voter's first vote event. */
   votes: Map<string, number>;
-  /** Row of the vote by which it came to be chosen, if it did. */
+  /** The vote event that completed a quorum, if any. */
   chosen?: number;
 }
 
@@ -65,12 +67,12 @@ export function isChosen({ chosen }: VoteTally): boolean {
   return chosen !== undefined;
 }
 
-/** Of the polls of an instance, the one of the highest ballot in which a node has voted. */
+/** Among the tallies of one slot, returns the one with the highest ballot in which the node voted. */
 export function latestVoteOf(tallies: readonly VoteTally[], node: string): VoteTally | undefined {
   return tallies.filter(({ votes }) => votes.has(node)).sort((a, b) => (isLowerBallot(a.ballot, b.ballot) ? 1 : -1))[0];
 }
 
-/** What a node says in a ballot. */
+/** A parsed Paxos message or local event. */
 export interface PaxosEvent {
   row: number;
   node: string;
@@ -79,7 +81,7 @@ export interface PaxosEvent {
   instances: readonly [PaxosInstance, Record<string, unknown>][];
 }
 
-/** All that is known of the run so far: the rules look at each message and event in its light. */
+/** The Paxos state of all clusters, as reconstructed from the events read so far. Includes the findings builder. */
 export type PaxosState = ReturnType<typeof createPaxosState>;
 
 export function createPaxosState(history: History, { events, ordered = '' }: ConsensusSpec) {
@@ -93,36 +95,41 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
   const ballots = new Map<string, BallotState>();
   const talliesOf = (group: number, { key }: Pick<PaxosInstance, 'key'>) => tallies.get(`${group} ${key}`) ?? [];
   const upTo = nodes.map(() => 0);
-  /** By cluster: the instances that have polls, in the order of their numbers. */
+  /** For each cluster: the slots that have tallies, sorted by number. */
   const logs = new Map<number, { numbers: number[]; instances: PaxosInstance[] }>();
   const logOf = (group: number) => getOrCreate(logs, group, () => ({ numbers: [], instances: [] }));
   return {
     ...createFindings(history),
     groupOf: ofNode,
-    /** The phase whose instances are carried out in order. */
+    /** The phase whose slots must be executed in order. */
     ordered,
-    /** Nodes that never tell by local events what they vote for as leaders. */
+    /** Nodes that never emit a local event for the votes they cast as leader. */
     withoutVoteEvents,
-    /** By cluster: such a node that has led there. Who is alone leads without a word to anybody. */
+    /**
+     * For each cluster: a leader that is in `withoutVoteEvents`, if there has been one. The only node of a single-node
+     * cluster counts from the start, because it leads without sending any message.
+     */
     silentLeaders,
-    /** By cluster and instance. */
+    /** Keyed by cluster and slot. */
     tallies,
-    /** By cluster and ballot. */
+    /** Keyed by cluster and ballot. */
     ballots,
-    /** By node, over all its lives: the highest ballot it has promised. */
+    /** Each node's highest promise, across all its incarnations. */
     promised: new Map<string, PaxosPromise>(),
-    /** By process: the last entry that it has carried out. */
+    /** The last slot that each process executed. */
     executed: new Map<number, { number: number; row: number }>(),
     isMajority: (count: number, group: number) => count * 2 > nodes[group].length,
-    /** `1 of 3 nodes`. */
+    /** Formats a count as `1 of 3 nodes`. */
     formatFraction: (count: number, group: number) => `${count} of ${nodes[group].length} nodes`,
     formatCluster: (group: number) => names[group] || 'the cluster',
-    /** `entry 7 of g1`. */
-    formatSlot: (group: number, { key }: PaxosInstance) => (names[group] ? `${key} of ${names[group]}` : key),
+    /** Formats a slot as `slot 7 of g1`, or as `decision slot 7 of g1` if it belongs to another phase than the ordered one. */
+    formatSlot(group: number, { phase, number }: Pick<PaxosInstance, 'phase' | 'number'>): string {
+      const slot = phase === ordered || phase === '' ? `slot ${number}` : `${phase} slot ${number}`;
+      return names[group] ? `${slot} of ${names[group]}` : slot;
+    },
     ballotStateOf: (group: number, ballot: ObservedBallot) =>
       getOrCreate(ballots, `${group} ${ballot.key}`, (): BallotState => ({ group, ballot, promises: new Map() })),
     talliesOf,
-    /** The poll of an instance in a ballot, a new one if need be. */
     getOrCreateTally(group: number, instance: PaxosInstance, ballot: ObservedBallot, value: PaxosValue): VoteTally {
       const all = getOrCreate(tallies, `${group} ${instance.key}`, () => {
         const { numbers, instances } = logOf(group);
@@ -135,18 +142,18 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
       if (known === undefined) all.push({ group, instance, ballot, value, votes: new Map() });
       return known ?? all[all.length - 1];
     },
-    /** Where leaders do not tell their own votes, whatever was proposed may be. */
+    /** Whether the value may be chosen. If a leader does not report its own votes, any proposed value may be. */
     mayBeChosen: (group: number, instance: PaxosInstance, value: PaxosValue) =>
       talliesOf(group, instance).some(
         (tally) =>
           (isChosen(tally) || silentLeaders.has(group)) && (tally.isDisputed || !valuesDiffer(tally.value, value)),
       ),
-    /** The instances above one number, up to another. */
+    /** Returns the slots with `above < number <= last`. */
     instancesIn(group: number, above: number, last = Number.POSITIVE_INFINITY): PaxosInstance[] {
       const { numbers, instances } = logOf(group);
       return instances.slice(firstAbove(numbers, above), firstAbove(numbers, last));
     },
-    /** Up to which number all that is carried out in order has been chosen. */
+    /** Returns the length of the chosen prefix of the ordered log. */
     chosenUpTo(group: number): number {
       while (talliesOf(group, { key: `${ordered || 'number'} ${upTo[group] + 1}` }).some(isChosen)) upTo[group]++;
       return upTo[group];
@@ -154,14 +161,15 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
   };
 }
 
-/** `ballot 2 of n1`. */
+/** Formats a ballot as `ballot (2, n1)`, or as `ballot 2` if it names no node. */
 export function formatBallot({ number, node }: ObservedBallot): string {
-  return `ballot ${number}${node === '' ? '' : ` of ${node}`}`;
+  return node === '' ? `ballot ${number}` : `ballot (${number}, ${node})`;
 }
 
-/** The votes or promises that there were, by the rows in which they were given. */
+/** Builds the step that lists the votes or promises that were cast. */
 export function quorumStep(what: 'votes' | 'promises', eventRows: Iterable<number>): ViolationStep {
   const rows = [...eventRows];
-  const none = `there were no ${what} of others`;
-  return rows.length === 0 ? step(none) : step(`the ${what} that there were`, ...rows);
+  const [singular, plural] = what === 'votes' ? ['votes', 'vote'] : ['promises', 'promise'];
+  if (rows.length === 0) return step(`no other node ${singular}`);
+  return step(rows.length === 1 ? `1 node ${singular}` : `${rows.length} nodes ${plural}`, ...rows);
 }

@@ -9,14 +9,18 @@ import { type Explanation, step } from '../core/findings.js';
 import { type PaxosTrace, paxosTraceOf } from './paxos-trace.js';
 import { explainStuckTransaction } from './stuck-transaction.js';
 
-/** Why a node has not brought a transaction to its end: its cluster has not, or it was not told, or made nothing of that. */
+/**
+ * Explains why a node has not finished a transaction: its cluster has not finished it, the node never learned the chosen
+ * value, or the node executed it without effect.
+ */
 export function explainLaggingReplica(history: History, node: string, tx: string): Explanation | undefined {
   const trace = paxosTraceOf(history);
   if (trace === undefined) return undefined;
   const group = trace.paxos.groupOf(node);
   const holdings = accountActionsOf(history).filter((one) => one.tx === tx && one.group === group);
   const own = holdings.findLast((one) => one.node === node);
-  if (own?.action === 'release') return [`${node} gave it up`, step(`${node} frees account ${own.account}`, own.row)];
+  if (own?.action === 'release')
+    return [`${node} aborted ${tx}`, step(`${node} unlocks account ${own.account}`, own.row)];
   const elsewhere = holdings.find((one) => one.action !== 'hold' && one.node !== node);
   const tally = trace.lastChosen(group, tx);
   const isUndecided = tally?.instance.phase === trace.paxos.ordered && crossClusterTransactionsOf(history).has(tx);
@@ -24,30 +28,36 @@ export function explainLaggingReplica(history: History, node: string, tx: string
   const conflicting = trace.paxos
     .talliesOf(group, tally.instance)
     .find((one) => isChosen(one) && valuesDiffer(one.value, tally.value));
+  const slotName = trace.paxos.formatSlot(group, tally.instance);
   if (conflicting !== undefined)
-    return [`something else was chosen as ${tally.instance.key} as well`, step('it is chosen', conflicting.chosen)];
+    return [
+      `a second value was also chosen for ${slotName}`,
+      step(`a quorum chooses a second value for ${slotName}`, conflicting.chosen),
+    ];
   const executions = trace.executionsOf(group, tally.instance);
   if (executions.length === 0 && elsewhere === undefined) return explainStuckTransaction(history, tx);
 
   const { decision } = tally.value.fields ?? {};
-  const slot = `${trace.paxos.formatSlot(group, tally.instance)}${typeof decision === 'string' ? `, to ${decision} it` : ''}`;
+  const slot = typeof decision === 'string' ? `${slotName} (${decision} ${tx})` : slotName;
   const executed = executions.findLast((row) => nodeAt(history, row) === node);
   if (executed === undefined) return explainNotExecuted(trace, node, tally, slot);
   const isLeader = elsewhere !== undefined && trace.leaderAt(group, elsewhere.row)?.node === elsewhere.node;
   const others =
-    elsewhere === undefined ? 'as on all others' : `unlike on ${elsewhere.node}${isLeader ? ', the leader' : ''}`;
+    elsewhere === undefined
+      ? 'there or on any other node'
+      : `there, unlike on ${isLeader ? 'leader ' : ''}${elsewhere.node}`;
   const ms = elsewhere === undefined ? 0 : Math.round((history.time[executed] - history.time[elsewhere.row]) / 1e6);
   return [
-    `${node} did execute ${slot}, ${ms < LATE_MS ? '' : `${ms} ms late and `}without any effect, ${others}`,
-    step(`it takes effect on ${elsewhere?.node}`, elsewhere?.row),
-    step(`${node} executes it`, executed),
+    `${node} executed ${slot}${ms < LATE_MS ? '' : ` ${ms} ms late`}, but it had no effect ${others}`,
+    step(`${elsewhere?.node} ${elsewhere?.action === 'post' ? 'applies' : 'aborts'} ${tx}`, elsewhere?.row),
+    step(`${node} executes ${slotName}`, executed),
   ];
 }
 
-/** A node that is so much later than another one has been away. */
+/** A delay this long suggests that the node was down or partitioned, so it is worth mentioning. */
 const LATE_MS = 200;
 
-/** What a node that never executed an instance was told of it. */
+/** Explains what a node that never executed a slot had received about it. */
 function explainNotExecuted(
   { history, spec }: PaxosTrace,
   node: string,
@@ -67,24 +77,24 @@ function explainNotExecuted(
   const checkpointRow = find(checkpoint, ({ executed }) => Number(executed) >= instance.number);
   if (checkpointRow !== undefined && checkpointRow > chosen!)
     return [
-      `${node} was given a ${checkpoint} that covers ${slot}, and its accounts do not show that`,
-      step(`the ${checkpoint} comes`, checkpointRow),
+      `${node} received a ${checkpoint} that covers ${slot}, but its accounts do not reflect that slot`,
+      step(`${node} receives the ${checkpoint}`, checkpointRow),
     ];
-  // A commit does not say what is chosen: it helps only who has voted for that.
+  // A commit message does not carry the value, so it only helps a node that voted for it.
   const [vote, committed] = [votes.get(node), find(commit, mentionsSlot('committed'))];
   const notified = find(catchUp, mentionsSlot('chosen')) ?? (committed! > vote! ? committed : undefined);
   if (notified !== undefined) {
     const hasRestarted = history.process[notified] !== history.process[deliveries.at(-1)!];
-    const outcome = hasRestarted ? 'fell, and was never told again' : 'and never reports to have executed it';
-    return [`${node} was told of the choice of ${slot}, ${outcome}`, step(`${node} is told`, notified)];
+    const outcome = hasRestarted ? 'then crashed and was never notified again' : 'but never reported executing it';
+    return [
+      `${node} was notified that ${slot} was chosen, ${outcome}`,
+      step(`${node} receives the notification`, notified),
+    ];
   }
-  if (own?.node === node)
-    return [`${node} had itself proposed ${slot}, and never reports to have executed it`, step('it is chosen', chosen)];
+  const chosenStep = step(`a quorum chooses ${slot}`, chosen);
+  if (own?.node === node) return [`${node} proposed ${slot} itself but never reported executing it`, chosenStep];
   const missed =
-    vote === undefined ? `${node} missed the vote on ${slot}` : `${node} got no ${commit} after its vote on ${slot}`;
-  // Of messages that a spec does not name nobody can say that none came.
-  return [
-    catchUp === undefined ? missed : `${missed}, and no ${catchUp} ever brought it`,
-    step('it is chosen', chosen),
-  ];
+    vote === undefined ? `${node} missed the vote on ${slot}` : `${node} received no ${commit} after voting on ${slot}`;
+  // If the spec names no catch-up message, the history cannot show that none arrived.
+  return [catchUp === undefined ? missed : `${missed}, and no ${catchUp} ever delivered the value`, chosenStep];
 }

@@ -1,9 +1,12 @@
 import type { History } from '../../src/history/history.js';
 import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
 import { type Explanation, step } from '../core/findings.js';
-import { paxosTraceOf, proposalRowOf } from './paxos-trace.js';
+import { paxosTraceOf, proposalRowOf, proposalStep } from './paxos-trace.js';
 
-/** What the log of a node's cluster had of a transaction at a row: what is said or done past the log, the next leader undoes. */
+/**
+ * Describes what the log of a node's cluster contained for a transaction at the time of an event. Anything that a node
+ * says or does without logging it can be undone by the next leader.
+ */
 export function explainLogState(
   history: History,
   tx: string,
@@ -13,23 +16,24 @@ export function explainLogState(
   const group = trace?.paxos.groupOf(node) ?? -1;
   if (trace === undefined || group < 0 || trace.paxos.silentLeaders.has(group)) return undefined;
   const tallies = trace.talliesFor(group, tx).filter((tally) => proposalRowOf(tally) < row);
-  const log = `the log of ${trace.paxos.formatCluster(group)} then had`;
+  const log = `at that point, the log of ${trace.paxos.formatCluster(group)} had`;
   const [chosen, last] = [tallies.findLast((tally) => tally.chosen! < row), tallies.at(-1)];
-  if (last === undefined) return [`${log} nothing of it`];
+  if (last === undefined) return [`${log} no entry for ${tx}`];
+  const slot = trace.paxos.formatSlot(group, (chosen ?? last).instance);
   if (chosen === undefined)
-    return [
-      `${log} it proposed as ${last.instance.key}, where it could still be chosen`,
-      step('it is proposed', proposalRowOf(last)),
-    ];
+    return [`${log} ${tx} proposed in ${slot}, where it could still be chosen`, proposalStep(trace, last)];
   const { decision } = chosen.value.fields ?? {};
-  const undecided = `it chosen as ${chosen.instance.key}, and nothing after that`;
-  // Votes alone tell the transaction, and not what is decided.
-  const fallback = chosen.instance.phase === history.header.spec.consensus?.ordered ? undecided : 'a decision on it';
-  const content = typeof decision === 'string' ? `the decision to ${decision} it` : fallback;
-  return [`${log} ${content}`, step(`${chosen.instance.key} is chosen`, chosen.chosen)];
+  const undecided = `${tx} chosen in ${slot} and no later entry for it`;
+  // Without the proposal, the votes identify the transaction but not the decision.
+  const fallback = chosen.instance.phase === history.header.spec.consensus?.ordered ? undecided : `a decision on ${tx}`;
+  const content = typeof decision === 'string' ? `the decision to ${decision} ${tx}` : fallback;
+  return [`${log} ${content}`, step(`a quorum chooses ${slot}`, chosen.chosen)];
 }
 
-/** Of a change that a node has made twice: that its leader made it once, so that the log is not to blame. */
+/**
+ * For a change that a follower applied twice, notes that the leader applied it once, which rules out a duplicate in the
+ * log.
+ */
 export function explainFollowerDuplicate(
   history: History,
   { node, tx, account, row }: ReportedPosting,
@@ -40,6 +44,9 @@ export function explainFollowerDuplicate(
     (one) => one.node === leader && one.tx === tx && one.account === account,
   );
   return onLeader.length === 1
-    ? [`it is a backup, and ${leader}, its leader, did so once`, step(`${leader} does so`, onLeader[0].row)]
+    ? [
+        `the duplicate is local to follower ${node}, since leader ${leader} applied ${tx} only once`,
+        step(`${leader} applies ${tx}`, onLeader[0].row),
+      ]
     : undefined;
 }

@@ -4,17 +4,21 @@ import { groupByKey } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
-import { isLowerBallot, type PaxosInstance, parseInstances } from '../analysis/paxos-fields.js';
+import { formatPaxosValue, isLowerBallot, type PaxosInstance, parseInstances } from '../analysis/paxos-fields.js';
 import { type AccountAction, accountActionsOf } from '../analysis/postings.js';
 import { readPaxosState } from '../consensus/checker.js';
 import { type BallotState, isChosen, type VoteTally } from '../consensus/state.js';
+import { step } from '../core/findings.js';
+import type { ViolationStep } from '../core/verdict.js';
 
 export type PaxosTrace = NonNullable<ReturnType<typeof paxosTraceOf>>;
 
 /**
- * The way of each transaction through the logs of its clusters; undefined where there are none. Many rules see only what came
- * of a mistake: no answer, a copy that is behind, an old balance. The files of this folder tell where it began. They say what the
- * record shows, never what a program must have done, and change no verdict; nothing is read before a violation is put into words.
+ * Indexes each transaction's path through the Paxos logs of its clusters. Undefined if the system does not use Paxos.
+ *
+ * Many rules see only a symptom: a missing reply, a lagging replica, a stale balance. The modules in this folder use the
+ * trace to find the cause. They state only what the history shows and never affect a verdict. The trace is built lazily,
+ * when the first violation is formatted.
  */
 export const paxosTraceOf = oncePerHistory((history: History) => {
   const { consensus: spec } = history.header.spec;
@@ -35,19 +39,20 @@ export const paxosTraceOf = oncePerHistory((history: History) => {
     history,
     spec,
     paxos,
-    /** All of them, and those of a transaction, in the order in which they began. */
+    /** All tallies, and the tallies of one transaction in one cluster, in proposal order. */
     tallies,
     talliesFor,
-    /** What its cluster has chosen last for a transaction. */
+    /** Returns the last tally that a cluster chose for a transaction. */
     lastChosen: (group: number, tx: string) => talliesFor(group, tx).findLast(isChosen),
-    /** Rows of the messages that name a transaction, and of the first delivery of one: Infinity where it never came. */
+    /** Returns the sends of all messages that name a transaction. */
     sendsAbout: (tx: string) => sends.get(tx) ?? [],
+    /** Returns the first delivery of a message, or Infinity if it was never delivered. */
     deliveredAt: (send: number) => deliveries.get(send)?.[0] ?? Number.POSITIVE_INFINITY,
-    /** Rows at which nodes carried out an instance. */
+    /** Returns the events at which nodes executed a slot. */
     executionsOf: (group: number, { key }: PaxosInstance) => executions.get(`${group} ${key}`) ?? [],
-    /** What a node has held, freed and changed of an account. */
+    /** Returns a node's locks, releases and changes of an account. */
     holdingsAt: (node: string, account: string): readonly AccountAction[] => holdings.get(`${node} ${account}`) ?? [],
-    /** The highest ballot that somebody had come to lead before a row. */
+    /** Returns the leader of the highest ballot that had a leader before the given event. */
     leaderAt(group: number, row: number) {
       let latest: BallotState | undefined;
       for (const ballotState of paxos.ballots.values()) {
@@ -59,19 +64,29 @@ export const paxosTraceOf = oncePerHistory((history: History) => {
   };
 });
 
-/** The row of its proposal. Who is alone in its cluster sends none, and votes. */
+/** Returns the proposal event. A single-node cluster sends no proposal, so its first vote is used instead. */
 export function proposalRowOf({ proposal, votes }: VoteTally): number {
   return proposal?.row ?? Math.min(...votes.values());
 }
 
-/** The transaction that a message names, itself or in what it passes on. */
+/** Builds the step `n1 proposes t for slot 1 of g1`. */
+export function proposalStep({ paxos }: PaxosTrace, tally: VoteTally): ViolationStep {
+  const { group, instance, ballot, value, proposal } = tally;
+  const proposer = proposal?.node ?? (ballot.node || 'the leader');
+  return step(
+    `${proposer} proposes ${formatPaxosValue(value)} for ${paxos.formatSlot(group, instance)}`,
+    proposalRowOf(tally),
+  );
+}
+
+/** Returns the transaction that a message names, either at the top level or in a nested object. */
 export function transactionNamedBy(history: History, row: number): string | undefined {
   const body = history.body(row);
   const parts = [body, ...Object.values(body)] as ({ tx?: unknown } | null)[];
   return parts.map((part) => part?.tx).find((tx) => typeof tx === 'string');
 }
 
-/** For whom a node held an account at a row, if for anybody. */
+/** Returns the lock that a node held on an account at the given event, if any. */
 export function lockHeldAt(
   { holdingsAt }: PaxosTrace,
   node: string,

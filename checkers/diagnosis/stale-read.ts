@@ -6,7 +6,7 @@ import { lastRepliesOf } from '../analysis/replies.js';
 import { type Explanation, step } from '../core/findings.js';
 import { lockHeldAt, paxosTraceOf } from './paxos-trace.js';
 
-/** Whose copy was behind when an operation, which ended in this row, was told an old version of an account. */
+/** Explains which replica served a stale version to the operation that completed at the event `end`. */
 export function explainStaleRead(history: History, end: number): Explanation | undefined {
   const trace = paxosTraceOf(history);
   const reply = trace && lastRepliesOf(history).get(end);
@@ -20,32 +20,32 @@ export function explainStaleRead(history: History, end: number): Explanation | u
   if (first === undefined || first.row > row || !reporting.has(node)) return undefined;
 
   const { tx } = first;
-  const served = `${node} ${result === 'refused' ? 'refused' : 'answered'} from its own copy`;
-  const steps = [step(`${first.node} carries out ${tx}`, first.row), step(served, row)];
+  const [past, present] =
+    result === 'refused'
+      ? ['refused the transfer based on', 'refuses the transfer based on']
+      : ['replied from', 'replies from'];
+  const served = `${node} ${past} its local state`;
+  const steps = [step(`${first.node} applies ${tx}`, first.row), step(`${node} ${present} its local state`, row)];
   const own = next.findLast((one) => one.node === node && one.row < row);
   if (own !== undefined) {
-    const when = own.process === history.process[row] ? '' : ' before it was started again';
-    return [
-      `${served}, although it had carried out ${tx} itself${when}`,
-      step(`${node} carries out ${tx}`, own.row),
-      steps[1],
-    ];
+    const when = own.process === history.process[row] ? '' : ' before it restarted';
+    return [`${served}, although it had applied ${tx} itself${when}`, step(`${node} applies ${tx}`, own.row), steps[1]];
   }
   const group = trace.paxos.groupOf(node);
   const leader = trace.leaderAt(group, row);
   if (leader === undefined) return undefined;
-  const elected = step(`${leader.node} is elected`, leader.row);
+  const elected = step(`${leader.node} becomes leader`, leader.row);
   if (leader.node !== node) {
     const role = trace.leaderAt(group, leader.row)?.node === node ? 'had replaced it as leader' : 'was the leader';
-    return [`${served}, which lacked ${tx}, when ${leader.node} ${role}`, elected, ...steps];
+    return [`${served}, which was missing ${tx}, when ${leader.node} ${role}`, elected, ...steps];
   }
   const lock = lockHeldAt(trace, node, String(account), row);
   if (lock?.tx === tx)
     return [
-      `${served} while it held the account for ${tx}, which ${first.node} had committed already`,
-      step(`${node} holds it`, lock.row),
+      `${served} while the account was locked for ${tx}, which ${first.node} had already committed`,
+      step(`${node} locks account ${account} for ${tx}`, lock.row),
       ...steps,
     ];
-  const as = leader.row > first.row ? 'as a new leader, ' : '';
-  return [`${served} ${as}before it had carried out ${tx}, which ${first.node} had`, elected, ...steps];
+  const role = leader.row > first.row ? 'new leader ' : '';
+  return [`${role}${served} before applying ${tx}, which ${first.node} had already applied`, elected, ...steps];
 }

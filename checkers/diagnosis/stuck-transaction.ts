@@ -14,23 +14,34 @@ import {
 } from '../atomic-commit/two-phase-commit.js';
 import { formatBallot, quorumStep, type VoteTally } from '../consensus/state.js';
 import { formatTimes } from '../core/counted.js';
-import { type Explanation, step, withCause } from '../core/findings.js';
-import { lockHeldAt, type PaxosTrace, paxosTraceOf, proposalRowOf, transactionNamedBy } from './paxos-trace.js';
+import { type Explanation, step } from '../core/findings.js';
+import { extendCause } from './extend-cause.js';
+import {
+  lockHeldAt,
+  type PaxosTrace,
+  paxosTraceOf,
+  proposalRowOf,
+  proposalStep,
+  transactionNamedBy,
+} from './paxos-trace.js';
 
-/** One cluster's share of a transaction, as far as it had come before the row `end`. */
+/** How far one cluster's part of a transaction had progressed before the event `end`. */
 interface ClusterProgress {
   trace: PaxosTrace;
   request: TransferRequest;
   group: number;
   end: number;
-  /** The polls that count for its entry and for the decision on it. */
+  /** The most advanced tallies for the transaction's log entry and for its commit or abort decision. */
   entry: VoteTally | undefined;
   decision: VoteTally | undefined;
-  /** Of two-phase commit, in all clusters. */
+  /** The transaction's two-phase commit actions, in all clusters. */
   actions: readonly CommitAction[];
 }
 
-/** What a transaction goes through, in this order: one cluster may only be waiting for the other, which has come less far. */
+/**
+ * The stages at which a transaction can get stuck, in order. The earliest stuck stage in either cluster is the cause,
+ * because the other cluster may only be waiting for it.
+ */
 const STAGES: readonly ((progress: ClusterProgress) => Explanation | undefined)[] = [
   (progress) => (progress.entry === undefined ? notProposed(progress) : undefined),
   (progress) => notChosen(progress, progress.entry),
@@ -42,13 +53,15 @@ const STAGES: readonly ((progress: ClusterProgress) => Explanation | undefined)[
   notDecided,
 ];
 
-/** Where a transaction had got stuck before a row; undefined where nothing shows that it had. */
+/**
+ * Explains where a transaction was stuck before the event `end`. Returns undefined if nothing shows that it was stuck.
+ */
 export function explainStuckTransaction(history: History, tx: string, end = history.length): Explanation | undefined {
   const [trace, request] = [paxosTraceOf(history), transferRequestsOf(history).get(tx)];
   if (trace === undefined || request === undefined) return undefined;
   const { paxos } = trace;
   const groups = involvedGroupsOf(history, request);
-  // Where leaders do not tell their own votes, nobody knows what was chosen.
+  // If a leader does not report its own votes, it is unknown what was chosen.
   if (groups.some((group) => group < 0 || paxos.silentLeaders.has(group))) return undefined;
   const actions = (crossClusterTransactionsOf(history).get(request.tx)?.actions ?? []).filter(({ row }) => row < end);
   const clusters = groups.map((group): ClusterProgress => {
@@ -64,8 +77,9 @@ export function explainStuckTransaction(history: History, tx: string, end = hist
 }
 
 /**
- * What kept a system from rest, in which the message of this row was sent again and again: the transaction that it names, or else the
- * first that was left prepared; or that it goes to the wrong node of another cluster.
+ * Explains why a system did not settle, given the last send of its most repeated message. The cause is either a stuck
+ * transaction (the one that the message names, or else the first one left prepared) or that the message goes to the wrong
+ * node of another cluster.
  */
 export function explainUnsettled(history: History, repeated: number, end: number): Explanation | undefined {
   const tx = repeated < 0 ? undefined : transactionNamedBy(history, repeated);
@@ -90,12 +104,12 @@ export function explainUnsettled(history: History, repeated: number, end: number
   if (trace.sendsAbout(tx).some(isForLeader))
     return explainMisdirectedReply(trace, tx, leader.node, nodeAt(history, repeated));
   return [
-    `it never went to ${leader.node}, which leads ${trace.paxos.formatCluster(group)}`,
-    step(`${leader.node} is elected`, leader.row),
+    `the message was never sent to ${leader.node}, the leader of ${trace.paxos.formatCluster(group)}`,
+    step(`${leader.node} becomes leader`, leader.row),
   ];
 }
 
-/** A leader hears of a transaction again and again, and speaks of it only to another node of the asker's cluster. */
+/** Detects a leader that keeps receiving a request but replies only to other nodes of the requester's cluster. */
 function explainMisdirectedReply(
   trace: PaxosTrace,
   tx: string,
@@ -107,16 +121,18 @@ function explainMisdirectedReply(
   const replies = trace.sendsAbout(tx).filter((row) => nodeAt(history, row) === leader && isReply(row));
   const last = replies.at(-1);
   if (last === undefined || replies.some((row) => recipientOf(history, row) === requester)) return undefined;
-  const sent = `${leader} sent its ${history.types[history.type[last]]} to ${recipientOf(history, last)}`;
-  return [`${sent}, and never to ${requester}`, step(sent, last)];
+  const reply = `its ${history.types[history.type[last]]} to ${recipientOf(history, last)}`;
+  return [`${leader} sent ${reply} and never to ${requester}`, step(`${leader} sends ${reply}`, last)];
 }
 
-/** What an operation was waiting for at a row: its transaction, or of a read the leader of its account. */
+/**
+ * Explains what an operation was waiting for at the event `end`: its transaction or, for a read, the account's leader.
+ */
 export function explainWaitingOperation(history: History, operation: number, end: number): Explanation | undefined {
   const [clause, ...steps] = findBlocker(history, operation, end) ?? [];
-  // What never happened by then may have happened later.
+  // The obstacle may have cleared after the client stopped waiting. In that case "never" needs a qualifier.
   const isFinal = clause === findBlocker(history, operation, history.length)?.[0];
-  return clause === undefined ? undefined : [isFinal ? clause : `as long as the client waited: ${clause}`, ...steps];
+  return clause === undefined ? undefined : [isFinal ? clause : `while the client waited, ${clause}`, ...steps];
 }
 
 function findBlocker(history: History, operation: number, end: number): Explanation | undefined {
@@ -125,17 +141,21 @@ function findBlocker(history: History, operation: number, end: number): Explanat
   const [trace, group] = [paxosTraceOf(history), ownershipTimelineOf(history).ofAccount(String(account), end)];
   if (trace === undefined || group < 0 || trace.paxos.silentLeaders.has(group)) return undefined;
   const leader = trace.leaderAt(group, end);
-  if (leader === undefined) return [`nobody ever came to lead ${trace.paxos.formatCluster(group)}`];
+  if (leader === undefined) return [`${trace.paxos.formatCluster(group)} never elected a leader`];
   const { node, ballot, row } = leader;
   const lock = lockHeldAt(trace, node, String(account), end);
   if (lock !== undefined) {
-    const held = `${node} held account ${account} for ${lock.tx}`;
-    return withCause(explainStuckTransaction(history, lock.tx, end), held, step(held, lock.row));
+    const held = `${node} had locked account ${account} for ${lock.tx}`;
+    return extendCause(
+      explainStuckTransaction(history, lock.tx, end),
+      held,
+      step(`${node} locks account ${account} for ${lock.tx}`, lock.row),
+    );
   }
   const isIdle = !trace.tallies.some((tally) => tally.ballot.key === ballot.key && proposalRowOf(tally) < end);
   return [
-    `${node} had been elected and reports no lock on account ${account}${isIdle ? '; no transaction had gone through its ballot yet' : ''}`,
-    step(`${node} is elected`, row),
+    `${node} was the leader and reported no lock on account ${account}${isIdle ? ', but it had not yet proposed anything in its ballot' : ''}`,
+    step(`${node} becomes leader`, row),
   ];
 }
 
@@ -145,82 +165,99 @@ function notProposed(progress: ClusterProgress): Explanation | undefined {
   const sends = trace
     .sendsAbout(request.tx)
     .filter((row) => row < end && paxos.groupOf(recipientOf(history, row)) === group);
-  // What is aborted need not be prepared any more.
+  // An aborted transaction no longer needs to be prepared.
   if (actions.some(({ kind }) => kind === 'abort')) return undefined;
   const held = actions.find(({ kind }) => kind === 'hold');
   if (sends.length === 0)
-    return held && [`nobody ever asked ${paxos.formatCluster(group)} to prepare ${request.tx}`, commitActionStep(held)];
+    return held && [`${paxos.formatCluster(group)} was never asked to prepare ${request.tx}`, commitActionStep(held)];
   const { leader, cause } = traceDelivery(progress, sends);
   if (leader === undefined) return cause;
   const [suffix, ...steps] = findObstacle(progress, leader);
-  return [`${cause[0]}, and never proposed it${suffix}`, cause[1], ...steps];
+  return [`${cause[0]} but never proposed it${suffix}`, cause[1], ...steps];
 }
 
-/** Whether one of these messages reached who led the cluster just then, and in words what became of them. */
+/**
+ * Describes what happened to the given messages. `leader` is set if one of them reached the cluster's leader at the
+ * time.
+ */
 function traceDelivery(
   { trace, request, group, end }: ClusterProgress,
   sends: readonly number[],
 ): { leader?: string; cause: Explanation } {
-  const { history, paxos, leaderAt, deliveredAt: cameAt } = trace;
+  const { history, paxos, leaderAt, deliveredAt } = trace;
   const cluster = paxos.formatCluster(group);
   const latest = leaderAt(group, end);
-  if (latest === undefined) return { cause: [`nobody ever came to lead ${cluster}`] };
-  const delivered = sends.filter((row) => cameAt(row) < end);
-  const atLeader = delivered.find((row) => recipientOf(history, row) === leaderAt(group, cameAt(row))?.node);
+  if (latest === undefined) return { cause: [`${cluster} never elected a leader`] };
+  const delivered = sends.filter((row) => deliveredAt(row) < end);
+  const atLeader = delivered.find((row) => recipientOf(history, row) === leaderAt(group, deliveredAt(row))?.node);
   const last = atLeader ?? delivered.at(-1) ?? sends.at(-1)!;
-  const [message, to] = [`the ${history.types[history.type[last]]} for ${request.tx}`, recipientOf(history, last)];
+  const [message, to] = [
+    `the ${history.types[history.type[last]]} message for ${request.tx}`,
+    recipientOf(history, last),
+  ];
   if (atLeader !== undefined)
-    return { leader: to, cause: [`${to}, leader of ${cluster}, got ${message}`, step(`${to} gets it`, cameAt(last))] };
-  const sent = step('it is sent', last);
+    return {
+      leader: to,
+      cause: [
+        `${to}, the leader of ${cluster}, received ${message}`,
+        step(`${to} receives ${message}`, deliveredAt(last)),
+      ],
+    };
+  const sent = step(`${nodeAt(history, last)} sends ${message} to ${to}`, last);
   if (delivered.length === 0)
     return {
       cause: [
-        `${message} to ${cluster} was sent ${formatTimes(sends.length)}, never came, and was not sent again`,
+        `${message} was sent to ${cluster} ${formatTimes(sends.length)}, never arrived, and was not sent again`,
         sent,
       ],
     };
   const reached = [...new Set(delivered.map((row) => recipientOf(history, row)))].join(', ');
-  const why = `${message} reached only ${reached}, not leading then; the latest leader of ${cluster} is ${latest.node}`;
-  return { cause: [why, step(`${latest.node} is elected`, latest.row), sent] };
+  const why = `${message} reached only non-leaders (${reached}). The latest leader of ${cluster} is ${latest.node}`;
+  return { cause: [why, step(`${latest.node} becomes leader`, latest.row), sent] };
 }
 
-/** What else was so when a leader did not propose, as the rest of a sentence. */
+/**
+ * Looks for circumstances that may explain why a leader did not propose. The text is a suffix for "never proposed it".
+ */
 function findObstacle({ trace, request, group, end }: ClusterProgress, leader: string): Explanation {
   const { history } = trace;
   const accounts = [request.account, request.to];
   const [lock] = accounts.flatMap((account) => lockHeldAt(trace, leader, account, end) ?? []);
   if (lock !== undefined) {
-    const held = `held account ${lock.account} for ${lock.tx}`;
-    return [`, nor its abort: it ${held}`, step(`${leader} ${held}`, lock.row)];
+    const target = `account ${lock.account} for ${lock.tx}`;
+    return [` or its abort. It had locked ${target}`, step(`${leader} locks ${target}`, lock.row)];
   }
   const before = trace.tallies.filter((tally) => tally.group === group && proposalRowOf(tally) < end);
   const requests = before.flatMap(({ value }) => transferRequestsOf(history).get(value.tx ?? '') ?? []);
   const [refusal] = accounts.flatMap((account): Explanation[] => {
     const other = requests.findLast((one) => one.account === account || one.to === account);
-    const refused = `${other?.tx}, the last to use account ${account}, had been refused`;
-    return other?.refused === undefined ? [] : [[refused, step(refused, other.refused)]];
+    const refused = `${other?.tx}, the previous transfer on account ${account}, had been refused`;
+    return other?.refused === undefined
+      ? []
+      : [[refused, step(`${other.client}'s transfer ${other.tx} is refused`, other.refused)]];
   });
   const last = before.at(-1);
-  if (last === undefined || !(last.chosen! < end) || proposalRowOf(last) > request.row) return withCause(refusal, '');
-  const { key } = last.instance;
-  return withCause(
+  if (last === undefined || !(last.chosen! < end) || proposalRowOf(last) > request.row) return extendCause(refusal, '');
+  const slot = trace.paxos.formatSlot(group, last.instance);
+  return extendCause(
     refusal,
-    `, nor anything else after ${key}, though that had been chosen`,
-    step(`${key} is chosen`, last.chosen),
+    `. It proposed nothing after ${slot}, although that slot was chosen`,
+    step(`a quorum chooses ${slot}`, last.chosen),
   );
 }
 
 function notChosen(
-  { trace: { paxos }, request, group, end }: ClusterProgress,
+  { trace, request, group, end }: ClusterProgress,
   tally: VoteTally | undefined,
 ): Explanation | undefined {
   if (tally === undefined || tally.chosen! < end) return undefined;
+  const { paxos } = trace;
   const other = paxos.talliesOf(group, tally.instance).find(({ chosen }) => chosen! < end);
   const votes = [...tally.votes.values()].filter((row) => row < end);
-  const instead = other === undefined ? '' : `; ${formatPaxosValue(other.value)} was chosen there`;
+  const instead = other === undefined ? '' : `. The slot went to ${formatPaxosValue(other.value)}`;
   return [
-    `${request.tx} was proposed as ${paxos.formatSlot(group, tally.instance)}, and never chosen, with the votes of ${paxos.formatFraction(votes.length, group)}${instead}`,
-    step('it is proposed', proposalRowOf(tally)),
+    `${request.tx} was proposed for ${paxos.formatSlot(group, tally.instance)} but never reached a quorum (votes from ${paxos.formatFraction(votes.length, group)})${instead}`,
+    proposalStep(trace, tally),
     quorumStep('votes', votes),
   ];
 }
@@ -231,19 +268,21 @@ function notExecuted(
 ): Explanation | undefined {
   const { paxos } = trace;
   if (tally === undefined || trace.executionsOf(group, tally.instance)[0] < end) return undefined;
-  const chosen = `${request.tx} was chosen as ${paxos.formatSlot(group, tally.instance)}`;
+  const slot = paxos.formatSlot(group, tally.instance);
+  const chosen = `${request.tx} was chosen for ${slot}`;
+  const chosenStep = step(`a quorum chooses ${request.tx} for ${slot}`, tally.chosen);
   const gap = paxos.chosenUpTo(group) + 1;
-  if (gap >= tally.instance.number)
-    return [`${chosen}, and no node reports to have carried that out`, step(chosen, tally.chosen)];
+  if (gap >= tally.instance.number) return [`${chosen}, but no node reported executing it`, chosenStep];
   const tried = paxos.talliesOf(group, { key: `${paxos.ordered} ${gap}` });
   const isSkipped = tried.every(({ ballot }) => isLowerBallot(ballot, tally.ballot));
   const why = isSkipped
-    ? `nothing, not even a no-op, was proposed in ${formatBallot(tally.ballot)}`
-    : 'no majority ever voted';
+    ? `${formatBallot(tally.ballot)} proposed nothing for slot ${gap}, not even a no-op`
+    : `slot ${gap} never reached a quorum`;
+  const lastProposal = tried.at(-1)?.proposal;
   return [
-    `${chosen}, and waits behind a gap: for ${paxos.ordered} ${gap} ${why}`,
-    step(`what had been proposed for number ${gap}`, tried.at(-1)?.proposal?.row),
-    step(chosen, tally.chosen),
+    `${chosen} but is blocked by a gap in the log: ${why}`,
+    step(`${lastProposal?.node} proposes a value for slot ${gap}`, lastProposal?.row),
+    chosenStep,
   ];
 }
 
@@ -251,24 +290,24 @@ function decidedInWrongSlot({ trace, request, group, entry, decision }: ClusterP
   if (entry === undefined || decision === undefined || decision.instance.number === entry.instance.number)
     return undefined;
   return [
-    `${request.tx} was prepared as ${trace.paxos.formatSlot(group, entry.instance)}, and its decision proposed under number ${decision.instance.number} instead of the same one`,
-    step('it is prepared', proposalRowOf(entry)),
-    step('the decision is proposed', proposalRowOf(decision)),
+    `${request.tx} was prepared in ${trace.paxos.formatSlot(group, entry.instance)}, but its decision was proposed with slot number ${decision.instance.number} instead of ${entry.instance.number}`,
+    proposalStep(trace, entry),
+    proposalStep(trace, decision),
   ];
 }
 
-/** Somebody has decided, and this cluster has not followed. */
+/** A decision exists, but this cluster has not acted on it. */
 function decisionNotReceived(progress: ClusterProgress): Explanation | undefined {
   if (!isInDoubt(progress)) return undefined;
   const { trace, request, group, actions } = progress;
   const ended = actions.find(
     (action) => action.group !== group && (action.kind === 'post' || action.kind === 'release'),
   );
-  const unsent = `nobody ever sent ${trace.paxos.formatCluster(group)} the decision on ${request.tx}`;
+  const unsent = `the decision on ${request.tx} was never sent to ${trace.paxos.formatCluster(group)}`;
   return explainUnhandled(progress, ['commit', 'abort']) ?? (ended && [unsent, commitActionStep(ended)]);
 }
 
-/** Nobody has decided: a vote has not been given, or the coordinator has made nothing of it. */
+/** No decision exists: either a participant has not voted, or the coordinator has not acted on the vote. */
 function notDecided(progress: ClusterProgress): Explanation | undefined {
   const { trace, request, group, actions } = progress;
   if (!isInDoubt(progress)) return undefined;
@@ -276,8 +315,8 @@ function notDecided(progress: ClusterProgress): Explanation | undefined {
   if (prepare === undefined) return explainUnhandled(progress, ['vote']);
   if (actions.some((action) => action.kind === 'vote' && action.group === group)) return undefined;
   return [
-    `${trace.paxos.formatCluster(group)} prepared ${request.tx}, and never sent its vote`,
-    step('it is asked', prepare.row),
+    `${trace.paxos.formatCluster(group)} prepared ${request.tx} but never sent its vote`,
+    commitActionStep(prepare),
   ];
 }
 
@@ -285,7 +324,7 @@ function isInDoubt({ group, decision, actions }: ClusterProgress): boolean {
   return decision === undefined && actions.some((action) => action.kind === 'hold' && action.group === group);
 }
 
-/** What became of the messages by which a cluster was to come to its decision. */
+/** Explains what happened to the messages that should have led a cluster to log its decision. */
 function explainUnhandled(progress: ClusterProgress, kinds: readonly CommitAction['kind'][]): Explanation | undefined {
   const { trace, group, actions } = progress;
   const messages = actions.filter(({ kind, to = '' }) => kinds.includes(kind) && trace.paxos.groupOf(to) === group);
@@ -294,7 +333,7 @@ function explainUnhandled(progress: ClusterProgress, kinds: readonly CommitActio
     progress,
     messages.map(({ row }) => row),
   );
-  return leader === undefined ? cause : [`${cause[0]}, and never proposed a decision`, cause[1]];
+  return leader === undefined ? cause : [`${cause[0]} but never proposed a decision`, cause[1]];
 }
 
 function recipientOf({ participants, to }: History, row: number): string {

@@ -10,29 +10,26 @@ import { createFindings, type FindingsBuilder, step, unsupportedFindings } from 
 import { firstStateLoss } from '../core/preconditions.js';
 
 /**
- * Append, sync, acknowledge: what a node says that it remembers is on its disk by then, and its next life finds it there.
- * The recorder sees the disks of simulated nodes; a process that is killed on a real machine loses nothing that it has
- * written, so that nothing can be judged there. O(events).
+ * Checks write-ahead logging: a node must sync a vote or promise before sending it, and must recover it after a restart.
+ * Only simulated runs record disk events. A process killed on a real machine keeps everything it wrote, synced or not, so
+ * there is nothing to check there. O(events).
  */
 export const durability: Checker = {
   name: 'durability',
-  says: 'what a node has acknowledged is synced, and its next life finds all that was synced, once',
+  says: 'a node syncs state before acknowledging it, and recovers all synced state exactly once after a restart',
   rules: safetyRules({
-    unsafe: 'a node votes and promises only when that is safe on its disk',
-    lost: 'a new life knows all that had been carried out and synced before it',
-    again: 'a new life carries out nothing twice that it reads from its disk',
+    unsafe: 'a node sends a vote or promise only after it is durable on disk',
+    lost: 'a restarted node recovers every change that it had applied and synced',
+    again: 'a restarted node replays each change in its log at most once',
   }),
-  needs: { acknowledged: 'a vote or a promise of a node whose disk the recorder sees, as in simulation' },
+  needs: { acknowledged: 'a vote or promise from a node whose disk events are recorded, as in simulation' },
   check,
 };
 
 function check(history: History): Findings {
   const { spec } = history.header;
   if (spec.consensus === undefined || spec.postings === undefined)
-    return unsupportedFindings(
-      durability,
-      `the spec of ${spec.name} does not say which of its messages acknowledge a write`,
-    );
+    return unsupportedFindings(durability, `the spec of ${spec.name} does not say which messages acknowledge a write`);
   const findings = createFindings(history);
   const counts = { acknowledged: 0, writes: 0, recovered: 0 };
   const disks = createDisks(history, counts);
@@ -51,8 +48,8 @@ function check(history: History): Findings {
 }
 
 /**
- * Votes and promises, each of which says that something is on the disk. It was written after the node had first heard of
- * it, so that a write after that has to be safe.
+ * Returns a per-event check that votes and promises are durable when they are sent. A node can only log a request after
+ * first receiving it, so some write after that delivery must be durable.
  */
 function createAcknowledgmentCheck(
   findings: FindingsBuilder,
@@ -64,10 +61,10 @@ function createAcknowledgmentCheck(
   const [send, deliver] = ['send', 'deliver'].map((k) => history.kindOf('relay', k));
   const [vote, promise] = [messages.vote, messages.promise].map(history.typeOf);
   const proposals = messages.propose.map(history.typeOf);
-  /** By node and what it is about: the row at which the node first heard of it. */
+  /** The event at which each node first received each topic, keyed by node and topic. */
   const firstReceived = new Map<string, number>();
 
-  /** What a message is about: its ballot and, where it has any, the instances. */
+  /** Returns a message's topics: its ballot, followed by one (ballot, slot) pair for each slot in the field `list`. */
   function topicsOf(row: number, list: string): string[] {
     const body = history.body(row);
     const ballot = parseBallot(body.ballot);
@@ -92,44 +89,53 @@ function createAcknowledgmentCheck(
     counts.acknowledged++;
     const since = Math.max(...receivedRows);
     if (disks.diskOf(node).lastDurable > since) return;
-    const action = `${type === vote ? 'voted for' : 'promised'} what ${history.participants[history.to[row]]} had asked for`;
+    const [reply, request] = type === vote ? ['vote', 'proposal'] : ['promise', 'ballot'];
     findings.tell('unsafe', () => {
-      const unsafe = unsyncedWriteStep(disks.diskOf(node), since);
+      const { cause, writeStep } = explainUnsynced(node, disks.diskOf(node), since);
+      const to = history.participants[history.to[row]];
       return [
-        `${node} ${action} before that was on its disk (${unsafe.why}): if it falls now, it has forgotten it`,
-        step(`${node} is asked`, since),
-        unsafe,
-        step(`${node} answers all the same`, row),
+        `${node} sent ${to} a ${reply} that was not durable, so a crash at that point would lose it. Cause: ${cause}.`,
+        step(`${node} receives the ${request}`, since),
+        writeStep,
+        step(`${node} sends its ${reply} anyway`, row),
       ];
     });
   };
 }
 
-/** What a node has written since a row that is not on its disk. */
-function unsyncedWriteStep({ unsynced: open, lost }: Disk, since: number) {
-  const [waiting, failed] = [open, lost].map((writes) => writes.map(({ row }) => row).filter((row) => row > since));
-  if (waiting.length > 0) return step('it writes, and no sync has made that safe', ...waiting);
-  if (failed.length > 0) return step('it writes, the sync of that fails, and it does not write it again', ...failed);
-  return step('it writes nothing after that');
+/** Explains why nothing that a node wrote after the event `since` is durable. */
+function explainUnsynced(node: string, { unsynced, lost }: Disk, since: number) {
+  const [waiting, failed] = [unsynced, lost].map((writes) => writes.map(({ row }) => row).filter((row) => row > since));
+  if (waiting.length > 0)
+    return {
+      cause: 'the write had not been synced',
+      writeStep: step(`${node} writes to disk, but no sync completes`, ...waiting),
+    };
+  if (failed.length > 0)
+    return {
+      cause: `the sync failed, and ${node} did not repeat the write`,
+      writeStep: step(`${node} writes to disk, but the sync fails`, ...failed),
+    };
+  return { cause: `${node} did not write it to disk`, writeStep: step(`${node} writes nothing to disk`) };
 }
 
 /**
- * A new life posts again, before it answers init, what it finds on its disk. Whatever its node had posted before a write
- * that was synced is in the log up to there, or in the checkpoint that has taken its place. Takes in the next row of a process,
- * before `disks` does.
+ * Returns a per-event check of recovery. Before it replies to `init`, a restarted node reports every balance change that it
+ * recovers from disk. Any change that it reported before a synced write must be among them, because the log up to that
+ * write, or the checkpoint that replaced it, contains the change. Call this check before `disks.step` for each event.
  */
 function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { recovered: number }) {
   const { history } = findings;
   const [ready, truncate] = [history.kindOf('run', 'ready'), history.kindOf('disk', 'truncate')];
   const ends = incarnationEndKindsOf(history);
-  /** By process: what it posts. */
+  /** The balance changes that each process reports. */
   const posted = history.processes.map((): ReportedPosting[] => []);
   for (const posting of reportedPostingsOf(history).all) posted[posting.process].push(posting);
-  /** By node and account: the last posting that its log has to hold. */
+  /** For each node and account: the latest change that the node's log must contain. */
   const durable = new Map<string, Map<string, ReportedPosting>>();
   const isReady = new Set<number>();
 
-  /** The new life has read its disk: it knows all that was safe, and each thing once. */
+  /** Runs when a restarted node is ready. It must have recovered every durable change, and none twice. */
   function checkRecoveredState(process: number, row: number): void {
     counts.recovered++;
     const { participant } = history.processes[process];
@@ -142,9 +148,9 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
       known.set(`${account} ${tx}`, posting).set(account, posting);
       if (before === undefined) continue;
       return findings.tell('again', () => [
-        `when ${name} read its log, it carried out ${tx} twice and changed ${account} once too often`,
-        step(`it carries out ${tx}`, before.row),
-        step('and once more', posting.row),
+        `${name} applied ${tx} to account ${account} twice while replaying its log.`,
+        step(`${name} applies ${tx}`, before.row),
+        step(`${name} applies ${tx} again`, posting.row),
       ]);
     }
     for (const [account, { tx, version, row: at }] of durable.get(participant) ?? []) {
@@ -154,23 +160,24 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
         .some((move) => move.row > at && move.row < row);
       if (hasMoved || !(version > (found?.version ?? 0))) continue;
       return findings.tell('lost', () => [
-        `${name} does not know of ${tx} any more, which ${participant} had carried out and synced before it fell`,
-        step(`${participant} carries out ${tx}`, at),
-        step('what it has written by then is synced', disks.diskOf(participant).sync),
-        step(`its next life has read its disk, and ${account} is older`, found?.row, row),
+        `${name} did not recover ${tx}, which it had applied and synced before the restart.`,
+        step(`${participant} applies ${tx}`, at),
+        step(`${participant} syncs its log`, disks.diskOf(participant).sync),
+        step(`${name} finishes recovery with an older version of account ${account}`, found?.row, row),
       ]);
     }
   }
 
-  /** What is torn behind the last sync may go, and what was never synced. */
+  /** Recovery may truncate a torn or unsynced tail of the log, but not synced data. */
   function checkTruncation(process: number, row: number): void {
     const { syncedLength, sync } = disks.diskOf(history.processes[process].participant);
     const at = Number(history.body(row).at);
     if (!(at < syncedLength)) return;
+    const name = formatIncarnation(history, process);
     findings.tell('lost', () => [
-      `${formatIncarnation(history, process)} cut off ${syncedLength - at} bytes of its log that had been synced, and what they say with them`,
-      step(`${syncedLength} bytes are safe`, sync),
-      step(`the new life keeps ${at} of them`, row),
+      `${name} truncated ${syncedLength - at} synced bytes from its log during recovery, losing the records in them.`,
+      step(`${history.processes[process].participant} syncs the first ${syncedLength} bytes of its log`, sync),
+      step(`${name} truncates the log to ${at} bytes`, row),
     ]);
   }
 
@@ -190,31 +197,31 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
   };
 }
 
-/** A change of a file, with its length after it, and how much of its beginning was kept. */
+/** A write to the log file: the file's length afterwards, and the length of the prefix that it left unchanged. */
 interface Write {
   row: number;
   length: number;
   preserved: number;
 }
 
-/** What the recorder has seen of a node's disk, over all the lives of the node. */
+/** The state of a node's disk, across all its incarnations. */
 interface Disk {
-  /** Writes that no sync has made safe yet. */
+  /** Writes that no sync has covered yet. */
   unsynced: Write[];
-  /** Those that the disk has given up, because the sync of them failed, unless what they wrote was cut off or replaced. */
+  /** Writes that were lost to a failed sync, except those whose data was later truncated or replaced. */
   lost: Write[];
-  /** The last write that is safe: a sync or a crash has left it there. */
+  /** The last write that is durable, because it was synced or survived a crash. */
   lastDurable: number;
-  /** The last write that a sync has made safe, and that sync. */
+  /** The last synced write, and the sync event that covered it. */
   synced: number;
   sync?: number;
-  /** So much of the beginning of the file holds nothing but what was synced. */
+  /** The length of the file prefix that contains only synced data. */
   syncedLength: number;
 }
 
 type Disks = ReturnType<typeof createDisks>;
 
-/** `step` takes in the next row of a process. */
+/** Tracks every node's disk. Call `step` with each event that belongs to a process. */
 function createDisks(history: History, counts: { writes: number }) {
   const disks = new Map<string, Disk>();
   const kinds = history.kinds.map(({ v, k }) => (v === 'disk' ? k : ''));
@@ -241,7 +248,7 @@ function createDisks(history: History, counts: { writes: number }) {
     if (kind === '' && !isIncarnationEnd) return;
     const disk = diskOf(nodeAt(history, row));
     if (isIncarnationEnd) {
-      // A failed sync loses what was appended. What was replaced is in the file system's journal, and the next life finds it.
+      // A failed sync loses appended data. A replaced file is in the file system's journal, so it survives a restart.
       const replaced = disk.lost.findLast(({ row }) => kinds[history.kind[row]] === 'replace');
       disk.lastDurable = disk.unsynced.at(-1)?.row ?? Math.max(disk.lastDurable, replaced?.row ?? disk.lastDurable);
       disk.unsynced = [];
@@ -260,7 +267,7 @@ function createDisks(history: History, counts: { writes: number }) {
       disk.sync = row;
       disk.syncedLength = Math.min(last.length, ...[...disk.lost, ...disk.unsynced].map((write) => write.preserved));
     }
-    // Older records have no such number: there a later sync made it safe after all.
+    // Older histories have no `lost` field. In those, a later sync still made the writes durable.
     else if (kind === 'failed' && body.lost !== undefined) disk.lost.push(...disk.unsynced.splice(0, writes));
   }
 

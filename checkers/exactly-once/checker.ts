@@ -25,24 +25,27 @@ import { explainFollowerDuplicate, explainLogState } from '../diagnosis/log-stat
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
 
 /**
- * Whatever a client was told is done is done once wherever its accounts are held, and nothing else: in ledgers, in sets of
- * writes, in copies of accounts. O(operations x nodes + postings).
+ * Checks that every acknowledged transfer is applied exactly once on each node that stores its accounts, and that nothing
+ * is applied that was rejected or never requested. Works on ledgers, write sets and replicated accounts.
+ * O(operations x nodes + postings).
  */
 export const exactlyOnce: Checker = {
   name: 'exactly-once',
-  says: 'a transfer is in the ledger once if its client was told so, never if it was refused, and never uninvited',
+  says: 'an acknowledged transfer is applied exactly once, and a refused or unrequested transfer is never applied',
   rules: {
     ...safetyRules({
-      lost: 'a transfer that the client was told is done is in the ledger of the node that said so',
-      twice: 'no transfer is in a ledger twice',
-      ghost: 'a transfer that was refused or failed is in no ledger',
-      uninvited: 'every transfer in a ledger was asked for by a client, in these very terms',
-      identity: 'a write has one name, and no two writes bear the same',
-      outcome: 'what nodes say at the end about a transfer agrees with the ledger and among them',
+      lost: 'an acknowledged transfer has been applied by the node that acknowledged it',
+      twice: 'no node applies a transfer twice',
+      ghost: 'a transfer that was refused or definitely failed is never applied',
+      uninvited: 'every applied transfer matches a client request in accounts and amount',
+      identity: 'each write has exactly one id, and no two writes share an id',
+      outcome: 'the final outcomes that nodes report for a transfer agree with each other and with what was applied',
     }),
-    ...livenessRules({ everywhere: 'at rest, a transfer that is done is in the ledger of every living node' }),
+    ...livenessRules({
+      everywhere: 'once the system settles, every live replica has applied every acknowledged transfer',
+    }),
   },
-  needs: { decided: 'a transfer whose client was told how it ended' },
+  needs: { decided: 'a transfer with a definite outcome' },
   check,
 };
 
@@ -50,7 +53,7 @@ function check(history: History): Findings {
   const { spec } = history.header;
   const { writeSets, postings, hashChain } = spec;
   if (writeSets === undefined && postings === undefined && hashChain === undefined) {
-    const why = `the spec of ${spec.name} does not say which of its events put a transfer in a ledger`;
+    const why = `the spec of ${spec.name} does not say which event applies a transfer`;
     return unsupportedFindings(exactlyOnce, why);
   }
   const findings = createFindings(history);
@@ -72,21 +75,24 @@ function check(history: History): Findings {
   if (silence !== undefined) findings.unjudged([...byReports, 'everywhere'], ...silence);
   checkAppliedEverywhere(findings, appliedByNode);
   const { malformed } = reportedPostingsOf(history);
-  const why = `event ${malformed} does not have the fields of ${hashChain === undefined ? 'an applied write' : 'a block'}`;
+  const why = `event ${malformed} is not a well-formed ${hashChain === undefined ? 'write' : 'block'}`;
   if (malformed >= 0) findings.unjudged(byReports, 'unsupported', why);
   return findings.done(counts);
 }
 
-/** Why what nodes report does not say what they hold, if so. Where nothing was done, there is nothing that they could report. */
+/**
+ * Returns why the nodes' local events do not show what they applied, if that is so. If no transfer was acknowledged,
+ * the nodes had nothing to report, so the rules are not exercised rather than unsupported.
+ */
 function whyNoReports(history: History, anyAcknowledged: boolean): ['unsupported' | 'vacuous', string] | undefined {
   const { all, reporting, malformed } = reportedPostingsOf(history);
   if (!anyAcknowledged && all.length === 0 && malformed < 0 && reportingNodes(history).size > 0)
-    return ['vacuous', 'no client was told that a transfer was done, and no node reports one'];
+    return ['vacuous', 'no transfer was acknowledged, and no node reported applying one'];
   const silent = history.header.nodes.filter((node) => !reporting.has(node) && !isIdle(history, node));
-  return silent.length === 0 ? undefined : ['unsupported', `no event tells what ${silent.join(', ')} carried out`];
+  return silent.length === 0 ? undefined : ['unsupported', `${silent.join(', ')} did not report applied transfers`];
 }
 
-/** Whether nothing has happened to any account of a node, nor should have: it had nothing to report. */
+/** Whether a node had nothing to report: its accounts are unchanged, and no acknowledged transfer involves them. */
 function isIdle(history: History, node: string): boolean {
   const dump = finalReadsOf(history).dumps.find((each) => each.node === node);
   const isUntouched = dump?.isComplete === true && [...dump.accounts.values()].every(({ version }) => version === 0);
@@ -97,12 +103,12 @@ function isIdle(history: History, node: string): boolean {
 }
 
 /**
- * By node and transaction: the first report that the node has carried it out, with the process of the last; and of each
- * account the posting that counts.
+ * For each node and transaction: the first event that reports applying it, the process of the latest such event, and
+ * the current posting for each account.
  */
 type AppliedByNode = ReadonlyMap<string, Map<string, { row: number; process: number; parts: ReportedPosting[] }>>;
 
-/** Reads what each node has carried out; tells what it did twice, and what nobody had asked for in these terms. */
+/** Reads what each node applied. Reports transfers that were applied twice or do not match a client request. */
 function readApplied(findings: FindingsBuilder): AppliedByNode {
   const { history, told } = findings;
   const appliedByNode: AppliedByNode = new Map(history.header.nodes.map((node) => [node, new Map()]));
@@ -114,7 +120,7 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
     known.process = process;
     const position = known.parts.findIndex((part) => part.account === account);
     const before = position < 0 ? posting : known.parts[position];
-    // A later life may learn the same again.
+    // A restarted node may report the same change again during recovery.
     const isDuplicate =
       before !== posting && (before.process === process || postingKeyOf(before) !== postingKeyOf(posting));
     if (!isDuplicate) known.parts[position < 0 ? known.parts.length : position] = posting;
@@ -122,27 +128,27 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
       findings.tell('twice', () =>
         withCause(
           explainFollowerDuplicate(history, posting),
-          `${formatIncarnation(history, process)} applied ${request === undefined ? tx : formatTransferTerms(request)} twice: events ${before.row} and ${row}`,
-          step(`applied as ${formatEntry(before)}`, before.row),
-          step(`applied again as ${formatEntry(posting)}`, row),
+          `${formatIncarnation(history, process)} applied ${request === undefined ? tx : formatTransferTerms(request)} twice (events ${before.row} and ${row}).`,
+          step(`${node} applies ${tx} as ${formatEntry(before)}`, before.row),
+          step(`${node} applies ${tx} again as ${formatEntry(posting)}`, row),
         ),
       );
     const why = describeMismatch(posting, request);
     if (why === undefined || !addIfAbsent(told, `uninvited ${tx}`)) continue;
     findings.tell('uninvited', () => {
       const invoke = request?.row ?? invokeOf(history, tx);
-      const mismatch = request === undefined && invoke >= 0 ? 'its client had named no "amount"' : why;
+      const mismatch = request === undefined && invoke >= 0 ? 'the client request had no "amount"' : why;
       return [
-        `${formatIncarnation(history, process)} changed ${account} by ${change} for ${tx}, but ${mismatch}`,
-        step('what the client asked for', invoke),
-        step(`${node} applied a change of ${change}`, row),
+        `${formatIncarnation(history, process)} changed account ${account} by ${change} for ${tx}, but ${mismatch}.`,
+        step(`${request?.client ?? 'the client'} requests ${tx}`, invoke),
+        step(`${node} changes account ${account} by ${change}`, row),
       ];
     });
   }
   return appliedByNode;
 }
 
-/** Row at which a client first asked for anything under this name, or -1. */
+/** Returns the first client invocation with this transaction id, or -1. */
 function invokeOf(history: History, tx: string): number {
   const { invoke, isHarness } = clientOperationsOf(history);
   return invoke.find((row, operation) => !isHarness(operation) && txAt(history, row) === tx) ?? -1;
@@ -151,32 +157,32 @@ function invokeOf(history: History, tx: string): number {
 function formatEntry({ by, seq, account, version, balance }: ReportedPosting): string {
   const name =
     by !== '' ? `write ${by} ${seq}` : Number.isNaN(seq) ? `version ${version} of ${account}` : `block ${seq}`;
-  return Number.isNaN(balance) ? name : `${name}: the balance is ${balance}`;
+  return Number.isNaN(balance) ? name : `${name} (balance ${balance})`;
 }
 
-/** What is wrong with a change as it was made, compared with what its client had asked for; undefined: nothing. */
+/** Describes how a posting differs from the client's request. Returns undefined if they match. */
 function describeMismatch(
   { row, change, account }: ReportedPosting,
   request: TransferRequest | undefined,
 ): string | undefined {
-  if (request === undefined) return 'no client ever asked for it';
-  if (request.row > row) return `its client asked for ${formatTransferTerms(request)} only later`;
+  if (request === undefined) return 'no client requested it';
+  if (request.row > row) return `the client did not request ${formatTransferTerms(request)} until later`;
   const expected = request.account === '' ? request.change : balanceChangeOf(request, account);
   if (expected === change || (expected === undefined && Math.abs(change) === request.amount)) return undefined;
-  const where = request.to === '' && request.account !== '' ? ` in ${request.account}` : '';
-  return `its client had asked for ${formatTransferTerms(request)}${where}`;
+  const where = request.to === '' && request.account !== '' ? ` on account ${request.account}` : '';
+  return `the client requested ${formatTransferTerms(request)}${where}`;
 }
 
-/** One write has one name and one name has one write, whoever speaks of them. */
+/** Write ids and transactions must map one to one, across all local events and replies. */
 function checkWriteIds({ history, told, tell }: FindingsBuilder): void {
-  const known = new Map<string, { is: string; row: number }>();
-  const bind = (one: string, is: string, row: number) => {
-    const before = getOrCreate(known, one, () => ({ is, row }));
-    if (before.is === is || !addIfAbsent(told, `identity ${one}`)) return;
+  const known = new Map<string, { value: string; row: number }>();
+  const bind = (key: string, value: string, row: number) => {
+    const before = getOrCreate(known, key, () => ({ value, row }));
+    if (before.value === value || !addIfAbsent(told, `identity ${key}`)) return;
     tell('identity', () => [
-      `${one} is both ${before.is} and ${is}`,
-      step(`here it is ${before.is}`, before.row),
-      step(`here it is ${is}`, row),
+      `${key} is identified as both ${before.value} and ${value}. Write ids and transactions must map one to one.`,
+      step(`${nodeAt(history, before.row)} identifies ${key} as ${before.value}`, before.row),
+      step(`${nodeAt(history, row)} identifies ${key} as ${value}`, row),
     ]);
   };
   const bindBoth = (name: string, tx: string, row: number) => {
@@ -188,7 +194,7 @@ function checkWriteIds({ history, told, tell }: FindingsBuilder): void {
     if (Array.isArray(write)) bindBoth(write.join(' '), tx, applied!);
 }
 
-/** What a client was told, against what nodes hold of it. */
+/** Compares the result that a client got with what the nodes applied. */
 function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, request: TransferRequest): void {
   const { history } = findings;
   const { tx, applied, refused, row } = request;
@@ -196,20 +202,26 @@ function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, r
   if (applied !== undefined) return checkAcknowledged(findings, appliedByNode, request, applied);
   const [node, known] = [...appliedByNode].find(([, transactions]) => transactions.has(tx)) ?? [];
   if (denied === undefined || node === undefined) return;
-  const outcome = denied === refused ? 'had been refused' : 'had failed';
+  const outcome = denied === refused ? 'refused' : 'reported as failed';
   const why = history.why(denied);
   findings.tell('ghost', () =>
     withCause(
       explainLogState(history, tx, { node, row: denied }),
-      `a client was told that ${formatTransferRequest(request)} ${outcome}, but ${node} has applied it`,
-      step('the client asked', row),
-      step(`and was told that it ${outcome}${why === '' ? '' : `: ${why}`}`, denied),
-      step(`${node} applied it`, known!.get(tx)!.row),
+      `${formatTransferRequest(request)} was ${outcome}, but ${node} applied it.`,
+      step(`${request.client} requests ${tx}`, row),
+      step(
+        `${request.client} gets ${denied === refused ? 'a refusal' : 'a definite failure'}${why === '' ? '' : `: ${why}`}`,
+        denied,
+      ),
+      step(`${node} applies ${tx}`, known!.get(tx)!.row),
     ),
   );
 }
 
-/** Whoever says that it is done has done it. Where there are groups, nobody says who that was: at rest, some node has. */
+/**
+ * A node must apply a transfer before acknowledging it. In a system with clusters, the history does not say which node
+ * acknowledged it, so the requirement is only that some node has applied it by the time the system settles.
+ */
 function checkAcknowledged(
   { history, tell }: FindingsBuilder,
   appliedByNode: AppliedByNode,
@@ -227,21 +239,24 @@ function checkAcknowledged(
   );
   const first = Math.min(...reports);
   if (first < by) return;
-  const subject = groups === undefined ? `${request.appliedAt} had not` : 'at the end no node has';
+  const problem = groups === undefined ? `${request.appliedAt} had not applied it` : 'no node applied it';
   tell('lost', () =>
     withCause(
       explainStuckTransaction(history, request.tx),
-      `a client was told that ${formatTransferRequest(request)} was done, but ${subject} applied it`,
-      step('the client asked', request.row),
-      step('and was told that it was applied', applied),
-      first === Infinity ? step('it never was') : step('it was applied only later', first),
+      `${formatTransferRequest(request)} was acknowledged, but ${problem}.`,
+      step(`${request.client} requests ${request.tx}`, request.row),
+      step(`${request.client} gets the reply "applied"`, applied),
+      first === Infinity
+        ? step(`${groups === undefined ? `${request.appliedAt} never` : 'no node ever'} applies ${request.tx}`)
+        : step(`${nodeAt(history, first)} applies ${request.tx} (too late)`, first),
     ),
   );
 }
 
 /**
- * A definite error speaks for its request, also where the client asks again: whatever is carried out follows from a request that
- * was not turned away. Where the network repeats messages, a copy may have done what the first one was refused.
+ * A definite error guarantees that its request had no effect, even if the client retries. An applied transfer must
+ * therefore follow at least one request that was not rejected. The check is skipped if the network duplicates messages,
+ * because a copy of a rejected request may have succeeded.
  */
 function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const errors = clientRepliesOf(history).filter((reply) => isDefiniteErrorReply(history, reply));
@@ -253,7 +268,7 @@ function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: 
     (row) => history.tx[row],
   )) {
     const request = errorTo.has(requests[0]) ? transferRequestsOf(history).get(history.txName(key)) : undefined;
-    // What has failed for good is told by its order.
+    // `checkRequest` already covers a transfer whose final result is a rejection.
     if (request === undefined || (request.applied === undefined && rejectedAt(request) !== undefined)) continue;
     const appliedRow = Math.min(
       ...Array.from(appliedByNode.values(), (known) => known.get(request.tx)?.row ?? Infinity),
@@ -262,84 +277,98 @@ function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: 
     if (appliedRow === Infinity || before.length === 0 || !before.every((row) => errorTo.has(row))) continue;
     const error = errorTo.get(before.at(-1)!)!;
     tell('ghost', () => [
-      `${nodeAt(history, appliedRow)} applied ${formatTransferRequest(request)}, although all requests for it until then were answered by errors that promise no effect, the last by error ${history.body(error).code} of ${nodeAt(history, error)}`,
-      step('the client asked', before.at(-1)),
-      step('and was told that this has no effect', error),
-      step(`${nodeAt(history, appliedRow)} applied it`, appliedRow),
+      `${nodeAt(history, appliedRow)} applied ${formatTransferRequest(request)}, but every earlier request for it got a definite error, which guarantees no effect. The last was error ${history.body(error).code} from ${nodeAt(history, error)}.`,
+      step(`${request.client} requests ${request.tx}`, before.at(-1)),
+      step(`${nodeAt(history, error)} replies with a definite error`, error),
+      step(`${nodeAt(history, appliedRow)} applies ${request.tx}`, appliedRow),
     ]);
   }
 }
 
-/** Asked again for what it has carried out, a node answers as before. */
+/** A node must not refuse a retry of a transfer that it has already applied. */
 function checkRetries({ history, told, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
-  const { args: asked, invoke } = clientOperationsOf(history);
+  const { args, client, invoke } = clientOperationsOf(history);
   for (const { operation, row, node, result } of clientResultsOf(history)) {
     const request =
-      result.result === 'refused' ? transferRequestsOf(history).get(String(asked(operation).tx)) : undefined;
-    // What is refused and done nowhere else is told by its order.
+      result.result === 'refused' ? transferRequestsOf(history).get(String(args(operation).tx)) : undefined;
+    // `checkRequest` already covers a refused transfer that was never acknowledged.
     if (request?.applied === undefined) continue;
-    // Where there are groups, nobody says which node it was that answered: what a client was told there binds them all.
+    // With clusters, the history does not say which node replied, so an earlier acknowledgment binds all nodes.
     const isGrouped = history.header.groups !== undefined;
     const known = isGrouped ? { row: request.applied, process: -1 } : appliedByNode.get(node)?.get(request.tx);
     if (known === undefined || known.row > invoke[operation]) continue;
-    // A later life may have to learn it again.
+    // A restarted node may not have relearned the transfer yet.
     const mustRemember =
       isGrouped || (history.processes[known.process].life === 1 && isAlive(history, known.process, row));
     if (!mustRemember || !addIfAbsent(told, `denied ${request.tx}`)) continue;
-    const why = isGrouped ? 'its client had been told that it was done' : `${node} has applied it`;
+    const why = isGrouped ? 'the transfer had already been acknowledged' : 'it had already applied the transfer';
     tell('ghost', () => [
-      `asked again, ${node || 'a node'} refused ${formatTransferRequest(request)}, but ${why}`,
-      step(why, known.row),
-      step('a client asked again', invoke[operation]),
-      step('and was told that it had been refused', row),
+      `${node || 'a node'} refused a retry of ${formatTransferRequest(request)}, but ${why}.`,
+      step(isGrouped ? `${request.client} gets the reply "applied"` : `${node} applies ${request.tx}`, known.row),
+      step(`${client(operation)} retries ${request.tx}`, invoke[operation]),
+      step(`${client(operation)} gets a refusal`, row),
     ]);
   }
 }
 
-/** What nodes say at the end about a transaction agrees with what is held, and among them. */
+/** Replies to the harness's final outcome queries must agree with each other and with what was applied. */
 function checkFinalOutcomes({ history, told, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const first = new Map<string, OutcomeReply>();
   for (const reply of finalReadsOf(history).outcomes) {
     const { tx, node, outcome, row } = reply;
     if (outcome === 'unknown') continue;
     const other = getOrCreate(first, tx, () => reply);
-    const disagreement = other.outcome === outcome ? undefined : step(`${other.node} says the contrary`, other.row);
+    const disagreement: Contradiction | undefined =
+      other.outcome === outcome
+        ? undefined
+        : [
+            `${other.node} reported the opposite`,
+            step(`${other.node} replies "${other.outcome}" to the final outcome query`, other.row),
+          ];
     const contradiction = contradictionTo(history, reply, appliedByNode) ?? disagreement;
     if (contradiction === undefined || !addIfAbsent(told, `outcome ${tx}`)) continue;
+    const [clause, evidence] = contradiction;
     tell('outcome', () => [
-      `at the end ${node} says that ${tx} was ${outcome === 'applied' ? 'done' : 'never done'}, but ${contradiction.why}`,
-      contradiction,
-      step(`${node} answers "${outcome}"`, row),
+      `at the end of the run, ${node} reported that ${tx} was ${outcome === 'applied' ? 'applied' : 'never applied'}, but ${clause}.`,
+      evidence,
+      step(`${node} replies "${outcome}" to the final outcome query`, row),
     ]);
   }
 }
 
-/** What speaks against an answer, if anything. */
+type Contradiction = [clause: string, evidence: ViolationStep];
+
+/** Returns the evidence that contradicts a node's final outcome reply, if any. */
 function contradictionTo(
   history: History,
   { tx, node, outcome }: OutcomeReply,
   appliedByNode: AppliedByNode,
-): ViolationStep | undefined {
+): Contradiction | undefined {
   const request = transferRequestsOf(history).get(tx);
   if (outcome === 'applied') {
     if (request?.refused !== undefined && request.applied === undefined)
-      return step('its client was told that it was refused', request.refused);
+      return ['the transfer was refused', step(`${request.client} gets a refusal`, request.refused)];
     const mustHaveApplied =
       reportedPostingsOf(history).reporting.has(node) &&
       (request === undefined || isInvolvedNode(history, request, node));
-    return mustHaveApplied && !appliedByNode.get(node)?.has(tx) ? step(`${node} never applied it`) : undefined;
+    return mustHaveApplied && !appliedByNode.get(node)?.has(tx)
+      ? [`${node} never applied it`, step(`${node} never applies ${tx}`)]
+      : undefined;
   }
-  if (request?.applied !== undefined) return step('its client was told that it was done', request.applied);
+  if (request?.applied !== undefined)
+    return ['the transfer was acknowledged', step(`${request.client} gets the reply "applied"`, request.applied)];
   const report = [...appliedByNode.values()].find((known) => known.has(tx))?.get(tx);
-  return report && step(`${formatIncarnation(history, report.process)} has applied it`, report.row);
+  if (report === undefined) return undefined;
+  const applier = formatIncarnation(history, report.process);
+  return [`${applier} applied it`, step(`${applier} applies ${tx}`, report.row)];
 }
 
-/** At rest every living node that holds an account has what clients were told is done with it. */
+/** Once the system has settled, every live node must have applied every acknowledged transfer on its accounts. */
 function checkAppliedEverywhere(findings: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const { history } = findings;
   const reason = whyNoFinalState(history);
   if (reason !== undefined) return findings.unjudged('everywhere', ...reason);
-  // What nobody holds is lost, which is told once.
+  // A transfer that no node applied is already reported as `lost`.
   const somewhere = new Set([...appliedByNode.values()].flatMap((known) => [...known.keys()]));
   const acknowledged = [...transferRequestsOf(history).values()].filter(
     ({ applied, tx }) => applied !== undefined && somewhere.has(tx),
@@ -350,13 +379,13 @@ function checkAppliedEverywhere(findings: FindingsBuilder, appliedByNode: Applie
       (request) => !appliedByNode.get(node)?.has(request.tx) && isInvolvedNode(history, request, node),
     );
     if (first === undefined) continue;
-    const more = others.length === 0 ? '' : ` and ${others.length} more`;
+    const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
     findings.tell('everywhere', () =>
       withCause(
         explainLaggingReplica(history, node, first.tx),
-        `${node} ended without ${formatTransferRequest(first)}${more}, although clients had been told "applied"`,
-        step('the client was told that it was done', first.applied),
-        step(`the system came to rest, and ${node} never applied it`, runMilestonesOf(history).settled),
+        `${formatTransferRequest(first)} was acknowledged, but ${node} never applied it.${more}`,
+        step(`${first.client} gets the reply "applied"`, first.applied),
+        step(`the system settles without ${node} applying ${first.tx}`, runMilestonesOf(history).settled),
       ),
     );
   }

@@ -6,26 +6,26 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 
 /**
- * Each node's ledger by itself: every block is what its hash says, points at the block before it, and nothing that
- * was appended is ever replaced. One pass, one SHA-256 a reported block.
+ * Checks each node's ledger on its own: every block matches its hash and links to the previous block, and no block is
+ * ever replaced. One pass, with one SHA-256 per reported block.
  */
 export const hashChain: Checker = {
   name: 'hash-chain',
-  says: "every node's ledger is one unbroken chain of hashes that only grows",
+  says: "each node's ledger is an unbroken, append-only hash chain",
   rules: safetyRules({
-    hash: "a block's hash is the hash of its contents, by the profile that the system names",
-    link: 'a block points at the hash of the block before it',
-    genesis: 'the first block has height 1 and points at the genesis hash, at every node',
-    height: 'heights count up by one, with no gap',
-    'append-only': 'a node never appends at a height at which it already has a block',
+    hash: "a block's hash matches its contents under the system's hash profile",
+    link: 'each block contains the hash of the previous block',
+    genesis: "each node's first block has height 1 and links to the genesis hash",
+    height: 'block heights increase by one, without gaps',
+    'append-only': 'a node never appends a block at a height that is already occupied',
   }),
-  needs: { blocks: 'a block that a node reports' },
+  needs: { blocks: 'a block reported by a node' },
   options: {
     type: 'object',
     additionalProperties: false,
     properties: {
       profile: {
-        description: 'how the bytes of a block are laid out before hashing',
+        description: "how a block's fields are serialized before hashing",
         enum: Object.keys(HASH_PROFILES),
       },
     },
@@ -33,37 +33,41 @@ export const hashChain: Checker = {
   check,
 };
 
-/** One node's chain as far as it is known without a gap, over all its lives. */
+/** The latest gap-free run of blocks in a node's ledger, starting at height `base`. It spans restarts. */
 interface Chain {
   base: number;
   blocks: { hash: string; row: number }[];
   incarnation: number;
-  /** No block since the node's restart: it may have read its chain from disk, or begin it again. */
+  /** True until the first block after a restart. The node may either continue its recovered chain or start over. */
   resumed: boolean;
 }
 
 function check(history: History, options: Record<string, unknown>): Findings {
   const { spec, config, nodes } = history.header;
   if (spec.hashChain === undefined) {
-    return unsupportedFindings(hashChain, `the spec of ${spec.name} does not say which of its events append a block`);
+    return unsupportedFindings(hashChain, `the spec of ${spec.name} does not say which event appends a block`);
   }
   const profile = String(options.profile ?? config.hashProfile ?? spec.hashChain.profile);
   const isKnown = Object.hasOwn(HASH_PROFILES, profile);
   const findings = createFindings(history);
-  if (!isKnown) findings.unjudged('hash', 'unsupported', `no hash profile is named "${profile}"`);
+  if (!isKnown) findings.unjudged('hash', 'unsupported', `the hash profile "${profile}" is unknown`);
   const chains = new Map<string, Chain>();
 
   for (const { row, process, block } of reportedBlocksOf(history)) {
     const node = formatIncarnation(history, process);
     if (block === undefined) {
-      const why = `event ${row} of ${node} does not have the fields of a block`;
+      const why = `event ${row} from ${node} is not a well-formed block`;
       findings.unjudged(Object.keys(hashChain.rules), 'unsupported', why);
       continue;
     }
     const hash = isKnown ? blockHash(profile, block) : block.hash;
     if (hash !== block.hash) {
-      const summary = `block ${block.height} of ${node} (${block.tx}) is not what its hash was made of`;
-      findings.violation('hash', summary, step(`its contents hash to ${hash}; it says ${block.hash}`, row));
+      const summary = `the hash of ${node}'s block ${block.height} (${block.tx}) does not match its contents.`;
+      findings.violation(
+        'hash',
+        summary,
+        step(`${node} appends a block with hash ${block.hash}, but its contents hash to ${hash}`, row),
+      );
     }
     const { participant, life } = history.processes[process];
     const chain = chains.get(participant) ?? { base: 1, blocks: [], incarnation: 1, resumed: false };
@@ -74,12 +78,12 @@ function check(history: History, options: Record<string, unknown>): Findings {
   }
   const silent = nodes.filter((node) => !chains.has(node));
   if (silent.length > 0 && chains.size > 0) {
-    findings.warn(`not judged, for they reported no block: ${silent.join(', ')}`);
+    findings.warn(`nodes that reported no blocks were not checked: ${silent.join(', ')}`);
   }
   return findings.done({ blocks: reportedBlocksOf(history).length, nodes: chains.size });
 }
 
-/** At most one of the rules about a block's place: what is out of place has no predecessor to be compared with. */
+/** Reports at most one violation per block, because a block at the wrong height has no predecessor to compare with. */
 function checkPosition(findings: FindingsBuilder, node: string, chain: Chain, block: LedgerBlock, row: number): void {
   const { height, prev, tx } = block;
   const { base, blocks, resumed } = chain;
@@ -89,33 +93,33 @@ function checkPosition(findings: FindingsBuilder, node: string, chain: Chain, bl
 
   if (blocks.length === 0 ? !resumed : resumed && height === 1) {
     if (height === 1 && prev === GENESIS_HASH) return;
-    const wrong = height === 1 ? `points at ${prev}` : `has height ${height}`;
+    const wrong = height === 1 ? `links to ${prev}` : `has height ${height}`;
     findings.tell('genesis', () => [
-      `the first block of ${node} ${wrong}; a ledger begins with height 1 and points at the genesis hash`,
-      step(`its first block (${tx})`, row),
+      `${node}'s first block ${wrong}. A ledger must start at height 1 and link to the genesis hash.`,
+      step(`${node} appends its first block (${tx})`, row),
     ]);
   } else if (!resumed && height <= tip) {
     findings.tell('append-only', () => [
-      `${node} appended a block at height ${height}, where its ledger had one already`,
-      step(`block ${height} was there`, rowAt(height)),
-      step(`and later another one was put at the same height (${tx})`, row),
+      `${node} appended a block at height ${height}, but its ledger already had one there.`,
+      step(`${node} appends block ${height}`, rowAt(height)),
+      step(`${node} appends another block (${tx}) at the same height`, row),
     ]);
   } else if (!resumed && height > tip + 1) {
     findings.tell('height', () => [
-      `${node} appended block ${height} where block ${tip + 1} was due`,
-      step(`block ${tip}`, rowAt(tip)),
-      step(`block ${height} (${tx})`, row),
+      `${node} appended block ${height}, but the next height was ${tip + 1}.`,
+      step(`${node} appends block ${tip}`, rowAt(tip)),
+      step(`${node} appends block ${height} (${tx})`, row),
     ]);
   } else if (before !== undefined && prev !== before.hash) {
     findings.tell('link', () => [
-      `block ${height} of ${node} (${tx}) does not point at block ${height - 1} of the same ledger`,
-      step(`block ${height - 1} has the hash ${before.hash}`, before.row),
-      step(`block ${height} points at ${prev}`, row),
+      `${node}'s block ${height} (${tx}) does not link to block ${height - 1} of the same ledger.`,
+      step(`${node} appends block ${height - 1} with hash ${before.hash}`, before.row),
+      step(`${node} appends block ${height}, which links to ${prev}`, row),
     ]);
   }
 }
 
-/** What follows is judged against this block, right or wrong, so that one mistake is told once. */
+/** Makes the block the new tip even if it is invalid, so that one bug causes only one violation. */
 function appendBlock(chain: Chain, { height, hash }: LedgerBlock, row: number): void {
   const keptBlocks = height - chain.base;
   if (keptBlocks < 0 || keptBlocks > chain.blocks.length) Object.assign(chain, { base: height, blocks: [] });

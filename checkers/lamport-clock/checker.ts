@@ -7,34 +7,36 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, unsupportedFindings } from '../core/findings.js';
 
 /**
- * L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978), the clock condition: if e
- * happens before f, then C(e) < C(f). It holds everywhere if it holds along the edges that make happens-before:
- * successive events of one process, and a message's sending and what its receiver does after consuming it. Only a
- * consumption that is certain counts: a rule that fails because an order exists needs the order proved. One pass,
- * O(events). Claimed clocks are never trusted, only compared.
+ * Checks the clock condition of Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978): if e
+ * happens before f, then C(e) < C(f). It is enough to check the edges that generate happens-before: consecutive events of
+ * one process, and a send followed by what the receiver does after consuming the message. A violation needs a proven
+ * order, so only messages that were certainly consumed count. One pass, O(events).
+ *
+ * A "claim" below is a message or local event that carries a clock. Claimed clocks are compared, never trusted.
  */
 export const lamportClock: Checker = {
   name: 'lamport-clock',
-  says: 'Lamport clocks ascend along every step of a process and along every message',
+  says: 'Lamport clocks increase along each process and across each message',
   rules: safetyRules({
     'program-order':
-      'from one event of a process to its next, the clock goes up; only a broadcast may share a tick, if the system says so',
-    receive: "after consuming a message, a process claims only clocks above the message's",
-    restart: "after a restart a node's clock goes on above all that it claimed before",
-    'missing-clock': 'a node that claims clocks gives one with every message and event that the system stamps',
+      "a process's clock increases from one event to the next; the messages of one broadcast may share a tick if the spec allows it",
+    receive: "after a process consumes a message, its clock is higher than the message's",
+    restart: "after a restart, a node's clock is higher than any clock it reported before",
+    'missing-clock':
+      'a node that reports clocks includes one in every message and event for which the spec requires it',
   }),
-  needs: { steps: 'a node that claims two clocks', receives: 'a clock that a node claims after a message with one' },
-  evidence: 'every node gives a clock with all that it says',
+  needs: {
+    steps: 'a node that reports at least two clocks',
+    receives: 'a clock reported after consuming a message that carries one',
+  },
+  evidence: 'every node included its clock in all its messages and events',
   check,
 };
 
 function check(history: History): Findings {
   const { spec } = history.header;
   if (spec.lamportClock === undefined) {
-    return unsupportedFindings(
-      lamportClock,
-      `the spec of ${spec.name} does not say that its messages carry Lamport clocks`,
-    );
+    return unsupportedFindings(lamportClock, `the spec of ${spec.name} does not use Lamport clocks`);
   }
   const state = createState(history, spec.lamportClock);
   const { findings, incarnations, counts, jumps } = state;
@@ -49,7 +51,7 @@ function check(history: History): Findings {
     const incarnation = incarnations[process];
     if (!Number.isNaN(history.clock[row])) onClaim(state, incarnation, row);
     else if (history.processes[process].role === 'node' && isStamped(row)) {
-      // Clocks are optional: a node that never claims one has only left evidence out.
+      // Clocks are optional. A missing clock is a violation only if the node reports clocks elsewhere.
       if (incarnation.last >= 0) reportMissing(state, row);
       else if (incarnation.unstamped < 0) incarnation.unstamped = row;
     }
@@ -59,7 +61,7 @@ function check(history: History): Findings {
     .map((p) => formatIncarnation(history, p));
   if (uncertainNodes.length > 0) {
     findings.warn(
-      `not always told what was consumed by ${uncertainNodes.join(', ')}: only what certainly was is compared`,
+      `order evidence from ${uncertainNodes.join(', ')} is incomplete, so only messages that were certainly consumed are compared`,
     );
   }
   for (const [process, { last, unstamped }] of incarnations.entries()) {
@@ -67,13 +69,12 @@ function check(history: History): Findings {
     findings.unjudged(
       Object.keys(lamportClock.rules),
       'unsupported',
-      `${formatIncarnation(history, process)} gives no clocks`,
+      `${formatIncarnation(history, process)} reports no clocks`,
     );
   }
   if (jumps.length > 0) {
     const where = jumps.length === 1 ? 'one receive' : `${jumps.length} receives`;
-    const how = 'the clock goes up further than to 1 above the higher of both';
-    findings.warn(`at ${where} ${how}, first in event ${jumps[0]}`);
+    findings.warn(`the clock advances beyond max(local, received) + 1 at ${where}, first at event ${jumps[0]}`);
   }
   return findings.done(counts);
 }
@@ -88,36 +89,36 @@ function createState(history: History, { ticks, receives = [], restart, broadcas
     counts: { steps: 0, receives: 0, clocks: 0 },
     incarnations: history.processes.map(createIncarnation),
     continuesBroadcast: createBroadcastTracker(history),
-    /** By participant: the latest of its lives that has claimed anything. */
+    /** For each participant: its latest incarnation that has claimed a clock. */
     latest: new Map<string, Incarnation>(),
     send: history.kindOf('relay', 'send'),
-    /** By kind: whether it is a local event that ticks, or that tells a receive. */
+    /** For each event kind: whether it is a local event that must tick the clock, or one that reports a receive. */
     isTick: kindMask(ticks),
     isReceive: kindMask(receives),
     mayRestart: restart === 'fresh',
     mayShareTick: broadcast !== 'own-ticks',
-    /** Receives at which the clock goes up by more than it must: Lamport asks only for more than both clocks. */
+    /** Receives that advance the clock more than necessary. Lamport allows this, so it is only a warning. */
     jumps: [] as number[],
   };
 }
 
 type Incarnation = ReturnType<typeof createIncarnation>;
 
-/** What is remembered of one life. Rows are -1 and clocks minus infinity where there was none yet. */
+/** The clock state of one incarnation. Event indexes start at -1 and clocks at -Infinity. */
 function createIncarnation() {
   return {
-    /** The last claim, and the last one of an event that ticks. */
+    /** The last claim, and the last claim by an event that must tick. */
     last: -1,
     tick: -1,
-    /** The claim with the highest clock, of this life and those before it. */
+    /** The claim with the highest clock, in this or any earlier incarnation. */
     highest: -1,
     clock: Number.NEGATIVE_INFINITY,
-    /** The first event that should have had a clock, before any claim was made. */
+    /** The first event before any claim that should have carried a clock. */
     unstamped: -1,
-    /** The delivery of the message with the highest clock that was surely consumed, and that clock. */
+    /** The delivery and the clock of the highest-clock message that was certainly consumed. */
     delivery: -1,
     highestReceived: Number.NEGATIVE_INFINITY,
-    /** Something may have been consumed, and nobody knows when. */
+    /** True if a message may have been consumed at an unknown time. */
     uncertain: false,
     /** How many messages were consumed since the last claim, and the highest clock among them. */
     received: 0,
@@ -174,13 +175,13 @@ function checkStep({ history, findings }: State, incarnation: Incarnation, row: 
   if (!isStuck && clock >= incarnation.clock) return;
   const before = isStuck ? incarnation.tick : incarnation.last;
   findings.tell('program-order', () => [
-    `the clock of ${formatIncarnation(history, history.process[row])} did not go up: ${history.clock[before]}, then ${clock}`,
+    `${formatIncarnation(history, history.process[row])}'s clock did not increase: it went from ${history.clock[before]} to ${clock}.`,
     step(`${formatNodeEvent(history, before)} has clock ${history.clock[before]}`, before),
     step(`${formatNodeEvent(history, row)} comes later and has clock ${clock}`, row),
   ]);
 }
 
-/** Compares the first clock of a life with the highest of the participant's lives before it. */
+/** Compares an incarnation's first clock with the highest clock of the participant's earlier incarnations. */
 function checkRestart({ history, latest, mayRestart, findings }: State, incarnation: Incarnation, row: number): void {
   const { participant } = history.processes[history.process[row]];
   incarnation.highest = latest.get(participant)?.highest ?? -1;
@@ -189,29 +190,30 @@ function checkRestart({ history, latest, mayRestart, findings }: State, incarnat
   if (mayRestart || !(clock <= before)) return;
   const earlier = incarnation.highest;
   findings.tell('restart', () => [
-    `${formatIncarnation(history, history.process[row])} began with clock ${clock}, but before its restart it had claimed ${before}`,
-    step(`before the restart: clock ${before}`, earlier),
-    step(`after the restart: clock ${clock}`, row),
+    `${formatIncarnation(history, history.process[row])} started with clock ${clock}, but it had reported clock ${before} before the restart.`,
+    step(`${participant} reports clock ${before} before the restart`, earlier),
+    step(`${participant} reports clock ${clock} after the restart`, row),
   ]);
 }
 
-/** One message that was taken in too lightly is told once. */
+/** Reports a message whose clock was not merged, then forgets it so that it is reported only once. */
 function reportReceive({ history, findings }: State, incarnation: Incarnation, row: number): void {
   const { highestReceived, delivery } = incarnation;
   const clock = history.clock[row];
   const message = history.ref[delivery];
+  const receiver = formatIncarnation(history, history.process[row]);
   findings.tell('receive', () => [
-    `${formatIncarnation(history, history.process[row])} took in a message of clock ${highestReceived} and then claimed clock ${clock}`,
-    step(`${formatNodeEvent(history, message)} was sent with clock ${highestReceived}`, message),
-    step('it was delivered, and had been consumed before the next event', delivery),
-    step(`${formatNodeEvent(history, row)} has clock ${clock}, expected more than ${highestReceived}`, row),
+    `${receiver} consumed a message with clock ${highestReceived} and then reported clock ${clock}. Expected more than ${highestReceived}.`,
+    step(`${formatNodeEvent(history, message)} has clock ${highestReceived}`, message),
+    step(`${receiver} receives the message and consumes it before the next step`, delivery),
+    step(`${formatNodeEvent(history, row)} has clock ${clock}`, row),
   ]);
   incarnation.highestReceived = Number.NEGATIVE_INFINITY;
 }
 
 function reportMissing({ history, findings }: State, row: number): void {
   findings.tell('missing-clock', () => [
-    `${formatNodeEvent(history, row)} carries no clock`,
-    step('the system stamps it, and no whole number stands there', row),
+    `${formatNodeEvent(history, row)} has no clock, but the spec requires one.`,
+    step(`${formatIncarnation(history, history.process[row])} publishes it without an integer "clock" field`, row),
   ]);
 }

@@ -17,47 +17,47 @@ import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import { explainLaggingReplica } from '../diagnosis/lagging-replica.js';
 
 /**
- * An account for which a change is held belongs to that transaction alone until it is decided: on every node, in each of its
- * lives. O(events).
+ * Checks two-phase locking on accounts. A locked account belongs to one transaction until that transaction is decided.
+ * Each incarnation of each node is checked separately. O(events).
  */
 export const lockSafety: Checker = {
   name: 'lock-safety',
-  says: 'what is held for a transaction nobody else touches, and it is freed once, by that transaction',
+  says: 'a locked account is used only by the transaction that locked it, and that transaction releases it exactly once',
   rules: {
     ...safetyRules({
-      exclusive: 'while a transaction holds an account, no other one holds or changes it',
-      owner: 'only who holds an account gives it up',
-      'two-phase': 'a transaction that has given anything up takes nothing any more',
+      exclusive: 'while an account is locked for one transaction, no other transaction locks or changes it',
+      owner: 'only the transaction that holds a lock releases it',
+      'two-phase': 'a transaction takes no new lock after it has released one',
     }),
-    ...livenessRules({ left: 'when all has healed and come to rest, nothing is held' }),
+    ...livenessRules({ left: 'no lock is still held after all faults have healed and the system has settled' }),
   },
-  needs: { held: 'an account that was held for a transaction' },
-  evidence: 'every node reports by local events what it holds, releases and posts',
+  needs: { held: 'an account that was locked for a transaction' },
+  evidence: 'every node reported its locks, releases and balance changes as local events',
   check,
 };
 
-/** What the transactions of a life hold. */
+/** The lock table of one incarnation. */
 interface Locks {
-  /** By account. */
+  /** The current lock on each account. */
   owners: Map<string, AccountAction>;
-  /** By transaction: what it has given up or carried out first. */
+  /** Each transaction's first release or balance change, which ends its locking phase. */
   released: Map<string, AccountAction>;
 }
 
 function check(history: History): Findings {
   const { spec, nodes } = history.header;
   if (spec.postings?.hold === undefined)
-    return unsupportedFindings(lockSafety, `the spec of ${spec.name} does not say which of its events hold an account`);
+    return unsupportedFindings(lockSafety, `the spec of ${spec.name} does not say which event locks an account`);
   const findings = createFindings(history);
   const locksByProcess = new Map<number, Locks>();
   for (const holding of accountActionsOf(history)) {
     const locks = getOrCreate(locksByProcess, holding.process, () => ({ owners: new Map(), released: new Map() }));
     checkLockEvent(findings, locks, holding);
   }
-  const held = accountActionsOf(history).filter(({ action: does }) => does === 'hold').length;
+  const held = accountActionsOf(history).filter(({ action }) => action === 'hold').length;
   const silent = nodes.filter((node) => !reportingNodes(history).has(node));
   if (silent.length > 0 && (held > 0 || silent.length === nodes.length)) {
-    const why = `no local events came from ${silent.join(', ')}`;
+    const why = `${silent.join(', ')} reported no local events`;
     findings.unjudged(['exclusive', 'owner', 'two-phase'], 'unsupported', why);
   }
   checkLeftoverLocks(findings, locksByProcess);
@@ -66,37 +66,37 @@ function check(history: History): Findings {
 
 function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, holding: AccountAction): void {
   const { history } = findings;
-  const { action: does, tx, account, row } = holding;
+  const { action, tx, account, row } = holding;
   const { hold } = history.header.spec.postings!;
   const node = formatIncarnation(history, holding.process);
   let owner = owners.get(account);
   if (owner !== undefined && owner.tx !== tx && mayHaveReleased(history, owner, row)) {
-    findings.unjudged('exclusive', 'unsupported', `${holding.node} does not report when it frees an account`);
+    findings.unjudged('exclusive', 'unsupported', `${holding.node} does not report when it releases a lock`);
     owner = undefined;
   }
-  if (does === 'release' && owner === undefined && nodesOmittingEvent(history, hold).has(holding.node))
-    return findings.unjudged('owner', 'unsupported', `${holding.node} does not report when it holds an account`);
-  if (does === 'release' && owner?.tx !== tx)
+  if (action === 'release' && owner === undefined && nodesOmittingEvent(history, hold).has(holding.node))
+    return findings.unjudged('owner', 'unsupported', `${holding.node} does not report its locks`);
+  if (action === 'release' && owner?.tx !== tx)
     return findings.tell('owner', () => [
       owner === undefined
-        ? `${node} freed the lock on account ${account} for ${tx}, which did not hold it`
-        : `${node} freed the lock on account ${account} for ${tx}, but it was held for ${owner.tx}`,
-      step(`${account} is held for ${owner?.tx}`, owner?.row),
-      step(`${tx} gives it up`, row),
+        ? `${node} released the lock on account ${account} for ${tx}, but the account was not locked.`
+        : `${node} released the lock on account ${account} for ${tx}, but the lock belonged to ${owner.tx}.`,
+      step(`${node} locks account ${account} for ${owner?.tx}`, owner?.row),
+      step(`${node} releases account ${account} for ${tx}`, row),
     ]);
   if (owner !== undefined && owner.tx !== tx) {
-    const verb = does === 'hold' ? 'locked' : 'changed';
+    const [did, does] = action === 'hold' ? ['locked', 'locks'] : ['changed', 'changes'];
     const [one, other] = [tx, owner.tx].map((name) => transferRequestsOf(history).get(name)?.client);
     const ms = Math.round((history.time[row] - history.time[owner.row]) / 1e6);
-    const since = ms > 0 ? ` ${ms} ms before` : '';
-    const sameClient = one !== undefined && one === other ? ', another transaction of the same client' : '';
+    const since = ms > 0 ? ` ${ms} ms earlier` : '';
+    const sameClient = one !== undefined && one === other ? ' Both transactions came from the same client.' : '';
     return findings.tell('exclusive', () => [
-      `${node} ${verb} account ${account} for ${tx} while it was locked for ${owner.tx}${sameClient}, which was prepared${since} and not yet decided there`,
-      step(`${account} is held for ${owner.tx}`, owner.row),
-      step(`${node} ${verb} it for ${tx}`, row),
+      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}. ${owner.tx} was prepared${since} and still undecided on that node.${sameClient}`,
+      step(`${node} locks account ${account} for ${owner.tx}`, owner.row),
+      step(`${node} ${does} account ${account} for ${tx}`, row),
     ]);
   }
-  if (does !== 'hold') {
+  if (action !== 'hold') {
     owners.delete(account);
     getOrCreate(released, tx, () => holding);
     return;
@@ -104,15 +104,17 @@ function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, 
   owners.set(account, holding);
   const before = released.get(tx);
   if (before === undefined) return;
-  const ended = `had ${before.action === 'post' ? 'changed' : 'been aborted and had freed'} account ${before.account}`;
+  const [did, does] = before.action === 'post' ? ['changed', 'changes'] : ['aborted and released', 'releases'];
   findings.tell('two-phase', () => [
-    `${node} locked account ${account} for ${tx}, which ${ended} before`,
-    step(`${tx} ${ended}`, before.row),
-    step(`and takes ${account} after that`, row),
+    `${node} locked account ${account} for ${tx} after ${tx} had ${did} account ${before.account}. A transaction must take all its locks first.`,
+    step(`${node} ${does} account ${before.account} for ${tx}`, before.row),
+    step(`${node} then locks account ${account} for ${tx}`, row),
   ]);
 }
 
-/** What living nodes still hold at rest, by their events and by what they tell at the end. */
+/**
+ * Reports locks that live nodes still hold after the system settles, according to their events or their final dumps.
+ */
 function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyMap<number, Locks>): void {
   const { history } = findings;
   const notFinal = whyNoFinalState(history) ?? whyNoQuorum(history);
@@ -125,9 +127,9 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
     findings.tell('left', () =>
       withCause(
         explainUndecided(history, tx) ?? explainLaggingReplica(history, node, tx),
-        `at rest ${name} still holds the lock on account ${account} for ${tx}`,
-        step(`${account} is held for ${tx}`, row),
-        step('the system has come to rest', settled),
+        `${name} still held the lock on account ${account} for ${tx} after the system settled.`,
+        step(`${name} reports a lock on account ${account} for ${tx}`, row),
+        step('the system settles', settled),
       ),
     );
   };
@@ -140,13 +142,16 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
     for (const one of held) report(node, node, one, rows[0]);
 }
 
-/** Whether a node may have freed by this row what it held: somebody had spoken of the end, and it never tells of such ends. */
+/**
+ * Whether a node may have released a lock by the given event without reporting it. That is the case if the transaction's
+ * outcome was known by then, and the node never emits the event for that kind of outcome.
+ */
 function mayHaveReleased(history: History, { node, tx }: AccountAction, row: number): boolean {
   const { post, release } = history.header.spec.postings ?? {};
   const { applied, refused, failed } = transferRequestsOf(history).get(tx) ?? {};
   const transaction = crossClusterTransactionsOf(history).get(tx);
   const [commit, abort] = (['commit', 'abort'] as const).map(
-    (does) => transaction && firstCommitAction(transaction, does)?.row,
+    (kind) => transaction && firstCommitAction(transaction, kind)?.row,
   );
   const hasEnded = (...ends: (number | undefined)[]) => ends.some((end) => end !== undefined && end < row);
   return (

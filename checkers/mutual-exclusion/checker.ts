@@ -12,29 +12,31 @@ import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
 
 /**
- * Critical sections exclude each other: of any two, one's leave happens before the other's enter. That is the same as
- * saying that no consistent cut has two nodes inside. Rows are a linear extension of happens-before and the order is
- * transitive, so each enter is compared with the latest section of every other node only: O(rows x nodes).
+ * Checks mutual exclusion: for any two critical sections, one's leave happens before the other's enter. Equivalently, no
+ * consistent cut has two nodes inside. History order is a linear extension of happens-before, which is transitive, so it
+ * is enough to compare each enter with the latest section of every other node. O(events x nodes).
  *
- * Blame: an enter is told once, as `physical-overlap` where the other node was inside as recorded, else as `overlap`
- * where only luck kept them apart. `request-order` is judged between ordered sections only. `stale-reply` names the
- * cause and stands beside its consequences.
+ * Each bad enter is reported once: as `physical-overlap` if the other node was still inside in history order, or as
+ * `overlap` if the two were apart only by chance. `request-order` compares only sections that are causally ordered.
+ * `stale-reply` identifies a cause, so it is reported in addition to the overlap that it leads to.
  */
 export const mutualExclusion: Checker = {
   name: 'mutual-exclusion',
   says: 'two nodes are never in the critical section at once',
   rules: {
     ...safetyRules({
-      overlap: 'before a node enters, it has learnt that every other one has left',
-      'physical-overlap': 'no node enters while another one is recorded as being inside',
-      'request-order': "grants follow the order of the requests' (clock, node)",
-      'stale-reply': 'a node enters only after hearing from every other node since its request',
-      'request-enter-leave': 'a node requests, enters and leaves in this order, once for each request',
-      outside: 'what the critical section guards is done inside only',
+      overlap: 'a node enters only after it has learned that every earlier holder has left',
+      'physical-overlap': 'no node enters while the history shows another node inside',
+      'request-order': 'requests are granted in (clock, node) order',
+      'stale-reply': 'a node enters only after receiving a message newer than its request from every other node',
+      'request-enter-leave': 'for each request, a node reports request, enter and leave once each, in that order',
+      outside: 'guarded work happens only inside the critical section',
     }),
-    ...livenessRules({ stuck: 'when all faults are over, no living node is left waiting' }),
+    ...livenessRules({
+      stuck: 'once the system settles, no live node is still waiting for or inside the critical section',
+    }),
   },
-  needs: { entered: 'a node that reports to be in the critical section' },
+  needs: { entered: 'a node that reports entering the critical section' },
   check,
 };
 
@@ -43,7 +45,7 @@ function check(history: History): Findings {
   if (spec.mutualExclusion === undefined) {
     return unsupportedFindings(
       mutualExclusion,
-      `the spec of ${spec.name} does not say which of its events enter and leave`,
+      `the spec of ${spec.name} does not say which events enter and leave the critical section`,
     );
   }
   const state = createState(history, spec.mutualExclusion);
@@ -61,7 +63,7 @@ function check(history: History): Findings {
     if (history.position[row] >= 0) checkGuardedWork(state, row);
   }
   for (const { first, second } of state.overlaps) reportPhysicalOverlap(state, first, second);
-  const why = `${[...silent].join(', ')} asked for the critical section and did not tell when they were inside`;
+  const why = `${[...silent].join(', ')} used the critical section but did not report entering it`;
   if (silent.size > 0) state.unjudged(Object.keys(mutualExclusion.rules), 'unsupported', why);
   const outstanding = checkStuck(state);
   const { contended } = state;
@@ -87,27 +89,32 @@ function createState(history: History, spec: MutualExclusionSpec) {
     ...findings,
     unreported,
     reader: createSectionReader(findings, spec, unreported),
-    /** What certainly happened before, and what may have; undefined: the same. */
+    /** The certain and the possible happens-before relations. `may` is undefined if the two are equal. */
     must: createHappensBefore(history, 'must', consumptionOf(history), isNode),
     may: isOrderExact ? undefined : createHappensBefore(history, 'may', possibleConsumptionOf(history), isNode),
-    /** Where grants follow the order of requests. */
+    /** Set only if the spec requires grants in request order. */
     replies: spec.order === 'lamport' ? createReplyTracker(findings, spec) : undefined,
+    /** Each node's latest entered section. */
     latest: new Map<string, CriticalSection>(),
+    /** The section with the highest request timestamp granted so far. */
     granted: undefined as CriticalSection | undefined,
-    /** How many wait now, and how many entered while another one did. */
+    /** The number of pending requests, and the number of enters that happened while another request was pending. */
     waiting: 0,
     contended: 0,
     overlaps: [] as { first: CriticalSection; second: CriticalSection }[],
-    /** What a node sends or reports inside only; what answers a client that takes a section; what asks for one. */
+    /**
+     * Classifies message types and event kinds. `guarded` is allowed only inside the critical section, `answer` replies to a
+     * client operation that needs the section, and `request` asks for the section.
+     */
     roles: new Map([
       [spec.messages.request, 'request'],
       ...answers.map((type) => [type, 'answer'] as const),
       ...[...messages, ...events].map((name) => [name, 'guarded'] as const),
     ]),
-    /** Nodes that tell of sections; and those that ask for them, or do what they guard, and do not. */
+    /** Nodes that report their critical sections, and nodes that use the critical section without reporting it. */
     reporting: new Set(reporting.filter((node) => !unreported.enter.has(node))),
     silent: new Set<string>(),
-    /** By transaction: when a client first asked for it. */
+    /** The event at which a client first requested each transaction. */
     requestedAt: new Map<number, number>(),
   };
 }
@@ -122,7 +129,9 @@ function onEnter(state: State, section: CriticalSection): void {
   if (section.requested !== undefined) state.replies.onEnter(section);
 }
 
-/** Tells of one overlap for each enter: with the node that entered last, one that is inside before one that has left. */
+/**
+ * Reports at most one overlap per enter. Prefers a node that is still inside, then the node that entered most recently.
+ */
 function checkExclusion(state: State, second: CriticalSection): void {
   const { history, must, may = must, latest, unreported } = state;
   const others = [...latest.values()]
@@ -136,30 +145,33 @@ function checkExclusion(state: State, second: CriticalSection): void {
   if (first === undefined) return;
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
   if (knows(may, first)) {
-    const why = `whether ${b} knew at event ${second.entered} that ${a} had left is not known: there is no order evidence`;
+    const why = `without order evidence, it is unknown whether ${b} had learned by event ${second.entered} that ${a} had left`;
     return state.unjudged('overlap', 'ambiguous', why);
   }
   state.tell('overlap', () => [
     first.left === undefined
-      ? `${b} entered the critical section, which ${a} had entered and, having died, never left`
-      : `${b} entered the critical section without knowing that ${a} had left it`,
+      ? `${b} entered the critical section, but ${a} had crashed inside it and never left.`
+      : `${b} entered the critical section without having learned that ${a} had left it.`,
     step(`${a} enters`, first.entered),
     step(`${a} leaves`, first.left),
-    step(`${b} enters; no message, direct or through others, could have told it that ${a} had left`, second.entered),
+    step(`${b} enters, with no chain of messages from ${a} to show that ${a} has left`, second.entered),
   ]);
 }
 
 function reportPhysicalOverlap({ history, tell }: State, first: CriticalSection, second: CriticalSection): void {
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
   tell('physical-overlap', () => [
-    `${a} and ${b} were in the critical section at the same time`,
+    `${a} and ${b} were in the critical section at the same time.`,
     step(`${a} enters`, first.entered),
     step(`${b} enters while ${a} is still inside`, second.entered),
-    first.left === undefined ? step(`${a} never leaves`) : step(`only now ${a} leaves`, first.left),
+    first.left === undefined ? step(`${a} never leaves`) : step(`${a} leaves`, first.left),
   ]);
 }
 
-/** What the critical section guards is done inside, and who answers a client that takes one has entered since it asked. */
+/**
+ * Guarded work must happen inside the critical section. A node that replies to an operation that needs the section must
+ * have entered it since the client's request.
+ */
 function checkGuardedWork(state: State, row: number): void {
   const { history, reader, latest, requestedAt, tell } = state;
   const process = history.process[row];
@@ -174,29 +186,31 @@ function checkGuardedWork(state: State, row: number): void {
   const since = purpose === 'answer' ? requestedAt.get(tx) : undefined;
   const last = latest.get(participant);
   if (purpose === 'guarded' && reader.inside[process] === undefined) {
-    const action = type !== undefined ? `sent ${type}` : `reported "${history.kinds[history.kind[row]].k}"`;
+    const kind = history.kinds[history.kind[row]].k;
+    const [did, does] =
+      type !== undefined ? [`sent ${type}`, `sends ${type}`] : [`reported "${kind}"`, `reports "${kind}"`];
     tell('outside', () => [
-      `${name} ${action} without being in the critical section`,
-      step('it had left', last?.left),
-      step(`it ${action} all the same`, row),
+      `${name} ${did} outside the critical section.`,
+      step(`${name} leaves the critical section`, last?.left),
+      step(`${name} ${does}`, row),
     ]);
   } else if (since !== undefined && !(last !== undefined && last.entered! > since)) {
     tell('outside', () => [
-      `${name} decided ${history.txName(tx)} without entering the critical section for it`,
-      step('the client asked', since),
-      step(`${name} had not entered since, and answered`, row),
+      `${name} decided ${history.txName(tx)} without entering the critical section for it.`,
+      step(`${nodeAt(history, since)} requests ${history.txName(tx)}`, since),
+      step(`${name} replies without having entered since the request`, row),
     ]);
   }
 }
 
-/** Compares with the highest request granted so far. Of sections that no message orders, exclusion has all to say. */
+/** Compares a grant with the highest request granted so far. Causally unordered sections are left to `overlap`. */
 function checkGrantOrder(state: State, section: CriticalSection): void {
   const { history, must, granted } = state;
   const name = formatIncarnation(history, section.process);
   if (Number.isNaN(section.clock))
-    return state.unjudged('request-order', 'unsupported', `request ${section.request} of ${name} has no clock`);
+    return state.unjudged('request-order', 'unsupported', `${name}'s request ${section.request} has no clock`);
   const isSameNode = granted?.node === section.node;
-  // A later life asked later, whatever clock it began with: that is for the clock's own checker to tell.
+  // A later incarnation's request is later whatever its clock says. The lamport-clock checker reports a reset clock.
   if (granted === undefined || isAfter(section, granted) || (isSameNode && granted.process !== section.process)) {
     state.granted = section;
     return;
@@ -204,20 +218,22 @@ function checkGrantOrder(state: State, section: CriticalSection): void {
   if (!isSameNode && !must.knows(section.process, granted.process, history.position[granted.entered!])) return;
   const before = formatIncarnation(history, granted.process);
   state.tell('request-order', () => [
-    `${before} got the critical section before ${name}, although ${name} had asked for it first`,
-    step(`${name} asks, at clock ${section.clock}`, section.requested),
-    step(`${before} asks, at clock ${granted.clock}`, granted.requested),
+    `${before} entered the critical section before ${name}, but ${name}'s request had the earlier timestamp.`,
+    step(`${name} requests the critical section at clock ${section.clock}`, section.requested),
+    step(`${before} requests the critical section at clock ${granted.clock}`, granted.requested),
     step(`${before} enters`, granted.entered),
-    step(`${name} enters after that`, section.entered),
+    step(`${name} enters`, section.entered),
   ]);
 }
 
-/** Or the same: that a node's clock stands still is for the clock's own checker to tell. */
+/** Equal timestamps count as in order. The lamport-clock checker reports a clock that does not advance. */
 function isAfter(a: CriticalSection, b: CriticalSection): boolean {
   return a.clock === b.clock ? a.node >= b.node : a.clock > b.clock;
 }
 
-/** Living nodes do not wait, and are not inside, when the system has come to rest. Returns how many never left. */
+/**
+ * After the system settles, no live node may be waiting or inside. Returns the number of requests that never finished.
+ */
 function checkStuck({ history, reader, unreported, tell, unjudged }: State): number {
   const { settled } = runMilestonesOf(history);
   const outstanding = reader.sections.filter(
@@ -229,10 +245,10 @@ function checkStuck({ history, reader, unreported, tell, unjudged }: State): num
     if ((entered ?? requested!) > settled || !isAlive(history, process)) continue;
     const node = formatIncarnation(history, process);
     tell('stuck', () => [
-      `${node} ${entered === undefined ? 'asked for the critical section and never got it' : 'never left its critical section'}`,
-      step(`${node} makes its request ${request}`, requested),
-      step('and enters', entered),
-      step('the system has come to rest, and nothing more happens', settled),
+      `${node} ${entered === undefined ? 'requested the critical section but never entered it' : 'entered the critical section but never left it'}.`,
+      step(`${node} makes request ${request}`, requested),
+      step(`${node} enters`, entered),
+      step('the system settles', settled),
     ]);
   }
   return outstanding.length;

@@ -5,6 +5,7 @@ import { formatIncarnation } from '../analysis/incarnations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import type { CriticalSection } from './sections.js';
 
+/** A request for the critical section, with the nodes that have certainly or possibly replied to it. */
 interface Request {
   section: CriticalSection;
   certain: Set<string>;
@@ -12,17 +13,17 @@ interface Request {
 }
 
 /**
- * Lamport 1978, condition (ii) for entering: the node has received from every other node a message with a timestamp
- * later than its request's (`stale-reply`). An answer to the request itself serves as well, whatever clock it claims: it says
- * that the request was heard, and what is wrong with the clock is lamport-clock's business.
+ * Checks `stale-reply`, which is Lamport's (1978) entry condition (ii): the node has received a message from every other
+ * node with a timestamp later than its request. A direct reply to the request also qualifies, whatever its clock, because
+ * it proves that the request was received. The lamport-clock checker reports the wrong clock.
  */
 export function createReplyTracker({ history, tell, unjudged }: FindingsBuilder, { messages }: MutualExclusionSpec) {
   const { processes, process, ref, type, clock } = history;
   const request = history.typeOf(messages.request);
   const { exact } = consumptionOf(history);
-  /** By process and node: the last message that came, and the highest clock that did. */
+  /** For each process and sender: the last message received, and the highest clock received. */
   const received = processes.map(() => new Map<string, { last: number; highest: number }>());
-  /** By process its latest request, and by row of a REQUEST the one that it makes: who was heard of about it. */
+  /** Each process's latest request, and the request that each REQUEST message belongs to. */
   const latest: Request[] = [];
   const requestOf = new Map<number, Request>();
   const isLater = (timestamp: number, node: string, { section }: Request) =>
@@ -53,27 +54,33 @@ export function createReplyTracker({ history, tell, unjudged }: FindingsBuilder,
       const p = section.process;
       const name = formatIncarnation(history, p);
       const pending = latest[p];
-      // What was only possible before the request may have been consumed after it.
+      // Without order evidence, a message delivered before the request may have been consumed after it.
       const mayHave = (node: string) =>
         exact[p] === 0 && isLater(received[p].get(node)?.highest ?? Number.NaN, node, pending);
       const unsure = history.header.nodes.filter((node) => node !== section.node && !pending.certain.has(node));
       const never = unsure.filter((node) => !pending.possible.has(node) && !mayHave(node));
       if (never.length > 0) {
         tell('stale-reply', () => [
-          `${name} entered its critical section before it had heard from ${never.join(' and ')} about this request`,
-          step(`${name} asks, at clock ${section.clock}`, section.requested),
+          `${name} entered the critical section without a reply to its current request from ${never.join(' and ')}.`,
+          step(`${name} requests the critical section at clock ${section.clock}`, section.requested),
           ...never.map((node) => {
             const last = received[p].get(node)?.last;
             return step(
-              last === undefined ? `nothing of ${node} had come` : `the last it knew of ${node} was older`,
+              last === undefined
+                ? `${name} has received nothing from ${node}`
+                : `${node} sends the last message that ${name} has from it, which is older than the request`,
               last,
             );
           }),
-          step(`${name} enters all the same`, section.entered),
+          step(`${name} enters anyway`, section.entered),
         ]);
       } else if (unsure.length > 0) {
-        const what = `whether ${name} had consumed the answer of ${unsure.join(' and ')} by event ${section.entered}`;
-        unjudged('stale-reply', 'ambiguous', `${what} is not known: it does not tell what it had consumed`);
+        const question = `whether it had the reply from ${unsure.join(' and ')} by event ${section.entered}`;
+        unjudged(
+          'stale-reply',
+          'ambiguous',
+          `${name} does not report which messages it has consumed, so it is unknown ${question}`,
+        );
       }
     },
   };

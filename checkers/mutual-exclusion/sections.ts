@@ -3,7 +3,9 @@ import { formatIncarnation } from '../analysis/incarnations.js';
 import { nodesOmittingEvent } from '../analysis/omitted-events.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 
-/** One request for the critical section and what became of it. Rows are missing where it did not come to that. */
+/**
+ * One request for the critical section. `requested`, `entered` and `left` are events, absent if they never happened.
+ */
 export interface CriticalSection {
   process: number;
   node: string;
@@ -11,11 +13,11 @@ export interface CriticalSection {
   requested?: number;
   entered?: number;
   left?: number;
-  /** The request's Lamport timestamp as claimed; NaN where there is none. */
+  /** The Lamport timestamp that the node reported for the request, or NaN. */
   clock: number;
 }
 
-/** Rules that need to know when a node asks, and when it leaves. */
+/** The rules that cannot be checked without each kind of local event. */
 const RULES_NEEDING = {
   enter: [],
   request: ['request-order', 'stale-reply', 'request-enter-leave', 'stuck'],
@@ -23,14 +25,14 @@ const RULES_NEEDING = {
 };
 
 /**
- * Nodes that never report one of the events, although their messages show that they did what it tells of. What cannot be
- * judged of them is noted. Those that do not tell when they enter take no part.
+ * Finds nodes that never report request, enter or leave events although their messages show that those steps happened,
+ * and marks the affected rules as not checked. Nodes that never report entering are excluded from the check.
  */
 export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: MutualExclusionSpec) {
   const nodesOmitting = (event: 'request' | 'enter' | 'leave') => {
     const sent = event === 'request' ? spec.messages.request : spec.messages.release;
     const nodes = nodesOmittingEvent(findings.history, spec[event], { sent: [sent] });
-    const why = `${[...nodes].join(', ')} sent ${sent} and never reported the local event "${spec[event]}"`;
+    const why = `${[...nodes].join(', ')} sent ${sent} but never reported the local event "${spec[event]}"`;
     if (nodes.size > 0) findings.unjudged(RULES_NEEDING[event], 'unsupported', why);
     return nodes;
   };
@@ -38,8 +40,8 @@ export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: Mut
 }
 
 /**
- * Reads critical sections off the local events that the spec names, per life of a node that tells when it enters; and tells
- * of what is not in the order request, enter, leave (`request-enter-leave`).
+ * Builds each incarnation's critical sections from the local events that the spec names, and reports events that are not
+ * in the order request, enter, leave (`request-enter-leave`).
  */
 export function createSectionReader(
   { history, tell }: FindingsBuilder,
@@ -48,14 +50,19 @@ export function createSectionReader(
 ) {
   const [request, enter, leave] = [spec.request, spec.enter, spec.leave].map((k) => history.kindOf('node', k));
   const sections: CriticalSection[] = [];
-  /** By process: its sections by number, and the one it is in. */
+  /** For each process: its sections by request number, and the section that it is currently inside. */
   const byNumber = history.processes.map(() => new Map<number, CriticalSection>());
   const inside: (CriticalSection | undefined)[] = [];
 
-  function reportMisstep(row: number, what: string, before?: number): void {
+  function reportMisstep(row: number, problem: string, before?: number): void {
     const node = formatIncarnation(history, history.process[row]);
-    const steps = [step('the event before', before), step(what, row)];
-    tell('request-enter-leave', () => [`${node} ${what}`, ...steps]);
+    const stepAt = (at: number) =>
+      step(`${node} reports "${history.kinds[history.kind[at]].k}" for request ${history.body(at).request}`, at);
+    tell('request-enter-leave', () => [
+      `${node} ${problem}.`,
+      ...(before === undefined ? [] : [stepAt(before)]),
+      stepAt(row),
+    ]);
   }
 
   function open(process: number, number: number): CriticalSection {
@@ -70,11 +77,11 @@ export function createSectionReader(
     const { participant } = history.processes[process];
     const requested = byNumber[process].get(number);
     if (inside[process] !== undefined && !unreported.leave.has(participant))
-      reportMisstep(row, 'entered although it was inside', inside[process].entered);
+      reportMisstep(row, 'entered the critical section while already inside', inside[process].entered);
     else if (requested?.entered !== undefined)
-      reportMisstep(row, `entered a second time for its request ${number}`, requested.entered);
+      reportMisstep(row, `entered the critical section twice for request ${number}`, requested.entered);
     else if (requested === undefined && !unreported.request.has(participant))
-      reportMisstep(row, `entered for a request ${number} that it had not made`);
+      reportMisstep(row, `entered the critical section for request ${number}, which it never made`);
     const section = requested === undefined || requested.entered !== undefined ? open(process, number) : requested;
     section.entered = row;
     inside[process] = section;
@@ -84,16 +91,20 @@ export function createSectionReader(
   function onLeave(process: number, number: number, row: number): void {
     const current = inside[process];
     inside[process] = undefined;
-    if (current === undefined) return reportMisstep(row, 'left although it was not inside');
+    if (current === undefined) return reportMisstep(row, 'left the critical section without being inside');
     current.left = row;
     if (current.request !== number)
-      reportMisstep(row, `left for request ${number}, having entered for ${current.request}`, current.entered);
+      reportMisstep(
+        row,
+        `left the critical section for request ${number}, but had entered for request ${current.request}`,
+        current.entered,
+      );
   }
 
   return {
     sections,
     inside,
-    /** Takes in the next row. Answers the section that is requested or entered there, if one is. */
+    /** Processes the next event. Returns the section that it requests or enters, if any. */
     step(row: number): CriticalSection | undefined {
       const kind = history.kind[row];
       if (kind !== request && kind !== enter && kind !== leave) return undefined;
@@ -103,7 +114,7 @@ export function createSectionReader(
       if (kind === enter) return onEnter(process, number, row);
       if (kind === leave) return void onLeave(process, number, row);
       const known = byNumber[process].get(number);
-      if (known !== undefined) reportMisstep(row, `made its request ${number} a second time`, known.requested);
+      if (known !== undefined) reportMisstep(row, `made request ${number} a second time`, known.requested);
       return Object.assign(open(process, number), { requested: row, clock: history.clock[row] });
     },
   };

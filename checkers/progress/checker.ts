@@ -12,18 +12,18 @@ import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../diagnosis/stuck-transaction.js';
 
 /**
- * Things get done: bounded liveness. Nothing is demanded while a fault lasts; an operation that no fault disturbed
- * must be answered, and after all faults the system must come to rest and answer. One pass, O(events).
+ * Checks bounded liveness. Nothing is required while a fault is active. An operation that overlaps no fault must get a
+ * reply, and after all faults heal the system must settle and reply to the final reads. One pass, O(events).
  */
 export const progress: Checker = {
   name: 'progress',
-  says: 'operations are answered, and when all faults are over the system comes to rest',
+  says: 'operations get replies, and the system settles after all faults heal',
   rules: livenessRules({
-    unanswered: 'an operation that no fault disturbed is answered before its timeout',
-    unsettled: 'when all faults are over, the system comes to rest within the limit',
-    silent: 'at the end every node answers what it is asked',
+    unanswered: 'an operation that overlaps no fault gets a reply before its timeout',
+    unsettled: 'after all faults heal, the system settles within the settle timeout',
+    silent: "every node replies to the harness's final reads",
   }),
-  needs: { operations: 'an operation of a client' },
+  needs: { operations: 'a client operation' },
   check,
 };
 
@@ -34,15 +34,15 @@ function check(history: History): Findings {
   const counts = { operations: 0, answered: 0, disturbed: 0, questions: 0 };
   const untolerated = whyFaultsNotTolerated(history.header);
   const isDisturbed = createFaultLookup(history);
-  /** By operation: the row at which its first answer came. */
+  /** The event at which each operation's first reply was delivered. */
   const replyRows = new Map<number, number>();
   for (const { operation, delivered } of clientRepliesOf(history))
     if (delivered >= 0) replyRows.set(operation, Math.min(delivered, replyRows.get(operation) ?? delivered));
   const isNodeEvent = (at: number, row: number) => at >= 0 && history.processes[history.process[row]].role === 'node';
-  // After the last word of all nodes it may be the broker that is gone.
+  // In an aborted run, a timeout after the last event from any node may mean that the broker failed.
   const wasAborted = unsettled >= 0 && history.why(unsettled) !== '';
   const lastNodeEvent = wasAborted ? history.position.findLastIndex(isNodeEvent) : history.length;
-  /** By process: the row that says that it has gone silent. */
+  /** For each process that stopped responding: the event that records it. */
   const silent = new Map(Array.from(rowsOfKind(history, 'run', 'silent'), (row) => [history.process[row], row]));
   const notChecked = whyNotChecked(history, untolerated, wasAborted);
   for (let i = 0; i < count; i++) {
@@ -53,7 +53,7 @@ function check(history: History): Findings {
       if (notChecked === undefined) reportUnanswered(findings, i);
     } else if (ending[i] === ENDED_INFO && silent.has(session[i]))
       reportSilentClient(findings, i, silent.get(session[i])!);
-    // An error that leaves open what became of the request is an answer, too.
+    // An indefinite error also counts as a reply.
     else if (ending[i] !== ENDED_INFO || replyRows.get(i)! <= end[i]) counts.answered++;
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
     else if (untolerated === undefined && end[i] < lastNodeEvent) reportUnanswered(findings, i, replyRows.get(i));
@@ -70,46 +70,52 @@ function whyNotChecked(
 ): [UnknownReason, string] | undefined {
   const { done, unsettled } = runMilestonesOf(history);
   if (untolerated !== undefined) return ['precondition', untolerated];
-  if (wasAborted) return ['incomplete-history', `given up: ${history.why(unsettled)}`];
-  return done === -1 ? ['incomplete-history', 'the history does not say that the run came to its end'] : undefined;
+  if (wasAborted) return ['incomplete-history', `the run was aborted: ${history.why(unsettled)}`];
+  return done === -1 ? ['incomplete-history', 'the history does not record the end of the run'] : undefined;
 }
 
-/** A client's own program is to blame: `silent` is the row at which it was found to say nothing more. */
+/**
+ * Reports an operation left open by the client program rather than a node. `silent` is the event that detected this.
+ */
 function reportSilentClient({ history, violation }: FindingsBuilder, operation: number, silent: number): void {
-  const { args: asked, session, invoke } = clientOperationsOf(history);
-  const what = `the operation "${asked(operation).do ?? '?'}"`;
+  const { args, session, invoke } = clientOperationsOf(history);
+  const [client, name] = [formatIncarnation(history, session[operation]), `"${args(operation).do ?? '?'}"`];
   violation(
     'unanswered',
-    `${formatIncarnation(history, session[operation])} never told what came of ${what}, and no node had left it unanswered`,
-    step('it was told what to do', invoke[operation]),
-    step(`it ${history.why(silent)}`, silent),
+    `client ${client} never reported the result of its ${name} operation, although it was not waiting for any node.`,
+    step(`the harness assigns the ${name} operation to ${client}`, invoke[operation]),
+    step(`${client} ${history.why(silent)}`, silent),
   );
 }
 
-/** `came`: the row at which an answer came all the same. */
+/** `replyRow` is the delivery of a reply that arrived after the timeout, or -1. */
 function reportUnanswered({ history, tell }: FindingsBuilder, operation: number, replyRow = -1): void {
-  const { args: asked, session, ...rows } = clientOperationsOf(history);
+  const { args, session, ...rows } = clientOperationsOf(history);
   const [invoke, end] = [rows.invoke[operation], rows.end[operation]];
-  const { do: does, at = 'the node' } = asked(operation);
-  const what = `the operation "${does ?? '?'}" of ${formatIncarnation(history, session[operation])}`;
-  const why = end < 0 ? 'the run ended' : history.why(end) || 'it was given up';
+  const { do: name, at = 'the node' } = args(operation);
+  const client = formatIncarnation(history, session[operation]);
+  const what = `${client}'s "${name ?? '?'}" operation`;
+  const why = end < 0 ? 'the run ended' : history.why(end) || 'no reason recorded';
   const waited = (row: number) => formatDuration(history.time[row] - history.time[invoke]);
   const isScenarioTimeout = history.header.scenario !== null && why === 'timeout';
-  const hint = isScenarioTimeout ? ', which limits: {timeout: ...} of the scenario sets' : '';
+  const hint = isScenarioTimeout ? " The scenario's limits.timeout sets this timeout." : '';
   tell('unanswered', () =>
     withCause(
       explainWaitingOperation(history, operation, end < 0 ? history.length : end),
       replyRow < 0
-        ? `${at} never answered ${what}`
-        : `${at} answered ${what} too late: after ${waited(replyRow)}, and its client had waited for ${waited(end)}${hint}`,
-      step('the client asked', invoke),
-      step(`no fault was in the way, and yet: ${why}`, end < 0 ? runMilestonesOf(history).done : end),
-      step('the answer came only then', replyRow),
+        ? `${at} never replied to ${what}.`
+        : `${at} replied to ${what} after ${waited(replyRow)}, but the client had given up after ${waited(end)}.${hint}`,
+      step(`${client} invokes the operation`, invoke),
+      step(
+        `${client} stops waiting (${why}), with no fault to explain the delay`,
+        end < 0 ? runMilestonesOf(history).done : end,
+      ),
+      step(`${client} receives the reply (too late)`, replyRow),
     ),
   );
 }
 
-/** Nanoseconds: a timeout may be so short that in seconds it would be none. */
+/** Formats nanoseconds. Durations under a second use milliseconds, so that a short timeout does not print as 0.0 s. */
 function formatDuration(ns: number): string {
   return ns < 1e9 ? `${Number((ns / 1e6).toPrecision(3))} ms` : `${(ns / 1e9).toFixed(1)} s`;
 }
@@ -117,49 +123,53 @@ function formatDuration(ns: number): string {
 function checkEndOfRun({ history, violation }: FindingsBuilder): void {
   const { healed, unsettled } = runMilestonesOf(history);
   if (unsettled >= 0) {
-    const { what, last } = mostRepeatedMessage(history, healed, unsettled);
+    const { sender, message, last, times } = mostRepeatedMessage(history, healed, unsettled);
     violation(
       'unsettled',
       ...withCause(
         explainUnsettled(history, last, unsettled),
-        `when all faults were over, the system did not come to rest within the limit${what}`,
-        step('all faults were over', healed),
-        step('it was sent once more', last),
-        step('the limit was reached', unsettled),
+        `the system did not settle in time after all faults healed.${last < 0 ? '' : ` ${sender} sent ${message} ${times} times.`}`,
+        step('all faults heal', healed),
+        step(`${sender} sends ${message} again`, last),
+        step('the settle timeout expires', unsettled),
       ),
     );
   }
   for (const { row, node, asked, why } of finalReadsOf(history).unanswered) {
-    const what = asked === 'dump' ? 'balances' : 'view of a transfer';
+    const what = asked === 'dump' ? 'read of its balances' : "query for a transfer's outcome";
     violation(
       'silent',
-      `at the end ${node} did not answer the question for its ${what}`,
-      step(`it was asked: ${why}`, row),
+      `${node} did not reply to the final ${what}.`,
+      step(`the harness's request to ${node} fails: ${why}`, row),
     );
   }
 }
 
-/** The message that was sent most often between two rows, in words, and when last: whoever sends it waits for something. */
+/**
+ * Finds the message repeated most often between two events. Its sender is probably retrying while it waits for
+ * something.
+ */
 function mostRepeatedMessage(history: History, from: number, to: number) {
   const sent = new Map<string, number>();
-  let top = { what: '', last: -1, times: 1 };
+  let top = { sender: '', message: '', last: -1, times: 1 };
   for (const row of rowsOfKind(history, 'relay', 'send')) {
     const type = history.types[history.type[row]];
     if (row < from || row > to || history.header.spec.background.includes(type)) continue;
     const tx = history.tx[row] < 0 ? transactionNamedBy(history, row) : history.txName(history.tx[row]);
-    const about = tx === undefined ? '' : ` about ${tx}`;
+    const about = tx === undefined ? '' : ` for ${tx}`;
     const receiver = history.participants[history.to[row]];
-    const key = `${formatIncarnation(history, history.process[row])} sent ${receiver} ${type}${about}`;
+    const [sender, message] = [formatIncarnation(history, history.process[row]), `${type}${about} to ${receiver}`];
+    const key = `${sender} ${message}`;
     const times = (sent.get(key) ?? 0) + 1;
     sent.set(key, times);
-    if (times > top.times) top = { what: `: ${key} again and again, ${times} times`, last: row, times };
+    if (times > top.times) top = { sender, message, last: row, times };
   }
   return top;
 }
 
-/** Whether a fault was in force, or struck, at any time between two rows. */
+/** Returns a function that tests whether any fault was active or fired between two events. */
 function createFaultLookup({ kinds, kind, seq, length }: History): (from: number, to: number) => boolean {
-  /** By row: the last one up to it at which a fault struck; the row itself while one is in force. */
+  /** For each event: the latest event up to it at which a fault fired, or the event itself while a fault is active. */
   const last = new Int32Array(length);
   const active = new Set<number>();
   let latest = -1;

@@ -5,7 +5,7 @@ import { type BodyShape, compileShape, matchesShape } from '../../src/history/js
 import { createAjv, isCertainlyValid } from '../../src/support/schema-fast-path.js';
 import type { FindingsBuilder } from '../core/findings.js';
 
-/** What every system speaks with the harness; a spec may say more of them. */
+/** Messages that every system exchanges with the harness. A spec may override them. */
 const COMMON: SystemSpec['messages'] = {
   init_ok: { says: '', from: 'node', to: 'client', answers: 'init', body: {} },
   error: {
@@ -28,7 +28,7 @@ function counterEvent(field: string, minimum: number, others: object = {}) {
   return { says: '', fields: { type: 'object', required: [field], properties } };
 }
 
-/** What is said of messages by type, and the schemas of local events by kind. */
+/** Returns the message specs by type and the local event schemas by kind, including the common ones. */
 export function messageContractOf({ messages, events }: SystemSpec) {
   const kinds = Object.entries({ ...COMMON_EVENTS, ...events });
   return {
@@ -37,7 +37,9 @@ export function messageContractOf({ messages, events }: SystemSpec) {
   };
 }
 
-/** What is wrong with the body of a row, by the schema of its type, in words; undefined where nothing is. */
+/**
+ * Validates an event's body against a schema. Returns a description of the problem, or undefined if the body is valid.
+ */
 export function findBodyProblem(
   findings: FindingsBuilder,
   row: number,
@@ -49,14 +51,14 @@ export function findBodyProblem(
   return validate(findings, row, type);
 }
 
-/** Simulated runs of one system share its schemas. */
+/** Cached by schema object, because all simulated runs of a system share its schemas. */
 const validators = new WeakMap<object, ReturnType<typeof createValidator>>();
 
-/** To compile a schema takes as long as to look through so many bodies with it as it is. */
+/** Compiling a schema costs about as much as interpreting it for this many bodies. */
 const COMPILE_THRESHOLD = 500;
 let ajv: Ajv | undefined;
 
-/** What judges by a schema, or why there is none. */
+/** Returns the compiled validator, or the error message if the schema is invalid. */
 function compile(schema: object): ValidateFunction | string {
   ajv ??= createAjv({ strict: false, validateFormats: false, code: { optimize: false } });
   try {
@@ -67,7 +69,7 @@ function compile(schema: object): ValidateFunction | string {
 }
 
 function createValidator(schema: object) {
-  // It speaks of fields that it does not name: those of the envelope must not meet it.
+  // A closed schema constrains fields that it does not name, so the envelope fields must be removed before validation.
   const isClosed = CLOSING_KEYWORDS.some((keyword) => Object.hasOwn(schema, keyword));
   let compiled: ReturnType<typeof compile> | undefined;
   let shape: BodyShape | undefined;
@@ -79,12 +81,12 @@ function createValidator(schema: object) {
     }
     const body = history.body(row);
     const path = findUnsafeNumber(body, '');
-    if (path !== undefined) return `the number at ${path} is not a whole number below 2^53`;
+    if (path !== undefined) return `the number at ${path} is not an integer below 2^53`;
     const fields = isClosed ? withoutEnvelope(body) : body;
     if (interpreted === COMPILE_THRESHOLD || !isCertainlyValid(fields, schema as Record<string, unknown>)) {
       compiled ??= compile(schema);
       if (typeof compiled === 'string') {
-        const why = `the schema of ${type} in the spec is not valid: ${compiled}`;
+        const why = `the spec's schema for ${type} is invalid: ${compiled}`;
         return void unjudged('malformed', 'unsupported', why);
       }
       if (!compiled(fields)) return formatSchemaError(compiled.errors![0]);
@@ -106,12 +108,14 @@ function withoutEnvelope({ type, kind, msg_id, in_reply_to, ...fields }: Record<
 }
 
 function formatSchemaError({ instancePath, message, params }: ErrorObject): string {
-  const where = instancePath === '' ? 'it' : instancePath.slice(1).replaceAll('/', '.');
+  const where = instancePath === '' ? 'the body' : instancePath.slice(1).replaceAll('/', '.');
   const allowed = (params as { allowedValues?: unknown[] }).allowedValues;
   return `${where} ${message}${allowed === undefined ? '' : ` (${allowed.join(', ')})`}`;
 }
 
-/** Path of a number that other programs may read differently, or undefined. */
+/**
+ * Returns the path of the first number that is not a safe integer. Other languages may parse such numbers differently.
+ */
 function findUnsafeNumber(value: object, path: string): string | undefined {
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key];

@@ -5,36 +5,36 @@ import { addIfAbsent } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, step } from '../core/findings.js';
+import { createFindings, endSentence, step } from '../core/findings.js';
 import { findBodyProblem, messageContractOf } from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
 import { summarizeExit, truncateNodeText } from './exit-summary.js';
 
 /**
- * What nodes publish is what the system's contract permits: known types with well-formed bodies, sent to whom they
- * may be sent, replies that answer something, and order evidence that can be true. One pass, O(bytes).
+ * Checks that nodes follow the system's message contract: known types, well-formed bodies, permitted senders and
+ * recipients, replies that match a request, and order evidence that is consistent with the history. One pass, O(bytes).
  */
 export const protocol: Checker = {
   name: 'protocol',
-  says: "nodes publish only well-formed messages that the system's contract permits, and do not die by themselves",
+  says: "nodes publish only well-formed messages that the system's contract permits, and do not exit unexpectedly",
   rules: safetyRules({
-    garbled: 'every payload is a message',
-    envelope: 'what comes with a message or event agrees with who sent it, and can be read',
-    misbehaved: 'a node keeps to its own subjects, to the protocol of NATS, and within limits',
-    'unknown-type': 'messages and local events are of types that the contract names',
-    malformed: 'a message or event has the fields that its type asks for, and only whole safe numbers',
-    direction: 'a message goes from and to those whom its type allows',
-    reply: 'a reply answers a message that its sender got, of the type it is the answer to, about the same transaction',
-    contradiction: 'a node does not take back what it has answered to a request',
-    'sequence-gap': 'nothing that a node numbered got lost or came twice',
+    garbled: 'every payload can be parsed as a message',
+    envelope: 'the envelope and headers of a message or event are well-formed and match its actual sender',
+    misbehaved: 'a node uses only its own subjects, follows the NATS protocol, and stays within its limits',
+    'unknown-type': 'every message type and local event kind is defined in the contract',
+    malformed: 'every message and local event matches its schema, and all its numbers are safe integers',
+    direction: 'every message has a sender and a recipient that its type allows',
+    reply: 'a reply refers to a request that its sender received, of the matching type and for the same transaction',
+    contradiction: 'a node never sends contradictory replies to one request',
+    'sequence-gap': "a node's sequence numbers (Ts-Seq) have no gaps or repeats",
     'impossible-seen':
-      'a node claims to have consumed only what was delivered to it, and no less than before or than it answers',
-    'missing-recv': 'a node that reports what it takes reports it before it answers, and all of it',
-    died: 'a node does not end by itself',
-    misprint: 'what a program printed has the form of the original',
+      "a node's consumed count (Ts-Seen) never decreases, never exceeds its deliveries, and covers every request it replies to",
+    'missing-recv': 'a node that uses recv events reports one for each message before acting on it',
+    died: 'a node does not exit unexpectedly',
+    misprint: "a program's output matches the assignment's output format",
   }),
-  needs: { publications: 'a message or an event of a node' },
-  evidence: "the schemas of the system's spec are valid",
+  needs: { publications: 'a message or local event from a node' },
+  evidence: "the schemas in the system's spec were valid",
   check,
 };
 
@@ -54,9 +54,9 @@ function check(history: History): Findings {
     if (v === 'node') onEvent(state, row, node, k);
     else if (k === 'send') onMessage(state, row, node);
     else {
-      const to = history.participants[history.to[row]] ?? 'somebody';
-      const summary = `${node} sent ${to} a payload that is no message: ${history.why(row)}`;
-      state.violation('garbled', summary, step('the payload', row));
+      const to = history.participants[history.to[row]] ?? 'an unknown recipient';
+      const summary = `${node} sent ${to} a payload that is not a valid message: ${history.why(row)}`;
+      state.violation('garbled', endSentence(summary), step(`${node} publishes the payload`, row));
     }
   }
   warnOnReusedIds(state);
@@ -76,64 +76,78 @@ function createState(history: History) {
     ...createFindings(history),
     spec,
     contract: messageContractOf(spec),
-    /** By process: whether it is somebody's program. All nodes are, and the clients that were started. */
+    /**
+     * For each process: whether it is a program under test. This covers all nodes, and clients that run as processes.
+     */
     isProgram: Uint8Array.from(history.processes, ({ role }) => Number(role === 'node')),
     counts: { publications: 0, messages: 0, events: 0, replies: 0 },
-    /** By participant. */
+    /** The role of each participant. */
     roles: history.participants.map((name) =>
-      nodes.includes(name) ? 'node' : name === HARNESS || clients.includes(name) ? 'client' : 'nobody',
+      nodes.includes(name) ? 'node' : name === HARNESS || clients.includes(name) ? 'client' : 'unknown',
     ),
-    /** How many messages a process was handed and has claimed to have consumed, and how far its numbers are ahead of ours. */
+    /** For each process: the number of messages delivered to it. */
     deliveries: perProcess(),
+    /** For each process: its latest Ts-Seen. */
     seen: perProcess(),
+    /** For each process: how far its Ts-Seq is ahead of the recorder's count. */
     ahead: perProcess(),
-    /** By process: whether it says what it consumes by `recv`, in an order of its own. */
+    /** For each process: whether it chooses its own consumption order and reports it with `recv` events. */
     hasOwnOrder,
-    /** By row of a message: its first delivery to the life that it was handed to last; 0: none. */
+    /** For each message: its first delivery to the latest incarnation that received it, or 0. */
     firstDelivery: new Int32Array(history.length),
-    /** By process: the msg_ids of its messages. */
+    /** For each process: the `msg_id` of every message it sent. */
     messageIds: history.processes.map((): number[] => []),
   };
 }
 
 function onRunEvent({ history, violation, isProgram }: State, row: number, kind: string): void {
   const why = history.why(row);
-  if (kind === 'misprint') violation('misprint', truncateNodeText(why), step('the line', row));
+  if (kind === 'misprint')
+    violation('misprint', endSentence(truncateNodeText(why)), step('the program prints the output', row));
   if (history.process[row] < 0) return;
   if (kind === 'start') isProgram[history.process[row]] = 1;
   const node = formatIncarnation(history, history.process[row]);
-  if (kind === 'misbehaved') violation('misbehaved', `${node} ${truncateNodeText(why)}`, step('it was caught', row));
+  if (kind === 'misbehaved')
+    violation(
+      'misbehaved',
+      endSentence(`${node} ${truncateNodeText(why)}`),
+      step(`the harness detects the violation by ${node}`, row),
+    );
   if (kind !== 'exit') return;
   const end = summarizeExit(why);
-  const summary = `${node} ended by itself${end === '' ? '' : `: ${end}`}`;
-  violation('died', summary, step('nobody had asked it to', row));
+  const summary = endSentence(`${node} exited unexpectedly${end === '' ? '' : `: ${end}`}`);
+  violation('died', summary, step(`${node} exits without being stopped by the harness`, row));
 }
 
 function onMessage(state: State, row: number, node: string): void {
   const { history, spec, violation, contract, counts } = state;
   const type = history.types[history.type[row]] ?? '';
   const to = history.participants[history.to[row]] ?? '';
-  const role = state.roles[history.to[row]] ?? 'nobody';
+  const role = state.roles[history.to[row]] ?? 'unknown';
   const message = contract.messages.get(type);
   const problem = message && findBodyProblem(state, row, type, message.body);
-  const report = (rule: string, summary: string) =>
-    violation(rule, `${node} sent ${summary}`, step('the message', row));
+  const sendStep = () => step(`${node} sends ${type} to ${to}`, row);
+  const report = (rule: string, summary: string) => violation(rule, `${node} sent ${summary}.`, sendStep());
   counts.messages++;
   state.messageIds[history.process[row]].push(history.msgId[row]);
   checkEnvelope(state, row, problem, () => `${node} sent ${to} a message of type ${type}`);
   if (message === undefined) {
-    const summary = `${node} sent ${to} a message of type "${type}", which the contract of ${spec.name} does not know`;
-    return violation('unknown-type', summary, step(`known are ${Object.keys(spec.messages).join(', ')}`, row));
+    const summary = `${node} sent ${to} a message of type "${type}", which the ${spec.name} contract does not define.`;
+    return violation(
+      'unknown-type',
+      summary,
+      step(`${node} sends "${type}" (known types: ${Object.keys(spec.messages).join(', ')})`, row),
+    );
   }
-  if (role === 'nobody') return report('direction', `the message ${type} to ${to}, who is nobody`);
+  if (role === 'unknown') return report('direction', `${type} to ${to}, which is neither a node nor a client`);
   const sender = history.processes[history.process[row]].role;
   if ((message.from !== 'any' && message.from !== sender) || (message.to !== 'any' && message.to !== role))
     report(
       'direction',
-      `the message ${type} to ${to}, which only goes from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
+      `${type} to ${to}, but this message type may only go from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
     );
   checkReply(state, row, node, message.answers);
-  if (problem !== undefined) report('malformed', `${to} a malformed ${type}: ${problem}`);
+  if (problem !== undefined) report('malformed', `${to} a malformed ${type} message: ${problem}`);
 }
 
 function onEvent(state: State, row: number, node: string, kind: string): void {
@@ -141,16 +155,24 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   counts.events++;
   const schema = contract.events.get(kind);
   if (schema === undefined) {
-    const summary = `${node} reported an event "${kind}", which the contract of ${spec.name} does not know`;
-    return violation('unknown-type', summary, step(`known are ${Object.keys(spec.events).join(', ')}`, row));
+    const summary = `${node} reported the event "${kind}", which the ${spec.name} contract does not define.`;
+    return violation(
+      'unknown-type',
+      summary,
+      step(`${node} reports "${kind}" (known kinds: ${Object.keys(spec.events).join(', ')})`, row),
+    );
   }
   const problem = findBodyProblem(state, row, kind, schema);
   checkEnvelope(state, row, problem, () => `${node} reported "${kind}"`);
   if (problem === undefined) return;
-  violation('malformed', `${node} reported a malformed "${kind}": ${problem}`, step('the event', row));
+  violation(
+    'malformed',
+    `${node} reported a malformed "${kind}" event: ${problem}.`,
+    step(`${node} reports "${kind}"`, row),
+  );
 }
 
-/** Of several copies of a message the first one counts as the answered one. */
+/** If a message is delivered more than once, a reply is taken to refer to the first copy. */
 function noteDelivery({ history, deliveries, firstDelivery }: State, row: number): void {
   const { process, ref } = history;
   const message = ref[row];
@@ -159,18 +181,21 @@ function noteDelivery({ history, deliveries, firstDelivery }: State, row: number
     firstDelivery[message] = row;
 }
 
-/** Answers are told apart by the numbers of what they answer: one that comes twice breaks no rule by itself. */
+/** Replies are matched to requests by `msg_id`. Reusing an id makes that ambiguous but breaks no rule by itself. */
 function warnOnReusedIds({ history, messageIds, warn }: State): void {
   for (const [process, used] of messageIds.entries()) {
     const ascending = Float64Array.from(used).sort();
     if (ascending.some((number, k) => k > 0 && number === ascending[k - 1]))
       warn(
-        `${formatIncarnation(history, process)} gives several messages one msg_id, so that answers cannot be told apart`,
+        `${formatIncarnation(history, process)} uses the same msg_id for several messages, so replies to them are ambiguous`,
       );
   }
 }
 
-/** What the relay had to complain of, unless it is what is wrong with the body. */
+/**
+ * Reports the problem that the relay recorded for a publication. If the body is malformed, a relay error about the body
+ * would be a duplicate, so only errors about the envelope or headers are reported. Those start with "its ".
+ */
 function checkEnvelope(
   { history, violation }: State,
   row: number,
@@ -179,7 +204,11 @@ function checkEnvelope(
 ): void {
   const relayError = history.why(row);
   if (relayError === '' || (problem !== undefined && !relayError.startsWith('its '))) return;
-  violation('envelope', `${what()}, but ${relayError}`, step('the relay saw it come', row));
+  violation(
+    'envelope',
+    endSentence(`${what()}, but ${relayError}`),
+    step(`the relay receives the publication from ${nodeAt(history, row)}`, row),
+  );
 }
 
 function checkReply(state: State, row: number, node: string, answers: string | undefined): void {
@@ -192,21 +221,25 @@ function checkReply(state: State, row: number, node: string, answers: string | u
   const requestType = history.types[history.type[request]] ?? '';
   if (request >= 0 && requestType !== 'init') checkSeenCoversRequest(state, row, request, node);
   const [requestTx, replyTx] = [history.tx[request], history.tx[row]];
+  const steps = () => [
+    step(request < 0 ? '' : `${nodeAt(history, request)} sends ${requestType}`, request),
+    step(`${node} replies with ${type}`, row),
+  ];
   if (requestTx >= 0 && replyTx >= 0 && requestTx !== replyTx) {
-    const summary = `${node} answered a question about ${history.txName(requestTx)} by ${type} about ${history.txName(replyTx)}`;
-    violation('reply', summary, step('the question', request), step('the reply', row));
+    const summary = `${node} replied to a request for ${history.txName(requestTx)} with ${type} for a different transaction, ${history.txName(replyTx)}.`;
+    violation('reply', summary, ...steps());
   }
   if (request >= 0 && (answers === undefined || answers === requestType)) return;
   const why = Number.isNaN(number)
-    ? 'it does not say which message it answers'
+    ? 'it has no in_reply_to'
     : request < 0
-      ? `${node} never got a message numbered ${number} from there`
-      : `what it answers is of type ${requestType}`;
-  const summary = `${node} sent the reply ${type}, which answers no ${answers ?? 'message'}: ${why}`;
-  violation('reply', summary, step('what it says it answers', request), step('the reply', row));
+      ? `${node} never received a message with msg_id ${number} from the recipient`
+      : `the message that it refers to has type ${requestType}`;
+  const summary = `${node} sent ${type}, which must reply to ${answers === undefined ? 'a request' : `a request of type ${answers}`}, but ${why}.`;
+  violation('reply', summary, ...steps());
 }
 
-/** Who answers a message has consumed it. Nothing follows from when init was. */
+/** A node that replies to a message has consumed it, so its Ts-Seen must cover that delivery. `init` is exempt. */
 function checkSeenCoversRequest(state: State, row: number, request: number, node: string): void {
   const { history, firstDelivery, hasOwnOrder } = state;
   const process = history.process[row];
@@ -214,49 +247,59 @@ function checkSeenCoversRequest(state: State, row: number, request: number, node
   const number = history.seq[firstDelivery[request]];
   if (consumed < 0 || consumed >= number || hasOwnOrder[process] === 1) return;
   if (history.process[firstDelivery[request]] !== process) return;
-  const summary = `${node} claims to have consumed ${consumed} messages, and answers the one that it was handed as number ${number}`;
-  state.violation('impossible-seen', summary, step('what it answers', request), step('the answer', row));
+  const summary = `${node} replied to delivery ${number}, but its count of consumed messages (Ts-Seen) was only ${consumed}.`;
+  state.violation(
+    'impossible-seen',
+    summary,
+    step(`${nodeAt(history, request)} sends the request`, request),
+    step(`${node} replies with Ts-Seen ${consumed}`, row),
+  );
 }
 
-/** Judges Ts-Seq and Ts-Seen, each against what the recorder saw itself. */
+/** Checks the Ts-Seq and Ts-Seen headers against the recorder's own counts. */
 function checkOrderHeaders({ history, violation, deliveries, seen, ahead }: State, row: number, node: string): void {
   const process = history.process[row];
   const consumed = history.seen[row];
   const isTooFar = consumed > deliveries[process];
   if (isTooFar || (consumed >= 0 && consumed < seen[process])) {
     const detail = isTooFar
-      ? ` when it had been handed ${deliveries[process]}`
-      : `, after it had claimed ${seen[process]}`;
-    const summary = `${node} claims to have consumed ${consumed} messages${detail}`;
-    violation('impossible-seen', summary, step('the publication', row));
+      ? `its number of deliveries was only ${deliveries[process]}`
+      : `it had already reported ${seen[process]}`;
+    const summary = `${node} reported a count of ${consumed} consumed messages (Ts-Seen), but ${detail}.`;
+    violation('impossible-seen', summary, step(`${node} publishes with Ts-Seen ${consumed}`, row));
   } else if (consumed >= 0) seen[process] = consumed;
 
   const claimed = history.claimedSeq[row];
   const lost = claimed < 0 ? 0 : claimed - history.seq[row] - ahead[process];
   if (lost === 0) return;
-  const summary =
+  const cause =
     lost > 0
-      ? `${lost} publications of ${node} got lost before its number ${claimed}`
-      : `${node} numbered a publication ${claimed}, which it had passed`;
-  violation('sequence-gap', summary, step('the publication', row));
+      ? `${lost === 1 ? 'One publication was' : `${lost} publications were`} lost.`
+      : 'Sequence numbers must increase.';
+  const summary = `${node} published with sequence number (Ts-Seq) ${claimed}, but ${claimed - lost} was expected. ${cause}`;
+  violation('sequence-gap', summary, step(`${node} publishes with Ts-Seq ${claimed}`, row));
   ahead[process] += lost;
 }
 
-/** Nodes that answer a message, or credit the money in it, and have reported no `recv` for it, though others. Once a life. */
+/**
+ * Reports a node that replies to a message, or credits the money in it, without a `recv` event for it, although it emits
+ * `recv` for other messages. Each incarnation is reported at most once.
+ */
 function checkRecvEvents({ history, violation }: State): void {
   const reported = new Set<number>();
   for (const { process, message, row } of findUnreportedReceives(history)) {
     if (!addIfAbsent(reported, process)) continue;
     const isThisDelivery = (other: number) => history.ref[other] === message && history.process[other] === process;
     const delivery = rowsOfKind(history, 'relay', 'deliver').find(isThisDelivery)!;
-    const verb = history.ref[row] === message ? 'answered' : 'credited';
-    const what = `delivery ${history.seq[delivery]}, the ${history.types[history.type[message]]} of ${nodeAt(history, message)}`;
-    const summary = `${formatIncarnation(history, process)} reported no recv for ${what}, and ${verb} it; it reports others`;
-    violation('missing-recv', summary, step('it was delivered', delivery), step(`it was ${verb}`, row));
+    const [did, does] = history.ref[row] === message ? ['replied to', 'replies to'] : ['credited', 'credits'];
+    const node = formatIncarnation(history, process);
+    const what = `delivery ${history.seq[delivery]} (${history.types[history.type[message]]} from ${nodeAt(history, message)})`;
+    const summary = `${node} ${did} ${what} without reporting a recv event for it. It reports recv for other messages.`;
+    violation('missing-recv', summary, step(`${node} receives ${what}`, delivery), step(`${node} ${does} it`, row));
   }
 }
 
-const ROLE_NAMES = { node: 'a node', client: 'a client', any: 'anybody' } as const;
+const ROLE_NAMES = { node: 'a node', client: 'a client', any: 'any participant' } as const;
 
-/** A message of this type always answers something. */
+/** A message of this type must always be a reply. */
 const ERROR = 'error';

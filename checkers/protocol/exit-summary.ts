@@ -1,4 +1,6 @@
-/** How a process ended, and of its last words the line that says most. */
+/**
+ * Summarizes an exit as its status plus the last output line that mentions an error, or else the last non-empty line.
+ */
 export function summarizeExit(why: string): string {
   const [status, ...output] = why.split('\n').map((line) => line.trim());
   const errors = output.filter((line) => /error|exception|panic|fatal/i.test(line));
@@ -6,7 +8,7 @@ export function summarizeExit(why: string): string {
   return truncateNodeText(last === undefined ? status : `${status} ... ${last}`);
 }
 
-/** A sentence holds so many characters of what others have written. */
+/** Truncates text written by a program under test to 200 characters, so that it fits in a message. */
 export function truncateNodeText(text: string): string {
   return text.length <= 200 ? text : `${text.slice(0, 200)}...`;
 }

@@ -11,22 +11,22 @@ import { createFindings, type FindingsBuilder, step, unsupportedFindings } from 
 import { whyNoFinalState } from '../core/preconditions.js';
 
 /**
- * All copies are the same: at any time one ledger is the beginning of the other, and when the system has come to rest the
- * nodes that hold the same accounts have the same blocks, the same writes, and the same balances.
+ * Checks that replicas agree. At any time, one ledger is a prefix of the other. Once the system has settled, nodes that
+ * store the same accounts have the same blocks, writes and balances.
  */
 export const replicaAgreement: Checker = {
   name: 'replica-agreement',
-  says: 'all nodes hold the same ledger or the same writes and, at rest, the same balances',
+  says: 'replicas never fork, and end with the same blocks, writes and balances once the system settles',
   rules: {
-    ...safetyRules({ fork: 'no two nodes ever hold different blocks at the same height' }),
+    ...safetyRules({ fork: 'no two nodes ever have different blocks at the same height' }),
     ...livenessRules({
-      'missing-blocks': 'at rest, every living node has every block',
-      'missing-writes': 'at rest, every living node has applied every write',
-      'final-balances': 'at rest, every node tells the same balance of every account',
+      'missing-blocks': 'once the system settles, every live node has every block',
+      'missing-writes': 'once the system settles, every live node has applied every write',
+      'final-balances': 'once the system settles, all replicas of an account report the same balance',
     }),
   },
-  needs: { comparisons: 'a block, a write or a balance that two nodes tell' },
-  evidence: 'every node reports its local events, and answers dump with all its accounts',
+  needs: { comparisons: 'a block, write or balance reported by two nodes' },
+  evidence: 'every node reported its local events and replied to dump with all its accounts',
   check,
 };
 
@@ -35,15 +35,15 @@ function check(history: History): Findings {
   if (spec.transit !== undefined || (spec.observation !== 'chain' && spec.writeSets === undefined)) {
     const why =
       spec.transit === undefined
-        ? `the spec of ${spec.name} offers neither the observation model "chain" nor write sets`
-        : `in ${spec.name} every node holds an account of its own: there are no copies to compare`;
+        ? `the spec of ${spec.name} has neither the "chain" observation model nor write sets`
+        : `each node of ${spec.name} stores only its own account, so there are no replicas to compare`;
     return unsupportedFindings(replicaAgreement, why);
   }
   const findings = createFindings(history);
   const completeDumps = finalReadsOf(history).dumps.filter((dump) => dump.isComplete);
   const isLedger = spec.writeSets === undefined;
   const { forked, ...ledgers } = checkForks(findings);
-  // Ledgers that went apart cannot be expected to have one length.
+  // Forked ledgers cannot be expected to have the same length.
   const entries = forked.size > 0 ? [] : replicatedEntriesOf(history);
   const { missing, writes, nodes } = checkMissingEntries(
     findings,
@@ -52,34 +52,30 @@ function check(history: History): Findings {
     completeDumps,
   );
   checkFinalWriteSets(findings, completeDumps, missing);
-  // What is wrong with these nodes has been told: here only like is compared with like.
+  // Forked and lagging nodes have already been reported, and their balances are expected to differ.
   checkFinalBalances(findings, completeDumps, new Set([...forked, ...missing]));
   const counts = isLedger ? ledgers : { comparisons: nodes * writes, writes, nodes };
   for (const replicas of groupByKey(completeDumps, ({ node }) => ownershipTimelineOf(history).ofNode(node)).values())
     if (replicas.length > 1) counts.comparisons += replicas[0].accounts.size;
   if (ownershipTimelineOf(history).nodes.every((nodes) => nodes.length === 1))
-    findings.unjudged(
-      Object.keys(replicaAgreement.rules),
-      'vacuous',
-      'it takes two nodes that hold the same accounts, and there are none',
-    );
+    findings.unjudged(Object.keys(replicaAgreement.rules), 'vacuous', 'no two nodes store the same accounts');
   return findings.done({ ...counts, dumps: completeDumps.length });
 }
 
 /**
- * Compares ledgers by height and hash, which says the same as comparing their contents as long as hash-chain holds. A node
- * that has left the common one is told once, and what it adds is no part of it.
+ * Compares ledgers by height and hash, which is equivalent to comparing contents as long as `hash-chain` passes. A node
+ * that forks is reported once, and its later blocks are ignored.
  */
 function checkForks(findings: FindingsBuilder) {
   const { history } = findings;
   const forked = new Set<string>();
   const nodes = new Set<string>();
-  /** The longest ledger seen so far: by height - 1, the block's hash and the row of its first report. */
+  /** The longest ledger seen so far, indexed by height - 1: each block's hash and the event that first reported it. */
   const longest: { hash: string; row: number }[] = [];
   let [comparisons, blocks] = [0, 0];
   for (const { row, process, block } of reportedBlocksOf(history)) {
     if (block === undefined) {
-      findings.unjudged('fork', 'unsupported', `event ${row} does not have the fields of a block`);
+      findings.unjudged('fork', 'unsupported', `event ${row} is not a well-formed block`);
       continue;
     }
     const { height, hash, tx } = block;
@@ -87,7 +83,7 @@ function checkForks(findings: FindingsBuilder) {
     nodes.add(node);
     blocks++;
     if (forked.has(node)) continue;
-    // A gap is a matter for hash-chain; here only heights without one are compared.
+    // The hash-chain checker reports gaps. Blocks after a gap do not extend the longest ledger.
     if (height === longest.length + 1) longest.push({ hash, row });
     const known = longest[height - 1];
     if (known === undefined || known.row === row) continue;
@@ -96,25 +92,26 @@ function checkForks(findings: FindingsBuilder) {
     forked.add(node);
     const [one, other] = [process, history.process[known.row]].map((p) => formatIncarnation(history, p));
     findings.tell('fork', () => [
-      `${one} and ${other} hold different blocks at height ${height}`,
-      step(`${other} has ${known.hash}`, known.row),
-      step(`${one} has ${hash} (${tx})`, row),
+      `${one} and ${other} have different blocks at height ${height}.`,
+      step(`${other} appends block ${height} with hash ${known.hash}`, known.row),
+      step(`${one} appends block ${height} (${tx}) with hash ${hash}`, row),
     ]);
   }
   return { forked, comparisons, blocks, nodes: nodes.size };
 }
 
-/** Blocks that nodes have appended, each by its first posting, or writes that they have applied. */
+/** Returns one posting for each applied write, or for each appended block (its debit). */
 function replicatedEntriesOf(history: History): readonly ReportedPosting[] {
   const { writeSets, hashChain } = history.header.spec;
   return reportedPostingsOf(history).all.filter(
-    ({ isDebit: pays }) => writeSets !== undefined || (hashChain !== undefined && pays),
+    ({ isDebit }) => writeSets !== undefined || (hashChain !== undefined && isDebit),
   );
 }
 
 /**
- * At rest every living node has done the same. What it has done its own events say, or the set of writes that it tells at
- * the end. Answers the nodes that lack something. O(deeds x nodes).
+ * Once the system has settled, every live node must have every block or write. A node's entries come from its local
+ * events or, if it reports none, from the write set in its final dump. Returns the nodes that are missing an entry, with
+ * counts for coverage. O(entries x nodes).
  */
 function checkMissingEntries(
   findings: FindingsBuilder,
@@ -125,7 +122,7 @@ function checkMissingEntries(
   const { history } = findings;
   const all = new Map<string | number, ReportedPosting>();
   const byNode = new Map<string, Set<string | number>>();
-  /** By node: the height of its ledger. Who has appended a block has those before it. */
+  /** The height of each node's ledger. A node that appended a block is assumed to have all earlier ones. */
   const heights = new Map<string, number>();
   for (const entry of entries) {
     const name = entry.by === '' ? entry.seq : postingKeyOf(entry);
@@ -142,7 +139,7 @@ function checkMissingEntries(
     const isReporting = own !== undefined || heights.has(node) || reportedPostingsOf(history).reporting.has(node);
     const finalSet = isReporting ? undefined : finalWriteSetOf(history, dumps, node);
     if (!isReporting && finalSet === undefined) {
-      findings.unjudged(rule, 'unsupported', `${node} does not tell what it has applied`);
+      findings.unjudged(rule, 'unsupported', `${node} does not report what it has applied`);
       continue;
     }
     nodes++;
@@ -152,12 +149,12 @@ function checkMissingEntries(
     if (entry === undefined) continue;
     missing.add(node);
     const request = transferRequestsOf(history).get(entry.tx);
-    const more = others.length === 0 ? '' : ` and ${others.length} more`;
+    const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
     findings.tell(rule, () => [
-      `${node} ended without ${request === undefined ? entry.tx : formatTransferRequest(request)}${more}, which ${entry.node} has applied`,
-      step(`${entry.node} applied it as ${entry.by === '' ? 'block' : 'write'} ${name}`, entry.row),
-      step(`${node} does not count it among its writes`, finalSet?.row),
-      step('the system came to rest', runMilestonesOf(history).settled),
+      `${node} never applied ${request === undefined ? entry.tx : formatTransferRequest(request)}, but ${entry.node} did.${more}`,
+      step(`${entry.node} applies ${entry.tx} as ${entry.by === '' ? 'block' : 'write'} ${name}`, entry.row),
+      step(`${node} returns a final write set without it`, finalSet?.row),
+      step('the system settles', runMilestonesOf(history).settled),
     ]);
   }
   return { missing, writes: all.size, nodes };
@@ -174,8 +171,8 @@ function finalWriteSetOf(history: History, dumps: readonly FinalDump[], node: st
 }
 
 /**
- * At rest whatever write one node counts among its own the others do, too, even if nobody reports it. Adds to `missing`
- * whoever lacks one.
+ * Once the system has settled, all nodes must return the same write set, even for writes that no local event reported.
+ * Adds each node that lacks a write to `missing`.
  */
 function checkFinalWriteSets(
   findings: FindingsBuilder,
@@ -199,15 +196,16 @@ function checkFinalWriteSets(
     for (const { node } of lacking) missing.add(node);
     const { stream, seq } = lacking[0].write;
     const names = lacking.map(({ node }) => node).join(', ');
+    const write = `write ${history.header.nodes[stream]} ${seq}`;
     findings.tell('missing-writes', () => [
-      `at the end ${one.node} counts write ${history.header.nodes[stream]} ${seq} among its own, and ${names} ${lacking.length > 1 ? 'do' : 'does'} not`,
-      step(`${one.node} counts it`, one.row),
-      ...lacking.map(({ node, row }) => step(`${node} does not`, row)),
+      `${one.node}'s final write set contains ${write}, but it is missing on ${names}.`,
+      step(`${one.node} returns a final write set with ${write}`, one.row),
+      ...lacking.map(({ node, row }) => step(`${node} returns a final write set without it`, row)),
     ]);
   }
 }
 
-/** Compares what nodes that hold the same accounts tell of them at the end. `whole` are the dumps of which all pages came. */
+/** Compares the final balances of nodes that store the same accounts. A dump is complete if all its pages arrived. */
 function checkFinalBalances(
   findings: FindingsBuilder,
   completeDumps: readonly FinalDump[],
@@ -218,7 +216,7 @@ function checkFinalBalances(
   if (reason !== undefined) return findings.unjudged('final-balances', ...reason);
   const unread = history.header.nodes.filter((node) => !completeDumps.some((dump) => dump.node === node));
   if (unread.length > 0)
-    findings.unjudged('final-balances', 'unsupported', `${unread.join(', ')} did not tell all balances at the end`);
+    findings.unjudged('final-balances', 'unsupported', `${unread.join(', ')} did not return complete final balances`);
   const firsts = new Map<number, FinalDump>();
   for (const dump of completeDumps.filter(({ node }) => !excluded.has(node))) {
     const first = getOrCreate(firsts, ownershipTimelineOf(history).ofNode(dump.node), () => dump);
@@ -228,9 +226,9 @@ function checkFinalBalances(
     if (difference === undefined) continue;
     const [a, b] = [first.accounts.get(difference), dump.accounts.get(difference)];
     findings.tell('final-balances', () => [
-      `at the end ${first.node} says that account ${difference} holds ${a?.balance ?? 'nothing'}, ${dump.node} says ${b?.balance ?? 'nothing'}`,
-      step(`${first.node} was asked for its balances`, a?.row ?? first.rows.at(-1)!),
-      step(`${dump.node} was asked for its balances`, b?.row ?? dump.rows.at(-1)!),
+      `the final balance of account ${difference} is ${a?.balance ?? 'missing'} on ${first.node} but ${b?.balance ?? 'missing'} on ${dump.node}.`,
+      step(`${first.node} returns its final balances`, a?.row ?? first.rows.at(-1)!),
+      step(`${dump.node} returns its final balances`, b?.row ?? dump.rows.at(-1)!),
     ]);
   }
 }

@@ -10,23 +10,28 @@ import { createFindings, step } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
 /**
- * Vector clocks (Fidge 1988, Mattern 1989): V(e) < V(f) exactly where e happens before f. Looked at pair by pair that is
- * quadratic; it holds if each claim is the join of the claim before it in its process and of those that came with the
- * messages consumed since, all but its own component, which goes up. When an own component ticks, and by how much, is
- * its node's affair. A claim is compared with what its process was told, right or wrong, so that only the one who made
- * a mistake is named, and not all who believed it. O(events x nodes).
+ * Checks vector clocks (Fidge 1988, Mattern 1989): V(e) < V(f) if and only if e happens before f. A "claim" is a message
+ * or local event that carries a clock. Comparing all pairs would be quadratic, so the checker verifies a sufficient local
+ * condition: each claim is the join of the process's previous claim and the claims on the messages consumed since, except
+ * for the node's own component, which must increase. The node may choose when and by how much that component ticks.
+ *
+ * A claim is compared with the clocks that the process received, even if those were wrong. This reports only the node
+ * that introduced an error, not every node that merged it. O(events x nodes).
  */
 export const vectorClock: Checker = {
   name: 'vector-clock',
-  says: 'a vector clock tells of each other node exactly what its messages told, and its own part goes up',
+  says: "a vector clock is the join of the clocks that its node received, and the node's own component increases",
   rules: safetyRules({
-    own: "a node's own component never goes down, and up from one message to the next",
-    'too-little': 'a clock knows of each node all that the messages consumed before told of it',
-    'too-much': 'a clock knows of no node more than the messages consumed before told of it',
-    malformed: 'a vector clock is an object of whole numbers, at least 0, by node',
-    missing: 'a node that claims vector clocks gives one with every message and event that the system stamps',
+    own: "a node's own component never decreases, and increases from one message to the next",
+    'too-little': 'each component is at least as high as in every message that the node has consumed',
+    'too-much': "no other node's component is higher than in the messages that the node has consumed",
+    malformed: 'a vector clock is an object that maps node names to non-negative integers',
+    missing: 'a node that reports vector clocks includes one in every message and event for which the spec requires it',
   }),
-  needs: { steps: 'a node that claims two clocks', receives: 'a clock that a node claims after a message with one' },
+  needs: {
+    steps: 'a node that reports at least two clocks',
+    receives: 'a clock reported after consuming a message that carries one',
+  },
   check,
 };
 
@@ -42,7 +47,7 @@ function check(history: History): Findings {
   }
   for (const [p, { last, possible }] of incarnations.entries()) {
     if (last < 0 || possible === undefined || consumptionOf(history).exact[p] === 1) continue;
-    const why = `${formatIncarnation(history, p)} does not tell which messages it had consumed before it claimed a clock`;
+    const why = `${formatIncarnation(history, p)} does not report which messages it consumed before each clock`;
     findings.unjudged(['too-little', 'too-much'], 'ambiguous', why);
   }
   return findings.done(state.counts);
@@ -64,12 +69,13 @@ function createState(history: History) {
     send: history.kindOf('relay', 'send'),
     nodeOf: history.processes.map(({ participant }) => nodes.indexOf(participant)),
     incarnations: history.processes.map(() => createIncarnation(nodes.length)),
-    /** By participant: the latest of its lives that has claimed anything. */
+    /** For each participant: its latest incarnation that has claimed a clock. */
     latest: new Map<string, Incarnation>(),
     continuesBroadcast: createBroadcastTracker(history),
-    /** The claims of messages until they are consumed; by row of a send: the place of its own, or -1. */
+    /** The clocks of messages that have not been consumed yet. */
     claims: createVectorStore(nodes.length, (length) => new Float64Array(length)),
-    places: new Int32Array(history.length).fill(-1),
+    /** For each send: the slot of its clock in `claims`, or -1. */
+    claimSlots: new Int32Array(history.length).fill(-1),
   };
 }
 
@@ -77,38 +83,39 @@ type Incarnation = ReturnType<typeof createIncarnation>;
 
 function createIncarnation(nodes: number) {
   return {
-    /** What it knows at least: the join of its last claim and of what it certainly consumed since; and the rows that told it. */
+    /** The lower bound for the next claim: the join of the last claim and the messages certainly consumed since. */
     known: new Float64Array(nodes),
+    /** For each component of `known`: the event that set it. */
     by: new Int32Array(nodes).fill(-1),
-    /** What else it may know, where that is not certain. */
+    /** The join of the clocks that the node may or may not have merged. */
     possible: undefined as Float64Array | undefined,
-    /** Its last claim, its last send with one, and what they claimed of the node itself. */
+    /** The last claim and the last send with a claim, followed by the node's own component in each. */
     last: -1,
     lastSend: -1,
     own: 0,
     sent: 0,
-    /** Messages with a claim since the last claim. */
+    /** The number of messages with a clock consumed since the last claim. */
     received: 0,
   };
 }
 
 function onMessage(
-  { history, nodeOf, claims, places, incarnations }: State,
+  { history, nodeOf, claims, claimSlots, incarnations }: State,
   p: number,
   delivery: number,
   isCertain: boolean,
 ) {
   const sent = history.ref[delivery];
-  if (nodeOf[p] < 0 || !(places[sent] >= 0)) return;
+  if (nodeOf[p] < 0 || !(claimSlots[sent] >= 0)) return;
   const incarnation = incarnations[p];
-  const from = places[sent] * incarnation.known.length;
-  // A client may carry what nodes told it from one to another, and a node may go by it.
+  const from = claimSlots[sent] * incarnation.known.length;
+  // A client may carry a clock from one node to another. The receiving node may merge it but need not.
   if (isCertain && nodeOf[history.process[sent]] >= 0) mergeCertain(incarnation, claims.data, from, sent);
   else mergePossible(incarnation, claims.data.subarray(from));
   incarnation.received++;
   if (!isCertain) return;
-  claims.release(places[sent]);
-  places[sent] = -1;
+  claims.release(claimSlots[sent]);
+  claimSlots[sent] = -1;
 }
 
 function mergeCertain({ known, by }: Incarnation, claims: Float64Array, from: number, row: number): void {
@@ -133,13 +140,23 @@ function onOwnEvent(state: State, row: number): void {
   const offset = fields.scan(row) ? fields.offsets[0] : -1;
   if (offset >= 0 && reader.read(fields.bytes(), offset)) {
     if (isNode) onClaim(state, row, p, isSend);
-    if (isSend) state.places[row] = state.claims.put(reader.counts, 0, 1);
+    if (isSend) state.claimSlots[row] = state.claims.put(reader.counts, 0, 1);
   } else if (isNode && offset >= 0) {
-    const summary = `${formatNodeEvent(history, row)} carries a vector clock that is no object of whole numbers by node`;
-    findings.violation('malformed', summary, step('the event', row));
+    const summary = `${formatNodeEvent(history, row)} has a malformed vector clock. Expected an object that maps node names to non-negative integers.`;
+    findings.violation(
+      'malformed',
+      summary,
+      step(`${formatIncarnation(history, p)} publishes the malformed clock`, row),
+    );
   } else if (isNode && incarnations[p].last >= 0 && state.isStamped(row)) {
-    const summary = `${formatNodeEvent(history, row)} carries no vector clock, although ${formatIncarnation(history, p)} has claimed one before`;
-    findings.violation('missing', summary, step('an earlier claim', incarnations[p].last), step('none here', row));
+    const node = formatIncarnation(history, p);
+    const summary = `${formatNodeEvent(history, row)} has no vector clock, but ${node} reported one earlier.`;
+    findings.violation(
+      'missing',
+      summary,
+      step(`${node} publishes with a vector clock`, incarnations[p].last),
+      step(`${node} publishes without one`, row),
+    );
   }
 }
 
@@ -178,14 +195,14 @@ function checkComponent(
   if (incarnationEnd >= 0 && incarnationEnd < row)
     return findings.unjudged(rule, 'precondition', formatUntoleratedCrash(history, incarnationEnd));
   const name = history.header.nodes[k];
-  const why = claimed < expected ? `it had been told of ${expected}` : `nothing had told it of more than ${upperBound}`;
+  const [bound, limit] = claimed < expected ? ['at least', expected] : ['at most', upperBound];
   findings.tell(rule, () => [
-    `${formatNodeEvent(history, row)} claims to know ${claimed} of ${name}, although ${why}`,
+    `${formatNodeEvent(history, row)} has vector clock component ${name} = ${claimed}. Expected ${bound} ${limit}, the highest value that the node had received.`,
     step(
-      expected === 0 ? '' : `${formatNodeEvent(history, incarnation.by[k])} tells of ${expected}`,
+      expected === 0 ? '' : `${formatNodeEvent(history, incarnation.by[k])} has ${name} = ${expected}`,
       incarnation.by[k],
     ),
-    step(`what it claims: ${claimed} of ${name}`, row),
+    step(`${formatNodeEvent(history, row)} has ${name} = ${claimed}`, row),
   ]);
 }
 
@@ -208,14 +225,14 @@ function reportOwnComponent(state: State, row: number, own: number, before: numb
   const name = history.processes[history.process[row]].participant;
   findings.tell('own', () => [
     before < 0
-      ? `${event} carries ${own} of itself, as if nothing had happened there yet`
-      : `${name} claims ${own} of itself in ${event}, after ${last} in ${formatNodeEvent(history, before)}`,
-    step(`it claims ${last} of itself`, before),
-    step(`and then ${own}`, row),
+      ? `${event} has ${own} as the sender's own vector clock component. Expected at least 1, because sending ticks the clock.`
+      : `${name}'s own vector clock component did not increase: it went from ${last} to ${own}.`,
+    step(before < 0 ? '' : `${formatNodeEvent(history, before)} has ${name} = ${last}`, before),
+    step(`${event} has ${name} = ${own}`, row),
   ]);
 }
 
-/** A later life may know what the one before knew, if it was on its disk; its own component has to go on. */
+/** A restarted node may have recovered any of its earlier clock from disk. Its own component must keep increasing. */
 function inherit({ history, latest }: State, incarnation: Incarnation, p: number): void {
   const { participant } = history.processes[p];
   const before = latest.get(participant);
