@@ -48,7 +48,7 @@ export const atomicCommit: Checker = {
     }),
   },
   needs: { decided: 'a cross-cluster transaction that committed or aborted' },
-  evidence: 'every node reported its locks, releases and balance changes as local events',
+  evidence: 'every node reports its locks, releases and balance changes as local events',
   check,
 };
 

@@ -5,16 +5,16 @@ import { causalDelivery } from './checker.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** A tiny run of broadcasts and single messages, given to the applications in any order. */
+/** A tiny run of broadcasts and unicasts that are delivered to the applications in arbitrary order. */
 interface Run {
   lines: EventLine[];
-  /** By message: its sender, and where among the events of the sender it was sent. */
+  /** Each message's sender, its position among the sender's events, and its recipients. */
   messages: { from: number; position: number; to: number[] }[];
-  /** By node, in order: the message that was sent (`s`) or given (`g`). */
-  events: { is: 's' | 'g'; message: number }[][];
+  /** Each node's sends and deliveries, in order. */
+  events: { kind: 'send' | 'deliver'; message: number }[][];
 }
 
-type Choice = [node: number, act: number, pick: number];
+type Choice = [node: number, action: number, choice: number];
 
 function buildRun(script: readonly Choice[]): Run {
   const run: Run = { lines: [], messages: [], events: [[], [], []] };
@@ -24,7 +24,7 @@ function buildRun(script: readonly Choice[]): Run {
       const message = run.messages.length;
       const to = choice < 8 ? [0, 1, 2].filter((other) => other !== node) : [(node + 1 + (choice % 2)) % 3];
       run.messages.push({ from: node, position: run.events[node]!.length, to });
-      run.events[node]!.push({ is: 's', message });
+      run.events[node]!.push({ kind: 'send', message });
       const body = `{"id":${message}}`;
       for (const other of to) {
         run.lines.push({ v: 'relay', k: 'send', node: NODES[node]!, to: NODES[other]!, type: 'M', body });
@@ -33,23 +33,26 @@ function buildRun(script: readonly Choice[]): Run {
     } else {
       const [message] = waiting[node]!.splice((choice < 3 ? 0 : choice) % Math.max(waiting[node]!.length, 1), 1);
       if (message === undefined) continue;
-      run.events[node]!.push({ is: 'g', message });
-      run.lines.push({ v: 'node', k: 'given', node: NODES[node]!, body: `{"id":${message}}` });
+      run.events[node]!.push({ kind: 'deliver', message });
+      run.lines.push({ v: 'node', k: 'delivered', node: NODES[node]!, body: `{"id":${message}}` });
     }
   }
   return run;
 }
 
-/** Whether one message was sent because of another, or after it by the same node: by the definition, over all paths. */
+/** Whether `second` causally depends on `first`, computed from the definition by following every path. */
 function causes(run: Run, first: number, second: number): boolean {
   const { from, position } = run.messages[second]!;
   return run.events[from]!.slice(0, position).some(({ message }) => message === first || causes(run, first, message));
 }
 
-/** Late deliveries `node:message`: one that it caused, or by the same sender a later one, was given before it. */
+/**
+ * Returns `node:message` for each message delivered after one that depends on it (FIFO: after a later one from its
+ * sender).
+ */
 function lateDeliveries(run: Run, onlyFifo: boolean): string[] {
   return run.events.flatMap((events, node) => {
-    const delivered = events.filter(({ is }) => is === 'g').map(({ message }) => message);
+    const delivered = events.filter(({ kind }) => kind === 'deliver').map(({ message }) => message);
     return delivered
       .filter((message, position) =>
         delivered.slice(0, position).some((earlier) => {
@@ -68,9 +71,11 @@ function permutations(messages: readonly number[]): number[][] {
   );
 }
 
-/** Whether some order of all messages is the order of each node. */
+/** Whether some permutation of all messages is consistent with every node's delivery order. */
 function hasTotalOrder(run: Run): boolean {
-  const delivered = run.events.map((events) => events.filter(({ is }) => is === 'g').map(({ message }) => message));
+  const delivered = run.events.map((events) =>
+    events.filter(({ kind }) => kind === 'deliver').map(({ message }) => message),
+  );
   const all = [...new Set(delivered.flat())];
   return permutations(all).some((order) =>
     delivered.every((list) => list.every((m, k) => k === 0 || order.indexOf(list[k - 1]!) < order.indexOf(m))),
@@ -78,7 +83,7 @@ function hasTotalOrder(run: Run): boolean {
 }
 
 function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
-  const delivery = { order, messages: ['M'], deliver: 'given', id: ['id'] };
+  const delivery = { order, messages: ['M'], deliver: 'delivered', id: ['id'] };
   const history = historyFromEvents(
     { spec: { ...minimalHeader().spec, delivery }, nodes: NODES, clients: [] },
     run.lines,
@@ -92,9 +97,9 @@ function checkRun(run: Run, order: 'fifo' | 'causal' | 'total') {
 }
 
 const script = (minLength: number, maxLength: number) =>
-  fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: minLength, maxLength: maxLength });
+  fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength, maxLength });
 
-test('late deliveries are exactly those before which something was given that they caused', () => {
+test('reports exactly the deliveries that violate FIFO or causal order by definition', () => {
   const seen = { causal: 0, fifo: 0 };
   fc.assert(
     fc.property(script(12, 20), (choices) => {
@@ -110,7 +115,7 @@ test('late deliveries are exactly those before which something was given that th
   expect([seen.causal > seen.fifo, seen.fifo > 50, seen.causal < 350]).toEqual([true, true, true]);
 });
 
-test('a total order is found broken exactly where no order of the messages is that of every node', () => {
+test('reports a total order violation exactly when no permutation is consistent with every node', () => {
   let violated = 0;
   fc.assert(
     fc.property(script(12, 18), (choices) => {

@@ -5,7 +5,7 @@ import { consensus } from './checker.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** What happens in a cluster whose acceptors vote as they like: ballot `b` is led by the node of that number. */
+/** One step in a cluster whose acceptors vote arbitrarily. Ballot `b` is led by node `b`. */
 interface Action {
   kind: 'propose' | 'vote' | 'commit' | 'execute';
   node: number;
@@ -14,7 +14,7 @@ interface Action {
   tx: string;
 }
 
-/** Only what was proposed is voted for, and a ballot has one value for each number. */
+/** Drops votes and commits for slots without a proposal, and gives each ballot one value per slot. */
 function makeWellFormed(actions: readonly Action[]): Action[] {
   const values = new Map<string, string>();
   return actions.flatMap((action) => {
@@ -46,7 +46,7 @@ function lineOf({ kind, node, ballot, number, tx }: Action): EventLine {
   return node === ballot ? event('accepted', vote) : send('ACCEPTED', leader, vote);
 }
 
-/** By the definition: there is a set of more than half of the nodes, each of which has voted for it in that ballot. */
+/** The definition of "chosen": every node of some majority voted for the slot in that ballot. */
 function isChosen(actions: readonly Action[], ballot: number, number: number): boolean {
   const hasVoted = (node: number) =>
     actions.some(
@@ -77,7 +77,7 @@ function expectedRules(actions: readonly Action[]): string[] {
   return [...violated].sort();
 }
 
-test('agrees with the definitions on any course of a small cluster', () => {
+test('agrees with the definitions of agreement and chosen values on random runs of a small cluster', () => {
   const action = fc.record({
     kind: fc.constantFrom<Action['kind'][]>(
       'propose',
@@ -106,7 +106,7 @@ test('agrees with the definitions on any course of a small cluster', () => {
   fc.assert(
     fc.property(fc.array(action, { minLength: 8, maxLength: 24, size: 'max' }), (script) => {
       const actions = makeWellFormed(script);
-      // Every node reports what it votes for, so that its silence says something.
+      // Every node first emits a vote event, so that the checker treats a missing vote as a vote not cast.
       const body = '{"ballot":[9,"x"],"accepted":[]}';
       const first = NODES.map((node): EventLine => ({ v: 'node', k: 'accepted', node, body }));
       const history = historyFromEvents({ spec, nodes: NODES }, [...first, ...actions.map(lineOf)]);

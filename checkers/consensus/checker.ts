@@ -28,7 +28,7 @@ export const consensus: Checker = {
     order: 'slots are executed in order, without gaps',
   }),
   needs: { chosen: 'a value that a quorum of a cluster voted for' },
-  evidence: 'every node reported local events for becoming leader, voting as leader, and executing a slot',
+  evidence: 'every node reports local events for becoming leader, voting as leader, and executing a slot',
   check,
 };
 

@@ -57,7 +57,7 @@ export function onCatchUp(state: PaxosState, row: number): void {
       chosen === undefined ? [formatPaxosValue(value)] : formatDifferingValues(value, chosen.value);
     const votes = tallies.findLast((tally) => !valuesDiffer(tally.value, value))?.votes ?? new Map();
     const [to, type] = [history.participants[history.to[row]], history.types[history.type[row]]];
-    const claim = `${to} a ${type} with ${claimed} as the chosen value of ${state.formatSlot(group, instance)}`;
+    const claim = `${to} a ${type} that gives the chosen value of ${state.formatSlot(group, instance)} as ${claimed}`;
     reportUnchosen(
       state,
       chosen ?? { group, instance, votes },
@@ -114,7 +114,7 @@ function reportUnchosen(
     value === undefined
       ? `the slot had no quorum (votes from ${state.formatFraction(votes.size, group)})`
       : `the cluster had chosen ${chosenName ?? formatPaxosValue(value)}`;
-  state.violation('unchosen', `${observed}, but ${why}.`, quorumStep('votes', votes.values()), offense);
+  state.violation('unchosen', `${observed}, but ${why}.`, quorumStep(state, 'vote', votes.values()), offense);
 }
 
 /** Slots must be executed in ascending order, and only when every earlier slot is chosen. */
@@ -126,7 +126,7 @@ function checkExecutionOrder(state: PaxosState, row: number, group: number, { nu
   executed.set(process, { number, row });
   if (last !== undefined && last.number >= number)
     return state.tell('order', () => [
-      `${node} executed slot ${number} after slot ${last.number}. Slots must be executed once each, in ascending order.`,
+      `${node} executed slot ${number} ${last.number === number ? 'twice' : `after slot ${last.number}`}. Slots must be executed once each, in ascending order.`,
       step(`${node} executes slot ${last.number}`, last.row),
       step(`${node} then executes slot ${number}`, row),
     ]);
@@ -234,7 +234,7 @@ export function checkChosenEffects(state: PaxosState, upTo: number): void {
     if (!addIfAbsent(state.told, `effect ${group} ${tx}`)) return;
     const steps = [
       step(`${proposal?.node} proposes ${tx} for ${state.formatSlot(group, instance)}`, proposal?.row),
-      quorumStep('votes', votes.values()),
+      quorumStep(state, 'vote', votes.values()),
       offense,
     ];
     state.violation('unchosen', summary, ...steps);

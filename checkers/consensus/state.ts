@@ -4,6 +4,7 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../analysis/collections.js';
 import { firstAbove } from '../analysis/numbers.js';
 import { nodesOmittingEvent } from '../analysis/omitted-events.js';
+import { nodeAt } from '../analysis/incarnations.js';
 import {
   isLowerBallot,
   type ObservedBallot,
@@ -166,10 +167,10 @@ export function formatBallot({ number, node }: ObservedBallot): string {
   return node === '' ? `ballot ${number}` : `ballot (${number}, ${node})`;
 }
 
-/** Builds the step that lists the votes or promises that were cast. */
-export function quorumStep(what: 'votes' | 'promises', eventRows: Iterable<number>): ViolationStep {
-  const rows = [...eventRows];
-  const [singular, plural] = what === 'votes' ? ['votes', 'vote'] : ['promises', 'promise'];
-  if (rows.length === 0) return step(`no other node ${singular}`);
-  return step(rows.length === 1 ? `1 node ${singular}` : `${rows.length} nodes ${plural}`, ...rows);
+/** Builds the step that lists the votes or promises that were cast, such as `n1 and n2 vote`. */
+export function quorumStep({ history }: PaxosState, verb: 'vote' | 'promise', events: Iterable<number>): ViolationStep {
+  const rows = [...events];
+  if (rows.length === 0) return step(`no other node ${verb}s`);
+  const nodes = rows.map((row) => nodeAt(history, row));
+  return step(nodes.length === 1 ? `${nodes[0]} ${verb}s` : `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)} ${verb}`, ...rows);
 }

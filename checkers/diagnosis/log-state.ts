@@ -16,7 +16,7 @@ export function explainLogState(
   const group = trace?.paxos.groupOf(node) ?? -1;
   if (trace === undefined || group < 0 || trace.paxos.silentLeaders.has(group)) return undefined;
   const tallies = trace.talliesFor(group, tx).filter((tally) => proposalRowOf(tally) < row);
-  const log = `at that point, the log of ${trace.paxos.formatCluster(group)} had`;
+  const log = `at that point, the log of ${node}'s cluster had`;
   const [chosen, last] = [tallies.findLast((tally) => tally.chosen! < row), tallies.at(-1)];
   if (last === undefined) return [`${log} no entry for ${tx}`];
   const slot = trace.paxos.formatSlot(group, (chosen ?? last).instance);

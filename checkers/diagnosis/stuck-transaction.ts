@@ -258,7 +258,7 @@ function notChosen(
   return [
     `${request.tx} was proposed for ${paxos.formatSlot(group, tally.instance)} but never reached a quorum (votes from ${paxos.formatFraction(votes.length, group)})${instead}`,
     proposalStep(trace, tally),
-    quorumStep('votes', votes),
+    quorumStep(paxos, 'vote', votes),
   ];
 }
 

@@ -31,10 +31,10 @@ const requestArbitrary = fc.record({
   end: fc.constantFrom('applied', 'applied', 'applied', 'refused', 'fail', 'info'),
 });
 
-/** What goes wrong as a write is passed on; most numbers mean nothing does. */
+/** Eight random numbers that select the bugs affecting one write. Most values select none. */
 const bugChoices = fc.array(fc.nat(39), { minLength: 8, maxLength: 8 });
 
-/** The rules, read off the lists anew for each. */
+/** A naive reference implementation of each rule, evaluated directly on the lists. */
 function expectedRules(requests: readonly Request[], reports: readonly Report[]): string[] {
   const reportsOf = (tx: string) => reports.filter((report) => report.tx === tx);
   const reporting = reports.length === 0 ? [] : NODES;
@@ -72,7 +72,7 @@ function expectedRules(requests: readonly Request[], reports: readonly Report[])
     .sort();
 }
 
-test('what is applied is judged exactly as the rules read off plain lists say', () => {
+test('agrees with a naive implementation of the rules on random runs with planted bugs', () => {
   const times: Record<string, number> = {};
   const runs = 800;
   fc.assert(

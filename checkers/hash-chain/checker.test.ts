@@ -15,7 +15,7 @@ function makeBlock(height: number, prev: string, amount: number): LedgerBlock {
   return { ...block, hash: blockHash('netstring', block) };
 }
 
-/** Appends a block to a ledger: mostly the right one (one of two branches), now and then one that is out of place. */
+/** Appends a block to a ledger: usually a valid block on one of two forks, and occasionally an invalid one. */
 function extend(ledger: LedgerBlock[], [branch, bug]: [number, number]): void {
   const last = ledger.at(-1);
   const correct = makeBlock((last?.height ?? 0) + 1, last?.hash ?? GENESIS_HASH, 1 + branch);
@@ -26,7 +26,7 @@ function extend(ledger: LedgerBlock[], [branch, bug]: [number, number]): void {
   else ledger.push(correct);
 }
 
-/** The definition: block i has height i, points at block i - 1 (or the genesis hash), and hashes to what it says. */
+/** The definition: block i has height i, links to block i - 1 (or to the genesis hash), and matches its hash. */
 function isChain(ledger: readonly LedgerBlock[]): boolean {
   return ledger.every(
     (block, i) =>
@@ -60,7 +60,7 @@ const growth = (bugKinds: number) =>
     { minLength: 3, maxLength: 3 },
   );
 
-test('a ledger is found sound exactly where every block follows from the one before it', () => {
+test('accepts exactly the ledgers that are valid hash chains', () => {
   let invalid = 0;
   fc.assert(
     fc.property(growth(4), (growths) => {
@@ -78,7 +78,7 @@ test('a ledger is found sound exactly where every block follows from the one bef
   expect(invalid > 100 && invalid < 900).toBe(true);
 });
 
-test('ledgers are found forked exactly where one is not the beginning of the other', () => {
+test('replica-agreement reports a fork exactly when neither ledger is a prefix of the other', () => {
   let forked = 0;
   fc.assert(
     fc.property(growth(0), (growths) => {

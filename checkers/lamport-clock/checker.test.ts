@@ -12,7 +12,7 @@ const SPEC = {
   lamportClock: { ticks: ['tick'] },
 } as const;
 
-/** The definition: some event happens before another one and has no smaller clock. */
+/** The definition: some event happens before another but does not have a lower clock. */
 function violatesClockCondition(run: TinyRun): boolean {
   const past = causalPastsOf(run);
   return run.own.some((events, node) =>
@@ -25,11 +25,11 @@ function violatesClockCondition(run: TinyRun): boolean {
   );
 }
 
-test('it finds the clock condition broken exactly where it is, over all pairs of happens-before', () => {
+test('agrees with the clock condition evaluated on every happens-before pair', () => {
   let violated = 0;
   fc.assert(
     fc.property(tinyRunChoices(14), (script) => {
-      // Clocks that mostly go up, so that runs with and without a mistake are about as frequent.
+      // Clocks usually increase, so that valid and invalid runs are about equally common.
       const next = [0, 0, 0];
       const run = playTinyRun(script, {
         evidence: true,
@@ -43,20 +43,20 @@ test('it finds the clock condition broken exactly where it is, over all pairs of
         run.lines,
       );
       const { violations, unjudged } = lamportClock.check(history, {});
-      expect({ broken: violations.length > 0, unjudged }).toEqual({ broken: expected, unjudged: [] });
+      expect({ violated: violations.length > 0, unjudged }).toEqual({ violated: expected, unjudged: [] });
     }),
     { seed: 1, numRuns: 1500 },
   );
   expect(violated > 200 && violated < 1300).toBe(true);
 });
 
-test('a receive that takes the clock further than need be is remarked, where the system says which events tell one', () => {
+test('warns when a receive event advances the clock more than necessary', () => {
   const name = 'pass-clock-jumps.jsonl';
   const file = join(PACKAGE_ROOT, 'checkers/lamport-clock/testdata', name);
   expect(lamportClock.check(parseHistory(readFileSync(file), name), {})).toEqual({
     violations: [],
     counts: { steps: 1, receives: 1, clocks: 3, violations: 0 },
-    warnings: ['at one receive the clock goes up further than to 1 above the higher of both, first in event 2'],
+    warnings: ['the clock advances beyond max(local, received) + 1 at one receive, first at event 2'],
     unjudged: [],
   });
 });

@@ -29,7 +29,7 @@ export const lamportClock: Checker = {
     steps: 'a node that reports at least two clocks',
     receives: 'a clock reported after consuming a message that carries one',
   },
-  evidence: 'every node included its clock in all its messages and events',
+  evidence: 'every node includes its clock in all its messages and events',
   check,
 };
 

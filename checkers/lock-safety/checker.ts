@@ -32,7 +32,7 @@ export const lockSafety: Checker = {
     ...livenessRules({ left: 'no lock is still held after all faults have healed and the system has settled' }),
   },
   needs: { held: 'an account that was locked for a transaction' },
-  evidence: 'every node reported its locks, releases and balance changes as local events',
+  evidence: 'every node reports its locks, releases and balance changes as local events',
   check,
 };
 
@@ -91,7 +91,7 @@ function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, 
     const since = ms > 0 ? ` ${ms} ms earlier` : '';
     const sameClient = one !== undefined && one === other ? ' Both transactions came from the same client.' : '';
     return findings.tell('exclusive', () => [
-      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}. ${owner.tx} was prepared${since} and still undecided on that node.${sameClient}`,
+      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}, which had been prepared${since} and was still undecided on that node.${sameClient}`,
       step(`${node} locks account ${account} for ${owner.tx}`, owner.row),
       step(`${node} ${does} account ${account} for ${tx}`, row),
     ]);

@@ -59,7 +59,7 @@ function checkNotBeforeDecision(bank: MoneyContext, changes: ChangeIndex): void 
     reportWrongBalance(bank, observed, () => [
       `${node} returned balance ${balance} for account ${account}. That balance includes ${bank.formatTransfer(transaction.tx)}, which could still be aborted.`,
       balanceStep(observed),
-      commitActionStep(decision, 'only afterward, '),
+      commitActionStep(decision, ' (too late)'),
     ]);
   }
 }

@@ -16,7 +16,7 @@ const SPEC = {
 
 const EXCLUSION = ['overlap', 'physical-overlap'];
 
-/** Nodes enter and leave as they please: whether that was safe is the question. */
+/** Builds a run in which nodes enter and leave at random, without any protocol. */
 function runSections(script: Parameters<typeof playTinyRun>[0], evidence: boolean): TinyRun {
   const inside = [false, false, false];
   return playTinyRun(script, {
@@ -33,11 +33,14 @@ function checkRun({ lines, nodes }: TinyRun) {
   const findings = mutualExclusion.check(historyFromEvents({ spec: SPEC, nodes, clients: [] }, lines), {});
   return {
     violations: findings.violations.filter(({ rule }) => EXCLUSION.includes(rule)),
-    open: (findings.unjudged ?? []).filter(({ rule }) => EXCLUSION.includes(rule)),
+    notChecked: (findings.unjudged ?? []).filter(({ rule }) => EXCLUSION.includes(rule)),
   };
 }
 
-/** The definition: there is a consistent cut, one through which no message flows backwards, with two nodes inside. */
+/**
+ * The definition of a violation: some consistent cut (no message is received in it but sent after it) has two nodes
+ * inside.
+ */
 function someCutHasTwoInside(run: TinyRun, consumedAt: readonly number[]): boolean {
   const [a, b, c] = run.own.map((events) => events.length) as [number, number, number];
   for (let i = 0; i <= a; i++) {
@@ -59,7 +62,7 @@ function isInside(run: TinyRun, node: number, size: number): boolean {
   return last?.kind === 'enter';
 }
 
-/** Positions at which the messages were consumed; -1: never. */
+/** Returns the position at which each message was consumed, or -1 if it never was. */
 function consumption(run: TinyRun): number[] {
   const at = run.messages.map(() => -1);
   run.own.forEach((events) => {
@@ -70,22 +73,22 @@ function consumption(run: TinyRun): number[] {
   return at;
 }
 
-test('with order evidence it finds an overlap exactly where some consistent cut has two nodes inside', () => {
+test('with order evidence, reports an overlap exactly when some consistent cut has two nodes inside', () => {
   let unsafe = 0;
   fc.assert(
     fc.property(tinyRunChoices(16), (script) => {
       const run = runSections(script, true);
       const expected = someCutHasTwoInside(run, consumption(run));
-      const { violations, open } = checkRun(run);
+      const { violations, notChecked } = checkRun(run);
       unsafe += Number(expected);
-      expect({ unsafe: violations.length > 0, open }).toEqual({ unsafe: expected, open: [] });
+      expect({ unsafe: violations.length > 0, notChecked }).toEqual({ unsafe: expected, notChecked: [] });
     }),
     { seed: 1, numRuns: 1500 },
   );
   expect(unsafe > 100 && unsafe < 1400).toBe(true);
 });
 
-/** n1 enters, leaves and sends n2 a message, which is delivered: whether n2 knows of it when it enters is open. */
+/** n1 enters, leaves and sends n2 a message. It is delivered, but n2 may or may not consume it before entering. */
 const HAND_OVER: [number, number, number][] = [
   [0, 70, 0],
   [0, 70, 0],
@@ -93,19 +96,19 @@ const HAND_OVER: [number, number, number][] = [
   [0, 35, 0],
 ];
 
-test('without order evidence it fails only what no consumption could save, and is silent only if none could break it', () => {
-  const seen = { fail: 0, open: 0, silent: 0 };
+test('without order evidence, fails only if every consumption order is unsafe and passes only if none is', () => {
+  const seen = { fail: 0, unknown: 0, pass: 0 };
   fc.assert(
     fc.property(fc.boolean(), tinyRunChoices(9), (handsOver, script) => {
       const run = runSections(handsOver ? [...HAND_OVER, ...script] : script, false);
       const verdicts = new Set(consumptions(run).map((at) => someCutHasTwoInside(run, at)));
-      const { violations, open } = checkRun(run);
+      const { violations, notChecked } = checkRun(run);
       if (violations.length > 0) {
         seen.fail++;
         expect(verdicts).toEqual(new Set([true]));
-      } else if (open.length > 0) seen.open++;
+      } else if (notChecked.length > 0) seen.unknown++;
       else {
-        seen.silent++;
+        seen.pass++;
         expect(verdicts).toEqual(new Set([false]));
       }
     }),
@@ -114,7 +117,7 @@ test('without order evidence it fails only what no consumption could save, and i
   expect(Object.values(seen).every((count) => count > 25)).toBe(true);
 });
 
-test('a node enters too early exactly where some other node was not heard of since its request', () => {
+test('reports stale-reply exactly when a node enters without a newer message from every other node', () => {
   const seen = { early: 0, inTime: 0 };
   const spec = { ...SPEC, mutualExclusion: { ...SPEC.mutualExclusion, order: 'lamport' as const } };
   fc.assert(
@@ -142,7 +145,7 @@ test('a node enters too early exactly where some other node was not heard of sin
   expect(seen.early > 100 && seen.inTime > 50).toBe(true);
 });
 
-/** Rows of a node's enters before which some other node had sent it nothing with a later (clock, id) than the request. */
+/** Returns a node's enter events that lack a message with a later (clock, id) than the request from some other node. */
 function earlyEnters(run: TinyRun, node: number): number[] {
   const rows = [...run.lines.keys()].filter(
     (row) => run.lines[row]!.node === run.nodes[node] && run.lines[row]!.k !== 'deliver',
@@ -163,7 +166,10 @@ function earlyEnters(run: TinyRun, node: number): number[] {
   });
 }
 
-/** All ways in which the messages may have been consumed: each at an own event after its delivery, or never. */
+/**
+ * Enumerates all possible consumptions. A message is consumed at one of the recipient's events after delivery, or
+ * never.
+ */
 function consumptions(run: TinyRun): number[][] {
   let all: number[][] = [[]];
   for (const { to, deliveredBefore } of run.messages) {

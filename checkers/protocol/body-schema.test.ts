@@ -15,12 +15,16 @@ test.each([
   ['now', 'ns', 0],
   ['synced', 'sync', 1],
   ['timer', 'timer', 1],
-])('in every system the event %s counts %s from %i on', (kind, field, least) => {
-  const problems = [{ [field]: least }, { [field]: least - 1 }, {}].map((body) => problemOf(body, events.get(kind)!));
-  expect(problems).toEqual([undefined, `${field} must be >= ${least}`, `it must have required property '${field}'`]);
+])('requires the common event "%s" to have an integer "%s" of at least %i', (kind, field, min) => {
+  const problems = [{ [field]: min }, { [field]: min - 1 }, {}].map((body) => problemOf(body, events.get(kind)!));
+  expect(problems).toEqual([
+    undefined,
+    `${field} must be >= ${min}`,
+    `the body must have required property '${field}'`,
+  ]);
 });
 
-test('in every system an error has a code', () => {
+test('requires an error message to have an integer code', () => {
   const problems = [{ code: 11 }, { code: '11' }, { code: 11, text: 5 }, {}].map((body) =>
     problemOf(body, messages.get('error')!.body),
   );
@@ -28,12 +32,12 @@ test('in every system an error has a code', () => {
     undefined,
     'code must be integer',
     'text must be string',
-    "it must have required property 'code'",
+    "the body must have required property 'code'",
   ]);
 });
 
 test.each([{ additionalProperties: false }, { propertyNames: { enum: ['n'] } }, { maxProperties: 1 }])(
-  'a schema with %j does not meet the envelope',
+  'does not apply a schema with %j to the envelope fields',
   (closing) => {
     const schema = { type: 'object', properties: { n: {} }, ...closing };
     const body = { type: 'x', kind: 'x', msg_id: 1, in_reply_to: 1, n: 1 };
@@ -42,13 +46,13 @@ test.each([{ additionalProperties: false }, { propertyNames: { enum: ['n'] } }, 
 );
 
 test.each<[object, string, string]>([
-  [{ required: ['n'] }, '{"m":1}', "it must have required property 'n'"],
-  [{ required: ['n'] }, '', "it must have required property 'n'"],
+  [{ required: ['n'] }, '{"m":1}', "the body must have required property 'n'"],
+  [{ required: ['n'] }, '', "the body must have required property 'n'"],
   [{ properties: { n: { minimum: 1 } } }, '{"n":1,"n":0}', 'n must be >= 1'],
   [{ properties: { n: { multipleOf: 1, maximum: 1 } } }, '{"n":2}', 'n must be <= 1'],
-  [{ additionalProperties: false, properties: { n: {} } }, '{"m":1}', 'it must NOT have additional properties'],
-  [{}, '{"n":[0.5]}', 'the number at n.0 is not a whole number below 2^53'],
-])('what is wrong by %j with %s is found after many bodies that were right', (schema, wrong, problem) => {
+  [{ additionalProperties: false, properties: { n: {} } }, '{"m":1}', 'the body must NOT have additional properties'],
+  [{}, '{"n":[0.5]}', 'the number at n.0 is not an integer below 2^53'],
+])('with the schema %j, still rejects %s after many valid bodies', (schema, wrong, problem) => {
   const bodies = [...Array.from({ length: 1000 }, () => '{"n":1,"kind":"noted"}'), wrong];
   const lines = bodies.map((body) => ({ v: 'node' as const, k: 'noted', node: 'n1', ...(body !== '' && { body }) }));
   const findings = createFindings(historyFromEvents({}, lines));
@@ -56,13 +60,13 @@ test.each<[object, string, string]>([
   expect([problems.findIndex((one) => one !== undefined), problems.at(-1)]).toEqual([1000, problem]);
 });
 
-test('a number is whole and safe, however deep it lies', () => {
+test('rejects an unsafe integer at any depth', () => {
   expect(problemOf({ a: null, b: [{ c: 2 ** 53 - 1 }, { c: 2 ** 53 }] }, {})).toBe(
-    'the number at b.1.c is not a whole number below 2^53',
+    'the number at b.1.c is not an integer below 2^53',
   );
 });
 
-test('of last words the last line counts that tells of an error, or else the last, and 200 characters of it', () => {
+test('summarizes an exit by its last error line, or else its last line, truncated to 200 characters', () => {
   expect(['code 1', 'code 1\none\ntwo\n', 'code 1\nError: one\n  Fatal: two\nthree'].map(summarizeExit)).toEqual([
     'code 1',
     'code 1 ... two',

@@ -34,7 +34,7 @@ export const protocol: Checker = {
     misprint: "a program's output matches the assignment's output format",
   }),
   needs: { publications: 'a message or local event from a node' },
-  evidence: "the schemas in the system's spec were valid",
+  evidence: "the schemas in the system's spec are valid",
   check,
 };
 

@@ -26,7 +26,7 @@ export const replicaAgreement: Checker = {
     }),
   },
   needs: { comparisons: 'a block, write or balance reported by two nodes' },
-  evidence: 'every node reported its local events and replied to dump with all its accounts',
+  evidence: 'every node reports its local events and replies to dump with all its accounts',
   check,
 };
 

@@ -5,7 +5,7 @@ import { vectorClock } from './checker.js';
 
 type Clock = Record<string, number>;
 
-/** How a node may go wrong: what it makes of its clock when it hears another one. */
+/** Ways to merge a received clock: the first two are correct, the rest are bugs. */
 const MERGES: ((own: Clock, received: Clock) => Clock)[] = [
   merged,
   merged,
@@ -19,7 +19,7 @@ function merged(own: Clock, received: Clock): Clock {
   return Object.fromEntries(['n1', 'n2', 'n3'].map((node) => [node, Math.max(own[node] ?? 0, received[node] ?? 0)]));
 }
 
-/** The clocks that nodes claim, event by event: each ticks on its own, by 1 or 2, and one claim may be off. */
+/** Computes each node's clock at each event. Nodes tick by 1 or 2, and event number `off` gets a wrong component. */
 function claimsOf(run: TinyRun, merge: (typeof MERGES)[number], off: number): Clock[][] {
   const claims: Clock[][] = run.own.map(() => []);
   const clocks: Clock[] = run.nodes.map(() => ({}));
@@ -41,7 +41,7 @@ function claimsOf(run: TinyRun, merge: (typeof MERGES)[number], off: number): Cl
   return claims;
 }
 
-/** The definition: of each node a claim says what the latest event of it in the past of the claim says of itself. */
+/** The definition: each component equals the own component of that node's latest event in the clock's causal past. */
 function isExact(run: TinyRun, claims: Clock[][]): boolean {
   const past = causalPastsOf(run);
   return claims.every((list, node) =>
@@ -55,7 +55,7 @@ function isExact(run: TinyRun, claims: Clock[][]): boolean {
   );
 }
 
-test('clocks are found right exactly where each part is what the past of the claim says', () => {
+test('accepts exactly the runs in which every clock matches its causal past', () => {
   let wrong = 0;
   fc.assert(
     fc.property(

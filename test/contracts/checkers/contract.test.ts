@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
 import {
@@ -9,39 +9,44 @@ import {
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { checkCorruptedHistory } from '../../support/checkers/corrupted-histories.js';
 
-/** What every checker owes, whatever its property: the registry is the list of the tests. */
+/** The contract that every checker must meet, whatever it checks. These tests run for each checker in the registry. */
 
 const FOLDER = join(PACKAGE_ROOT, 'checkers');
 
-test('the folder and the registry agree', () => {
-  const files = readdirSync(FOLDER);
-  const exported = Object.values(CHECKERS).map(({ name }) => name);
-  expect(exported).toEqual(Object.keys(CHECKERS));
-  expect(files.filter((file) => file.endsWith('.histories')).sort()).toEqual(
-    exported.map((name) => name, 'testdata').sort(),
-  );
-  expect(exported.filter((name) => !files.includes(`${name}.ts`))).toEqual([]);
+test('every registered checker has a folder with checker.ts and testdata, and every such folder is registered', () => {
+  const foldersWith = (entry: string) =>
+    readdirSync(FOLDER)
+      .filter((folder) => existsSync(join(FOLDER, folder, entry)))
+      .sort();
+  const names = Object.values(CHECKERS).map(({ name }) => name);
+  expect(names).toEqual(Object.keys(CHECKERS));
+  // `core` defines the Checker interface in its checker.ts, and `diagnosis` has a golden file in its testdata.
+  expect(foldersWith('checker.ts')).toEqual([...names, 'core'].sort());
+  expect(foldersWith('testdata')).toEqual([...names, 'diagnosis'].sort());
 });
 
 describe.each(Object.values(CHECKERS))('$name', (checker) => {
   const fixtures = loadCheckerFixtures(join(FOLDER, checker.name, 'testdata'));
 
-  test('says in one line what it and each of its rules demand', () => {
+  test('describes itself and each of its rules in one line', () => {
     for (const description of [checker.says, ...Object.values(checker.rules).map((rule) => rule.says)]) {
       expect(description).toMatch(/^\S.{10,140}[^.]$/);
     }
     expect(Object.keys(checker.needs).length).toBeGreaterThan(0);
   });
 
-  test('keeps what is asked of everybody who writes a checker', () => {
+  test('meets the contract for custom checkers', () => {
     expect(findCheckerContractProblems(checker, fixtures)).toEqual([]);
   });
 
-  test.each(fixtures.filter(({ name }) => name.startsWith('unknown-')))('$name: says why', ({ history }) => {
-    expect(checkWithHeaderOptions(checker, history).why).toMatch(/^\S.{10,}[^.]$/);
-  });
+  test.each(fixtures.filter(({ name }) => name.startsWith('unknown-')))(
+    '$name: explains the unknown verdict',
+    ({ history }) => {
+      expect(checkWithHeaderOptions(checker, history).why).toMatch(/^\S.{10,}[^.]$/);
+    },
+  );
 
-  test.each(fixtures)('$name: the witness stands in the history', ({ history }) => {
+  test.each(fixtures)('$name: every witness consists of events of the history', ({ history }) => {
     let last = -1;
     for (const violation of checkWithHeaderOptions(checker, history).violations) {
       const { rule, summary, events, steps, vantage } = violation;
@@ -56,7 +61,7 @@ describe.each(Object.values(CHECKERS))('$name', (checker) => {
     }
   });
 
-  test.each(Object.keys(checker.needs))('just below and at the counter "%s"', (counter) => {
+  test.each(Object.keys(checker.needs))('is not exercised when "%s" is 0, and passes when it is 1', (counter) => {
     const verdictOf = (name: string) =>
       checkWithHeaderOptions(checker, fixtures.find((fixture) => fixture.name === `${name}.jsonl`)!.history);
     const below = verdictOf(`unknown-vacuous-${counter}`);
@@ -69,8 +74,8 @@ describe.each(Object.values(CHECKERS))('$name', (checker) => {
   });
 });
 
-test('whatever nodes and clients say, every checker answers, and with witnesses that exist', () => {
+test('every checker returns a verdict with valid witnesses for histories with corrupted bodies', () => {
   const results = Array.from({ length: 200 }, (_, seed) => checkCorruptedHistory(seed + 1));
-  expect(results.flatMap(({ invalidWitnesses: groundless }) => groundless)).toEqual([]);
+  expect(results.flatMap(({ invalidWitnesses }) => invalidWitnesses)).toEqual([]);
   expect(results.filter(({ violations }) => violations > 0).length).toBeGreaterThan(50);
 });

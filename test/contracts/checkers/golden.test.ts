@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runChecker } from '../../../checkers/core/run-checker.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
@@ -6,28 +6,29 @@ import { CHECKERS } from '../../../checkers/registry.js';
 import { HistoryError } from '../../../src/history/io/errors.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { expectGolden } from '../../support/golden.js';
 
 /**
- * What a checker says of each of its fixtures, word for word: a right verdict with the wrong witness, or with a sentence
- * about something else, misleads whoever reads it. `<name>.said.txt` is for reading as well. After a change that is meant,
- * `UPDATE_GOLDEN=1 npx jest checkers/said` writes these files anew: read what the diff says.
+ * Compares each checker's full output on its test histories with `testdata/golden.txt`. The right verdict with the wrong
+ * witness or message would still mislead users. The golden files also serve as a catalog of example messages. After an
+ * intended change, run `UPDATE_GOLDEN=1 npx jest contracts/checkers/golden` and review the diff.
  */
 const FOLDER = join(PACKAGE_ROOT, 'checkers');
-const CHECKED = readdirSync(FOLDER)
-  .filter((file) => file.endsWith('.said.txt'))
-  .map((file) => file.slice(0, -'.said.txt'.length));
+const goldenFileOf = (name: string) => join(FOLDER, name, 'testdata', 'golden.txt');
+/** `serializability` has no golden file. Its messages are covered by explanations.test.ts. */
+const CHECKED = Object.keys(CHECKERS).filter((name) => name !== 'serializability');
 
-/** Which events a verdict hangs on: the history without one of them, and with one of them after the next. */
+/** Two perturbations that show which events a verdict depends on: remove one event, or swap it with the next. */
 const PERTURBATIONS = [
   (events: readonly string[], row: number) => events.toSpliced(row, 1),
   (events: readonly string[], row: number) => events.toSpliced(row, 1).toSpliced(row + 1, 0, events[row]),
 ];
 
-test.each(CHECKED)('%s says of its fixtures what it said before', (name) => {
-  const file = join(FOLDER, `${name}.said.txt`);
+test.each(CHECKED)('%s matches its golden file', (name) => {
   const folder = join(FOLDER, name, 'testdata');
   const checker = CHECKERS[name]!;
   const actual = readdirSync(folder)
+    .filter((file) => file.endsWith('.jsonl'))
     .sort()
     .map((fixture) => {
       const [header, ...events] = readFileSync(join(folder, fixture), 'utf8').trim().split('\n');
@@ -35,17 +36,19 @@ test.each(CHECKED)('%s says of its fixtures what it said before', (name) => {
         const history = parseHistory(Buffer.from([header, ...lines].join('\n')), fixture);
         return runChecker(checker, history, history.header.checks.find((check) => check.name === name)?.options);
       };
-      const [without, later] = PERTURBATIONS.map((change) =>
+      const [removed, swapped] = PERTURBATIONS.map((change) =>
         events.map((_, row) => verdictSymbol(() => checkLines(change(events, row)))).join(''),
       );
-      return `${fixture.replace('.jsonl', '')}\n${formatVerdict(checkLines(events))}  each event left out ${without}, put off ${later}\n`;
+      return `${fixture.replace('.jsonl', '')}\n${formatVerdict(checkLines(events))}  verdict with each event removed ${removed}, swapped with the next ${swapped}\n`;
     })
     .join('\n');
-  if (process.env.UPDATE_GOLDEN) writeFileSync(file, actual);
-  expect(actual).toBe(readFileSync(file, 'utf8'));
+  expectGolden(goldenFileOf(name), actual);
 });
 
-/** How many violations, up to 9; `.` a pass, `,` one that leaves a rule open, `?` unknown, `-` no history at all. */
+/**
+ * Encodes a verdict as one character: a digit for the number of violations (at most 9), `.` for a pass, `,` for a pass
+ * with rules not checked, `?` for unknown, and `-` for an invalid history.
+ */
 function verdictSymbol(checkLines: () => Verdict): string {
   try {
     const { verdict, violations, coverage } = checkLines();
@@ -72,8 +75,8 @@ function formatVerdict({ violations, coverage, why: unknown, remedy }: Verdict):
       `${rule}: ${summary}`,
       ...steps.map((step) => `  ${step.why} [${step.events}]`),
     ]),
-    ...[...notChecked].map(([because, rules]) => `${rules.join(', ')} not judged, ${because}`),
-    ...coverage.warnings.map((warning) => `remark: ${warning}`),
+    ...[...notChecked].map(([because, rules]) => `${rules.join(', ')} not checked, ${because}`),
+    ...coverage.warnings.map((warning) => `warning: ${warning}`),
   ];
   return lines.map((line) => `  ${line}\n`).join('');
 }

@@ -20,7 +20,7 @@ const [account, group] = [fc.constantFrom(...RESHARDING_ACCOUNTS), fc.nat(2)];
 const transfer = (getsReply: fc.Arbitrary<boolean>, maxAmount: number) =>
   fc
     .record({
-      does: fc.constant('pay' as const),
+      kind: fc.constant('transfer' as const),
       from: account,
       to: account,
       amount: fc.integer({ min: 1, max: maxAmount }),
@@ -28,24 +28,24 @@ const transfer = (getsReply: fc.Arbitrary<boolean>, maxAmount: number) =>
     })
     .filter(({ from, to }) => from !== to);
 const others: fc.Arbitrary<ReshardingAction>[] = [
-  fc.record({ does: fc.constant('read' as const), account }),
-  fc.record({ does: fc.constant('move' as const), account, group }),
-  fc.record({ does: fc.constant('catch up' as const), group }),
+  fc.record({ kind: fc.constant('read' as const), account }),
+  fc.record({ kind: fc.constant('move' as const), account, group }),
+  fc.record({ kind: fc.constant('catch up' as const), group }),
 ];
 const actionsOf = (transfers: fc.Arbitrary<ReshardingAction>, maxLength: number) =>
   fc.array(fc.oneof(transfers, transfers, ...others), { maxLength, size: 'max' });
 
 const VARIANTS: [string, ReshardingOptions][] = [
   ['with local events', { posts: true, replaysPosts: false, versions: true }],
-  ['with local events that tell an account anew where it arrives', { posts: true, replaysPosts: true, versions: true }],
-  ['with no events but moves', { posts: false, replaysPosts: false, versions: true }],
-  ['with balances alone', { posts: false, replaysPosts: false, versions: false }],
+  ['with local events that are replayed after a move', { posts: true, replaysPosts: true, versions: true }],
+  ['with only move events', { posts: false, replaysPosts: false, versions: true }],
+  ['with only move events and no versions', { posts: false, replaysPosts: false, versions: false }],
 ];
 
-const FIRST: ReshardingAction = { does: 'pay', from: 'd', to: 'a', amount: 2, getsReply: true };
+const FIRST: ReshardingAction = { kind: 'transfer', from: 'd', to: 'a', amount: 2, getsReply: true };
 
-describe.each(VARIANTS)('a bank of groups whose accounts move, %s', (_, options) => {
-  test('is accused of nothing if it is right, and passes if all is answered', () => {
+describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, options) => {
+  test('has no violations if it is correct, and passes if every transfer gets a reply', () => {
     const forAllRuns = (getsReply: fc.Arbitrary<boolean>, check: (found: ReturnType<typeof checkActions>) => void) =>
       fc.assert(
         fc.property(actionsOf(transfer(getsReply, 15), 16), (actions) =>
@@ -66,9 +66,9 @@ describe.each(VARIANTS)('a bank of groups whose accounts move, %s', (_, options)
       'misrouted',
       /transfer last \(a pays b 1\) (was credited to c|had never been credited; account c holds 1 too much)/,
     ],
-    ['kept', /at the end n\d still tells of account a, which g\d holds/],
-  ])('fails, and says so, where something is %s', (bug, pattern) => {
-    // No other payment has the amount of the last, or empties an account.
+    ['stale copy', /at the end n\d still tells of account a, which g\d holds/],
+  ])('reports the bug "%s" with a specific message', (bug, pattern) => {
+    // The other transfers use a different amount from the buggy one, and never empty an account.
     const two = transfer(fc.constant(true), 1).map((action) => ({ ...action, amount: 2 }));
     fc.assert(
       fc.property(actionsOf(two, 9), (actions) => {

@@ -6,24 +6,25 @@ import { parseHistory } from '../../../src/history/io/read.js';
 import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
-/** What a body may hold where something else was expected; undefined: the field is gone. */
+/** Values to put in place of a body field. `undefined` removes the field. */
 const JUNK = [undefined, null, 0, -1, 1.5, 1e300, 2 ** 53 - 1, 'x', '', '__proto__', [], {}, true, [[[]]]];
 
 let histories: string[][] | undefined;
 
-/** The histories of all checkers, as lines. */
+/** Reads the test histories of all checkers, each as a list of lines. */
 function readTestHistories(): string[][] {
   return Object.keys(CHECKERS).flatMap((checker) => {
     const folder = join(PACKAGE_ROOT, 'checkers', checker, 'testdata');
     return readdirSync(folder)
+      .filter((file) => file.endsWith('.jsonl'))
       .sort()
       .map((file) => readFileSync(join(folder, file), 'utf8').trim().split('\n'));
   });
 }
 
 /**
- * Has every checker judge one of these histories in which one field of one body, drawn by the seed, holds something else.
- * Answers how many violations were found, and those whose evidence does not stand in the history.
+ * Corrupts one body field of one test history, both chosen by the seed, and runs every checker on the result. Returns the
+ * number of violations, and the rules whose witness is empty or names events that do not exist.
  */
 export function checkCorruptedHistory(seed: number): { violations: number; invalidWitnesses: string[] } {
   histories ??= readTestHistories();
@@ -35,10 +36,10 @@ export function checkCorruptedHistory(seed: number): { violations: number; inval
   const at = oneOf(bodies);
   const event = JSON.parse(lines[at]!);
   const { parent, key } = oneOf(fieldsIn(event.body));
-  // What is undefined is left out of the line.
+  // JSON.stringify omits undefined fields.
   parent[key] = oneOf(JUNK);
   lines[at] = JSON.stringify(event);
-  const history = parseHistory(Buffer.from(lines.join('\n')), 'damaged');
+  const history = parseHistory(Buffer.from(lines.join('\n')), 'corrupted');
   const found = Object.values(CHECKERS).flatMap((checker) =>
     runChecker(checker, history).violations.map(({ rule, events }) => ({ rule: `${checker.name}/${rule}`, events })),
   );
@@ -47,7 +48,7 @@ export function checkCorruptedHistory(seed: number): { violations: number; inval
   return { violations: found.length, invalidWitnesses: invalidWitnesses.map(({ rule }) => rule) };
 }
 
-/** Every field of a body, at any depth. */
+/** Lists every field of a body, at any depth. */
 function fieldsIn(body: Record<string, unknown>): { parent: Record<string, unknown>; key: string }[] {
   return Object.entries(body).flatMap(([key, value]) => [
     { parent: body, key },

@@ -5,7 +5,7 @@ import { CHECKERS } from '../../../checkers/registry.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
-/** What a checker finds in one of its histories, named as in `read-your-writes/fail-stale-read`. */
+/** Runs a checker on one of its test histories, named like `read-your-writes/fail-stale-read`. */
 export function findingsForTestHistory(name: string): Findings {
   const [checker, file] = name.split('/') as [string, string];
   const path = join(PACKAGE_ROOT, 'checkers', checker, 'testdata', `${file}.jsonl`);
@@ -14,7 +14,7 @@ export function findingsForTestHistory(name: string): Findings {
   return CHECKERS[checker]!.check(history, configured?.options ?? {});
 }
 
-/** How it argues that: of each violation the summary, and below it the steps with the events that prove them. */
+/** Returns the violations of a test history as lines: each summary, followed by its steps with their events. */
 export function explainTestHistory(name: string): string[] {
   return findingsForTestHistory(name).violations.flatMap(({ summary, steps }) => [
     summary,

@@ -33,7 +33,10 @@ const HEADER: Partial<Header> = {
   },
 };
 
-/** A run of two clusters from a script, `n1 leads; n1 proposes entry 1 t`: who, one of these verbs, and its arguments. */
+/**
+ * Builds a history of two Paxos clusters from a script such as `n1 leads; n1 proposes entry 1 t`. Each statement is an
+ * actor, one of the verbs below, and the verb's arguments.
+ */
 export function historyFromPaxosScript(script: string): History {
   const { lines, send, event } = createEventList();
   const ballots = new Map<string, [number, string]>();
@@ -62,11 +65,11 @@ export function historyFromPaxosScript(script: string): History {
       });
     },
     executes: (actor, phase, number, tx) => event(actor, 'execute', { ...at(phase, number), tx }),
-    holds: (actor, account, tx) => event(actor, 'hold', { account, tx }),
-    frees: (actor, account, tx) => event(actor, 'release', { account, tx }),
+    locks: (actor, account, tx) => event(actor, 'hold', { account, tx }),
+    unlocks: (actor, account, tx) => event(actor, 'release', { account, tx }),
     posts: (actor, account, tx) => event(actor, 'post', { account, tx, change: 1, version: 1, balance: 11 }),
-    sends: (actor, to, type, tx, outcome) => send(actor, to, type, { command: { tx } }, outcome === 'in-vain'),
-    tells(actor, to, type, number) {
+    sends: (actor, to, type, tx, outcome) => send(actor, to, type, { command: { tx } }, outcome === 'lost'),
+    notifies(actor, to, type, number) {
       const list = [at('entry', number)];
       send(actor, to, type, { ballot: ballots.get(actor), committed: list, chosen: list, executed: Number(number) });
     },
@@ -78,7 +81,7 @@ export function historyFromPaxosScript(script: string): History {
       client('invoke', actor, { do: 'balance', at: node, account });
       send(actor, node, 'balance', { account });
     },
-    answers(actor, to, result, version) {
+    replies(actor, to, result, version) {
       const reply = { result, account: 'a', version: Number(version), balance: 10 };
       send(actor, to, 'ok', reply);
       client('ok', to, reply);
@@ -99,7 +102,7 @@ function createEventList() {
       lines.push({ v: 'node', k, node, body: JSON.stringify(fields) }),
     send(node: string, to: string, type: string, fields: object, isLost = false): void {
       const fromSeq = lines.filter((line) => line.node === node && (line.v === 'node' || line.k === 'send')).length + 1;
-      // A client asks one question.
+      // Each client sends only one request, so its msg_id is always 1.
       const reply = to.startsWith('c') ? { inReplyTo: 1 } : {};
       lines.push({ v: 'relay', k: 'send', node, to, type, msgId: fromSeq, ...reply, body: JSON.stringify(fields) });
       if (!isLost) lines.push({ v: 'relay', k: 'deliver', node: to, from: node, fromSeq });
@@ -112,9 +115,9 @@ function nextInCluster(node: string): string {
   return NODES[position - (position % 3) + ((position + 1) % 3)];
 }
 
-/** A cause in lines, each step with the events that it points at. */
+/** Formats a cause as lines: the clause, followed by each step with its events. */
 export function formatCause(history: History, cause: Explanation | undefined): string[] {
-  const [clause, ...steps] = cause ?? ['(nothing)'];
+  const [clause, ...steps] = cause ?? ['(no cause found)'];
   const name = (row: number) =>
     `${row} ${nodeAt(history, row)} ${history.types[history.type[row]] ?? history.kinds[history.kind[row]].k}`;
   return [

@@ -2,30 +2,30 @@ import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
 
-/** A bank of three groups of two nodes, whose accounts move. The second node of each group reports late. */
+/** A model bank of three two-node clusters whose accounts can move. The second node of each cluster reports late. */
 const NODES = [
   ['n1', 'n2'],
   ['n3', 'n4'],
   ['n5', 'n6'],
 ];
 export const RESHARDING_ACCOUNTS = ['a', 'b', 'c', 'd'];
-const START = 20;
+const INITIAL_BALANCE = 20;
 
 export type ReshardingAction =
-  | { does: 'pay'; from: string; to: string; amount: number; getsReply: boolean }
-  | { does: 'read'; account: string }
-  | { does: 'move'; account: string; group: number }
-  | { does: 'catch up'; group: number };
+  | { kind: 'transfer'; from: string; to: string; amount: number; getsReply: boolean }
+  | { kind: 'read'; account: string }
+  | { kind: 'move'; account: string; group: number }
+  | { kind: 'catch up'; group: number };
 
-/** What goes wrong with the last payment that is carried out; or, with the last move, that the old group keeps its copy. */
-export type ReshardingBug = 'lost' | 'doubled' | 'misrouted' | 'kept';
+/** A bug in the credit of the last transfer or, for `stale copy`, a move after which the old cluster keeps the account. */
+export type ReshardingBug = 'lost' | 'doubled' | 'misrouted' | 'stale copy';
 
 export interface ReshardingOptions {
-  /** Whether nodes report what they post, or moves alone. */
+  /** Whether nodes report balance changes. They always report moves. */
   posts: boolean;
-  /** Whether who takes an account over reports how it came to be as it is. */
+  /** Whether the cluster that receives an account reports the account's earlier changes again. */
   replaysPosts: boolean;
-  /** Whether results and dumps tell versions. */
+  /** Whether results and dumps include versions. */
   versions: boolean;
   bug?: ReshardingBug;
 }
@@ -40,7 +40,7 @@ function createBank(options: ReshardingOptions) {
   const accounts = new Map(
     RESHARDING_ACCOUNTS.map((name, position): [string, Account] => [
       name,
-      { group: position % 3, balance: START, posts: [] },
+      { group: position % 3, balance: INITIAL_BALANCE, posts: [] },
     ]),
   );
   const events: HandWrittenEvent[] = [];
@@ -82,7 +82,7 @@ type Bank = ReturnType<typeof createBank>;
 function transfer(
   bank: Bank,
   tx: string,
-  action: ReshardingAction & { does: 'pay' },
+  action: ReshardingAction & { kind: 'transfer' },
   bug: ReshardingBug | undefined,
 ): void {
   const { from, to, amount, getsReply } = action;
@@ -91,15 +91,17 @@ function transfer(
     return void bank.recordClient('c1', 'ok', { result: 'refused', tx, ...bank.stateOf(from) });
   bank.post(tx, from, -amount);
   const other = RESHARDING_ACCOUNTS.find((name) => name !== from && name !== to)!;
-  const payees = { lost: [], doubled: [to, to], misrouted: [other], kept: [to] }[bug ?? 'kept'];
+  const payees = { lost: [], doubled: [to, to], misrouted: [other], 'stale copy': [to] }[bug ?? 'stale copy'];
   for (const payee of payees) bank.post(tx, payee, amount);
-  // Who makes a mistake does not give it away in its answer.
+  // A buggy transfer omits the credit from its reply, so the reply does not reveal the bug.
   const legs = bug === undefined ? [from, to].map(bank.stateOf) : [bank.stateOf(from)];
   if (getsReply || bug !== undefined) bank.recordClient('c1', 'ok', { result: 'applied', tx, legs });
   else bank.recordClient('c1', 'info', {});
 }
 
-/** The history of these deeds. With a mistake, a payment of 1 from a to b, or a move of a, is added in which it is made. */
+/**
+ * Builds the history of the actions. With a bug, appends a transfer of 1 from a to b, or a move of a, that has the bug.
+ */
 export function reshardingHistory(actions: readonly ReshardingAction[], options: ReshardingOptions): History {
   const { bug, posts, replaysPosts, versions } = options;
   const bank = createBank(options);
@@ -111,9 +113,9 @@ export function reshardingHistory(actions: readonly ReshardingAction[], options:
     held.group = group;
   };
   for (const [k, action] of actions.entries()) {
-    if (action.does === 'pay') transfer(bank, `t${k}`, action, undefined);
-    else if (action.does === 'move') move(`m${k}`, action.account, action.group);
-    else if (action.does === 'catch up') bank.catchUp(action.group);
+    if (action.kind === 'transfer') transfer(bank, `t${k}`, action, undefined);
+    else if (action.kind === 'move') move(`m${k}`, action.account, action.group);
+    else if (action.kind === 'catch up') bank.catchUp(action.group);
     else {
       bank.recordClient('c2', 'invoke', {
         do: 'balance',
@@ -123,10 +125,10 @@ export function reshardingHistory(actions: readonly ReshardingAction[], options:
       bank.recordClient('c2', 'ok', { result: 'read', ...bank.stateOf(action.account) });
     }
   }
-  const staleGroup = bug === 'kept' ? bank.accountOf('a').group : -1;
-  if (bug === 'kept') move('last', 'a', (staleGroup + 1) % 3);
+  const staleGroup = bug === 'stale copy' ? bank.accountOf('a').group : -1;
+  if (bug === 'stale copy') move('last', 'a', (staleGroup + 1) % 3);
   else if (bug !== undefined)
-    transfer(bank, 'last', { does: 'pay', from: 'a', to: 'b', amount: 1, getsReply: true }, bug);
+    transfer(bank, 'last', { kind: 'transfer', from: 'a', to: 'b', amount: 1, getsReply: true }, bug);
   for (const group of NODES.keys()) bank.catchUp(group);
   bank.events.push({ v: 'run', k: 'settled' });
   for (const [group, nodes] of NODES.entries()) {
@@ -151,7 +153,7 @@ function headerOf(versions: boolean): Partial<Header> {
     format: 2,
     spec: { ...minimalHeader().spec, observation, postings: { post: 'post', move: 'move' } },
     groups: Object.fromEntries(groups),
-    accounts: Object.fromEntries(RESHARDING_ACCOUNTS.map((name) => [name, START])),
+    accounts: Object.fromEntries(RESHARDING_ACCOUNTS.map((name) => [name, INITIAL_BALANCE])),
     nodes: NODES.flat(),
     clients: ['c1', 'c2'],
   };
