@@ -42,7 +42,8 @@ export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEve
   state.tell('leader', () => [
     `${node} led ${cluster} in ${name} without a quorum of promises (${state.formatFraction(promised, group)}).`,
     quorumStep(
-      state, 'promise',
+      state,
+      'promise',
       Array.from(promises.values(), (one) => one.row),
     ),
     step(`${node} starts leading anyway`, row),

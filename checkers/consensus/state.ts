@@ -2,9 +2,9 @@ import { holdersOf } from '../../src/history/groups.js';
 import type { ConsensusSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../analysis/collections.js';
+import { nodeAt } from '../analysis/incarnations.js';
 import { firstAbove } from '../analysis/numbers.js';
 import { nodesOmittingEvent } from '../analysis/omitted-events.js';
-import { nodeAt } from '../analysis/incarnations.js';
 import {
   isLowerBallot,
   type ObservedBallot,
@@ -172,5 +172,8 @@ export function quorumStep({ history }: PaxosState, verb: 'vote' | 'promise', ev
   const rows = [...events];
   if (rows.length === 0) return step(`no other node ${verb}s`);
   const nodes = rows.map((row) => nodeAt(history, row));
-  return step(nodes.length === 1 ? `${nodes[0]} ${verb}s` : `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)} ${verb}`, ...rows);
+  return step(
+    nodes.length === 1 ? `${nodes[0]} ${verb}s` : `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)} ${verb}`,
+    ...rows,
+  );
 }

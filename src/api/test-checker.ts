@@ -39,7 +39,9 @@ const FIXTURE_NAME = /^(pass|fail|unknown)-([A-Za-z0-9-]+)\.\w+(\.gz)?$/;
 export function loadCheckerFixtures(folder: string): CheckerFixture[] {
   let files: string[];
   try {
-    files = readdirSync(folder).sort();
+    files = readdirSync(folder)
+      .filter((file) => !file.endsWith('golden.txt'))
+      .sort();
   } catch (error) {
     throw new UsageError(`there is no folder of histories ${describeArgument(folder)}: ${(error as Error).message}.`);
   }
