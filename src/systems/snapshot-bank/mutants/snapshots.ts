@@ -173,8 +173,8 @@ export const SNAPSHOT_RECORDING_MUTANTS: Record<string, MutantDefinition> = {
       src/systems/snapshot-bank/snapshots.ts
         const channels = [...recording.channels].map(([from, { amount }]) => ({ from, amount }));
       - return { snapshot: recording.snapshot, balance: recording.balance, channels };
-      + const told = channels.filter(({ amount }) => amount > 0);
-      + return { snapshot: recording.snapshot, balance: recording.balance, channels: told };`,
+      + const nonEmpty = channels.filter(({ amount }) => amount > 0);
+      + return { snapshot: recording.snapshot, balance: recording.balance, channels: nonEmpty };`,
     kills: ['snapshot-consistency/told'],
   },
   'first-snapshot-for-ever': {
