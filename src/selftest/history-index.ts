@@ -1,63 +1,68 @@
 import { HARNESS } from '../history/event.js';
 import type { Header, SystemSpec } from '../history/header.js';
 import type { History } from '../history/history.js';
-import { type BodyFields, type EditableEvent, editableEventsOf } from './history-editor.js';
+import { type BodyFields, type EditableEvent, editableEventsOf } from './editable-event.js';
 
-/** A history, and what mistakes are looked for by. Read anew from the events, so that no checker's reading is trusted. */
+/**
+ * A history with the indexes needed to find mutation sites. It deliberately shares no analysis with the checkers, so that
+ * a bug in their analysis cannot hide itself from the selftest.
+ */
 export interface HistoryIndex {
   history: History;
   header: Header;
   spec: SystemSpec;
   events: readonly EditableEvent[];
-  /** By vantage and name: `node enter`. */
+  /** Events by source and kind, with keys such as `node enter`. */
   kinds: ReadonlyMap<string, readonly EditableEvent[]>;
-  /** Deliveries by the life that got them, in order; the first one by message. */
+  /** Each process's deliveries, in order. */
   inboxes: ReadonlyMap<number, readonly EditableEvent[]>;
+  /** Each message's first delivery. */
   firstDeliveries: ReadonlyMap<number, EditableEvent>;
-  /** By id of a client's ok or fail: the message that told it; absent where the history has no messages. */
+  /** Maps a client's completion event to the reply that caused it. Empty if the history has no messages. */
   replies: ReadonlyMap<number, number>;
-  /** By transaction. */
+  /** Keyed by transaction id. */
   transfers: ReadonlyMap<string, IndexedTransfer>;
   balances: readonly IndexedBalance[];
   postings: readonly IndexedPosting[];
-  /** The same by node and account: `n1 n2`; and postings by transaction, and by row. */
+  /** The next two are keyed by node and account, such as `n1 a`. */
   balancesByAccount: ReadonlyMap<string, readonly IndexedBalance[]>;
   postingsByAccount: ReadonlyMap<string, readonly IndexedPosting[]>;
+  /** Postings under two keys: their transaction id (a string) and their event id (a number). */
   postingsByTxOrRow: ReadonlyMap<unknown, readonly IndexedPosting[]>;
-  /** By transaction: the message that carries its money. */
+  /** The first message that carries each transaction's money. */
   carriers: ReadonlyMap<unknown, EditableEvent>;
 }
 
-/** Money that a client asked to be moved. */
+/** A transfer that a client requested. */
 export interface IndexedTransfer {
   tx: string;
   client: string;
-  /** The node that was asked, and the account that pays or changes. */
+  /** The node that the client contacted. In systems with one account per node, this is also the source account. */
   at: string;
   amount: number;
-  /** Ids: invokes, requests, and ends. */
+  /** The event ids of its invocations, request messages and completions. */
   invokes: number[];
   requests: number[];
   ends: number[];
 }
 
-/** A balance that a node tells. */
+/** A balance that a node reported in a message or local event. */
 export interface IndexedBalance {
   id: number;
   node: string;
   account: string;
   balance: number;
   version: number | undefined;
-  /** Where it stands in the body: there itself, or in a list. */
+  /** The list in the body that contains the balance, at `position`. Undefined if it is at the top level. */
   list: 'legs' | 'accounts' | undefined;
   position: number;
-  /** Row as of which it is told: an answer may be the one of old, and a snapshot tells what was recorded. */
+  /** The event at which the balance was read. This is earlier than `id` for a repeated reply or a recorded snapshot. */
   asOf: number;
   isRefusal: boolean;
   tx: string | undefined;
 }
 
-/** A change of an account that a node reports. */
+/** A balance change that a node reported. */
 export interface IndexedPosting {
   id: number;
   node: string;
@@ -98,7 +103,6 @@ export function buildHistoryIndex(history: History): HistoryIndex {
   return { ...base, transfers: indexTransfers(history, events), postings, balances, ...indexes };
 }
 
-/** Events of one kind. */
 export function eventsOfKind(
   { kinds }: HistoryIndex,
   v: EditableEvent['v'],
@@ -107,7 +111,7 @@ export function eventsOfKind(
   return kinds.get(`${v} ${k}`) ?? [];
 }
 
-/** Each of these events with the next one of the same life. */
+/** Pairs each event with the next one from the same process. */
 export function successiveEventPairs(events: readonly EditableEvent[]): [EditableEvent, EditableEvent][] {
   return [...groupIndexed(events, ({ process }) => process).values()].flatMap((all) =>
     all.slice(1).map((next, position): [EditableEvent, EditableEvent] => [all[position], next]),
@@ -124,7 +128,7 @@ export function groupIndexed<Item, Key>(items: readonly Item[], keyOf: (item: It
   return groups;
 }
 
-/** Ends of operations whose result says this word. */
+/** Returns the clients' `ok` events that have the given result. */
 export function completionsWithResult(index: HistoryIndex, result: string): EditableEvent[] {
   const { clients } = index.header;
   return eventsOfKind(index, 'client', 'ok').filter(
@@ -132,7 +136,7 @@ export function completionsWithResult(index: HistoryIndex, result: string): Edit
   );
 }
 
-/** Whether the life that got a delivery tells that it has consumed it. */
+/** Whether the recipient of a delivery reports having consumed it, by Ts-Seen or a `recv` event. */
 export function reportsConsumption({ kinds, inboxes, events }: HistoryIndex, { id, process }: EditableEvent): boolean {
   const number = 1 + (inboxes.get(process) ?? []).findIndex((delivery) => delivery.id === id);
   const isReported = (kinds.get('node recv') ?? []).some(({ ref }) => ref === id);
@@ -145,7 +149,7 @@ function indexCarriers({ transit }: SystemSpec, messages: readonly EditableEvent
   return new Map(carriers.toReversed().map((event) => [event.body.tx, event]));
 }
 
-/** What a life had consumed by one event and not by an earlier one: the messages. */
+/** Returns the messages that a process consumed between two of its events. */
 export function consumedBetween(
   { inboxes, events }: HistoryIndex,
   before: EditableEvent,
@@ -157,7 +161,7 @@ export function consumedBetween(
 
 function indexReplies(events: readonly EditableEvent[]): Map<number, number> {
   const replies = new Map<number, number>();
-  /** By process: the last reply that came. */
+  /** The last reply delivered to each process. */
   const last = new Map<number, number>();
   for (const { id, v, k, ref, process } of events) {
     if (v === 'relay' && k === 'deliver' && events[ref]?.inReplyTo !== undefined) last.set(process, ref);
@@ -205,7 +209,7 @@ function indexPostings(
   });
 }
 
-/** Every balance that nodes tell clients, the harness, each other, and in events. */
+/** Finds every balance that a node reports to clients, the harness or other nodes, or in a local event. */
 function indexBalances({
   header,
   spec,
@@ -213,7 +217,7 @@ function indexBalances({
   replies,
 }: Pick<HistoryIndex, 'header' | 'spec' | 'events' | 'replies'>): IndexedBalance[] {
   const balances: IndexedBalance[] = [];
-  /** By what is told again: the row in which it was said first. */
+  /** For a report that may be repeated: the event at which it was first made. */
   const firstReported = new Map<string, number>();
   const only = Object.keys(header.accounts).length === 1 ? Object.keys(header.accounts)[0] : undefined;
   for (const { id, v, k, type, node, process, body, tx: claimed } of events) {
@@ -256,17 +260,17 @@ function indexBalances({
   return balances;
 }
 
-/** The message that told a client how its operation ended, and others by which the node said the same again. */
+/** Returns the reply that completed an operation, along with any retransmissions of it. */
 export function replyIdsOf({ replies, events }: HistoryIndex, end: number): number[] {
   const reply = events[replies.get(end) ?? -1];
   if (reply === undefined || reply.ref < 0) return reply === undefined ? [] : [reply.id];
   return events.flatMap(({ id, ref, type }) => (ref === reply.ref && type === reply.type ? [id] : []));
 }
 
-/** An account as one node has it. */
+/** One node's replica of an account. */
 export type NodeAccount = Pick<IndexedPosting, 'node' | 'account'>;
 
-/** What a node tells of an account from a row on. */
+/** Returns the balances that a node reports for an account as of the event `from` or later. */
 export function balancesReportedFrom(
   { balancesByAccount }: HistoryIndex,
   { node, account }: NodeAccount,
@@ -275,7 +279,7 @@ export function balancesReportedFrom(
   return (balancesByAccount.get(`${node} ${account}`) ?? []).filter(({ asOf }) => asOf >= from);
 }
 
-/** What a node holds in an account right before a row, by its own reports. */
+/** Computes a node's balance and version of an account just before an event, from the node's own postings. */
 export function accountStateBefore(
   { postingsByAccount, header }: HistoryIndex,
   { node, account }: NodeAccount,

@@ -1,27 +1,29 @@
 import type { EventLine } from '../history/event.js';
 import type { History } from '../history/history.js';
-import type { BodyFields, EditableEvent } from './history-editor.js';
+import type { BodyFields, EditableEvent } from './editable-event.js';
 
 type Vector = Record<string, number>;
 
 /**
- * Clocks as they follow from the order of events and of what was consumed. A Lamport clock that is high enough stays as it
- * is, else it goes up by as little as it must. Of a vector clock the own part goes up, and the others are what messages told.
+ * Recomputes logical clocks for an edited order of events. A Lamport clock is raised by the minimum needed to stay valid.
+ * In a vector clock, the node's own component increases and the others are the join of the consumed messages' clocks.
  */
 export function createClockRecomputer({ processes, clock: recorded }: History) {
   const incarnations = processes.map(() => ({
-    /** The last Lamport clock, as it is now and as it was, and the highest that messages told. */
+    /** The last Lamport clock after and before the edit, and the highest clock received. */
     clock: Number.NEGATIVE_INFINITY,
     original: Number.NaN,
     highestReceived: Number.NEGATIVE_INFINITY,
     vector: {} as Vector,
-    /** By number of delivery: the message; how many are consumed, and which out of order. */
+    /**
+     * The delivered messages in order, the number consumed in order, and the delivery numbers consumed out of order.
+     */
     inbox: [] as number[],
     consumed: 0,
     early: new Set<number>(),
   }));
   const sentClocks = new Map<number, { clock: number | undefined; vector: Vector | undefined }>();
-  /** By process and clock of a request, as it was: as it is now. */
+  /** Maps the original timestamp of a lock request to the new one, keyed by process and original timestamp. */
   const stamps = new Map<string, number>();
 
   function mergeMessage(process: number, number: number): void {
@@ -53,7 +55,8 @@ export function createClockRecomputer({ processes, clock: recorded }: History) {
   }
 
   return {
-    follow(line: EventLine, event: EditableEvent): void {
+    /** Updates the clocks in `line`. Call this for every event, in the new order. */
+    update(line: EventLine, event: EditableEvent): void {
       const { process, id, v, k } = event;
       if (v === 'relay' && k === 'deliver') incarnations[process].inbox.push(event.ref);
       if (process < 0 || line.seq === undefined) return;

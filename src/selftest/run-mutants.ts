@@ -6,20 +6,22 @@ import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import type { System } from '../systems/system.js';
 
-/** A planted bug, and on how many seeds it was found. */
+/** The result of running one mutant on several seeds. The field names appear in `selftest --json`. */
 export interface MutantResult {
+  /** The mutant's name. */
   bug: string;
+  /** The description of its bug. */
   says: string;
   seeds: number;
-  /** Seeds on which at least one of its rules spoke. */
+  /** The number of seeds on which at least one expected rule was violated. */
   found: number;
-  /** By rule that it breaks, as checker/rule: seeds on which that one spoke. */
+  /** For each expected rule (checker/rule): the number of seeds on which it was violated. */
   rules: Record<string, number>;
-  /** Rules that spoke and that it is not said to break. */
+  /** Rules that were violated but not expected. */
   others: string[];
 }
 
-/** Runs every planted bug of a system in the scenario that is made for it, on so many seeds from `first` on. */
+/** Runs each mutant of a system in its own scenario, on `seeds` consecutive seeds starting at `first`. */
 export function* runSystemMutants(
   system: Pick<System, 'name' | 'mutants'>,
   first: number,
@@ -42,7 +44,7 @@ export function* runSystemMutants(
   }
 }
 
-/** Rules that a bug is said to break, and that spoke on no seed. */
+/** Returns the mutant's expected rules that no seed violated. */
 export function rulesNeverViolated({ rules }: MutantResult): string[] {
   return Object.keys(rules).filter((rule) => rules[rule] === 0);
 }

@@ -12,7 +12,7 @@ import { rulesNeverViolated, runSystemMutants } from './run-mutants.js';
 import { type MutationAttempt, type MutationReport, runHistoryMutations } from './run-mutations.js';
 
 const LEDGER = `
-scenario: a ledger, some requests get lost
+scenario: a ledger that loses some requests
 system: mutex-ledger
 seed: 16
 config: {initialBalance: 10}
@@ -32,7 +32,7 @@ config: {initialBalance: 40}
 workload: {clients: 3, operations: 30, mix: {send: 6, snapshot: 1, collect: 2}, amount: [1, 30]}
 network: {delay: {exponential: 3ms}}`;
 const RECEIVES = `
-scenario: nodes that take in what they are told to
+scenario: nodes that consume messages on command
 system: snapshot-bank
 nodes: {count: 2}
 config: {manual: true}
@@ -51,7 +51,7 @@ nodes: {count: 6}
 config: {items: 6}
 workload: {clients: 3, operations: 24, mix: {transfer: 2, balance-linearizable: 1}}`;
 
-/** Runs, each with checkers that it does not ask for. */
+/** Scenarios, each followed by checkers to run in addition to the system's defaults. */
 const RUNS: readonly (readonly [text: string, ...more: string[]])[] = [
   [LEDGER, 'read-your-writes'],
   [QUIET_LEDGER, 'serializability'],
@@ -61,7 +61,7 @@ const RUNS: readonly (readonly [text: string, ...more: string[]])[] = [
   [CLUSTERS],
 ];
 
-/** Tries every mistake in a few places, with the named checkers. */
+/** Applies every mutation at up to `maxSites` sites and runs the named checkers. */
 function runMutationsOn(history: History, names: readonly string[], maxSites = 1): MutationReport {
   const requests = names.map((name) => ({ name, options: {}, named: false }));
   return runHistoryMutations(history, requests, runCheckers(history, requests), { seed: 1, maxSites });
@@ -71,7 +71,7 @@ function simulate(text: string): History {
   return checkInSimulation(parseScenario(text, 'test.yaml', SCENARIO_CONTEXT)).log!;
 }
 
-/** Two clients append to a list, and read it. */
+/** Builds a history in which clients append to a list and read it. */
 function listAppendHistory(): History {
   const [first, second] = [
     [['append', 'x', 1]],
@@ -88,7 +88,7 @@ function listAppendHistory(): History {
   return historyFromEvents({}, lines);
 }
 
-describe('each mistake', () => {
+describe('the mutation', () => {
   const tried = new Map<HistoryMutationName, MutationAttempt[]>();
 
   beforeAll(() => {
@@ -104,16 +104,18 @@ describe('each mistake', () => {
   });
 
   test.each(Object.keys(HISTORY_MUTATIONS) as HistoryMutationName[])(
-    '%s is made, and found by all whose business it is',
+    '%s is applied and detected by every responsible checker',
     (mutation) => {
-      const duties = tried.get(mutation)?.flatMap(({ row, duties }) => duties.map((duty) => ({ row, ...duty })));
-      expect(duties).toBeDefined();
-      expect(duties!.filter(({ isFound }) => !isFound)).toEqual([]);
+      const detections = tried
+        .get(mutation)
+        ?.flatMap(({ row, duties }) => duties.map((result) => ({ row, ...result })));
+      expect(detections).toBeDefined();
+      expect(detections!.filter(({ isFound }) => !isFound)).toEqual([]);
     },
   );
 });
 
-test('a checker that never speaks is shown to miss everything', async () => {
+test('reports a detection rate of zero for a checker that never finds a violation', async () => {
   const history = simulate(QUIET_LEDGER);
   const checkers = ['hash-chain', 'replica-agreement'];
   const { rates } = await withCheckerSilenced('hash-chain', () => runMutationsOn(history, checkers, 2));
@@ -123,14 +125,21 @@ test('a checker that never speaks is shown to miss everything', async () => {
   expect(replicaAgreement!.found).toBe(replicaAgreement!.mistakes);
 });
 
-test('where each cluster has one node, nothing is the business of who compares copies', () => {
+test('expects nothing from replica-agreement when each cluster has one node', () => {
   const history = simulate(CLUSTERS.replace('count: 6', 'count: 2').replace('items: 6', 'items: 6, clusters: 2'));
   const { rates, unjudged } = runMutationsOn(history, ['replica-agreement']);
   expect(rates).toEqual([]);
-  expect(unjudged['replica-agreement/final-balances']).toContain('two nodes that hold the same accounts');
+  expect(unjudged['replica-agreement/final-balances']).toContain('no two nodes store the same accounts');
 });
 
-test('a planted bug that breaks other rules than it is said to is shown', () => {
+test('counts an unanswered operation as undetectable if it overlaps a fault', () => {
+  const history = simulate(LEDGER.replace('transfer: 3, balance: 1', 'balance: 1'));
+  const { tried, unseen } = runMutationsOn(history, ['progress']);
+  expect(unseen['operation-unanswered']).toBeGreaterThan(0);
+  expect(tried.map(({ mutation }) => mutation)).not.toContain('operation-unanswered');
+});
+
+test('reports an expected rule that a mutant never violates', () => {
   const { bug, program } = SYSTEMS['mutex-ledger']!.mutants['credit-forgotten']!;
   const mutants = { 'credit-forgotten': { bug, program, kills: ['money-conservation/balance', 'hash-chain/hash'] } };
   const [result] = [...runSystemMutants({ name: 'mutex-ledger', mutants }, 1, 2)];

@@ -40,56 +40,58 @@ const SITE_FINDERS: Readonly<Record<HistoryMutationName, FindMutationSites>> = {
 };
 
 export interface MutationOptions {
-  /** Decides which places are tried. */
+  /** Determines which sites are sampled. */
   seed: number;
-  /** How many places of each mistake are tried at most. */
+  /** The maximum number of sites to try for each mutation. */
   maxSites: number;
-  /** Kinds of mistakes that are done, of so many, and histories judged. */
-  onProgress?(soFar: { done: number; of: number; tried: number }): void;
+  /** Reports that `done` of `of` mutations are finished, and that `tried` mutated histories have been checked. */
+  onProgress?(progress: { done: number; of: number; tried: number }): void;
 }
 
-/** What came of a history's mistakes. */
+/** The result of applying all mutations to one history. */
 export interface MutationReport {
   tried: MutationAttempt[];
-  /** Of all checkers that had to find something, in the order of the requests. */
+  /** One rate for each checker that was expected to detect something, in request order. */
   rates: DetectionRate[];
-  /** Rules that had to find something and cannot be judged in such a history, each with the reason. */
+  /** Expected rules that cannot be checked in this history, each with the reason. */
   unjudged: Record<string, string>;
-  /** By mistake: places where no history could show it. */
+  /** For each mutation: the number of sites skipped because it would be undetectable there. */
   unseen: Partial<Record<HistoryMutationName, number>>;
 }
 
-/** One mistake, made at one place. */
+/** One mutation, applied at one site. */
 export interface MutationAttempt {
   mutation: HistoryMutationName;
   row: number;
-  /** Whose business it was, and what came of it. */
+  /** The result of each checker that was expected to detect it. */
   duties: DetectionResult[];
-  /** The history with the mistake in it. */
+  /** Returns the mutated history. */
   bytes(): Uint8Array;
 }
 
+/** Whether one checker detected one mutation. The field names appear in `selftest --json`. */
 export interface DetectionResult {
   checker: string;
-  /** The rules that should have spoken, as checker/rule: one of them was enough. */
+  /** The rules that were expected to detect it, as checker/rule. One is enough. */
   rules: string[];
   isFound: boolean;
-  /** Where it was not found: why the checker could not judge the rule, if it says so. */
+  /** If the mutation was not detected: the checker's reason for not checking the rule, if it gave one. */
   excuse?: string;
 }
 
-/** What one checker found of the mistakes that were its business. */
+/** How many of the mutations that a checker was expected to detect it did detect. The field names appear in `selftest --json`. */
 export interface DetectionRate {
   checker: string;
+  /** The number of mutated histories that it was expected to reject. */
   mistakes: number;
   found: number;
-  /** Not found, and the checker says why it cannot judge that. */
+  /** The number of misses for which the checker reported the rule as not checked. */
   excused: number;
 }
 
 /**
- * Makes mistakes in a history, one at a time, and asks those whose business each is. `verdicts` answer `requests` for the
- * history as it is, and none of them may be `fail`.
+ * Applies mutations to a history, one at a time, and runs the checkers that are expected to detect each. `verdicts` are
+ * the results of `requests` on the unmodified history, and none of them may be `fail`.
  */
 export function runHistoryMutations(
   history: History,
@@ -108,8 +110,8 @@ export function runHistoryMutations(
     const detectable = sites.filter(({ isUndetectable }) => isUndetectable !== true);
     if (detectable.length < sites.length) report.unseen[mutation] = sites.length - detectable.length;
     const random = keyedRandom(options.seed, 'mistake', mutation);
-    const shuffled = detectable.map((site, k) => ({ place: site, draw: random(k) })).sort((a, b) => a.draw - b.draw);
-    for (const { place: site } of shuffled.slice(0, options.maxSites))
+    const shuffled = detectable.map((site, k) => ({ site, rank: random(k) })).sort((a, b) => a.rank - b.rank);
+    for (const { site } of shuffled.slice(0, options.maxSites))
       report.tried.push(tryMutation(index, requests, mutation, site, rules));
   }
   report.rates = requests.map(({ name }) => rateOf(name, report.tried)).filter(({ mistakes }) => mistakes > 0);
@@ -117,20 +119,20 @@ export function runHistoryMutations(
 }
 
 function rateOf(checker: string, tried: readonly MutationAttempt[]): DetectionRate {
-  const duties = tried.flatMap((one) => one.duties.filter((detection) => detection.checker === checker));
-  const found = duties.filter(({ isFound }) => isFound).length;
-  const excused = duties.filter(({ excuse }) => excuse !== undefined).length;
-  return { checker, mistakes: duties.length, found, excused };
+  const results = tried.flatMap((one) => one.duties.filter((detection) => detection.checker === checker));
+  const found = results.filter(({ isFound }) => isFound).length;
+  const excused = results.filter(({ excuse }) => excuse !== undefined).length;
+  return { checker, mistakes: results.length, found, excused };
 }
 
-/** The rules that have to find a mistake in such a history; notes those that cannot be judged there. */
+/** Returns the rules that must detect a mutation in this history. Adds those that cannot be checked to `unjudged`. */
 function rulesFor(
-  { detectedBy: found }: HistoryMutation,
+  { detectedBy }: HistoryMutation,
   spec: SystemSpec,
   verdicts: readonly Verdict[],
   unjudged: Record<string, string>,
 ): string[] {
-  return found.filter((name) => {
+  return detectedBy.filter((name) => {
     const [checker, rule] = name.split('/');
     const verdict = verdicts.find((one) => one.checker === checker);
     const section = SPEC_SECTION_BY_RULE[name];

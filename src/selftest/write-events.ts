@@ -2,18 +2,18 @@ import type { EventLine } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { createRecorder } from '../history/io/recorder/jsonl-recorder.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
-import type { EditableEvent } from './history-editor.js';
+import type { EditableEvent } from './editable-event.js';
 import { createClockRecomputer } from './recompute-clocks.js';
 
-/** An event where it now stands: as before, gone from there, or put there. */
+/** An event's position in the edited history. A moved event appears twice: once as removed and once as inserted. */
 export interface EventPlacement {
   event: EditableEvent;
-  as: 'before' | 'gone' | 'put';
+  status: 'original' | 'removed' | 'inserted';
 }
 
 /**
- * Records events in the order in which they stand, with all numbers that follow from it. What speaks of a message or a
- * delivery that is gone is left out. `follows`: clocks follow, too.
+ * Serializes events in the given order and renumbers them to match. Events that refer to a removed message or delivery
+ * are omitted. With `recomputeClocks`, logical clocks are adjusted to the new order as well.
  */
 export function writeEditedHistory(
   history: History,
@@ -26,12 +26,12 @@ export function writeEditedHistory(
   const recorder = createRecorder({ ...history.header, sealed: true }, sink, () => time);
   const numbers = createRenumberer(history);
   const clocks = recomputeClocks ? createClockRecomputer(history) : undefined;
-  for (const { event, as } of placements) {
-    if (as !== 'put') numbers.pass(event);
-    if (as === 'gone') continue;
+  for (const { event, status } of placements) {
+    if (status !== 'inserted') numbers.passOriginal(event);
+    if (status === 'removed') continue;
     const line = lineOf(event);
-    if (!numbers.add(line, event, as === 'put')) continue;
-    clocks?.follow(line, event);
+    if (!numbers.add(line, event, status === 'inserted')) continue;
+    clocks?.update(line, event);
     time = event.time;
     if (event.v === 'run' && event.k.endsWith('settled')) isSettled = event.k === 'settled';
     recorder.record(line);
@@ -42,23 +42,26 @@ export function writeEditedHistory(
 
 function createRenumberer(history: History) {
   const { processes } = history;
-  /** By id: the life of who published or got it, and its number there. */
+  /** For each written publication or delivery: its process and its new sequence or delivery number. */
   const known = new Map<number, { process: number; number: number }>();
   const seqs = processes.map(() => 0);
-  /** By process, of each delivery: the number that it had; of one that was put there, that of the one before. */
+  /**
+   * For each process: the original number of each written delivery. An inserted delivery repeats the previous number.
+   */
   const deliveries: number[][] = processes.map(() => []);
-  /** How many had come in the history. */
+  /** For each process: the number of deliveries up to this point in the original history. */
   const originalCount = processes.map(() => 0);
   const ops = new Map<string, number>();
-  /** By process: the last number that it gave a message, and by how much it is ahead; by id: the number of a message. */
+  /** For each process: the last msg_id that it used, and how far its msg_ids have shifted because of added messages. */
   const lastIds = processes.map(() => -1);
   const ahead = processes.map(() => 0);
+  /** The new msg_id of each message, by event id. */
   const messageIds = new Map<number, number>();
 
-  /** By process: what its last event claims to have consumed. */
+  /** For each process: the Ts-Seen of its last written event. */
   const consumed = processes.map(() => 0);
 
-  /** What was consumed by then, in the new numbers; what was put there had seen what the event before it had. */
+  /** Converts an event's Ts-Seen to the new numbering. An inserted event takes the value of the previous event. */
   function seenBy({ seen, process }: EditableEvent, isInserted: boolean): number | undefined {
     if (seen < 0) return undefined;
     if (isInserted) return consumed[process];
@@ -67,7 +70,7 @@ function createRenumberer(history: History) {
     return (consumed[process] = count + Math.max(0, seen - originalCount[process]));
   }
 
-  /** A message that was put there takes the next number, and those after it move up. */
+  /** An added message takes the next msg_id, and the sender's later messages shift up by one. */
   function numberMessage(
     line: EventLine,
     { id, process, ref, msgId, inReplyTo }: EditableEvent,
@@ -99,11 +102,11 @@ function createRenumberer(history: History) {
   }
 
   return {
-    /** An event has gone by, there or not. */
-    pass({ v, k, id, process }: EditableEvent): void {
+    /** Advances past an event's original position, whether or not the event is still there. */
+    passOriginal({ v, k, id, process }: EditableEvent): void {
       if (v === 'relay' && k === 'deliver') originalCount[process] = history.seq[id];
     },
-    /** Adds its numbers to a line; false: what it speaks of is not there. */
+    /** Fills in a line's numbers. Returns false if the event refers to a message or delivery that was removed. */
     add(line: EventLine, event: EditableEvent, isInserted: boolean): boolean {
       const { v, k, id, ref, process, node = '' } = event;
       if (v === 'client') {
@@ -129,10 +132,10 @@ function createRenumberer(history: History) {
   };
 }
 
-/** Events about a message of somebody else. */
+/** Relay events that refer to a message sent by another process. */
 const LINKS = ['deliver', 'hold', 'drop'];
 
-/** No spread: there are many, and a spread costs ten times the literal. */
+/** Uses an object literal, because this runs for every event and a spread is ten times slower. */
 function lineOf(event: EditableEvent): EventLine {
   const { v, k, node, life, to, type, msgId, inReplyTo, clock, tx, fault, why, text, body } = event;
   const bodyText = text ?? (Object.keys(body).length > 0 ? JSON.stringify(body) : '');

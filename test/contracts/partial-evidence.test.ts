@@ -5,7 +5,8 @@ import type { History } from '../../src/history/history.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runInSimulation } from '../../src/run/simulate.js';
-import { createHistoryEditor, type EditableEvent, editableEventsOf } from '../../src/selftest/history-editor.js';
+import { type EditableEvent, editableEventsOf } from '../../src/selftest/editable-event.js';
+import { createHistoryEditor } from '../../src/selftest/history-editor.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /** Each kind of local event is optional. Omitting one, on all nodes or on one node, must not cause a violation. */

@@ -1,301 +1,304 @@
-/** A mistake that a wrong node, or a wrong recorder of one, leaves behind in a history. */
+/** A change to a history that imitates a bug in a node or in its recording. */
 export interface HistoryMutation {
-  /** What went wrong, in words. */
+  /** A one-line description of the imitated bug. */
   says: string;
-  /** The rules that have to speak, as checker/rule. Of a checker any rule will do. */
+  /** The rules expected to detect it, as checker/rule. A violation of any rule of the same checker also counts. */
   detectedBy: readonly string[];
-  /** Where no history could show it: such places are counted and not tried. Absent: it always shows. */
+  /** The condition under which no checker could detect it. Such sites are counted but not tried. */
   undetectableWhen?: string;
 }
 
 const BALANCE_RULES = ['money-conservation/balance', 'replica-agreement/final-balances'];
-const BALANCE_NEVER_READ = 'nobody is told that balance by that node afterwards';
-const NODE_REPORTS_NOTHING = 'the node reports no other one, and who never reports any is accused of nothing';
+const BALANCE_NEVER_READ = 'the node never reports that balance afterwards';
+const NODE_REPORTS_NOTHING = "it is the node's only balance change, and nodes that report none are not checked";
 const BROADCAST = 'the messages of one broadcast may share a tick';
 
 /**
- * Which mistake is whose business. Written from the specs and from what the rules of the checkers promise, and never from
- * what a checker finds: what slips through is to be mended there.
+ * The catalog of mutations and the rules that must detect each. Derive entries from the specs and the rule descriptions,
+ * never from what a checker currently finds. If a mutation goes undetected, fix the checker, not this table.
  */
 export const HISTORY_MUTATIONS = {
-  // Accounts that several nodes hold copies of.
+  // Replicated accounts.
   'booking-forgotten': {
-    says: 'a node carries out a transfer and leaves the balance of an account as it was',
+    says: "a node applies a transfer but leaves an account's balance unchanged",
     detectedBy: BALANCE_RULES,
     undetectableWhen: BALANCE_NEVER_READ,
   },
   'booking-doubled': {
-    says: 'a node carries out a transfer and changes the balance of an account twice',
+    says: "a node applies a transfer but changes an account's balance twice",
     detectedBy: BALANCE_RULES,
     undetectableWhen: BALANCE_NEVER_READ,
   },
   'booking-altered': {
-    says: 'a node carries out a transfer and changes the balance of an account by another amount',
+    says: "a node applies a transfer but changes an account's balance by the wrong amount",
     detectedBy: BALANCE_RULES,
     undetectableWhen: BALANCE_NEVER_READ,
   },
   'booking-misplaced': {
-    says: 'a node carries out a transfer and credits it to the balance of another account',
+    says: 'a node applies a transfer but credits the wrong account',
     detectedBy: BALANCE_RULES,
     undetectableWhen: BALANCE_NEVER_READ,
   },
-  'end-misstated': { says: 'at the end a node tells a balance that is off by 1', detectedBy: BALANCE_RULES },
+  'end-misstated': { says: 'a node returns a final balance that is off by 1', detectedBy: BALANCE_RULES },
   'posting-forgotten': {
-    says: 'a node never carries out a transfer that the others have carried out',
+    says: 'a node never applies a transfer that the other nodes applied',
     detectedBy: ['replica-agreement/missing-blocks', 'replica-agreement/missing-writes', 'exactly-once/everywhere'],
     undetectableWhen: NODE_REPORTS_NOTHING,
   },
   'posting-doubled': {
-    says: 'a node applies a write a second time that it has accepted itself',
+    says: 'a node applies one of its own writes twice',
     detectedBy: ['exactly-once/twice', 'money-conservation/balance'],
   },
   'message-doubled': {
-    says: 'a node applies a write a second time that another one has sent it',
+    says: 'a node applies a write received from another node twice',
     detectedBy: ['exactly-once/twice', 'money-conservation/balance', 'causal-delivery/duplicate'],
   },
   'transfer-repeated': {
-    says: 'a transfer is carried out a second time, in a block of its own, by all nodes alike',
+    says: 'all nodes apply a transfer a second time, in a new block',
     detectedBy: ['exactly-once/twice'],
   },
   'terms-altered': {
-    says: 'another amount is carried out than the client asked for, by all nodes alike',
+    says: 'all nodes apply a transfer with a different amount than the client requested',
     detectedBy: ['exactly-once/uninvited'],
   },
   'payee-replaced': {
-    says: 'the money is paid to another account than the client asked for, by all nodes alike',
+    says: 'all nodes credit a different account than the client requested',
     detectedBy: ['exactly-once/uninvited'],
   },
   'posting-unreported': {
-    says: 'a node carries out a transfer and does not report it',
+    says: 'a node applies a transfer but does not report it',
     detectedBy: ['exactly-once/everywhere', 'money-conservation/credit', 'money-conservation/debit'],
     undetectableWhen: NODE_REPORTS_NOTHING,
   },
   'write-renamed': {
-    says: 'a node applies a write under another name than the others',
+    says: 'a node applies a write under a different id than the other nodes',
     detectedBy: ['exactly-once/identity'],
   },
   'amount-negative': {
-    says: 'a client asks for a transfer of less than nothing, and it is carried out',
+    says: 'a transfer with a negative amount is requested and applied',
     detectedBy: ['money-conservation/impossible-transfer'],
   },
-  // Money that travels with messages.
+  // Money in transit.
   'credit-forgotten': {
-    says: 'a node takes money in and never credits it',
+    says: 'a node receives money but never credits it',
     detectedBy: ['money-conservation/credit'],
-    undetectableWhen: 'the node does not tell that it has consumed the message',
+    undetectableWhen: 'the node does not report consuming the message',
   },
-  'credit-doubled': { says: 'a node credits money twice that came once', detectedBy: ['money-conservation/credit'] },
+  'credit-doubled': { says: 'a node credits one incoming transfer twice', detectedBy: ['money-conservation/credit'] },
   'credit-altered': {
-    says: 'a node credits another amount than came',
+    says: 'a node credits a different amount than it received',
     detectedBy: ['money-conservation/changed-amount'],
   },
-  'debit-forgotten': { says: 'a node sends money and never debits it', detectedBy: ['money-conservation/debit'] },
-  'debit-doubled': { says: 'a node debits money twice that leaves once', detectedBy: ['money-conservation/debit'] },
-  'transfer-unsent': { says: 'a node debits money and never sends it', detectedBy: ['money-conservation/debit'] },
+  'debit-forgotten': { says: 'a node sends money but never debits it', detectedBy: ['money-conservation/debit'] },
+  'debit-doubled': { says: 'a node debits one outgoing transfer twice', detectedBy: ['money-conservation/debit'] },
+  'transfer-unsent': { says: 'a node debits money but never sends it', detectedBy: ['money-conservation/debit'] },
   'transfer-altered': {
-    says: 'another amount is debited, sent and credited than the client asked for',
+    says: 'the amount that is debited, sent and credited differs from the requested amount',
     detectedBy: ['money-conservation/changed-amount'],
   },
-  // What clients are told.
+  // Replies to clients.
   'read-misstated': {
-    says: 'a client that asks for a balance is told one that is off by 1',
+    says: 'a read returns a balance that is off by 1',
     detectedBy: ['money-conservation/balance'],
   },
   'result-misstated': {
-    says: 'a client is told that its transfer is done, with a balance that is off by 1',
+    says: 'a transfer is acknowledged with a balance that is off by 1',
     detectedBy: ['money-conservation/balance'],
   },
   'covered-refused': {
-    says: 'a transfer is refused although the account holds exactly as much',
+    says: 'a transfer is refused although the balance exactly covers it',
     detectedBy: ['money-conservation/refusal'],
   },
   'uncovered-applied': {
-    says: 'a transfer takes 1 more than its account holds',
+    says: 'a transfer overdraws its account by 1',
     detectedBy: ['money-conservation/overdraft'],
   },
   'refused-told-done': {
-    says: 'a client is told that its transfer is done, which was refused',
+    says: 'a refused transfer is reported to the client as applied',
     detectedBy: ['exactly-once/lost', 'money-conservation/debit'],
   },
   'done-told-refused': {
-    says: 'a client is told that its transfer is refused, which is done',
+    says: 'an applied transfer is reported to the client as refused',
     detectedBy: ['exactly-once/ghost', 'money-conservation/refusal'],
   },
   'done-told-failed': {
-    says: 'a client is told that its transfer has failed for good, which is done',
+    says: 'an applied transfer is reported to the client as definitely failed',
     detectedBy: ['exactly-once/ghost'],
   },
   'answer-reversed': {
-    says: 'asked again for a transfer that is done, a node refuses it',
+    says: 'a node refuses a retry of a transfer that it has applied',
     detectedBy: ['exactly-once/ghost', 'money-conservation/refusal'],
   },
   'answer-contradicted': {
-    says: 'a node answers one request twice, the second time to the contrary',
+    says: 'a node sends two contradictory replies to one request',
     detectedBy: ['protocol/contradiction'],
   },
   'outcome-reversed': {
-    says: 'asked at the end what became of a transfer, a node says the contrary of what it did',
+    says: "a node's reply to a final outcome query is the opposite of what it did",
     detectedBy: ['exactly-once/outcome'],
-    undetectableWhen: 'the node reports nothing, and who reports nothing is accused of nothing',
+    undetectableWhen: 'the node reports no local events, so nothing contradicts its reply',
   },
   // Sessions.
   'own-write-unread': {
-    says: 'a client is shown a state without its own last write',
+    says: "a read is missing the client's own last write",
     detectedBy: ['read-your-writes/stale-read'],
   },
   'refusal-outdated': {
-    says: 'a client is refused by a state without its own last write',
+    says: "a transfer is refused based on a state that is missing the client's own last write",
     detectedBy: ['read-your-writes/stale-refusal'],
   },
   'read-goes-back': {
-    says: 'a client is shown a state without something that it had been shown before',
+    says: 'a read is missing a write that the client had already observed',
     detectedBy: ['monotonic-reads/went-back'],
   },
   'earlier-write-missing': {
-    says: "a state has a client's write and lacks the one that it had made before",
+    says: "a read includes a client's write but not that client's previous write",
     detectedBy: ['monotonic-writes/elsewhere'],
   },
   'earlier-read-missing': {
-    says: "a state has a client's write and lacks something that the client had been shown before it",
+    says: "a read includes a client's write but not a write that the client had observed before it",
     detectedBy: ['writes-follow-reads/elsewhere'],
   },
   'write-out-of-order': {
-    says: "a client's write is applied to a state without the one that it had made before",
+    says: "a client's write is applied to a state that is missing its previous write",
     detectedBy: ['monotonic-writes/order'],
   },
   'write-before-read': {
-    says: "a client's write is applied to a state without something that the client had been shown before",
+    says: "a client's write is applied to a state that is missing a write it had observed",
     detectedBy: ['writes-follow-reads/order'],
   },
   // Transactions.
   'update-lost': {
-    says: 'two transfers both replace the same version of an account',
+    says: 'two transfers overwrite the same version of an account',
     detectedBy: ['serializability/lost-update'],
   },
   'version-invented': {
-    says: 'a client is shown a version of an account that no transfer has made',
+    says: 'a read returns an account version that no transfer created',
     detectedBy: ['serializability/thin-air'],
-    undetectableWhen: 'a transfer of which nobody knows how it ended may have made it',
+    undetectableWhen: 'a transfer with an unknown outcome may have created that version',
   },
   'value-invented': {
-    says: 'a transaction reads what nobody has written',
+    says: 'a transaction reads a value that was never written',
     detectedBy: ['serializability/thin-air'],
   },
   'element-repeated': {
-    says: 'a transaction reads an element of a list twice',
+    says: 'a transaction reads a list that contains an element twice',
     detectedBy: ['serializability/duplicate-elements'],
   },
   'element-skipped': {
-    says: 'a transaction reads a list without an element, and with the one after it',
+    says: 'a transaction reads a list that skips an element but includes the next one',
     detectedBy: ['serializability/incompatible-order'],
-    undetectableWhen: 'nobody else has read both',
+    undetectableWhen: 'no other read includes both elements',
   },
   // Ledgers.
   'block-altered': {
-    says: 'a node changes the amount in a block that has its hash already',
+    says: "a node changes a block's amount without updating its hash",
     detectedBy: ['hash-chain/hash'],
   },
   'block-unlinked': {
-    says: 'a block points at the one before its predecessor, at all nodes alike',
+    says: "on all nodes, a block links to its predecessor's predecessor",
     detectedBy: ['hash-chain/link'],
   },
   'genesis-replaced': {
-    says: 'the first block points at another hash than that of the genesis, at all nodes alike',
+    says: 'on all nodes, the first block links to a hash other than the genesis hash',
     detectedBy: ['hash-chain/genesis'],
   },
-  'block-skipped': { says: 'a node leaves out a block and goes on with the next', detectedBy: ['hash-chain/height'] },
+  'block-skipped': { says: 'a node skips a block and appends the next one', detectedBy: ['hash-chain/height'] },
   'block-repeated': {
-    says: 'a node appends a block that it has a second time',
+    says: 'a node appends the same block twice',
     detectedBy: ['hash-chain/append-only'],
   },
   'blocks-exchanged': {
-    says: 'a node has two blocks in the contrary order, each with a right hash',
+    says: 'a node appends two blocks in swapped order, with valid hashes',
     detectedBy: ['replica-agreement/fork'],
   },
   // Critical sections.
   'enter-overlaps': {
-    says: 'a node gives the critical section back before it leaves, and another one enters meanwhile',
+    says: 'a node sends its release before leaving the critical section, and another node enters in between',
     detectedBy: ['mutual-exclusion/physical-overlap'],
   },
   'enter-unreleased': {
-    says: 'a node enters before it hears that the one before it has left',
+    says: 'a node enters before it learns that the previous holder has left',
     detectedBy: ['mutual-exclusion/overlap'],
-    undetectableWhen: 'another message, direct or through others, had told it',
+    undetectableWhen: 'another chain of messages had already informed it',
   },
   'enter-unanswered': {
-    says: 'a node enters without a reply of one of the others',
+    says: 'a node enters without a reply from one of the other nodes',
     detectedBy: ['mutual-exclusion/stale-reply'],
-    undetectableWhen: 'a later message of that node had come, which is as good as a reply',
+    undetectableWhen: 'a later message from that node had arrived, which counts as a reply',
   },
   'enter-unasked': {
     says: 'a node enters without having made a request',
     detectedBy: ['mutual-exclusion/request-enter-leave'],
   },
   'enter-out-of-turn': {
-    says: 'a request that was made first is granted last',
+    says: 'a request is granted before another request with an earlier timestamp',
     detectedBy: ['mutual-exclusion/request-order'],
-    undetectableWhen: 'no message tells that the one entered after the other',
+    undetectableWhen: 'no message orders the two entries',
   },
   'leave-forgotten': {
     says: 'a node never leaves its critical section',
     detectedBy: ['mutual-exclusion/physical-overlap'],
-    undetectableWhen: 'nobody enters afterwards',
+    undetectableWhen: 'no node enters afterwards',
   },
   'work-outside': {
-    says: 'a node leaves the critical section before it does what that guards',
+    says: 'a node does guarded work after leaving the critical section',
     detectedBy: ['mutual-exclusion/outside'],
   },
   'request-ungranted': {
-    says: 'a node waits for the critical section when all is over',
+    says: 'a node is still waiting for the critical section when the system settles',
     detectedBy: ['mutual-exclusion/stuck'],
   },
   // Lamport clocks.
   'clock-stands-still': {
-    says: 'the clock of a node does not go up from one event to the next',
+    says: "a node's Lamport clock does not increase from one event to the next",
     detectedBy: ['lamport-clock/program-order'],
     undetectableWhen: BROADCAST,
   },
   'clock-not-merged': {
-    says: 'a node takes in a message and does not catch up with its clock',
+    says: "a node consumes a message without merging the message's Lamport clock",
     detectedBy: ['lamport-clock/receive'],
   },
   'clock-left-out': {
-    says: 'a message or an event goes without its clock',
+    says: 'a message or event is missing its Lamport clock',
     detectedBy: ['lamport-clock/missing-clock'],
   },
   // Vector clocks.
   'own-part-stands-still': {
-    says: "from one message to the next a node's own part of its vector clock does not go up",
+    says: "a node's own vector clock component does not increase from one message to the next",
     detectedBy: ['vector-clock/own'],
     undetectableWhen: BROADCAST,
   },
   'vector-not-merged': {
-    says: 'a node takes in a message and forgets a part of its vector clock',
+    says: 'a node consumes a message but fails to merge one component of its vector clock',
     detectedBy: ['vector-clock/too-little'],
   },
   'vector-ahead': {
-    says: 'a node claims to know more of another one than any message has told',
+    says: "a node's vector clock has a higher component for another node than any message it received",
     detectedBy: ['vector-clock/too-much'],
   },
   'vector-left-out': {
-    says: 'a message or an event goes without its vector clock',
+    says: 'a message or event is missing its vector clock',
     detectedBy: ['vector-clock/missing'],
   },
-  'vector-misshapen': { says: 'a vector clock is a list', detectedBy: ['vector-clock/malformed'] },
+  'vector-misshapen': {
+    says: 'a vector clock is an array instead of an object',
+    detectedBy: ['vector-clock/malformed'],
+  },
   // Snapshots.
   'state-misrecorded': {
-    says: 'a node records a state that is off by 1, and tells it so',
+    says: 'a node records and returns a snapshot balance that is off by 1',
     detectedBy: ['snapshot-consistency/state'],
   },
   'state-recorded-late': {
-    says: 'a node takes in a transfer between its first marker and its record',
+    says: 'a node credits a transfer between receiving its first marker and recording its state',
     detectedBy: ['snapshot-consistency/first-marker'],
-    undetectableWhen: 'the node does not tell when it consumed the marker',
+    undetectableWhen: 'the node does not report when it consumed the marker',
   },
   'snapshot-begun-late': {
-    says: 'a node that is asked to begin a snapshot sends or takes another transfer before it records',
+    says: 'the initiator of a snapshot handles another transfer before recording its state',
     detectedBy: ['snapshot-consistency/initiator'],
-    undetectableWhen: 'the node does not tell when it consumed the request',
+    undetectableWhen: 'the node does not report when it consumed the request',
   },
   'state-recorded-twice': {
     says: 'a node records its state twice for one snapshot',
@@ -306,15 +309,15 @@ export const HISTORY_MUTATIONS = {
     detectedBy: ['snapshot-consistency/marker'],
   },
   'marker-late': {
-    says: 'a node sends a transfer between its record and its marker',
+    says: 'a node sends a transfer between recording its state and sending its marker',
     detectedBy: ['snapshot-consistency/marker'],
   },
   'channel-misrecorded': {
-    says: 'a node forgets a transfer that came by a channel while it recorded it',
+    says: 'a node omits a transfer that arrived on a channel while it was recording that channel',
     detectedBy: ['snapshot-consistency/channel'],
   },
   'channel-closed-early': {
-    says: 'a node stops recording a channel before the marker comes',
+    says: 'a node stops recording a channel before the marker arrives',
     detectedBy: ['snapshot-consistency/closing'],
   },
   'channel-never-closed': {
@@ -322,79 +325,93 @@ export const HISTORY_MUTATIONS = {
     detectedBy: ['snapshot-consistency/complete'],
   },
   'snapshot-misstated': {
-    says: 'a client is told another state than was recorded',
+    says: 'a client gets a snapshot state that differs from the recorded one',
     detectedBy: ['snapshot-consistency/told'],
   },
-  // Clusters that agree on a log, and share payments.
+  // Paxos and two-phase commit.
   'entry-replaced': {
-    says: 'a node carries out another payment than its cluster has chosen for that number',
+    says: 'a node executes a different transfer than its cluster chose for the slot',
     detectedBy: ['consensus/unchosen'],
   },
   'entries-exchanged': {
-    says: 'a node carries out the later of two entries of the log first',
+    says: 'a node executes two log slots in the wrong order',
     detectedBy: ['consensus/order'],
   },
   'vote-before-sync': {
-    says: 'a node votes before that is on its disk',
+    says: 'a node sends a vote before syncing it to disk',
     detectedBy: ['durability/unsafe'],
   },
   'share-given-up': {
-    says: 'a cluster gives up its share of a payment that the other one carries out',
+    says: 'one cluster aborts its part of a transfer that the other cluster applies',
     detectedBy: ['atomic-commit/split'],
   },
   'lock-ignored': {
-    says: 'a node holds an account for a payment while another one holds it',
+    says: 'a node locks an account for one transfer while another transfer holds the lock',
     detectedBy: ['lock-safety/exclusive'],
   },
   'read-outdated': {
-    says: 'a client that asks for the latest balance is told an older one than somebody before',
+    says: 'a linearizable read returns an older version than a client had already observed',
     detectedBy: ['recency/latest'],
   },
   // Delivery.
   'messages-exchanged': {
-    says: 'a node hands the later of two messages to its application first',
+    says: 'a node delivers two messages to its application in the wrong order',
     detectedBy: ['causal-delivery/fifo', 'causal-delivery/causal'],
   },
-  // The contract of messages and events.
-  'reply-to-nothing': { says: 'a reply answers a message that its sender never got', detectedBy: ['protocol/reply'] },
+  // The message contract.
+  'reply-to-nothing': { says: 'a node replies to a message that it never received', detectedBy: ['protocol/reply'] },
   'field-left-out': {
-    says: 'a message or an event lacks a field that its type asks for',
+    says: 'a message or event is missing a required field',
     detectedBy: ['protocol/malformed'],
   },
-  'amount-broken': { says: 'a message or an event tells a number as a text', detectedBy: ['protocol/malformed'] },
-  'type-unknown': { says: 'a node sends a message of a type of its own', detectedBy: ['protocol/unknown-type'] },
-  'message-misdirected': { says: 'a node sends a client what is for nodes only', detectedBy: ['protocol/direction'] },
-  'payload-garbled': { says: 'a node sends what is no message', detectedBy: ['protocol/garbled'] },
-  'sender-forged': { says: 'a node sends a message in the name of another one', detectedBy: ['protocol/envelope'] },
+  'amount-broken': {
+    says: 'a message or event has a string where a number is required',
+    detectedBy: ['protocol/malformed'],
+  },
+  'type-unknown': {
+    says: 'a node sends a message type that the contract does not define',
+    detectedBy: ['protocol/unknown-type'],
+  },
+  'message-misdirected': {
+    says: 'a node sends a node-to-node message to a client',
+    detectedBy: ['protocol/direction'],
+  },
+  'payload-garbled': { says: 'a node sends a payload that is not a valid message', detectedBy: ['protocol/garbled'] },
+  'sender-forged': {
+    says: 'a node names another node as the sender of its message',
+    detectedBy: ['protocol/envelope'],
+  },
   'delivery-invented': {
-    says: 'a node claims to have consumed what was not delivered yet',
+    says: 'a node claims to have consumed a message that has not been delivered yet',
     detectedBy: ['protocol/impossible-seen'],
   },
   'recv-forgotten': {
-    says: 'a node that consumes out of order answers a message and does not report that it has consumed it',
+    says: 'a node that consumes out of order replies to a message without reporting a recv event for it',
     detectedBy: ['protocol/missing-recv'],
   },
   'publication-lost': {
-    says: 'something that a node has published gets lost before it is recorded',
+    says: "one of a node's publications is lost before it is recorded",
     detectedBy: ['protocol/sequence-gap'],
   },
-  'node-died': { says: 'a node ends by itself before the run is over', detectedBy: ['protocol/died'] },
+  'node-died': { says: 'a node exits unexpectedly before the run ends', detectedBy: ['protocol/died'] },
   // Progress.
   'operation-unanswered': {
-    says: 'a node never answers a client',
+    says: 'a node never replies to a client',
     detectedBy: ['progress/unanswered'],
-    undetectableWhen: 'a fault was in the way',
+    undetectableWhen: 'the operation overlaps a fault',
   },
   'question-unanswered': {
-    says: 'a node does not answer when it is asked for its balances at the end',
+    says: 'a node does not reply to the final read of its balances',
     detectedBy: ['progress/silent'],
   },
-  'never-at-rest': { says: 'the system does not come to rest', detectedBy: ['progress/unsettled'] },
+  'never-at-rest': { says: 'the system never settles', detectedBy: ['progress/unsettled'] },
 } as const satisfies Record<string, HistoryMutation>;
 
 export type HistoryMutationName = keyof typeof HISTORY_MUTATIONS;
 
-/** Sections of a spec without which a rule has nothing to say: there it is no business of its checker. */
+/**
+ * The spec section that a rule needs. For a system without that section, the rule is not expected to detect anything.
+ */
 export const SPEC_SECTION_BY_RULE: Readonly<Record<string, string>> = {
   'money-conservation/credit': 'transit',
   'money-conservation/debit': 'transit',

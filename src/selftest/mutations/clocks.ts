@@ -1,9 +1,9 @@
-import type { EditableEvent } from '../history-editor.js';
+import type { EditableEvent } from '../editable-event.js';
 import { consumedBetween, type HistoryIndex } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { bodyEditSites, type FindMutationSites, mutationSiteAt } from './sites.js';
 
-/** Mistakes of nodes that have a clock. */
+/** Mutations of Lamport clocks and vector clocks. */
 export const CLOCK_MUTATIONS = {
   'clock-stands-still': (index) =>
     clockSteps(index, 'clock')
@@ -18,7 +18,7 @@ export const CLOCK_MUTATIONS = {
 
   'clock-not-merged': (index) =>
     clockSteps(index, 'clock')
-      // The clock of a request is what it is queued under.
+      // Skip requests: their clock determines their queue position, so changing it would have other effects.
       .filter(({ event }) => event.k !== index.spec.mutualExclusion?.request)
       .flatMap(({ event, before }) => {
         const clock = before.clock! + 1;
@@ -43,7 +43,7 @@ export const CLOCK_MUTATIONS = {
         mutationSiteAt(
           event.id,
           (editor) => {
-            // Whoever was told so, goes by it.
+            // Nodes that merged the original value must now carry the lower one.
             for (const { id, body } of index.events.slice(event.id))
               if ((id === event.id || index.events[id].node !== node) && (body.vclock as Vector)?.[node] === old)
                 editor.setBody(id, { vclock: { ...(body.vclock as Vector), [node]: own } });
@@ -55,11 +55,11 @@ export const CLOCK_MUTATIONS = {
 
   'vector-not-merged': (index) =>
     clockSteps(index, 'vclock').flatMap(({ event, before }) => {
-      const [now, then] = [vectorOf(event), vectorOf(before)];
-      const other = Object.keys(now).find((node) => node !== event.node && now[node] > (then[node] ?? 0));
+      const [current, previous] = [vectorOf(event), vectorOf(before)];
+      const other = Object.keys(current).find((node) => node !== event.node && current[node] > (previous[node] ?? 0));
       if (event.v !== 'node' || other === undefined) return [];
-      const { [other]: _, ...rest } = now;
-      const vclock = then[other] === undefined ? rest : { ...rest, [other]: then[other] };
+      const { [other]: _, ...rest } = current;
+      const vclock = previous[other] === undefined ? rest : { ...rest, [other]: previous[other] };
       return [mutationSiteAt(event.id, (editor) => editor.setBody(event.id, { vclock }))];
     }),
 
@@ -80,13 +80,14 @@ const vectorOf = ({ body }: EditableEvent) => body.vclock as Vector;
 
 interface Step {
   event: EditableEvent;
-  /** The last one of its node that has such a clock, too; and all of them, with the place of this one. */
+  /** The process's previous event with the same kind of clock. */
   before: EditableEvent;
+  /** All such events of the process. `event` is at `position`. */
   all: readonly EditableEvent[];
   position: number;
 }
 
-/** Events of nodes with a clock of that kind, each with the one before it. */
+/** Pairs each node event that carries the given kind of clock with the previous one from the same process. */
 function clockSteps({ events, history }: HistoryIndex, clock: 'clock' | 'vclock'): Step[] {
   return history.processes.flatMap(({ role }, process) => {
     if (role !== 'node') return [];
@@ -95,12 +96,12 @@ function clockSteps({ events, history }: HistoryIndex, clock: 'clock' | 'vclock'
   });
 }
 
-/** Local events with a vector clock, which tell it to nobody else. */
+/** Returns local events with a vector clock. No other node merges these clocks, so they can be edited in isolation. */
 function localEventsWithVector(index: HistoryIndex): EditableEvent[] {
   return clockSteps(index, 'vclock').flatMap(({ event }) => (event.v === 'node' ? [event] : []));
 }
 
-/** Whether two messages are of one type and go to two nodes, one after the other. */
+/** Whether two consecutive events look like one broadcast: sends of the same type to different recipients. */
 function isBroadcast(before: EditableEvent, event: EditableEvent): boolean {
   return before.k === 'send' && before.type === event.type && before.to !== event.to;
 }

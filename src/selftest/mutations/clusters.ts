@@ -1,4 +1,5 @@
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import {
   completionsWithResult,
   eventsOfKind,
@@ -9,7 +10,7 @@ import {
 import type { HistoryMutationName } from './catalog.js';
 import { editReply, type FindMutationSites, mutationSiteAt } from './sites.js';
 
-/** Mistakes of nodes that agree on a log with others, and of clusters that share a payment. */
+/** Mutations of Paxos logs, locks and cross-cluster transfers. */
 export const CLUSTER_MUTATIONS = {
   'entry-replaced': (index) =>
     entriesOf(index).flatMap((event) => {
@@ -54,15 +55,13 @@ export const CLUSTER_MUTATIONS = {
     const { messages } = index.spec.consensus ?? {};
     const proposed = eventsOfKind(index, 'relay', 'deliver').flatMap(({ id, process, ref }) => {
       const { type = '', body } = index.events[ref];
-      return messages?.propose.includes(type)
-        ? instancesIn(body, 'entries').map((about) => ({ id, process, about }))
-        : [];
+      return messages?.propose.includes(type) ? instancesIn(body, 'entries').map((key) => ({ id, process, key })) : [];
     });
     const syncs = eventsOfKind(index, 'disk', 'sync');
     return eventsOfKind(index, 'relay', 'send').flatMap((vote) => {
       const { process } = vote;
       const proposalRows = (vote.type === messages?.vote ? instancesIn(vote.body, 'accepted') : []).map(
-        (about) => proposed.find((one) => one.process === process && one.about === about)?.id ?? vote.id,
+        (key) => proposed.find((one) => one.process === process && one.key === key)?.id ?? vote.id,
       );
       const since = Math.max(...proposalRows);
       const between = syncs.filter((sync) => sync.process === process && sync.id > since && sync.id < vote.id);
@@ -94,14 +93,14 @@ export const CLUSTER_MUTATIONS = {
   },
 } satisfies Partial<Record<HistoryMutationName, FindMutationSites>>;
 
-/** Entries of the log that nodes carry out, those that have to come in order. */
+/** Returns the events at which nodes execute a transaction in the ordered phase of the log. */
 function entriesOf(index: HistoryIndex): readonly EditableEvent[] {
   const { events, ordered } = index.spec.consensus ?? {};
   const all = eventsOfKind(index, 'node', events?.execute).filter(({ body }) => typeof body.tx === 'string');
   return all.filter(({ body }) => ordered === undefined || body.phase === ordered);
 }
 
-/** What a message proposes or votes for: its ballot with each number and phase. */
+/** Returns a key of ballot, slot number and phase for each entry that a message proposes or votes for. */
 function instancesIn(body: BodyFields, list: string): string[] {
   const entries = Array.isArray(body[list]) ? (body[list] as BodyFields[]) : [];
   return entries.map(({ number, phase }) => `${body.ballot} ${number} ${phase}`);

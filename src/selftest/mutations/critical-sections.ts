@@ -1,9 +1,10 @@
-import type { EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { consumedBetween, eventsOfKind, type HistoryIndex } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { type FindMutationSites, mutationSiteAt } from './sites.js';
 
-/** Mistakes of nodes that exclude each other. */
+/** Mutations of a mutual exclusion protocol. */
 export const CRITICAL_SECTION_MUTATIONS = {
   'enter-overlaps': (index) =>
     adjacentSections(index)
@@ -109,7 +110,7 @@ interface Section {
   left: EditableEvent;
 }
 
-/** Sections that were entered and left, in the order of the enters. */
+/** Returns the completed critical sections, in order of entry. */
 function sectionsOf(index: HistoryIndex): Section[] {
   const { mutualExclusion: spec } = index.spec;
   if (spec === undefined) return [];
@@ -122,7 +123,7 @@ function sectionsOf(index: HistoryIndex): Section[] {
   });
 }
 
-/** Sections of two nodes that follow each other. */
+/** Returns pairs of consecutive sections that belong to different nodes. */
 function adjacentSections(index: HistoryIndex): [first: Section, second: Section][] {
   const sections = sectionsOf(index);
   return sections
@@ -131,9 +132,12 @@ function adjacentSections(index: HistoryIndex): [first: Section, second: Section
     .filter(([first, second]) => first.node !== second.node && first.left.id < second.entered.id);
 }
 
-/** Whether what happened at the one event can have been known at the other, by any message but one delivery. */
+/**
+ * Whether a chain of consumed messages leads from the event `from` to the event `to` without using the delivery
+ * `except`.
+ */
 function mayKnow({ events, history }: HistoryIndex, from: EditableEvent, to: EditableEvent, except: number): boolean {
-  /** By process: the row from which it knows. */
+  /** For each process reached so far: the event from which it depends on `from`. */
   const knows = new Map([[from.process, from.id]]);
   const waiting: EditableEvent[] = [];
   for (const event of events.slice(from.id + 1, to.id + 1)) {

@@ -1,21 +1,23 @@
-import { type LedgerBlock as Block, blockHash, GENESIS_HASH } from '../../history/block-hash.js';
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import { blockHash, GENESIS_HASH, type LedgerBlock } from '../../history/block-hash.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { eventsOfKind, type HistoryIndex, type IndexedPosting, type IndexedTransfer } from '../history-index.js';
 import { applyDeviation, editReply, keepsDecisions, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Transfers that were carried out, with their changes of accounts, first to last. */
+/** Returns the transfers that were applied, each with its postings (`parts`) in history order. */
 export function appliedTransfers({
-  transfers: orders,
-  postingsByTxOrRow: parts,
-}: HistoryIndex): { order: IndexedTransfer; parts: readonly IndexedPosting[] }[] {
-  return [...orders.values()]
-    .map((transfer) => ({ order: transfer, parts: parts.get(transfer.tx) ?? [] }))
+  transfers,
+  postingsByTxOrRow,
+}: HistoryIndex): { transfer: IndexedTransfer; parts: readonly IndexedPosting[] }[] {
+  return [...transfers.values()]
+    .map((transfer) => ({ transfer, parts: postingsByTxOrRow.get(transfer.tx) ?? [] }))
     .filter((one) => one.parts.length > 0);
 }
 
 /**
- * A transfer is carried out with so much more, wherever it is told. `mayOverdraw`: it may take more than there is. `ask`
- * changes what had been asked for.
+ * Returns a site that increases a transfer's amount by `by` in every message and event that reports it, or no site if
+ * that would have changed a later decision. `editRequest` can change the client's request to match. `mayOverdraw` allows
+ * the new amount to exceed the balance.
  */
 export function changeAmountSites(
   index: HistoryIndex,
@@ -53,8 +55,8 @@ export function changeAmountSites(
 }
 
 /**
- * A recorded channel that has this transfer tells so much more of it; undefined: it does not have it. `only`: the one
- * event that records it, else all.
+ * Increases a transfer's amount by `by` in the recorded channels that contain it, or removes it from them if `by` is
+ * undefined. `only` restricts the edit to one channel event.
  */
 export function editRecordedChannel(
   index: HistoryIndex,
@@ -66,8 +68,8 @@ export function editRecordedChannel(
   for (const { id, node, body } of eventsOfKind(index, 'node', index.spec.snapshots?.channel)) {
     const transfers = body.transfers as string[];
     if (!transfers.includes(tx) || (only ?? id) !== id) continue;
-    const more = by ?? -index.transfers.get(tx)!.amount;
-    const amount = Number(editor.at(id).body.amount) + more;
+    const delta = by ?? -index.transfers.get(tx)!.amount;
+    const amount = Number(editor.at(id).body.amount) + delta;
     editor.setBody(id, { amount, ...(by === undefined && { transfers: transfers.filter((name) => name !== tx) }) });
     for (const collectResult of collectResultsOf(index, node!, body.snapshot)) {
       editReply(index, editor, collectResult.id, ({ channels }) => ({
@@ -79,47 +81,43 @@ export function editRecordedChannel(
   }
 }
 
-/** Answers that tell a client what a node has recorded of a snapshot. */
-export function collectResultsOf(
-  { events, replies: answers }: HistoryIndex,
-  node: string,
-  snapshot: unknown,
-): EditableEvent[] {
+/** Returns the client results that contain a node's recorded part of a snapshot. */
+export function collectResultsOf({ events, replies }: HistoryIndex, node: string, snapshot: unknown): EditableEvent[] {
   return events.filter(
     ({ id, v, body, ref }) =>
       v === 'client' &&
       body.snapshot === snapshot &&
       Array.isArray(body.channels) &&
-      (events[answers.get(id) ?? -1]?.node ?? events[ref]?.body.at) === node,
+      (events[replies.get(id) ?? -1]?.node ?? events[ref]?.body.at) === node,
   );
 }
 
-export interface LedgerBlock extends Block {
-  /** Row of its first report. */
+export interface IndexedBlock extends LedgerBlock {
+  /** The event that first reports the block. */
   row: number;
 }
 
-/** The blocks of the ledger that all nodes share, by height. */
-export function sharedChainOf(index: HistoryIndex): LedgerBlock[] {
-  const blocks = new Map<string, LedgerBlock>();
+/** Returns the blocks of the ledger that all nodes share, ordered by height. */
+export function sharedChainOf(index: HistoryIndex): IndexedBlock[] {
+  const blocks = new Map<string, IndexedBlock>();
   for (const { id, body } of eventsOfKind(index, 'node', index.spec.hashChain?.append))
-    if (!blocks.has(String(body.hash))) blocks.set(String(body.hash), { ...(body as unknown as Block), row: id });
+    if (!blocks.has(String(body.hash))) blocks.set(String(body.hash), { ...(body as unknown as LedgerBlock), row: id });
   return [...blocks.values()].sort((a, b) => a.height - b.height);
 }
 
 /**
- * Changes blocks of the ledger, wherever they are told, and links them and all after them anew, with right hashes. `hashAt`
- * gives the new hash at a lower height. With `node` only that node's own ledger.
+ * Changes blocks in every message and event that reports them, then relinks and rehashes the chain so that it stays
+ * valid. `hashAt` returns the new hash at a lower height. With `node`, only that node's ledger is changed.
  */
 export function rehashChain(
   index: HistoryIndex,
   editor: HistoryEditor,
-  change: (block: Block, hashAt: (height: number) => string) => Partial<Block>,
+  change: (block: LedgerBlock, hashAt: (height: number) => string) => Partial<LedgerBlock>,
   node?: string,
 ): void {
   const profile = hashProfileOf(index);
   const hashes = [GENESIS_HASH];
-  const fresh = new Map<string, Partial<Block>>();
+  const fresh = new Map<string, Partial<LedgerBlock>>();
   for (const { row: _, hash: old, ...block } of sharedChainOf(index)) {
     const prev = hashes[block.height - 1];
     const next = { ...block, prev, ...change({ ...block, hash: old }, (height) => hashes[height]) };
@@ -135,7 +133,7 @@ export function rehashChain(
   }
 }
 
-/** How the hash-chain check is told to hash. */
+/** Returns the hash profile that the hash-chain checker uses for this history. */
 export function hashProfileOf({ header, spec }: HistoryIndex): string {
   const configured = header.checks.find(({ name }) => name === 'hash-chain')?.options.profile;
   return String(configured ?? header.config.hashProfile ?? spec.hashChain?.profile);

@@ -1,5 +1,6 @@
 import { blockHash } from '../../history/block-hash.js';
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import {
   accountStateBefore,
   eventsOfKind,
@@ -18,7 +19,7 @@ import {
   mutationSiteAt,
 } from './sites.js';
 
-/** Mistakes in ledgers, and in what is carried out by all nodes alike. */
+/** Mutations of ledgers, and of transfers that all nodes apply wrongly in the same way. */
 export const LEDGER_MUTATIONS = {
   'terms-altered': (index) =>
     index.spec.transit === undefined
@@ -84,11 +85,11 @@ export const LEDGER_MUTATIONS = {
     successiveEventPairs(appends(index)).flatMap(([first, second]) => {
       const { node } = first;
       if (!isReceived(index, first) || !isReceived(index, second)) return [];
-      // Between the two nobody may ask: the node would tell of the one and not of the other.
+      // No balance may be read between the two blocks, because it would reveal the original order.
       const isObserved = index.balances.some(
         (report) => report.node === node && report.asOf > first.id && report.asOf < second.id,
       );
-      // The second could have been first: it had been asked for, and there was enough.
+      // The second transfer must have been possible first: already requested, and covered by the balance.
       const { from, amount, tx } = second.body;
       const isReady = Number(index.transfers.get(String(tx))?.invokes[0]) < first.id;
       const isCovered =
@@ -104,23 +105,23 @@ function appends(index: HistoryIndex): readonly EditableEvent[] {
   return eventsOfKind(index, 'node', index.spec.hashChain?.append);
 }
 
-/** Blocks that came from somebody else. */
+/** Returns the appends of blocks that another node created. */
 function received(index: HistoryIndex): EditableEvent[] {
   return appends(index).filter((event) => isReceived(index, event));
 }
 
-function isReceived({ transfers: orders }: HistoryIndex, { node, body }: EditableEvent): boolean {
-  return orders.get(String(body.tx))?.at !== node;
+function isReceived({ transfers }: HistoryIndex, { node, body }: EditableEvent): boolean {
+  return transfers.get(String(body.tx))?.at !== node;
 }
 
-/** A node has done the same so many times more than it should. */
+/** Returns the deviations caused by applying the postings once more (`times` = 1) or once less (-1). */
 function repeatDeviations(parts: readonly IndexedPosting[], times: 1 | -1): BalanceDeviation[] {
   return parts.map(({ id, node, account, change }) => {
     return { node, account, from: id + 1, by: times * change, versions: times };
   });
 }
 
-/** The money goes to another account, and the client is told so. */
+/** Credits a transfer to the account `other`, in the ledger and in the reply to the client. */
 function redirectCredit(
   index: HistoryIndex,
   editor: HistoryEditor,
@@ -138,7 +139,7 @@ function redirectCredit(
   }
 }
 
-/** The last block comes a second time, as one of its own: its node makes it and sends it, and all append it. */
+/** Repeats the last block's transfer in a new block, which its creator broadcasts and every node appends. */
 function appendAgain(index: HistoryIndex, editor: HistoryEditor, { id }: IndexedPosting): void {
   const { height, hash: prev, ...terms } = index.events[id].body as BodyFields & { height: number; hash: string };
   const block = { ...terms, height: height + 1, prev } as unknown as Parameters<typeof blockHash>[1];
@@ -153,7 +154,7 @@ function appendAgain(index: HistoryIndex, editor: HistoryEditor, { id }: Indexed
 
 const LINKS = ['deliver', 'hold', 'drop'];
 
-/** Two blocks of one node's ledger change their contents, and all from there on are linked anew. */
+/** Swaps the contents of two blocks in one node's ledger and rehashes the chain from there. */
 function swapBlocks(index: HistoryIndex, editor: HistoryEditor, first: EditableEvent, second: EditableEvent): void {
   const contents = ({ body: { from, to, amount, tx } }: EditableEvent) => ({ from, to, amount, tx }) as object;
   const changes = new Map([

@@ -1,10 +1,11 @@
-import type { EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { eventsOfKind, type HistoryIndex, reportsConsumption } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { appliedTransfers, changeAmountSites, editRecordedChannel } from './edit-transfers.js';
 import { deviationSites, editReportedBalance, type FindMutationSites, type MutationSite } from './sites.js';
 
-/** Mistakes of nodes that send each other money. */
+/** Mutations for systems whose nodes send money to each other in messages. */
 export const TRANSIT_MUTATIONS = {
   'credit-forgotten': (index) =>
     credits(index).flatMap((event) => {
@@ -23,7 +24,7 @@ export const TRANSIT_MUTATIONS = {
     debits(index).flatMap((event) =>
       deviationAfter(index, event, amountOf(event), -1, (editor) => {
         editor.drop(event.id);
-        // The answer tells one version, before and after.
+        // Without the debit, the reply has the same version before and after the transfer.
         for (const report of index.balances)
           if (report.id !== event.id && report.tx === event.tx && report.node === event.node && !report.isRefusal)
             editReportedBalance(editor, report, ({ previous }) =>
@@ -34,7 +35,7 @@ export const TRANSIT_MUTATIONS = {
   'debit-doubled': (index) => debits(index).flatMap((event) => repeatSites(index, event, -amountOf(event))),
 
   'transfer-unsent': (index) =>
-    appliedTransfers(index).flatMap(({ order: { tx }, parts }) => {
+    appliedTransfers(index).flatMap(({ transfer: { tx }, parts }) => {
       const message = index.carriers.get(tx);
       if (message === undefined) return [];
       const deviations = parts
@@ -57,7 +58,7 @@ const credits = (index: HistoryIndex) => eventsOfKind(index, 'node', index.spec.
 const debits = (index: HistoryIndex) => eventsOfKind(index, 'node', index.spec.transit?.debit);
 const amountOf = ({ body }: EditableEvent) => Number(body.amount);
 
-/** After the event its node holds so much more, at so many versions more, than it should. */
+/** Returns a site after which the node's balance is off by `by` and its version by `versions`. */
 function deviationAfter(
   index: HistoryIndex,
   event: EditableEvent,
@@ -70,7 +71,7 @@ function deviationAfter(
   return deviationSites(index, event.id, [deviation], change, isUndetectable);
 }
 
-/** The same once more, from where the first one left the account. */
+/** Returns a site that repeats a debit or credit, starting from the balance that the original left. */
 function repeatSites(index: HistoryIndex, event: EditableEvent, by: number): MutationSite[] {
   const { version, balance } = event.body as Record<string, number>;
   const body = { ...event.body, previous: version, version: version + 1, balance: balance + by };

@@ -1,10 +1,11 @@
 import { HARNESS } from '../../history/event.js';
-import type { EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { eventsOfKind, type HistoryIndex, successiveEventPairs } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { bodyEditSites, type FindMutationSites, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Mistakes of nodes that do not keep to what their system says of messages and events, or do not go on. */
+/** Mutations that break the message contract, the delivery order or liveness. */
 export const PROTOCOL_MUTATIONS = {
   'reply-to-nothing': (index) =>
     published(index)
@@ -63,7 +64,7 @@ export const PROTOCOL_MUTATIONS = {
         const isAnswered = index.events.some(
           (one) => one.id > id && one.process === process && one.ref === message?.id,
         );
-        // Init tells a node how it is to take its messages, and does not count.
+        // `init` is exempt, because it is the message that tells a node how to consume its messages.
         return seen < 0 && isAnswered && message.type !== 'init';
       })
       .map(({ id }) => mutationSiteAt(id, (editor) => editor.drop(id))),
@@ -100,7 +101,7 @@ export const PROTOCOL_MUTATIONS = {
         ({ id, v, k, node, ref }) => v === 'client' && k === 'ok' && last.get(`client ${node}`) === id && ref >= 0,
       )
       .filter(({ node, body }) => node !== HARNESS && body.tx === undefined)
-      .map((event) => ({ ...dropReplySite(index, event), isUnseen: isDisturbed(index, event.ref) }));
+      .map((event) => ({ ...dropReplySite(index, event), isUndetectable: isDisturbed(index, event.ref) }));
   },
 
   'question-unanswered': (index) => {
@@ -114,17 +115,16 @@ export const PROTOCOL_MUTATIONS = {
       .map((event) => mutationSiteAt(event.id, (editor) => editor.set(event.id, { k: 'unsettled' }))),
 } satisfies Partial<Record<HistoryMutationName, FindMutationSites>>;
 
-/** A number that no message has. */
 const UNUSED_MESSAGE_ID = 999_999_999;
 
-/** Messages and events of nodes. */
+/** Returns all messages and local events published by nodes. */
 function published({ events, header }: HistoryIndex): EditableEvent[] {
   return events.filter(
     ({ v, k, node }) => (v === 'node' || (v === 'relay' && k === 'send')) && header.nodes.includes(node!),
   );
 }
 
-/** Messages between nodes that answer nothing and carry no money. */
+/** Returns the node-to-node messages that are not replies and carry no money. */
 function betweenNodes(index: HistoryIndex): EditableEvent[] {
   const { header, spec } = index;
   const isPlain = ({ to = '', ref, type }: EditableEvent) =>
@@ -132,7 +132,7 @@ function betweenNodes(index: HistoryIndex): EditableEvent[] {
   return published(index).filter(isPlain);
 }
 
-/** Nodes send each other something more. */
+/** Returns sites that insert an extra message after a node-to-node message. */
 function extraMessageSites(
   index: HistoryIndex,
   message: (event: EditableEvent) => Partial<EditableEvent>,
@@ -142,28 +142,28 @@ function extraMessageSites(
   );
 }
 
-/** Fields without which a message or an event is not what its type says. */
+/** Returns the fields of a message or event that its schema requires. */
 function required({ spec }: HistoryIndex, { type = '', v, k, body }: EditableEvent): string[] {
   const schema = v === 'node' ? spec.events[k]?.fields : spec.messages[type]?.body;
   const names = (schema as { required?: string[] } | undefined)?.required ?? [];
   return names.filter((name) => body[name] !== undefined);
 }
 
-function dropReplySite({ replies: answers }: HistoryIndex, end: EditableEvent): MutationSite {
+function dropReplySite({ replies }: HistoryIndex, end: EditableEvent): MutationSite {
   return mutationSiteAt(end.id, (editor) => {
     editor.drop(end.id);
-    if (answers.has(end.id)) editor.drop(answers.get(end.id)!);
+    if (replies.has(end.id)) editor.drop(replies.get(end.id)!);
   });
 }
 
-/** Whether a fault was in force, or struck, from a row on. */
+/** Whether any fault is active or fires after the event `from`. */
 function isDisturbed({ events }: HistoryIndex, from: number): boolean {
   const faults = events.filter(({ v }) => v === 'fault');
   const ends = new Set(faults.filter(({ k }) => k === 'end').map(({ fault }) => fault));
   return faults.some(({ id, k, fault }) => id > from || (k === 'begin' && !ends.has(fault)));
 }
 
-/** Writes of which the one came because of the other: a node applies the first only after the second. */
+/** Returns sites at which a node applies a write only after another write that causally depends on it. */
 function causalReorderSites(index: HistoryIndex): MutationSite[] {
   const { deliver, messages } = index.spec.delivery!;
   const nameOf = ({ body }: EditableEvent) => `${body.by} ${body.seq}`;
@@ -175,7 +175,7 @@ function causalReorderSites(index: HistoryIndex): MutationSite[] {
     const known = (message?.body.seen ?? {}) as Record<string, number>;
     const isCause = known[String(body.by)] >= Number(body.seq) || (next.body.by === body.by && message !== undefined);
     if (!isCause || next.body.by === node || body.by === node) return [];
-    // Between the two nobody may be told of the first.
+    // No balance may be read between the two writes, because it would reveal the original order.
     if (index.balances.some((one) => one.node === node && one.asOf > cause.id && one.asOf < next.id)) return [];
     const apply = (editor: HistoryEditor) => {
       const change = Number(next.body.change);
@@ -187,7 +187,9 @@ function causalReorderSites(index: HistoryIndex): MutationSite[] {
   });
 }
 
-/** Two transfers from one sender, of which the node takes in the second first, and says so. */
+/**
+ * Returns sites at which a node consumes two transfers from one sender in reverse order, and reports that with `recv`.
+ */
 function fifoReorderSites(index: HistoryIndex): MutationSite[] {
   const { events, spec, history } = index;
   const credits = eventsOfKind(index, 'node', spec.transit?.credit);

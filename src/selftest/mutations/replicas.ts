@@ -1,4 +1,5 @@
-import type { BodyFields, HistoryEditor } from '../history-editor.js';
+import type { BodyFields } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { balancesReportedFrom, eventsOfKind, type HistoryIndex, type IndexedPosting } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import {
@@ -11,7 +12,7 @@ import {
   mutationSiteAt,
 } from './sites.js';
 
-/** Mistakes of nodes that keep copies of the same accounts, in ledgers or in sets of writes. */
+/** Mutations for systems whose nodes replicate the same accounts, in ledgers or write sets. */
 export const REPLICA_MUTATIONS = {
   'booking-forgotten': (index) => wrongBalanceSites(index, (change) => -change),
   'booking-doubled': (index) => wrongBalanceSites(index, (change) => change),
@@ -73,24 +74,25 @@ export const REPLICA_MUTATIONS = {
 
 const hasLedger = ({ spec }: HistoryIndex) => spec.hashChain !== undefined;
 
-/** Changes of accounts of which several nodes hold copies. */
+/** Returns the postings to replicated accounts. Systems with money in transit have none. */
 function replicatedPostings({ postings, spec }: HistoryIndex): readonly IndexedPosting[] {
   return spec.transit === undefined ? postings : [];
 }
 
-/** All that a node reports of one transfer, in whichever life. */
+/** Groups postings by node and transfer, across incarnations. */
 function postingsByNodeAndTransfer(
-  { postingsByTxOrRow: parts }: HistoryIndex,
+  { postingsByTxOrRow }: HistoryIndex,
   postings: readonly IndexedPosting[],
 ): (readonly IndexedPosting[])[] {
   const firsts = new Map(postings.toReversed().map((posting) => [`${posting.node} ${posting.tx}`, posting]));
-  return [...firsts.values()].map(({ node, tx }) => parts.get(tx)!.filter((part) => part.node === node));
+  return [...firsts.values()].map(({ node, tx }) => postingsByTxOrRow.get(tx)!.filter((part) => part.node === node));
 }
 
 function dropAll(editor: HistoryEditor, parts: readonly IndexedPosting[]): void {
   for (const { id } of parts) editor.drop(id);
 }
 
+/** Whether the node reports any other event of the same kind as these postings. */
 function reportsMore({ events }: HistoryIndex, parts: readonly IndexedPosting[]): boolean {
   const [{ node: reporter, id: first }] = parts;
   const isOther = (id: number) => !parts.some((part) => part.id === id);
@@ -108,14 +110,14 @@ function appliedTwice(index: HistoryIndex, isOwn: boolean): MutationSite[] {
     });
 }
 
-/** A balance is wrong by what `error` makes of the change, from then on. */
+/** Returns a site for each posting, from which the node's balance is off by `error(change)`. */
 function wrongBalanceSites(index: HistoryIndex, error: (change: number) => number): MutationSite[] {
   return replicatedPostings(index).flatMap(({ id, node, account, change }) =>
     deviationSitesIfObserved(index, id, [{ node, account, from: id, by: error(change) }]),
   );
 }
 
-/** Balances are wrong, which shows as soon as anybody is told one of them. */
+/** Like `deviationSites`, but marks the site as undetectable if the node never reports one of the wrong balances. */
 function deviationSitesIfObserved(
   index: HistoryIndex,
   row: number,

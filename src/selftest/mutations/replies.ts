@@ -1,4 +1,5 @@
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import {
   accountStateBefore,
   completionsWithResult,
@@ -11,7 +12,7 @@ import type { HistoryMutationName } from './catalog.js';
 import { appliedTransfers, changeAmountSites } from './edit-transfers.js';
 import { editReply, type FindMutationSites, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Mistakes in what clients, and the harness at the end, are told. */
+/** Mutations of the replies to clients and to the harness's final reads. */
 export const REPLY_MUTATIONS = {
   'read-misstated': (index) =>
     completionsWithResult(index, 'read')
@@ -37,7 +38,7 @@ export const REPLY_MUTATIONS = {
       ),
 
   'uncovered-applied': (index) =>
-    appliedTransfers(index).flatMap(({ order: transfer, parts }) => {
+    appliedTransfers(index).flatMap(({ transfer, parts }) => {
       const debit = parts.find(({ node, change }) => node === transfer.at && change < 0);
       if (debit === undefined) return [];
       const amount = accountStateBefore(index, debit, debit.id).balance + 1;
@@ -52,8 +53,8 @@ export const REPLY_MUTATIONS = {
 
   'amount-negative': (index) =>
     appliedTransfers(index)
-      .filter(({ order: transfer }) => transfer.ends.length === 1)
-      .flatMap(({ order: transfer, parts }) =>
+      .filter(({ transfer }) => transfer.ends.length === 1)
+      .flatMap(({ transfer, parts }) =>
         changeAmountSites(index, parts, -2 * transfer.amount, (editor) =>
           setRequestedAmount(editor, transfer, -transfer.amount),
         ),
@@ -97,7 +98,7 @@ export const REPLY_MUTATIONS = {
         mutationSiteAt(id, (editor) => addRetry(index, editor, id, transfer, refusalOf(index, debit, id, body))),
       ),
 
-  // A client that coordinates may be answered last by somebody who only says that he has heard.
+  // The last reply to a coordinating client may be a plain acknowledgment, which has no result to contradict.
   'answer-contradicted': (index) =>
     acknowledgedDebits(index)
       .filter(({ id }) => index.events[index.replies.get(id) ?? -1]?.body.result !== undefined)
@@ -113,7 +114,7 @@ export const REPLY_MUTATIONS = {
   'outcome-reversed': (index) =>
     index.events.flatMap(({ id, v, k, body, ref }): MutationSite[] => {
       if (v !== 'client' || k !== 'ok' || typeof body.outcome !== 'string') return [];
-      // Who does not know it has not done it.
+      // A node that replies "unknown" has not applied the transfer, so the opposite is "applied".
       const opposite = body.outcome === 'applied' ? 'never' : 'applied';
       const isUndetectable = !index.events.some(({ v, node }) => v === 'node' && node === index.events[ref].body.at);
       return [
@@ -126,7 +127,7 @@ const plusOne = ({ balance }: BodyFields) => ({ balance: Number(balance) + 1 });
 
 type Completion = EditableEvent & { transfer: IndexedTransfer };
 
-/** Ends of transfers that were asked for once, so that nobody is told of them a second time. */
+/** Returns the completions of transfers that were invoked only once, so that no other result needs to be edited. */
 function completionsOf(index: HistoryIndex, result: string): Completion[] {
   return completionsWithResult(index, result).flatMap((event) => {
     const transfer = index.transfers.get(index.events[event.ref].tx ?? '');
@@ -137,12 +138,12 @@ function completionsOf(index: HistoryIndex, result: string): Completion[] {
 const refusals = (index: HistoryIndex) => completionsOf(index, 'refused');
 const acknowledged = (index: HistoryIndex) => completionsOf(index, 'applied');
 
-/** The client asks for another amount. */
+/** Changes the amount in a transfer's invocations and request messages. */
 function setRequestedAmount(editor: HistoryEditor, { invokes, requests }: IndexedTransfer, amount: number): void {
   for (const id of [...invokes, ...requests]) editor.setBody(id, { amount });
 }
 
-/** What a node would have told, had it done what it had refused. */
+/** Builds the result that a node would have returned if it had applied a transfer that it refused. */
 function fabricateResult(
   index: HistoryIndex,
   row: number,
@@ -168,7 +169,7 @@ function fabricateResult(
   return { legs, balance: undefined, version: undefined };
 }
 
-/** Transfers that were applied, with what they took from whom. */
+/** Returns the acknowledged transfers, each with its debit on the node that the client contacted. */
 function acknowledgedDebits(index: HistoryIndex): (Completion & { debit: IndexedPosting })[] {
   return acknowledged(index).flatMap((end) => {
     const debit = index.postingsByTxOrRow.get(end.transfer.tx)?.find(({ node }) => node === end.transfer.at);
@@ -176,7 +177,9 @@ function acknowledgedDebits(index: HistoryIndex): (Completion & { debit: Indexed
   });
 }
 
-/** What a node that refuses tells of an account as it was before a row; the set of writes is that of another answer. */
+/**
+ * Builds a refusal that reports an account's state before the event `row`. The write set comes from the last argument.
+ */
 function refusalOf(
   index: HistoryIndex,
   { node, account }: IndexedPosting,
@@ -188,16 +191,16 @@ function refusalOf(
   return { result: 'refused', account, balance, ...state, legs: undefined, previous: undefined, write: undefined };
 }
 
-/** The set of writes before the one that an answer tells. */
+/** Returns a reply's write set without the write that the reply acknowledges. */
 function writeSetBefore({ seen, also, write }: BodyFields): BodyFields {
   if (!Array.isArray(write)) return {};
   const { [write[0]]: last, ...others } = seen as Record<string, number>;
   return { also, seen: last > 1 ? { ...others, [write[0]]: last - 1 } : others };
 }
 
-/** Whether a node had consumed all that had come to it when its answer came. */
-function isIdle({ events, replies: answers, inboxes }: HistoryIndex, end: number): boolean {
-  const { process, seen } = events[answers.get(end)!];
+/** Whether the replying node had consumed every message delivered to it by the time the operation completed. */
+function isIdle({ events, replies, inboxes }: HistoryIndex, end: number): boolean {
+  const { process, seen } = events[replies.get(end)!];
   return seen >= 0 && (inboxes.get(process)![seen]?.id ?? end) >= end;
 }
 
@@ -205,7 +208,7 @@ function mergeFields(body: BodyFields, change: BodyFields): BodyFields {
   return Object.fromEntries(Object.entries({ ...body, ...change }).filter(([, value]) => value !== undefined));
 }
 
-/** Once more the same request, at once, with another answer. */
+/** Inserts an immediate retry of a completed transfer, which gets the given refusal. */
 function addRetry(
   index: HistoryIndex,
   editor: HistoryEditor,
@@ -213,20 +216,23 @@ function addRetry(
   { invokes, requests }: IndexedTransfer,
   refusal: BodyFields,
 ): void {
-  const { events, replies: answers, firstDeliveries: delivery, spec } = index;
+  const { events, replies, firstDeliveries, spec } = index;
   const after = (like: number, change: Partial<EditableEvent>) => editor.add(events[like], change, end);
-  const [request, original] = [requests[0], answers.get(end)!];
+  const [request, original] = [requests[0], replies.get(end)!];
   const { process, node } = events[request];
   const receiveEvent = events.find(
     ({ id, v, k, body }) =>
-      v === 'node' && spec.lamportClock?.receives?.includes(k) && id > delivery.get(request)!.id && body.from === node,
+      v === 'node' &&
+      spec.lamportClock?.receives?.includes(k) &&
+      id > firstDeliveries.get(request)!.id &&
+      body.from === node,
   );
   after(invokes[0], {});
   const known = events[request].body.seen === undefined ? {} : { seen: events[end].body.seen };
   const retry = after(request, { process, body: { ...events[request].body, ...known } });
-  after(delivery.get(request)!.id, { ref: retry });
+  after(firstDeliveries.get(request)!.id, { ref: retry });
   if (receiveEvent !== undefined) after(receiveEvent.id, {});
   const reply = after(original, { ref: retry, body: mergeFields(events[original].body, refusal) });
-  after(delivery.get(original)!.id, { ref: reply });
+  after(firstDeliveries.get(original)!.id, { ref: reply });
   after(end, { body: mergeFields(events[end].body, refusal) });
 }

@@ -1,4 +1,4 @@
-import type { BodyFields, EditableEvent } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
 import {
   accountStateBefore,
   completionsWithResult,
@@ -9,7 +9,7 @@ import {
 import type { HistoryMutationName } from './catalog.js';
 import { editReply, type FindMutationSites, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Mistakes in which state a client is shown: a read that lacks a single write. */
+/** Mutations that break a session guarantee by removing one write from the state that a client observes. */
 export const SESSION_MUTATIONS = {
   'own-write-unread': (index) => withoutOwn(index, 'read'),
   'refusal-outdated': (index) => withoutOwn(index, 'refused'),
@@ -27,10 +27,10 @@ export const SESSION_MUTATIONS = {
     ),
 } satisfies Partial<Record<HistoryMutationName, FindMutationSites>>;
 
-/** By whom a write was accepted, or whose account it changes; and its number there. */
+/** A write id: the accepting node and its sequence number or, for versioned accounts, the account and its version. */
 type Write = readonly [by: string, seq: number];
 
-/** An answer that lacks the last write of its own session. */
+/** Returns sites that remove the session's own last write from a result. */
 function withoutOwn(index: HistoryIndex, result: string): MutationSite[] {
   return observations(index, result).flatMap(({ read, before }) => {
     const own = before.findLast(({ body }) => body.result === 'applied');
@@ -38,7 +38,7 @@ function withoutOwn(index: HistoryIndex, result: string): MutationSite[] {
   });
 }
 
-/** An answer that lacks a write of somebody else, which the session had been shown last. */
+/** Returns sites that remove from a result the last write of another session that this session had observed. */
 function withoutObserved(index: HistoryIndex, result: string): MutationSite[] {
   const own = new Set(
     completionsWithResult(index, 'applied').flatMap((writer) =>
@@ -55,7 +55,7 @@ function withoutObserved(index: HistoryIndex, result: string): MutationSite[] {
   });
 }
 
-/** What clients are told of states, with what was answered before in the same session. */
+/** Returns each client completion with the given result, along with the earlier completions of its session. */
 function observations(
   index: HistoryIndex,
   result: string,
@@ -63,17 +63,20 @@ function observations(
   const answered = eventsOfKind(index, 'client', 'ok').filter(({ node }) => index.header.clients.includes(node!));
   return [...groupIndexed(answered, ({ process }) => process).values()].flatMap((session) =>
     session.flatMap((read, position) => {
-      // Who asks again is answered as before, and not shown the state of now.
+      // A retry gets the original reply again, so it does not observe the current state.
       const isTarget = read.body.result === result && !isRetry(index, read.ref);
       return isTarget ? [{ read, before: session.slice(0, position) }] : [];
     }),
   );
 }
 
-const isRetry = ({ transfers: orders, events }: HistoryIndex, invoke: number) =>
-  (orders.get(events[invoke]?.tx ?? '')?.invokes[0] ?? invoke) !== invoke;
+const isRetry = ({ transfers, events }: HistoryIndex, invoke: number) =>
+  (transfers.get(events[invoke]?.tx ?? '')?.invokes[0] ?? invoke) !== invoke;
 
-/** Reads that have a write of another session, which had written or read something before it. Only sets can lack that. */
+/**
+ * Finds reads that include another session's write, each with the write or read that preceded it in that session. Only a
+ * write set can include the later write without the earlier one.
+ */
 function readsOfOtherSessions(
   index: HistoryIndex,
   result: 'applied' | 'read',
@@ -85,7 +88,9 @@ function readsOfOtherSessions(
   });
 }
 
-/** The last answer of that sort that came, in its session, before the last write of somebody else that a read has. */
+/**
+ * Finds the last write of another session that `read` includes, and returns that session's previous matching result.
+ */
 function earlierResultOfWriter(
   index: HistoryIndex,
   read: EditableEvent,
@@ -103,14 +108,14 @@ function earlierResultOfWriter(
   return later && earlier(later);
 }
 
-/** What an answer says that it has made. */
+/** Returns the writes that a result acknowledges. */
 function writesOf({ spec }: HistoryIndex, { body }: EditableEvent): Write[] {
   if (spec.writeSets !== undefined) return Array.isArray(body.write) ? [body.write as unknown as Write] : [];
   if (!Array.isArray(body.legs)) return [];
   return body.legs.map(({ account, version }) => [account, version] as const);
 }
 
-/** The last write of each stream that a read has. */
+/** Returns the last write of each stream that a read includes. */
 function writesIn({ spec }: HistoryIndex, { body }: EditableEvent): Write[] {
   if (spec.writeSets !== undefined) return Object.entries((body.seen ?? {}) as Record<string, number>);
   return Number(body.version) > 0 ? [[String(body.account), Number(body.version)]] : [];
@@ -120,7 +125,7 @@ function isIn(index: HistoryIndex, read: EditableEvent, [by, seq]: Write): boole
   return writesIn(index, read).some((last) => last[0] === by && last[1] >= seq);
 }
 
-/** The client is answered as if one write were not there. Of versions those after it go as well. */
+/** Returns a site that removes one write from a result. With versioned accounts, all later versions are removed too. */
 function omitWriteSites(index: HistoryIndex, read: EditableEvent, writes: readonly Write[]): MutationSite[] {
   const write = writes.find((one) => isIn(index, read, one));
   if (write === undefined) return [];
@@ -140,7 +145,7 @@ function omitWriteSites(index: HistoryIndex, read: EditableEvent, writes: readon
     (event) => event.body.by === by && event.body.seq === seq,
   );
   const amount = index.transfers.get(String(body.tx))?.amount ?? 0;
-  // A refusal stays right by what it tells.
+  // A refusal must remain justified by the balance that it reports.
   if (apply === undefined || (body.result === 'refused' && Number(body.balance) - Number(apply.body.change) >= amount))
     return [];
   const { [by]: last, ...others } = body.seen as Record<string, number>;

@@ -1,4 +1,5 @@
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import {
   balancesReportedFrom,
   type HistoryIndex,
@@ -7,19 +8,19 @@ import {
   replyIdsOf,
 } from '../history-index.js';
 
-/** Somewhere in a history where a mistake can be made. */
+/** A position in a history at which a mutation can be applied. */
 export interface MutationSite {
-  /** Row of the event that goes wrong. */
+  /** The event that the mutation affects. */
   row: number;
   apply(editor: HistoryEditor): void;
-  /** No history could show it there: the rule that says so stands beside the mistake. */
+  /** True if no checker could detect the mutation here. The catalog's `undetectableWhen` gives the reason. */
   isUndetectable: boolean;
 }
 
-/** Finds all places for one mistake. */
+/** Finds all sites for one mutation. */
 export type FindMutationSites = (index: HistoryIndex) => MutationSite[];
 
-/** Changes what a telling says of its account. */
+/** Changes the fields of one reported balance. */
 export function editReportedBalance(
   editor: HistoryEditor,
   { id, list, position }: IndexedBalance,
@@ -33,7 +34,7 @@ export function editReportedBalance(
   editor.setBody(id, { [list]: entries });
 }
 
-/** Changes an answer, as its client was told and as it was sent, however often. */
+/** Changes an operation's result in the client's completion event and in every copy of the reply message. */
 export function editReply(
   index: HistoryIndex,
   editor: HistoryEditor,
@@ -51,7 +52,7 @@ export function mutationSiteAt(
   return { row, apply, isUndetectable };
 }
 
-/** Events that say something else in some fields, each in a copy of its own; undefined: it cannot. */
+/** Returns one site per event that changes its body fields. Skips events for which `change` returns undefined. */
 export function bodyEditSites(
   events: readonly EditableEvent[],
   change: (event: EditableEvent) => BodyFields | undefined,
@@ -62,20 +63,20 @@ export function bodyEditSites(
   });
 }
 
-/** By how much a node is wrong about an account, and about its version, from a row on. */
+/** From the event `from` on, a node's balance of an account is off by `by`, and its version by `versions`. */
 export interface BalanceDeviation extends NodeAccount {
   from: number;
   by: number;
   versions?: number;
 }
 
-/** From there on the node says so wherever it speaks of the account. */
+/** Applies a deviation to every later balance that the node reports for the account. */
 export function applyDeviation(
   index: HistoryIndex,
   editor: HistoryEditor,
   { by, versions = 0, ...replica }: BalanceDeviation,
 ): void {
-  const add = (value: unknown, more: number) => (typeof value === 'number' ? value + more : undefined);
+  const add = (value: unknown, delta: number) => (typeof value === 'number' ? value + delta : undefined);
   for (const report of balancesReportedFrom(index, replica, replica.from)) {
     editReportedBalance(editor, report, ({ balance, version, previous }) => ({
       balance: add(balance, by),
@@ -85,7 +86,10 @@ export function applyDeviation(
   }
 }
 
-/** Whether nodes would have decided the same all the while: who was refused lacks the money, who paid had it. */
+/**
+ * Whether all decisions remain valid with the deviations: refused transfers stay uncovered, and applied ones stay
+ * covered.
+ */
 export function keepsDecisions(index: HistoryIndex, deviations: readonly BalanceDeviation[]): boolean {
   return deviations.every(({ by, from, ...replica }) =>
     balancesReportedFrom(index, replica, from).every(({ balance, isRefusal, tx }) =>
@@ -94,7 +98,10 @@ export function keepsDecisions(index: HistoryIndex, deviations: readonly Balance
   );
 }
 
-/** A node does something else than it should, and goes by the wrong balances from then on. */
+/**
+ * Returns a site that makes `change` and applies the resulting deviations. Returns no site if the deviations would have
+ * changed a later decision.
+ */
 export function deviationSites(
   index: HistoryIndex,
   row: number,

@@ -1,10 +1,11 @@
-import type { BodyFields, EditableEvent, HistoryEditor } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
+import type { HistoryEditor } from '../history-editor.js';
 import { eventsOfKind, type HistoryIndex, reportsConsumption } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { collectResultsOf, editRecordedChannel } from './edit-transfers.js';
 import { editReply, type FindMutationSites, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Mistakes of nodes that take snapshots. */
+/** Mutations of the Chandy-Lamport snapshot protocol. */
 export const SNAPSHOT_MUTATIONS = {
   'state-misrecorded': (index) =>
     records(index).map(({ id }) => mutationSiteAt(id, (editor) => editRecordedState(index, editor, id, 1))),
@@ -58,24 +59,24 @@ export const SNAPSHOT_MUTATIONS = {
 const records = (index: HistoryIndex) => eventsOfKind(index, 'node', index.spec.snapshots?.record);
 const channels = (index: HistoryIndex) => eventsOfKind(index, 'node', index.spec.snapshots?.channel);
 
-/** Whether a client has been told what the node recorded of this snapshot: then its part was complete. */
+/** Whether a client has collected the node's part of this snapshot, which implies that the part was complete. */
 const isCollected = (index: HistoryIndex, { node, body }: EditableEvent) =>
   collectResultsOf(index, node!, body.snapshot).length > 0;
 
-/** A node has recorded so much more, and tells it so. */
-function editRecordedState(index: HistoryIndex, editor: HistoryEditor, id: number, more: number): void {
+/** Changes a node's recorded balance by `delta`, in its record event and in the results that clients collect. */
+function editRecordedState(index: HistoryIndex, editor: HistoryEditor, id: number, delta: number): void {
   const { node, body } = index.events[id];
-  const change = ({ balance }: BodyFields) => ({ balance: Number(balance) + more });
+  const change = ({ balance }: BodyFields) => ({ balance: Number(balance) + delta });
   editor.setBody(id, change(body));
   for (const collectResult of collectResultsOf(index, node!, body.snapshot))
     editReply(index, editor, collectResult.id, change);
 }
 
-/** A marker that ends the recording of a channel, and is not its receiver's first one. */
+/** A marker that ends the recording of a channel and is not the first marker that its recipient gets. */
 interface Marker {
   sent: EditableEvent;
   delivery: EditableEvent;
-  /** Where its receiver reports that it has consumed it; else as it came. */
+  /** The recipient's `recv` event for the marker or, without one, the delivery. */
   consumed: EditableEvent;
   closed: EditableEvent;
 }
@@ -97,7 +98,9 @@ function laterMarkers(index: HistoryIndex): Marker[] {
   });
 }
 
-/** The marker leaves after the next transfer on its channel, and comes after it; so the transfer is recorded, too. */
+/**
+ * Returns a site that sends the marker after the next transfer on its channel, so that the transfer is recorded too.
+ */
 function lateMarkerSites(index: HistoryIndex, { sent, delivery, consumed, closed }: Marker): MutationSite[] {
   const { events, spec } = index;
   const transfer = events.find(
@@ -108,7 +111,7 @@ function lateMarkerSites(index: HistoryIndex, { sent, delivery, consumed, closed
       v === 'node' && k === spec.transit!.credit && node === sent.to && body.tx === transfer?.tx,
   );
   if (transfer === undefined || credit === undefined || credit.id < closed.id) return [];
-  // Nobody has been told of the snapshot before it is over.
+  // No client may have collected the snapshot before its new, later end.
   if (collectResultsOf(index, closed.node!, closed.body.snapshot).some(({ id }) => id < credit.id)) return [];
   const apply = (editor: HistoryEditor) => {
     editor.move(sent.id, transfer.id);
@@ -136,8 +139,8 @@ function editCollectedChannel(
 }
 
 /**
- * A node that is made to begin, by a marker or by a request, takes in the next transfer first: all that it did then but
- * answer, it does after that.
+ * Returns a site at which a node that must start a snapshot, on a marker or a request, credits the next transfer first.
+ * All its snapshot steps except the reply to the client move behind that credit.
  */
 function lateRecordSites(index: HistoryIndex, record: EditableEvent, isInitiator: boolean): MutationSite[] {
   const { events, spec, header } = index;

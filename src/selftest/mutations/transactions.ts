@@ -1,9 +1,9 @@
-import type { BodyFields, EditableEvent } from '../history-editor.js';
+import type { BodyFields, EditableEvent } from '../editable-event.js';
 import { completionsWithResult, eventsOfKind, type HistoryIndex } from '../history-index.js';
 import type { HistoryMutationName } from './catalog.js';
 import { editReply, type FindMutationSites, type MutationSite, mutationSiteAt } from './sites.js';
 
-/** Mistakes in what transactions read and replace. */
+/** Mutations of the values that transactions read and the versions that they overwrite. */
 export const TRANSACTION_MUTATIONS = {
   'update-lost': (index) => {
     const legsOf = ({ body }: EditableEvent) => (Array.isArray(body.legs) ? (body.legs as BodyFields[]) : []);
@@ -48,12 +48,14 @@ export const TRANSACTION_MUTATIONS = {
     ),
 } satisfies Partial<Record<HistoryMutationName, FindMutationSites>>;
 
-/** A value that nobody writes. */
 const UNWRITTEN_VALUE = 987_654_321;
 
-type MicroOp = [does: string, key: unknown, found: unknown];
+type MicroOp = [kind: string, key: unknown, found: unknown];
 
-/** A transaction finds something else than was there; undefined: it cannot. `isUnseen`: by what others found of the same key. */
+/**
+ * Returns sites that change the value of a read. Skips reads for which `change` returns undefined. `isUndetectable` also
+ * receives the lists that other transactions read from the same key.
+ */
 function wrongReadSites(
   index: HistoryIndex,
   change: (found: unknown) => unknown,
@@ -61,11 +63,9 @@ function wrongReadSites(
 ): MutationSite[] {
   const reads = eventsOfKind(index, 'client', 'ok').flatMap((event) => {
     const ops = Array.isArray(event.body.ops) ? (event.body.ops as MicroOp[]) : [];
-    return ops.flatMap(([kind, key, found], position) =>
-      kind === 'r' ? [{ event, ops, place: position, key, found }] : [],
-    );
+    return ops.flatMap(([kind, key, found], position) => (kind === 'r' ? [{ event, ops, position, key, found }] : []));
   });
-  return reads.flatMap(({ event, ops, place: position, key, found }) => {
+  return reads.flatMap(({ event, ops, position, key, found }) => {
     const wrong = change(found);
     if (wrong === undefined) return [];
     const others = reads.flatMap((read) =>

@@ -1,6 +1,6 @@
 import { CHECKERS } from '../../../checkers/registry.js';
 
-/** Fixture: lets a checker say nothing, whatever it finds, while something is done. */
+/** Runs `work` with the named checker replaced by one that never reports a violation. */
 export async function withCheckerSilenced<Result>(name: string, work: () => Result | Promise<Result>): Promise<Result> {
   const checker = CHECKERS[name]!;
   const checkers = CHECKERS as Record<string, typeof checker>;
