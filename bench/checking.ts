@@ -6,32 +6,32 @@ import { benchAgainstCheckout } from './checking/compare.js';
 import { measureSeconds, parseJsonLines } from './parse-lines.js';
 
 const ROUNDS = 3;
-const PARSE = 'JSON.parse of the lines';
+const PARSE = 'JSON.parse of each line';
 
-/** What is judged: a history without a mistake. */
+/** A history that passes all the given checkers. */
 export interface CheckingBenchmark {
   bytes: Uint8Array;
   events: number;
   checkers: readonly Checker[];
-  /** What several of the checkers stand on, and which is done once for all. */
+  /** An analysis that several checkers share. It is timed separately and runs only once. */
   shared?: { name: string; read(history: History): unknown };
-  /** The most that all together should take, as a share of JSON.parse, and of memory, in MiB. */
+  /** The maximum total time, as a multiple of the JSON.parse time, and the maximum memory in MiB. */
   targets?: { time: number; memory: number };
-  /** Another checkout, built, that is to do the same. */
+  /** The folder of another built checkout to compare with. */
   beside: string | undefined;
 }
 
 /**
- * Reads a history and judges it by each checker, and, for comparison, parses its lines with JSON.parse. Prints what was
- * observed, events a second of each step and its share of the time of JSON.parse (the best of three rounds, in turns, in
- * one process), and the most memory that the process had.
+ * Times parsing a history and running each checker on it, with JSON.parse of each line as the baseline. Prints each
+ * checker's coverage counts, each step's events per second and time relative to the baseline (best of three interleaved
+ * rounds in one process), and the peak memory of the process.
  */
 export async function benchChecking({
   bytes,
   events,
   checkers,
-  shared: first,
-  targets: aims,
+  shared,
+  targets,
   beside,
 }: CheckingBenchmark): Promise<void> {
   const best = new Map<string, number>();
@@ -48,15 +48,15 @@ export async function benchChecking({
       recordTime(name, seconds);
     };
     let history: History | undefined;
-    step('into columns, verified', () => {
+    step('parse and verify', () => {
       history = parseHistory(bytes, 'bench');
     });
-    if (first !== undefined) step(first.name, () => void first.read(history!));
+    if (shared !== undefined) step(shared.name, () => void shared.read(history!));
     for (const checker of checkers) {
       step(checker.name, () => {
         const { verdict, reason, coverage } = runChecker(checker, history!);
         if (verdict !== 'pass') {
-          throw new Error(`${checker.name}: ${verdict} ${reason ?? ''} on a run without a mistake`);
+          throw new Error(`${checker.name} returned ${verdict} ${reason ?? ''} on a correct history`);
         }
         if (round > 0) return;
         const counts = Object.entries(coverage.counts).filter(([, count]) => count > 0);
@@ -73,10 +73,10 @@ export async function benchChecking({
     console.log(`  ${name.padEnd(26)} ${rate.padStart(16)}   ${(seconds / parsing).toFixed(3)} of JSON.parse${target}`);
   };
   for (const [name, seconds] of best) line(name, seconds);
-  const atMost = (target?: number) => (target === undefined ? '' : ` (aim: at most ${target})`);
-  line('all together', total, atMost(aims?.time));
+  const atMost = (target?: number) => (target === undefined ? '' : ` (target: at most ${target})`);
+  line('total', total, atMost(targets?.time));
   const peak = process.resourceUsage().maxRSS / 1024;
-  console.log(`  most memory of this process ${peak.toFixed(0)} MiB, generating included${atMost(aims?.memory)}`);
+  console.log(`  peak memory ${peak.toFixed(0)} MiB, including history generation${atMost(targets?.memory)}`);
   const names = checkers.map(({ name }) => name);
   if (beside !== undefined) await benchAgainstCheckout(beside, bytes, names);
 }

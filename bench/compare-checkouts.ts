@@ -1,13 +1,16 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { compiledEntry } from '../src/support/package-root.js';
 
-/** A process that measures with the code of one checkout whenever it is its turn. */
+/** A child process that takes measurements on request, using the code of one checkout. */
 export interface CheckoutWorker<Request, Reply> {
   request(message: Request): Promise<Reply>;
   close(): void;
 }
 
-/** Checkouts take turns, so that what else the machine does strikes them alike. `entry` answers each message by one. */
+/**
+ * Starts a worker from the source file `entry`, which must send one reply for each request. Callers alternate between
+ * checkouts, so that other load on the machine affects them equally.
+ */
 export function startCheckoutWorker<Request extends object, Reply>(
   entry: string,
   args: string[],
@@ -18,18 +21,18 @@ export function startCheckoutWorker<Request extends object, Reply>(
 }
 
 function request<Reply>(child: ChildProcess, message: object): Promise<Reply> {
-  return new Promise((done, fail) => {
-    const onExit = (code: number | null) => fail(new Error(`the process that measures ended with code ${code}`));
+  return new Promise((resolve, reject) => {
+    const onExit = (code: number | null) => reject(new Error(`the benchmark worker exited with code ${code}`));
     child.once('exit', onExit);
     child.once('message', (reply) => {
       child.off('exit', onExit);
-      done(reply as Reply);
+      resolve(reply as Reply);
     });
     child.send(message);
   });
 }
 
-/** Milliseconds of the processor that an action takes, in all threads: those that collect garbage count, too. */
+/** Returns the CPU time of an action in milliseconds, summed over all threads, including garbage collection. */
 export function cpuMillisOf(action: () => void): number {
   const before = process.cpuUsage();
   action();
@@ -37,7 +40,7 @@ export function cpuMillisOf(action: () => void): number {
   return (user + system) / 1000;
 }
 
-/** The value below which this share of all lies: the median, unless another one is asked for. */
+/** Returns the given quantile, by default the median. */
 export function quantile(values: readonly number[], fraction = 0.5): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length * fraction)]!;
 }

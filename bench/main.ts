@@ -10,10 +10,10 @@ import { benchSimulating } from './simulating.js';
 import { benchSnapshots } from './snapshots.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
 
-/** What may be chosen; each benchmark takes what is its own. */
+/** The command-line options. Each benchmark uses only those that apply to it. */
 type Options = TransactionBenchOptions & { beside?: string };
 
-/** Every benchmark, by the name that `npm run bench -- NAME` takes. */
+/** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   linearizability: benchLinearizability,
   reading: () => benchReading(1_000_000),
@@ -27,32 +27,34 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
 };
 
 const HELP = `
-The rows of transactions go by words, of which --only takes any:
-  append, versioned, register; 10k, 100k, 1M; the levels; aims: what an aim speaks of
-  hostile, and the names of the hostile logs
+For the transactions benchmark, --only selects rows by these tags:
+  append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
+  hostile, or the name of one adversarial log
 Examples:
   npm run bench -- simulating --beside ../touchstone-before
   npm run bench -- transactions
   npm run bench -- transactions --only aims
   npm run bench -- transactions --only 1M register causal
   npm run bench -- transactions --only hostile
-Only a whole run writes bench/results/transactions-bench.json.
+Only a run without --only writes bench/results/transactions-bench.json.
 `;
 
-/** `npm run bench [-- NAME...]`: every benchmark, or those named. What is compared is measured side by side in one run. */
+/**
+ * `npm run bench [-- NAME...]` runs the named benchmarks, or all of them. Each baseline is measured in the same run.
+ */
 await new Command('npm run bench --')
-  .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (all, unless named)`)
-  .option('--only <words...>', 'of transactions: the rows that go by all of these words')
+  .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
+  .option('--only <tags...>', 'transactions: run only the rows that have all these tags')
   .option(
     '--beside <folder>',
-    'of runs, sessions, simulating, snapshots: another checkout, built, that takes turns with this one',
+    'runs, sessions, simulating, snapshots: compare with another built checkout that has the same source layout',
   )
-  .option('--seed <n>', 'of transactions: the seed of the generated logs', parseIntegerOption, 1)
+  .option('--seed <n>', 'transactions: the seed for the generated logs', parseIntegerOption, 1)
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));
     if (unknown.length > 0)
-      program.error(`no benchmark is named ${unknown.join(', ')}; there are ${Object.keys(BENCHES).join(', ')}`, {
+      program.error(`unknown benchmark ${unknown.join(', ')}. Choose from: ${Object.keys(BENCHES).join(', ')}`, {
         exitCode: 2,
       });
     for (const name of names.length === 0 ? Object.keys(BENCHES) : names) {

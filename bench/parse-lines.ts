@@ -1,4 +1,4 @@
-/** What everything else is measured against: each line to an object, a line at a time, as a reader without columns would. */
+/** The baseline for the benchmarks: parses each line into an object, as a reader without columnar storage would. */
 export function parseJsonLines(bytes: Uint8Array): void {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   let lines = 0;
@@ -8,10 +8,10 @@ export function parseJsonLines(bytes: Uint8Array): void {
     JSON.parse(buffer.toString('utf8', at, to));
     at = to + 1;
   }
-  if (lines === 0) throw new Error('there was nothing to parse');
+  if (lines === 0) throw new Error('the input has no lines to parse');
 }
 
-/** Seconds that an action takes. */
+/** Returns the wall-clock time of an action in seconds. */
 export function measureSeconds(action: () => void): number {
   const start = process.hrtime.bigint();
   action();

@@ -5,15 +5,15 @@ import type { Recorder } from '../src/history/recorder.js';
 import { recordHistoryBytes } from '../test/generators/record-history.js';
 import { measureSeconds, parseJsonLines } from './parse-lines.js';
 
-/** What one round of reading and parsing gave. */
+/** The seconds that our parser and JSON.parse took in one round. */
 interface Round {
   reading: number;
   parsing: number;
 }
 
 /**
- * Reads a generated history of `events` events and, for comparison, parses its lines with JSON.parse; prints events a
- * second of both, their ratio, and the memory of the columns. The best of three rounds, in turns, in one process.
+ * Times parsing a generated history, with JSON.parse of each line as the baseline. Prints both rates, their ratio, and
+ * the memory used by the columns. Reports the best of three interleaved rounds in one process.
  */
 export async function benchReading(events: number): Promise<void> {
   const bytes = generate(events);
@@ -27,12 +27,17 @@ export async function benchReading(events: number): Promise<void> {
   const parsing = Math.min(...rounds.map((round) => round.parsing));
   const rate = (seconds: number) => `${(events / seconds / 1e6).toFixed(2)}M events/s`;
   console.log(`  a sealed history of ${events} events, ${(bytes.length / events).toFixed(0)} bytes each`);
-  console.log(`  JSON.parse of its lines     ${rate(parsing)}`);
-  console.log(`  into columns, verified      ${rate(reading)}  (${(parsing / reading).toFixed(1)} times; aim: 3)`);
-  console.log(`  memory of the columns       ${bytesPerEvent()} bytes an event (aim: about 80)`);
+  console.log(`  JSON.parse of each line     ${rate(parsing)}`);
+  console.log(
+    `  parse and verify            ${rate(reading)}  (${(parsing / reading).toFixed(1)} times as fast; target: 3)`,
+  );
+  console.log(`  column memory               ${bytesPerEvent()} bytes per event (target: about 80)`);
 }
 
-/** The pinned generator: a client asks, two nodes agree, each tells what it does; at most 130 bytes an event. */
+/**
+ * Generates rounds in which a client sends a transfer and two nodes run mutual exclusion, at no more than 130 bytes per
+ * event. Do not change the output, or results will no longer be comparable.
+ */
 function generate(events: number): Uint8Array {
   const header = { ...minimalHeader(), nodes: ['n1', 'n2', 'n3'], clients: ['c1'] };
   const counters = { seqs: [0, 0, 0, 0], deliveries: [0, 0, 0, 0], msgIds: [0, 0, 0, 0] };

@@ -6,16 +6,16 @@ import { createForwardingRig, createRelayRig, type RelayRig, RIG_NODES, RIG_RUN_
 const MESSAGES = 64 * 1024;
 const ROUNDS = 3;
 
-/** What stands between the two nodes, in the order of the table. */
+/** The relays to compare, in output order. The first is the baseline. */
 const RIGS: readonly (readonly [string, (broker: Broker) => Promise<RelayRig>])[] = [
-  ['a relay that only forwards', createForwardingRig],
-  ['ours', (broker) => createRelayRig(broker, false)],
-  ['ours, recording to a file', (broker) => createRelayRig(broker, true)],
+  ['forwarding-only baseline', createForwardingRig],
+  ['relay', (broker) => createRelayRig(broker, false)],
+  ['relay, recording to a file', (broker) => createRelayRig(broker, true)],
 ];
 
 /**
- * Messages a second from one node process to another, 150 bytes of JSON each, over each broker: all rigs take turns,
- * so that what else the machine does strikes them alike. Prints the best of each and what it is of the bare one.
+ * Measures messages per second between two node processes on each broker, with 150 bytes of JSON per message. The rigs
+ * are interleaved, so that other load on the machine affects them equally. Prints each rig's best rate.
  */
 export async function benchRelaying(): Promise<void> {
   const kinds = findNatsServer() === undefined ? (['embedded'] as const) : (['embedded', 'server'] as const);
@@ -26,12 +26,12 @@ export async function benchRelaying(): Promise<void> {
     }
     console.log(`messages/s between two node processes, ${kind === 'server' ? 'nats-server' : 'embedded broker'}`);
     for (const [i, [name]] of RIGS.entries()) {
-      const before = i === 0 ? '' : `  ${formatPercent(best[i]! / best[0]!)} of the bare one`;
-      const step = i === 2 ? `, ${formatPercent(best[2]! / best[1]!)} of not recording` : '';
+      const before = i === 0 ? '' : `  ${formatPercent(best[i]! / best[0]!)} of the baseline`;
+      const step = i === 2 ? `, ${formatPercent(best[2]! / best[1]!)} of the rate without recording` : '';
       console.log(`  ${name.padEnd(28)}${Math.round(best[i]!).toString().padStart(8)}${before}${step}`);
     }
   }
-  console.log('  aim: ours within 20% of the bare one, recording within a further 15%');
+  console.log('  target: the relay is within 20% of the baseline, and recording costs at most 15% more');
 }
 
 async function measure(kind: 'embedded' | 'server', build: (broker: Broker) => Promise<RelayRig>): Promise<number> {

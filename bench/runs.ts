@@ -8,10 +8,10 @@ import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import { inTempDir } from '../test/campaigns/temp-dir.js';
 import { benchChecking } from './checking.js';
 
-/** By system: operations that make some 700,000 events. */
+/** For each system: the number of operations that produces about 700,000 events. */
 const OPERATIONS = { 'mutex-ledger': 20_000, 'snapshot-bank': 40_000, 'branch-bank': 30_000 };
 
-/** Long runs of the references on rough links, judged by all their checkers: those of money and of the protocol, too. */
+/** Times all of a system's checkers on a long simulated run of its reference implementation over unreliable links. */
 export async function benchRuns(beside?: string): Promise<void> {
   for (const [system, operations] of Object.entries(OPERATIONS)) {
     const file = join(PACKAGE_ROOT, 'scenarios', system, 'reference-rough-links.yaml');

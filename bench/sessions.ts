@@ -7,7 +7,7 @@ import { writesFollowReads } from '../checkers/writes-follow-reads/checker.js';
 import { generateBranchBankHistory } from '../test/generators/branch-bank-history.js';
 import { benchChecking } from './checking.js';
 
-/** The session guarantees and Lamport clocks on a generated history. What clients did is read once for the guarantees. */
+/** Times the session guarantee and Lamport clock checkers on a generated history. */
 export async function benchSessions(events: number, beside?: string): Promise<void> {
   await benchChecking({
     bytes: generateBranchBankHistory(events),
@@ -15,6 +15,6 @@ export async function benchSessions(events: number, beside?: string): Promise<vo
     targets: { time: 1, memory: 1024 },
     beside,
     checkers: [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads, lamportClock],
-    shared: { name: 'what clients did', read: sessionAnalysisOf },
+    shared: { name: 'session analysis', read: sessionAnalysisOf },
   });
 }

@@ -7,7 +7,10 @@ import { inTempDir } from '../test/campaigns/temp-dir.js';
 const CLUSTERS = 3;
 const ACCOUNTS_PER_CLUSTER = 3000;
 
-/** How clients load the bank: by the share of payments that go to another cluster, or with reads alone. */
+/**
+ * The workloads: transfers with a given fraction of cross-cluster ones, or only reads. Each name also seeds its
+ * workload.
+ */
 const LOADS: Readonly<Record<string, { crossCluster?: number; target: number }>> = {
   'payments within a cluster': { crossCluster: 0, target: 3000 },
   '20% between clusters': { crossCluster: 0.2, target: 1500 },
@@ -15,7 +18,7 @@ const LOADS: Readonly<Record<string, { crossCluster?: number; target: number }>>
   'reads alone': { target: 5000 },
 };
 
-/** Transactions a second of paxos-bank's nine nodes on the embedded broker, recorded, and judged afterwards. */
+/** Measures the throughput of a nine-node paxos-bank on the embedded broker. Each run is recorded and then checked. */
 export async function benchSharded(clients = 100, operationsPerClient = 60): Promise<void> {
   for (const [name, { crossCluster, target }] of Object.entries(LOADS)) {
     const scenario = parseScenario(
@@ -35,7 +38,7 @@ export async function benchSharded(clients = 100, operationsPerClient = 60): Pro
       const seconds = (log.time[rows.at(-1)!]! - log.time[rows[0]!]!) / 1e9;
       const rate = Math.round((clients * operationsPerClient) / seconds);
       console.log(
-        `  ${name.padEnd(26)} ${String(rate).padStart(6)} transactions/s (aim: ${target}); ${totalSeconds.toFixed(1)} s from start to verdict, ${log.length} events`,
+        `  ${name.padEnd(26)} ${String(rate).padStart(6)} transactions/s (target: ${target}); ${totalSeconds.toFixed(1)} s from start to verdict, ${log.length} events`,
       );
     });
   }

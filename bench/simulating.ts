@@ -7,15 +7,17 @@ import { quantile, startCheckoutWorker } from './compare-checkouts.js';
 import type { SimulationCost, SimulationRequest } from './simulating/worker.js';
 
 const SCENARIO = 'mutex-ledger/reference-contention.yaml';
-/** Runs at a time, so that what else the machine does strikes all sides alike; the first turns warm up. */
+/**
+ * Runs per turn. Short turns spread other load on the machine evenly over the checkouts. The first turns are warm-up.
+ */
 const RUNS = 10;
 const WARM_UP = 10;
 const TURNS = 40;
 const PARALLEL_RUNS = 1000;
 
 /**
- * Runs of the reference workload that one core simulates and judges in a second, as `explore` does it; `beside`: another
- * checkout, built, which takes turns with this one. Counted is the processor's time, not the clock's.
+ * Measures how many runs of the reference workload one core simulates and checks per second of CPU time, as `explore`
+ * does. `beside` is the folder of another built checkout to compare with.
  */
 export async function benchSimulating({ beside }: { beside?: string }): Promise<void> {
   const checkouts = [startCheckout('this checkout', PACKAGE_ROOT, SIMULATION_V8_FLAGS)];
@@ -27,22 +29,22 @@ export async function benchSimulating({ beside }: { beside?: string }): Promise<
       worker.events = events / RUNS;
     }
   }
-  console.log(`${SCENARIO}: ${Math.round(checkouts[0]!.events)} events a run`);
+  console.log(`${SCENARIO}: ${Math.round(checkouts[0]!.events)} events per run`);
   for (const { name, close, costs } of checkouts) {
-    console.log(`  ${name}: ${rate(1, quantile(costs))} runs/s of one core`);
+    console.log(`  ${name}: ${rate(1, quantile(costs))} runs/s on one core`);
     close();
   }
   const [ours, theirs] = checkouts;
   if (theirs !== undefined) {
     const ratios = ours!.costs.map((cost, turn) => theirs.costs[turn]! / cost);
-    console.log(`  in the middle of ${TURNS} turns: ${quantile(ratios).toFixed(2)} times as many`);
+    console.log(`  this checkout is ${quantile(ratios).toFixed(2)} times as fast (median of ${TURNS} turns)`);
   }
 
   const t0 = performance.now();
   await runCampaignSeeds('reference', [SCENARIO], 1, PARALLEL_RUNS, () => {});
   const wall = performance.now() - t0;
   console.log(
-    `  ${availableParallelism()} processes, their start included: ${rate(PARALLEL_RUNS, wall)} runs/s by the clock`,
+    `  ${availableParallelism()} processes: ${rate(PARALLEL_RUNS, wall)} runs/s of wall-clock time, including startup`,
   );
 }
 
@@ -52,7 +54,7 @@ function startCheckout(name: string, folder: string, execArgv: string[]) {
     [folder, SCENARIO],
     execArgv,
   );
-  /** `costs`: milliseconds of a core for a run, by turn. */
+  // `costs` holds the CPU milliseconds per run for each turn.
   return { ...worker, name, costs: [] as number[], events: 0 };
 }
 

@@ -5,7 +5,7 @@ import { vectorClock } from '../checkers/vector-clock/checker.js';
 import { generateSnapshotBankHistory } from '../test/generators/snapshot-bank-history.js';
 import { benchChecking } from './checking.js';
 
-/** What orders and cuts a generated history of 16 nodes. */
+/** Times the snapshot, causal delivery and vector clock checkers on a generated history of 16 nodes. */
 export async function benchSnapshots(events: number, beside?: string): Promise<void> {
   await benchChecking({
     bytes: generateSnapshotBankHistory(events),
@@ -13,6 +13,6 @@ export async function benchSnapshots(events: number, beside?: string): Promise<v
     targets: { time: 1, memory: 1024 },
     beside,
     checkers: [snapshotConsistency, causalDelivery, vectorClock],
-    shared: { name: 'what was consumed when', read: consumptionOf },
+    shared: { name: 'consumption analysis', read: consumptionOf },
   });
 }

@@ -9,13 +9,13 @@ const TURNS = 15;
 
 const STEPS: Record<string, (costs: CheckingCosts) => number> = {
   reading: ({ reading }) => reading,
-  judging: ({ checking: judging }) => judging,
-  both: ({ reading, checking: judging }) => reading + judging,
+  checking: ({ checking }) => checking,
+  both: ({ reading, checking }) => reading + checking,
 };
 
 /**
- * What this checkout takes to read and judge a history, as a share of what another one takes. Each turn has new processes, as a
- * user's command has: the time in which the engine warms up counts.
+ * Compares the time that this checkout and another one take to read and check a history. Each turn starts a new process,
+ * as a user's command does, so JIT warm-up is included.
  */
 export async function benchAgainstCheckout(other: string, bytes: Uint8Array, checkers: string[]): Promise<void> {
   const [ours, theirs] = [PACKAGE_ROOT, resolve(other)].map((folder) => ({ folder, turns: [] as CheckingCosts[] }));
@@ -30,11 +30,13 @@ export async function benchAgainstCheckout(other: string, bytes: Uint8Array, che
       }
     }
   });
-  console.log(`  beside ${other}, in the middle of ${TURNS} turns (and in their middle half):`);
+  console.log(`  compared with ${other}: median of ${TURNS} turns (interquartile range in parentheses)`);
   for (const [step, cost] of Object.entries(STEPS)) {
     const ratios = ours.turns.map((costs, turn) => cost(costs) / cost(theirs.turns[turn]));
-    const [low, median, high] = [0.25, 0.5, 0.75].map((share) => quantile(ratios, share).toFixed(2));
+    const [low, median, high] = [0.25, 0.5, 0.75].map((fraction) => quantile(ratios, fraction).toFixed(2));
     const time = `${Math.round(quantile(ours.turns.map(cost)))} ms`;
-    console.log(`  ${step.padEnd(26)} ${time.padStart(16)}   ${median} of its time (${low} to ${high})`);
+    console.log(
+      `  ${step.padEnd(26)} ${time.padStart(16)}   ${median} of the other checkout's time (${low} to ${high})`,
+    );
   }
 }

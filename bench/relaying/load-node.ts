@@ -2,8 +2,8 @@ import { orderHeaders, readDeliveryHeader } from '../../src/hosts/process/order-
 import { connectNats } from '../../src/nats/client.js';
 
 /**
- * A node process that only talks: told `go {count}`, it sends that many messages of about 150 bytes to its peer, never
- * more than a window ahead of the peer's acknowledgements, and then says `done` to the harness.
+ * A node process that only generates load. On `go {count}` it sends that many messages of about 150 bytes to its peer,
+ * with at most `WINDOW` unacknowledged, and then sends `done` to the harness.
  */
 
 const WINDOW = 2048;

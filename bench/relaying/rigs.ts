@@ -13,11 +13,11 @@ import { eventSubject, inSubject, outSubject } from '../../src/nats/subjects.js'
 import { createRelay, type Relay } from '../../src/network/relay.js';
 import { compiledEntry } from '../../src/support/package-root.js';
 
-/** Two node processes and what stands between them. */
+/** Two node processes connected through a relay. */
 export interface RelayRig {
-  /** Says something to a node, and resolves when a node says `done` to the harness. */
+  /** Sends a message to a node, and resolves when a node sends `done` to the harness. */
   request(node: string, body: object): Promise<void>;
-  /** Events recorded so far. */
+  /** Returns the number of events recorded so far. */
   events(): number;
   close(): Promise<void>;
 }
@@ -29,7 +29,9 @@ const COMMAND = [process.execPath, compiledEntry('bench/relaying/load-node.ts')]
 const STATUS_LINE = 'NATS/1.0';
 const END = '\r\n\r\n';
 
-/** A relay that only forwards, headers and payload as they come: one connection, no checks, no numbers, no history. */
+/**
+ * The baseline: forwards headers and payload unchanged over one connection, with no validation, numbering or history.
+ */
 export async function createForwardingRig(broker: Broker): Promise<RelayRig> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bench-'));
   const client = await connectNats(broker.url, broker.harness, 'bare');
@@ -72,7 +74,7 @@ export async function createForwardingRig(broker: Broker): Promise<RelayRig> {
     request(node, body) {
       return new Promise((resolve) => {
         const text = JSON.stringify({ src: 'harness', dest: node, body });
-        // Nobody listens yet when a process has only just begun: it is said again until it is answered.
+        // A process that has just started may not be subscribed yet, so retry until it replies.
         const retry = setInterval(() => client.publish(inbox[node]!, text), 200);
         if ('count' in body) {
           clearInterval(retry);
@@ -94,7 +96,7 @@ export async function createForwardingRig(broker: Broker): Promise<RelayRig> {
   };
 }
 
-/** Our host and relay; `recording`: with the history written to a file, as in a run. */
+/** The real host and relay. With `recording`, the history is written to a file, as in a normal run. */
 export async function createRelayRig(broker: Broker, recording: boolean): Promise<RelayRig> {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-bench-'));
   let relay: Relay;

@@ -3,17 +3,20 @@ import type { trySeeds as TrySeeds } from '../../src/explore/try-seeds.js';
 import type { openScenario as OpenScenario } from '../../src/run/open-scenario.js';
 import { cpuMillisOf } from '../compare-checkouts.js';
 
-/** What a child process is asked to run, and what that took: milliseconds of a core, and events. */
+/** A range of seeds to run. */
 export interface SimulationRequest {
   first: number;
   count: number;
 }
+/** The total CPU time in milliseconds, and the total number of events. */
 export interface SimulationCost {
   cost: number;
   events: number;
 }
 
-/** A child process: `seeds.js FOLDER SCENARIO` runs seeds of a scenario with the code of a checkout, built, of any commit. */
+/**
+ * Child process, started as `worker.js FOLDER SCENARIO`. Runs seeds of a scenario using the built checkout in FOLDER.
+ */
 const [folder, name] = process.argv.slice(2) as [string, string];
 const { trySeeds } = (await import(join(folder, 'dist/src/explore/try-seeds.js'))) as { trySeeds: typeof TrySeeds };
 const { openScenario } = (await import(join(folder, 'dist/src/run/open-scenario.js'))) as {

@@ -2,15 +2,15 @@ import type { SeedTally } from '../../src/explore/tally.js';
 import { serveTasks } from '../../src/explore/worker-pool.js';
 import { CAMPAIGNS } from './registry.js';
 
-/** A case whose seeds are done. */
+/** A case whose seeds have all been run. */
 export interface FinishedCase {
   campaign: string;
   name: string;
   tally: SeedTally;
 }
 
-// A child process: looks closer at one case after another.
+// Child process: runs the campaign's `analyze` on one case at a time.
 serveTasks(async ({ campaign, name, tally }: FinishedCase) => ({
   name,
-  study: await CAMPAIGNS[campaign]!.analyze!(name, tally),
+  analysis: await CAMPAIGNS[campaign]!.analyze!(name, tally),
 }));

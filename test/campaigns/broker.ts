@@ -9,9 +9,9 @@ import { inTempDir } from './temp-dir.js';
 
 const SECONDS = 60;
 
-/** What simulation cannot show: processes that are really killed, and come back to what they had really written. */
+/** Covers what simulation cannot: real processes that are killed and recover from their real files. */
 export const brokerCampaign: Campaign = {
-  description: `nine processes of each bank of clusters pass ${SECONDS} s of SIGKILLs and partitions on the embedded broker`,
+  description: `nine-process paxos-bank and shard-bank pass ${SECONDS} s of SIGKILLs and partitions on the embedded broker`,
   isLive: true,
   seeds: 1,
   cases: () => ['paxos-bank', 'shard-bank'],
@@ -21,7 +21,7 @@ export const brokerCampaign: Campaign = {
     const isTooMild = seconds < SECONDS * tally.runs || SIGKILLs < tally.runs;
     return [
       ...requireAllPass(name, tally),
-      ...(isTooMild ? [`${name}: only ${SIGKILLs} SIGKILLs in ${seconds} s`] : []),
+      ...(isTooMild ? [`${name}: the runs were too short or too mild (${SIGKILLs} SIGKILLs in ${seconds} s)`] : []),
     ];
   },
   summarize: (tallies) => ({
@@ -37,7 +37,7 @@ async function run(system: string, seed: number, out: string): Promise<SeedTally
     seed,
     nodes: { count: 9 },
     config: { items: 90 },
-    // Thinking alone takes each client that long, however fast the nodes are.
+    // The think times alone add up to SECONDS per client, however fast the nodes are.
     workload: {
       clients: 6,
       operations: 6 * 10 * SECONDS,

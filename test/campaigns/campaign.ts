@@ -1,37 +1,37 @@
 import type { SeedTally } from '../../src/explore/tally.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 
-/** A question put to many seeds. */
+/** A long randomized test: a set of named cases, each run on many seeds. */
 export interface Campaign {
   description: string;
-  /** It runs on a broker, where no run is like another: CI, which must never flake, leaves it out. */
+  /** True if the campaign uses a real broker. Such runs are not deterministic, so CI skips it. */
   isLive?: true;
-  /** Seeds for each of its cases in a full campaign. */
+  /** The number of seeds per case in a full run. */
   seeds: number;
-  /** So many at least, however small a share of them is asked for. */
+  /** The minimum number of seeds per case, however small `--percent` is. */
   minSeeds?: number;
-  /** A case takes seconds: of a small share of the campaign, some cases have to do. */
+  /** True if cases are slow, so that `--percent` also runs only a sample of them. */
   isSampled?: true;
-  /** Names of its cases. */
+  /** Returns the names of the cases. */
   cases(): string[];
-  /** What a case runs on a seed, and what is tallied of it. */
+  /** Returns the scenario that a case simulates for each seed. */
   scenario?(name: string): (seed: number) => Scenario;
-  /** Instead of a scenario: runs a case on a seed by itself. */
+  /** An alternative to `scenario` for a case that runs each seed itself. */
   runSeed?(name: string): (seed: number) => SeedTally | Promise<SeedTally>;
-  /** Whether a case needs no further seeds; absent: it always does. */
+  /** Whether a case can stop early. By default, every case runs all its seeds. */
   isDone?(name: string, tally: SeedTally): boolean;
-  /** What is wrong with the outcome of one case over all its seeds, as sentences; none: as it should be. */
+  /** Returns a message for each problem in the combined result of a case. An empty list means success. */
   findProblems(name: string, tally: SeedTally): string[];
-  /** What is to be done with what the seeds of a case came to, in a process of its own; absent: nothing. */
+  /** Optional follow-up work on the result of a case. It runs in a worker process. */
   analyze?(name: string, tally: SeedTally): Promise<CampaignAnalysis>;
-  /** What all its cases together came to; absent: nothing more than each. */
+  /** An optional summary of all cases together. */
   summarize?(tallies: ReadonlyMap<string, SeedTally>): CampaignAnalysis;
 }
 
-/** What came of looking closer, or at the whole. */
+/** The result of `analyze` or `summarize`. */
 export interface CampaignAnalysis {
-  /** What is wrong, as sentences. */
+  /** A message for each problem found. */
   problems: string[];
-  /** What is worth keeping with the results. */
+  /** Measurements to print and to store with the results. */
   figures: Record<string, unknown>;
 }

@@ -4,24 +4,26 @@ import type { Campaign } from './campaign.js';
 import { detectMutation } from './checker-mutation/detect.js';
 import { type SourceMutation, sampleSourceMutation } from './checker-mutation/sample.js';
 
-/** Of fewer breaks, the share that is noticed says little. */
+/** With fewer mutations, the detection rate is too noisy to enforce. */
 const MIN_SAMPLE = 100;
-/** Nine of ten are to be noticed of those that make a difference; some make none, which only a reader can tell. */
+/**
+ * The goal is 90% of the mutations that change behavior. The threshold is lower because some mutations are equivalent.
+ */
 const MIN_DETECTION_RATE = 0.8;
 
-const DETECTED = 'noticed';
+const DETECTED = 'detected';
 const SURVIVED = 'survived';
 
-/** Whether the checkers' tests notice when a checker is wrong: each seed is one small mistake in their code. */
+/** Mutation testing of the checkers. Each seed makes one small change to their source code and runs their tests. */
 export const checkerMutationCampaign: Campaign = {
-  description: "the checkers' tests notice small mistakes in the checkers' code",
+  description: "the checkers' tests detect small mutations of the checkers' source code",
   seeds: 200,
-  cases: () => ['mistakes noticed'],
+  cases: () => ['source mutations'],
   runSeed: () => async (seed) => tallyOf(seed, sampleSourceMutation(seed)),
   findProblems(_, { runs, pass }) {
     return runs < MIN_SAMPLE || pass >= runs * MIN_DETECTION_RATE
       ? []
-      : [`only ${pass} of ${runs} mistakes were noticed`];
+      : [`only ${pass} of ${runs} mutations were detected`];
   },
   summarize(tallies) {
     const [{ counts = {}, unmet }] = [...tallies.values()] as [SeedTally];
@@ -42,9 +44,11 @@ export const checkerMutationCampaign: Campaign = {
 async function tallyOf(seed: number, mutation: SourceMutation): Promise<SeedTally> {
   const { file, line, kind, before, after } = mutation;
   const detector = await detectMutation(mutation);
-  const isDetected = detector !== 'nobody';
+  const isDetected = detector !== undefined;
   const summary = `${kind}: ${abbreviate(before)} => ${abbreviate(after)}`;
-  process.stderr.write(`seed ${seed}, noticed by ${detector}: ${file}:${line} ${summary}\n`);
+  process.stderr.write(
+    `seed ${seed}, ${isDetected ? `detected by the ${detector}` : SURVIVED}: ${file}:${line} ${summary}\n`,
+  );
   const tally = createSeedTally();
   tally.runs = 1;
   tally.counts = { [`${dirname(file)} ${isDetected ? DETECTED : SURVIVED}`]: 1 };

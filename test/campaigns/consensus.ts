@@ -21,12 +21,14 @@ const BUGGY_CASES: Readonly<Record<string, (seed: number) => PaxosTrialOutcome>>
     (seed: number) => runPaxosTrial({ seed, clusters: 2, program }),
   ]),
 ]);
-/** A planted bug must be found within so many seeds. */
+/** Each planted bug must be found within this many seeds. */
 const MAX_SEEDS_TO_FIND = 200;
 
-/** What both sharded banks stand on, under everything that can happen to it; and bugs that must not survive that. */
+/**
+ * Tests the Paxos log of paxos-bank and shard-bank under all faults, and checks that the same runs expose planted bugs.
+ */
 export const consensusCampaign: Campaign = {
-  description: `a replicated log keeps what it has answered for whatever happens, and planted bugs are found within ${MAX_SEEDS_TO_FIND} seeds`,
+  description: `the replicated log never loses an acknowledged entry, and planted bugs are found within ${MAX_SEEDS_TO_FIND} seeds`,
   seeds: 5000,
   minSeeds: MAX_SEEDS_TO_FIND,
   cases: () => [...Object.keys(CORRECT_CASES), ...Object.keys(BUGGY_CASES)],
@@ -37,7 +39,7 @@ export const consensusCampaign: Campaign = {
     const found = Object.values(rules);
     if (Object.hasOwn(CORRECT_CASES, name))
       return found.map(({ seeds, summary }) => `${name}: seed ${seeds[0]}: ${summary}`);
-    return found.length > 0 ? [] : [`a node that ${name}: nothing was found in ${runs} seeds`];
+    return found.length > 0 ? [] : [`the planted bug "${name}" was not found in ${runs} seeds`];
   },
 };
 

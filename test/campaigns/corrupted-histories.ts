@@ -2,18 +2,22 @@ import { createSeedTally } from '../../src/explore/tally.js';
 import { checkCorruptedHistory } from '../support/checkers/corrupted-histories.js';
 import type { Campaign } from './campaign.js';
 
-const CASE_NAME = 'damaged logs';
+const CASE_NAME = 'corrupted histories';
 
-/** Whatever nodes and clients say, every checker answers, and with evidence that exists. */
+/** Fuzzes the checkers by corrupting one body field of a test history for each seed. */
 export const corruptedHistoriesCampaign: Campaign = {
-  description: 'every checker answers whatever a log holds, with evidence that stands in it',
+  description: 'every checker returns a verdict with valid witnesses, whatever the message bodies contain',
   seeds: 1000,
   cases: () => [CASE_NAME],
   runSeed: () => (seed) => {
-    const { invalidWitnesses: groundless } = checkCorruptedHistory(seed);
-    const tally = { ...createSeedTally(), runs: 1, pass: groundless.length === 0 ? 1 : 0 };
-    for (const rule of groundless) {
-      tally.rules[rule] = { runs: 1, seeds: [seed], summary: 'its evidence is not in the log' };
+    const { invalidWitnesses } = checkCorruptedHistory(seed);
+    const tally = { ...createSeedTally(), runs: 1, pass: invalidWitnesses.length === 0 ? 1 : 0 };
+    for (const rule of invalidWitnesses) {
+      tally.rules[rule] = {
+        runs: 1,
+        seeds: [seed],
+        summary: 'the witness is empty or names an event that does not exist',
+      };
     }
     return tally;
   },

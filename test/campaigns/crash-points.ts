@@ -10,16 +10,16 @@ import type { Campaign } from './campaign.js';
 import { createScenarioRandom, faultableMessageTypes } from './random-scenarios.js';
 import { requireAllPass } from './require-all-pass.js';
 
-/** Of so many runs, one at least comes to the rarest message. */
+/** In this many runs, even the rarest message should occur at least once. */
 const MIN_RUNS = 20;
 
 /**
- * Random crashes seldom hit the moment after one step and before the next. Here a run is simulated once to see who does what,
- * and then again, with somebody killed exactly where he reports an event or sends a message.
+ * Random crashes rarely hit the gap between two steps of a protocol. This campaign simulates each run twice: once to find
+ * the steps, and again with a process crashed exactly when it reports a given event or sends a given message.
  */
 export const crashPointsCampaign: Campaign = {
   description:
-    'both banks of clusters pass when leaders, backups and clients are killed at every event and message of their specs',
+    'paxos-bank and shard-bank pass when a leader, follower or client crashes at any event or message in their specs',
   seeds: 100,
   cases: () =>
     ['paxos-bank', 'shard-bank'].flatMap((system) => {
@@ -32,7 +32,7 @@ export const crashPointsCampaign: Campaign = {
   runSeed: (name) => (seed) => runWithCrash(name, seed),
   findProblems(name, tally) {
     const neverReached = tally.runs >= MIN_RUNS && tally.counts === undefined;
-    return [...requireAllPass(name, tally), ...(neverReached ? [`${name}: no run came to it`] : [])];
+    return [...requireAllPass(name, tally), ...(neverReached ? [`${name}: no run reached this crash point`] : [])];
   },
   summarize(tallies) {
     const killed = [...tallies].map(([name, { counts = {} }]) => [
@@ -51,19 +51,19 @@ function runWithCrash(name: string, seed: number): SeedTally {
   const undisturbed = run(system, seed, []);
   const all = crashPointsOf(undisturbed.log!, trigger, triggerName);
   if (all.length === 0) return tallyRun(undisturbed);
-  // The role first: backups are many, and would be most of the victims.
+  // Pick the role first. Otherwise most victims would be followers, which are the most numerous.
   const role = pick(...new Set(all.map((point) => point.role)));
   const { victim, nth } = pick(...all.filter((point) => point.role === role));
   const when = { [trigger]: triggerName, [trigger === 'event' ? 'node' : 'from']: victim, nth };
-  // Back before anybody has missed it, or long after somebody else has taken over.
+  // The downtime ranges from too short to be noticed to long enough for another node to take over.
   const result = run(system, seed, [{ when, crash: victim, for: `${2 ** between(0, 9)}ms` }]);
   const log = result.log!;
   if (![...rowsOfKind(log, 'fault', 'begin')].some((row) => log.seq[row] === BACKGROUND_FAULTS.length + 1))
-    throw new Error(`${name}, seed ${seed}: the second run did not come to ${JSON.stringify(when)}`);
+    throw new Error(`${name}, seed ${seed}: the second run never reached ${JSON.stringify(when)}`);
   return { ...tallyRun(result), counts: { [role]: 1 } };
 }
 
-/** Enough for elections, aborts and checkpoints to happen. */
+/** Enough faults to cause elections, aborts and checkpoints. */
 const BACKGROUND_FAULTS = [
   { at: '20ms', for: '250ms', partition: { isolate: 'leader of g1' }, drop: true },
   { at: '100ms', for: '300ms', crash: 'n6' },
@@ -72,7 +72,7 @@ const BACKGROUND_FAULTS = [
 
 function run(system: string, seed: number, faults: readonly object[]) {
   const scenario = {
-    scenario: 'somebody falls in the middle of a step',
+    scenario: 'a process crashes between two protocol steps',
     system,
     seed,
     nodes: { count: 6 },
@@ -85,14 +85,14 @@ function run(system: string, seed: number, faults: readonly object[]) {
   return checkInSimulation(parseScenario(JSON.stringify(scenario), system, SCENARIO_CONTEXT));
 }
 
-/** The nth time that somebody reports an event or sends a message, and as what. */
+/** The nth time that a process reports an event or sends a message, and its role at that time. */
 interface CrashPoint {
   victim: string;
   nth: number;
-  role: 'leaders' | 'backups' | 'clients';
+  role: 'leaders' | 'followers' | 'clients';
 }
 
-/** All of them until the faults have healed. */
+/** Returns every crash point for the trigger up to the time when all faults heal. */
 function crashPointsOf(log: History, trigger: 'event' | 'message', triggerName: string): CrashPoint[] {
   const [lead, resign] = [log.kindOf('node', 'lead'), log.kindOf('node', 'resign')];
   const kind = trigger === 'event' ? log.kindOf('node', triggerName) : log.kindOf('relay', 'send');
@@ -108,7 +108,7 @@ function crashPointsOf(log: History, trigger: 'event' | 'message', triggerName: 
       points.push({
         victim,
         nth: times.get(victim)!,
-        role: role === 'client' ? 'clients' : leading.has(process) ? 'leaders' : 'backups',
+        role: role === 'client' ? 'clients' : leading.has(process) ? 'leaders' : 'followers',
       });
     }
     if (log.kind[row] === resign) leading.delete(process);

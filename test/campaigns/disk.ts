@@ -5,24 +5,24 @@ import type { Campaign } from './campaign.js';
 const LOST = 'vault/lost';
 const SAFE: VaultKind = 'syncs-first';
 const UNSAFE: readonly VaultKind[] = ['answers-first', 'keeps-torn-tail'];
-/** A bad one must be found within so many seeds. */
+/** An unsafe node must lose data within this many seeds. */
 const MAX_SEEDS_TO_FIND = 1000;
 
 /**
- * A node on a simulated disk, killed again and again: one that answers before it syncs loses what it has answered for,
- * and so does one that writes behind the torn end of its log; one that does neither never does.
+ * Repeatedly crashes a node on a simulated disk. A node that replies before syncing must lose acknowledged data, and so
+ * must one that appends after a torn tail of its log. A node that does neither must never lose any.
  */
 export const diskCampaign: Campaign = {
   description: `a missing sync loses data within ${MAX_SEEDS_TO_FIND} seeds, and a node that syncs first loses none in 100,000`,
   seeds: 100_000,
   cases: () => [SAFE, ...UNSAFE],
   runSeed: (name) => (seed) => {
-    const { lost, acknowledged: answered } = runVault(name as VaultKind, seed);
+    const { lost, acknowledged } = runVault(name as VaultKind, seed);
     const tally = createSeedTally();
     tally.runs = 1;
     if (lost.length === 0) tally.pass = 1;
     else {
-      const summary = `${lost.length} of ${answered} things that were answered for were gone`;
+      const summary = `${lost.length} of ${acknowledged} acknowledged writes were lost`;
       tally.rules[LOST] = { runs: 1, seeds: [seed], summary };
       tally.firstNonPass = { seed, because: summary };
     }
@@ -32,6 +32,6 @@ export const diskCampaign: Campaign = {
   findProblems(name, { rules, runs }) {
     const found = rules[LOST];
     if (name === SAFE) return found === undefined ? [] : [`${name}: seed ${found.seeds[0]}: ${found.summary}`];
-    return found === undefined ? [`${name}: nothing was lost in ${runs} seeds`] : [];
+    return found === undefined ? [`${name}: no data was lost in ${runs} seeds`] : [];
   },
 };

@@ -16,8 +16,8 @@ const MAX_OPERATIONS = 10;
 const MAX_FAULTS = 3;
 
 /**
- * Each mutant is found in the reference's own scenarios, as in the hunt, and a run that finds it is shrunk to a
- * scenario that fails for the same rule when it is run by itself, twice, in processes of its own, and not for the reference.
+ * Searches for each mutant in the reference scenarios, like `mutant-search`, and then shrinks a failing run. The shrunk
+ * scenario must violate the same rule when run twice in fresh processes, and must not violate it without the bug.
  */
 export const exploreCampaign: Campaign = {
   ...mutantSearchCampaign,
@@ -36,7 +36,10 @@ export const exploreCampaign: Campaign = {
   analyze: shrinkFailures,
 };
 
-/** One seed of so many goes to a large scenario: they take most of the time, and what fails in a small one is small already. */
+/**
+ * One seed in this many goes to a large scenario. Large ones are slow, and a failure in a small one needs little
+ * shrinking.
+ */
 const LARGE_EVERY = 5;
 
 interface Failure {
@@ -63,22 +66,24 @@ async function shrinkFailures(name: string, tally: SeedTally): Promise<CampaignA
   return inTempDir(async (folder) => {
     const file = writeShrunkScenario(shrunk, scenario, folder);
     const confirmed = await isReproducible(file);
-    const { operations, faults, originalOperations: from, runs, summary } = shrunk;
+    const { operations, faults, originalOperations, runs, summary } = shrunk;
     const referenceAlsoFails = violatedRules(checkInSimulation(withReferenceNodes(openScenario(file))).checks).includes(
       rule,
     );
     return {
       problems: [
-        ...(operations > MAX_OPERATIONS ? [`${name}: shrunk to ${operations} operations only`] : []),
-        ...(faults > MAX_FAULTS ? [`${name}: shrunk to ${faults} faults and delays only`] : []),
-        ...(confirmed ? [] : [`${name}: the shrunk scenario does not fail for ${rule} when it is run by itself`]),
-        ...(referenceAlsoFails ? [`${name}: the reference violates ${rule} in the shrunk scenario, too`] : []),
+        ...(operations > MAX_OPERATIONS ? [`${name}: the shrunk scenario still has ${operations} operations`] : []),
+        ...(faults > MAX_FAULTS ? [`${name}: the shrunk scenario still has ${faults} faults and delays`] : []),
+        ...(confirmed ? [] : [`${name}: the shrunk scenario does not violate ${rule} in a fresh process`]),
+        ...(referenceAlsoFails
+          ? [`${name}: the reference implementation also violates ${rule} in the shrunk scenario`]
+          : []),
       ],
       figures: {
         scenario: scenario.name,
         seed: scenario.seed,
         rule,
-        from,
+        from: originalOperations,
         operations,
         faults,
         runs,
@@ -90,14 +95,14 @@ async function shrinkFailures(name: string, tally: SeedTally): Promise<CampaignA
   });
 }
 
-/** By how much a shrunk scenario is too large. */
+/** Returns by how many operations and faults a shrunk scenario exceeds the limits. */
 function excessOf({ operations, faults }: ShrunkScenario): number {
   return Math.max(0, operations - MAX_OPERATIONS) + Math.max(0, faults - MAX_FAULTS);
 }
 
 /**
- * Runs that violate a rule of the mutant: those that the hunt remembers, and before the large ones among them whatever more
- * seeds of the small scenarios find.
+ * Yields runs that violate one of the mutant's rules, best candidates for shrinking first: the small failures that the
+ * search recorded, then failures from extra seeds of the small scenarios, then the large recorded failures.
  */
 function* failures(name: string, { rules }: SeedTally): Generator<Failure> {
   const recorded = rulesOf(name)
@@ -113,14 +118,16 @@ function* failures(name: string, { rules }: SeedTally): Generator<Failure> {
   yield* recorded.filter(({ scenario }) => !isSmall(scenario));
 }
 
-/** The rules that the mutant breaks. That something never comes to an end says least of why, and goes last. */
+/**
+ * Returns the mutant's expected rules. `progress` rules come last, because a timeout says the least about its cause.
+ */
 function rulesOf(name: string): string[] {
   const isLiveness = (rule: string): number => Number(rule.startsWith('progress/'));
   return [...expectedRulesOf(name)].sort((a, b) => isLiveness(a) - isLiveness(b));
 }
 
 function* failuresIn(scenario: Scenario, name: string, first: number): Generator<Failure> {
-  // Where operations and faults are drawn, each seed is another story.
+  // A random workload varies much more between seeds than fixed steps do, so it gets more seeds.
   const seeds = scenario.workload === undefined ? SEEDS_FOR_STEPS : SEEDS_FOR_WORKLOAD;
   let found = 0;
   for (let seed = first; seed < first + seeds && found < MAX_FAILURES_PER_SCENARIO; seed++) {
@@ -143,7 +150,6 @@ function sizeOf(scenario: Scenario): number {
 
 const SEEDS_FOR_STEPS = 4;
 const SEEDS_FOR_WORKLOAD = 100;
-/** Runs that are tried before a mutant counts as one that cannot be shrunk to little. */
+/** The number of failing runs to try before reporting that a mutant cannot be shrunk enough. */
 const MAX_SHRINK_ATTEMPTS = 8;
-/** Of one small scenario, so many. */
 const MAX_FAILURES_PER_SCENARIO = 5;

@@ -1,8 +1,8 @@
 import { InvalidArgumentError } from 'commander';
 
-/** The value of an option that takes a whole number from 0. */
+/** Parses a command-line option that takes a non-negative integer. */
 export function parseIntegerOption(text: string): number {
   const value = Number(text);
   if (Number.isSafeInteger(value) && value >= 0) return value;
-  throw new InvalidArgumentError('expected a whole number');
+  throw new InvalidArgumentError('expected a non-negative integer');
 }

@@ -3,24 +3,24 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { SeedTally } from '../../src/explore/tally.js';
 import type { CampaignAnalysis } from './campaign.js';
 import { parseIntegerOption } from './integer-option.js';
-import { CAMPAIGNS } from './registry.js';
+import { CAMPAIGN_ALIASES, CAMPAIGNS } from './registry.js';
 import { currentCommit, writeResults } from './results.js';
 import { analyzeCampaignCases, runCampaignSeeds } from './run-parallel.js';
 
-/** Cases of a campaign that takes a sample when a share of it is run. */
+/** The number of cases that a campaign with `isSampled` runs under `--percent`. */
 const SAMPLED_CASES = 12;
 
 /**
- * `npm run campaign -- NAME`: the full counts from a random first seed, written with seeds, counts, violated rules
- * and commit to bench/results/NAME.json. Exit 0: everything as it should be; 1: something was not.
+ * `npm run campaign -- NAME` runs a campaign, starting at a random seed. It writes the seeds, counts, violated rules and
+ * commit to bench/results/NAME.json. Exits with 0 if the campaign found no problems, and with 1 otherwise.
  */
 const program = new Command('npm run campaign --')
-  .argument('<name>', `one of: ${Object.keys(CAMPAIGNS).join(', ')}`, checkName)
-  .option('--first-seed <n>', 'first seed (random unless given)', parseIntegerOption)
-  .option('--seeds <n>', 'seeds for each case', parseIntegerOption)
-  .option('--percent <n>', 'that share of the full counts, for CI', Number)
-  .option('--only <text>', 'only cases with this in their names; writes no file')
-  .option('--dry', 'write no file')
+  .argument('<name>', `one of: ${Object.keys(CAMPAIGNS).join(', ')}`, resolveName)
+  .option('--first-seed <n>', 'first seed (default: random)', parseIntegerOption)
+  .option('--seeds <n>', 'number of seeds per case', parseIntegerOption)
+  .option('--percent <n>', 'run only this percentage of the seeds, as CI does', Number)
+  .option('--only <text>', 'run only the cases whose name contains this text; implies --dry')
+  .option('--dry', 'do not write a results file')
   .action(run);
 await program.parseAsync();
 
@@ -39,11 +39,11 @@ async function run(name: string, options: Options): Promise<void> {
   const seeds = options.seeds ?? Math.max(scaledSeeds, campaign.minSeeds ?? 1);
   const isPartial = (options.percent ?? 100) < 100;
   const all = campaign.cases().filter((name) => name.includes(options.only ?? ''));
-  if (all.length === 0) program.error(`no case of ${name} has ${options.only} in its name`);
+  if (all.length === 0) program.error(`campaign ${name} has no case whose name contains "${options.only}"`);
   const step = isPartial && campaign.isSampled ? Math.ceil(all.length / SAMPLED_CASES) : 1;
   const cases = all.filter((_, i) => i % step === 0);
   process.stderr.write(
-    `${name}: ${campaign.description}\n${cases.length} cases, ${seeds} seeds each from ${firstSeed} on\n`,
+    `${name}: ${campaign.description}\n${cases.length} cases, ${seeds} seeds each, starting at seed ${firstSeed}\n`,
   );
   const commit = currentCommit();
   const startedAt = performance.now();
@@ -67,14 +67,14 @@ async function run(name: string, options: Options): Promise<void> {
     process.stdout.write(`\n${label}\n${formatTable(figure as Record<string, unknown>)}`);
   const runs = [...tallies.values()].reduce((sum, tally) => sum + tally.runs, 0);
   const rate = runs / seconds;
-  process.stdout.write(`\n${runs} runs in ${seconds.toFixed(1)} s, ${rate.toFixed(0)} a second\n`);
-  for (const problem of problems) process.stdout.write(`NOT AS IT SHOULD BE: ${problem}\n`);
+  process.stdout.write(`\n${runs} runs in ${seconds.toFixed(1)} s (${rate.toFixed(0)} per second)\n`);
+  for (const problem of problems) process.stdout.write(`PROBLEM: ${problem}\n`);
   if (options.dry !== true && options.only === undefined) {
-    const results = { campaign: name, commit: commit, firstSeed, seeds, seconds, problems };
-    const cases = [...tallies].map(([name, tally]) => [name, { ...tally, analyze: analyses.get(name)?.figures }]);
+    const results = { campaign: name, commit, firstSeed, seeds, seconds, problems };
+    const cases = [...tallies].map(([name, tally]) => [name, { ...tally, study: analyses.get(name)?.figures }]);
     writeResults(name, {
       ...results,
-      ...(summary && { summarize: summary.figures }),
+      ...(summary && { whole: summary.figures }),
       cases: Object.fromEntries(cases),
     });
   }
@@ -82,7 +82,7 @@ async function run(name: string, options: Options): Promise<void> {
 }
 
 function problemsOf(campaign: (typeof CAMPAIGNS)[string], name: string, tally: SeedTally): string[] {
-  return tally.runs === 0 ? [`${name}: not a single run`] : campaign.findProblems(name, tally);
+  return tally.runs === 0 ? [`${name}: no seeds were run`] : campaign.findProblems(name, tally);
 }
 
 function formatCase(name: string, tally: SeedTally): string {
@@ -90,7 +90,7 @@ function formatCase(name: string, tally: SeedTally): string {
   const rules = Object.entries(tally.rules).map(([rule, finding]) => `${rule} ${finding.runs}`);
   const firstFail = Object.values(tally.rules).reduce((min, { seeds }) => Math.min(min, seeds[0]!), Infinity);
   const unknowns = unknown === 0 ? '' : `, ${unknown} unknown`;
-  const first = firstFail === Infinity ? '' : `, first at seed ${firstFail}`;
+  const first = firstFail === Infinity ? '' : `, first violation at seed ${firstFail}`;
   return `${name}: ${pass} of ${runs} pass${unknowns}${first}${rules.length === 0 ? '' : `: ${rules.join(', ')}`}`;
 }
 
@@ -100,7 +100,8 @@ function formatTable(figure: Record<string, unknown>): string {
     .join('');
 }
 
-function checkName(name: string): string {
+function resolveName(name: string): string {
   if (Object.hasOwn(CAMPAIGNS, name)) return name;
-  throw new InvalidArgumentError(`campaigns are ${Object.keys(CAMPAIGNS).join(', ')}`);
+  if (Object.hasOwn(CAMPAIGN_ALIASES, name)) return CAMPAIGN_ALIASES[name]!;
+  throw new InvalidArgumentError(`Choose from: ${Object.keys(CAMPAIGNS).join(', ')}`);
 }

@@ -5,7 +5,7 @@ import type { NodeRun, Scenario } from '../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { SYSTEMS } from '../../src/systems/registry.js';
 
-/** Every mutant of every system, as system/mutant. */
+/** Returns the name of every mutant, as system/mutant. */
 export function allMutantNames(): string[] {
   return Object.entries(SYSTEMS).flatMap(([system, { mutants }]) =>
     Object.keys(mutants).map((mutant) => `${system}/${mutant}`),
@@ -17,25 +17,25 @@ export function expectedRulesOf(name: string): readonly string[] {
   return SYSTEMS[system]!.mutants[mutant]!.kills;
 }
 
-/** The scenario that was written for a mutant. */
+/** Opens the scenario that was written to expose a mutant. */
 export function openMutantScenario(name: string): Scenario {
   const [system, mutant] = name.split('/') as [string, string];
   return openScenario(join(PACKAGE_ROOT, 'scenarios', system, `mutant-${mutant}.yaml`));
 }
 
-/** The reference scenarios of a mutant's system. */
+/** Opens the reference scenarios of a mutant's system. */
 export function referenceScenariosFor(name: string): Scenario[] {
   const folder = join(PACKAGE_ROOT, 'scenarios', name.split('/')[0]!);
   const files = readdirSync(folder).sort();
   return files.filter((file) => file.startsWith('reference-')).map((file) => openScenario(join(folder, file)));
 }
 
-/** The scenario without the bug. */
+/** Returns the scenario with the reference implementation on every node. */
 export function withReferenceNodes(scenario: Scenario): Scenario {
   return withProgram(scenario, { reference: true });
 }
 
-/** The scenario with a mutant at every node. */
+/** Returns the scenario with the mutant on every node. */
 export function withMutantNodes(scenario: Scenario, name: string): Scenario {
   return withProgram(scenario, { mutant: name.split('/')[1]! });
 }

@@ -4,13 +4,14 @@ import type { Campaign } from './campaign.js';
 import { allMutantNames, expectedRulesOf, referenceScenariosFor, withMutantNodes } from './mutant-catalog.js';
 
 /**
- * Each mutant is found by at least one of its rules in the reference's own scenarios, which aim at nothing: the seeds
- * go through them in turn. How many seeds it took is the first seed found less the first of all.
+ * Checks that each mutant violates at least one of its expected rules in the reference scenarios, which do not target any
+ * bug. Consecutive seeds cycle through the scenarios. The number of seeds needed is the first failing seed minus the
+ * campaign's first seed.
  */
 export const mutantSearchCampaign: Campaign = {
-  description: 'every mutant is found in the scenarios of the reference, within 1,000 seeds',
+  description: 'every mutant is found in the reference scenarios within 1,000 seeds',
   seeds: 1_000,
-  // Each of a system's scenarios gets its turn.
+  // Enough seeds to run each of a system's scenarios at least once.
   minSeeds: 30,
   isSampled: true,
   cases: allMutantNames,

@@ -2,15 +2,15 @@ import { withSeed } from '../../src/scenario/overrides.js';
 import type { Campaign } from './campaign.js';
 import { allMutantNames, expectedRulesOf, openMutantScenario, withReferenceNodes } from './mutant-catalog.js';
 
-/** A case in which the reference takes the mutant's place. */
-const WITHOUT_BUG = ' put right';
+/** The suffix of a case that runs the mutant's scenario with the reference implementation. */
+const WITHOUT_BUG = ' without the bug';
 
 /**
- * Each mutant's own scenario violates exactly the rules that its table names, whatever the seed; without the bug it
- * violates none. It need not pass then: many a scenario asks only for what must be refused.
+ * On every seed, a mutant's own scenario must violate exactly the mutant's expected rules. Without the bug it must violate
+ * none. It need not pass, because many scenarios only request transfers that must be refused.
  */
 export const mutantsCampaign: Campaign = {
-  description: 'every mutant breaks exactly its rules, and its scenario breaks none without the bug',
+  description: 'every mutant violates exactly its expected rules, and its scenario violates none without the bug',
   seeds: 100,
   cases: () => allMutantNames().flatMap((mutant) => [mutant, mutant + WITHOUT_BUG]),
   scenario(name) {
@@ -24,9 +24,9 @@ export const mutantsCampaign: Campaign = {
     const missed = expected.filter((rule) => rules[rule]?.runs !== runs);
     const unexpected = Object.keys(rules).filter((rule) => !expected.includes(rule));
     return [
-      ...missed.map((rule) => `${name}: ${rule} was violated in ${rules[rule]?.runs ?? 0} of ${runs} runs only`),
+      ...missed.map((rule) => `${name}: ${rule} was violated in only ${rules[rule]?.runs ?? 0} of ${runs} runs`),
       ...unexpected.map(
-        (rule) => `${name}: seed ${rules[rule]!.seeds[0]} violated ${rule}, which its table does not name`,
+        (rule) => `${name}: seed ${rules[rule]!.seeds[0]} violated ${rule}, which is not an expected rule`,
       ),
       ...Object.values({ ...unmet, ...broken }).map(({ seeds, summary }) => `${name}: seed ${seeds[0]}: ${summary}`),
     ];

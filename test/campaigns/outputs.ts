@@ -18,21 +18,21 @@ import { allSnapshotOutputs } from './outputs/snapshot-bank-model.js';
 
 const MONEY_MOVED = 'snapshots, money moved';
 
-/** What the simulator prints for an original input. */
+/** Simulates an assignment input and returns the assignment output. */
 export function simulateAssignmentOutput(system: string, input: string, seed: number): string {
-  const { readInput, configure, createPrinter: createPrints } = SYSTEMS[system]!;
+  const { readInput, configure, createPrinter } = SYSTEMS[system]!;
   const lines = readInput!(input, 'input').flatMap((part) => {
     const document = JSON.stringify(assignmentInputToScenario(system, part, 'input'));
     const scenario = withSeed(parseScenario(document, 'input', RECORDED_SCENARIO_CONTEXT), seed);
     const { log, stepRows } = checkInSimulation(scenario);
     return [
-      ...assignmentOutputLines(part, createPrints!(configure(part.config, part.nodes), part.nodes), log!, stepRows),
+      ...assignmentOutputLines(part, createPrinter!(configure(part.config, part.nodes), part.nodes), log!, stepRows),
     ];
   });
   return lines.join('\n');
 }
 
-/** Whether the judge of outputs takes a text for what the input can have printed. */
+/** Checks an assignment output against its input, and returns the overall verdict. */
 export function checkAssignmentOutput(
   system: string,
   input: string,
@@ -43,11 +43,14 @@ export function checkAssignmentOutput(
   return computeRunVerdict(runCheckers(history, history.header.checks), history.header.checks, history);
 }
 
-/** Random inputs of a system, outputs of them with a mistake, and whether any order prints such a text. */
+/**
+ * A generator of random inputs, a way to alter their outputs, and a brute-force oracle for whether an output is
+ * possible.
+ */
 interface OutputCase {
   system: string;
   input(seed: number): string;
-  /** Absent: the output stays as it is. */
+  /** If absent, the output is checked unchanged. */
   alter?(output: string, seed: number): string;
   isPossible(input: string, output: string): boolean;
 }
@@ -57,19 +60,19 @@ const snapshotCase = {
   input: randomSnapshotInput,
   isPossible: (input: string, output: string) => allSnapshotOutputs(parseSnapshotScript(input, 'input')).has(output),
 };
-/** Amounts and balances, and how many payments were done. */
+/** Matches the amounts, balances and transfer counts in a paxos-bank output. */
 const REPORTED_NUMBERS = /(?<=^[✓✗] .*: )\d+|(?<=\d=|\) = )\d+|^\d+(?= done)|(?<= done, )\d+/gm;
 
 const CASES: Record<string, OutputCase> = {
-  'snapshots as printed': { ...snapshotCase, isPossible: () => true },
+  'snapshots, unchanged': { ...snapshotCase, isPossible: () => true },
   'snapshots, one number changed': { ...snapshotCase, alter: withOneNumberChanged },
   [MONEY_MOVED]: { ...snapshotCase, alter: withMoneyMoved },
-  'payments as printed': {
+  'transfers, unchanged': {
     system: 'paxos-bank',
     input: (seed) => randomPaxosInput(seed, { withFailures: true }),
     isPossible: () => true,
   },
-  'payments, one number changed': {
+  'transfers, one number changed': {
     system: 'paxos-bank',
     input: (seed) => randomPaxosInput(seed, { withFailures: false }),
     alter: (output, seed) => withOneNumberChanged(output, seed, REPORTED_NUMBERS),
@@ -78,11 +81,12 @@ const CASES: Record<string, OutputCase> = {
 };
 
 /**
- * What the simulator prints for random inputs is accepted; with one number changed, or money moved between two, it is refused
- * exactly when no order prints it, which is found out by trying all.
+ * Tests the checking of assignment outputs. Simulated outputs for random inputs must be accepted. An output with one number
+ * changed, or with money moved between two numbers, must be rejected exactly when exhaustive search cannot produce it.
  */
 export const outputsCampaign: Campaign = {
-  description: 'printed outputs are accepted, changed ones refused exactly when no order of events prints them',
+  description:
+    'simulated outputs are accepted, and altered ones are rejected exactly when no order of events produces them',
   seeds: 1000,
   cases: () => Object.keys(CASES),
   runSeed: (name) => (seed) => {
@@ -92,17 +96,21 @@ export const outputsCampaign: Campaign = {
     const output = alter?.(printed, seed) ?? printed;
     return tallyOf(seed, isPossible(input, output) ? 'pass' : 'fail', checkAssignmentOutput(system, input, output));
   },
-  findProblems(name, { runs, asExpected, pass, firstNonPass: firstOdd }) {
+  findProblems(name, { runs, asExpected, pass, firstNonPass }) {
     const wrong =
       asExpected === runs
         ? []
-        : [`${name}: ${runs - asExpected} of ${runs} judged wrongly; seed ${firstOdd?.seed}: ${firstOdd?.because}`];
+        : [
+            `${name}: ${runs - asExpected} of ${runs} verdicts were wrong; seed ${firstNonPass?.seed}: ${firstNonPass?.because}`,
+          ];
     const isOneSided = name === MONEY_MOVED && runs >= 100 && (pass === 0 || pass === runs);
-    return isOneSided ? [...wrong, `${name}: ${pass} of ${runs} were possible: nothing was tried`] : wrong;
+    return isOneSided
+      ? [...wrong, `${name}: ${pass} of ${runs} outputs were accepted, so only one verdict was exercised`]
+      : wrong;
   },
 };
 
-/** `pass` counts what was accepted, `asExpected` what was judged as trying all orders says. */
+/** `pass` counts accepted outputs. `asExpected` counts verdicts that agree with the brute-force oracle. */
 function tallyOf(
   seed: number,
   expected: 'pass' | 'fail',
@@ -112,6 +120,6 @@ function tallyOf(
   tally.runs = 1;
   tally.pass = verdict === 'pass' ? 1 : 0;
   if (verdict === expected) tally.asExpected = 1;
-  else tally.firstNonPass = { seed, because: `expected ${expected}, judged ${verdict}: ${because}` };
+  else tally.firstNonPass = { seed, because: `expected ${expected}, got ${verdict}: ${because}` };
   return tally;
 }

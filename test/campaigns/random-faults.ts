@@ -5,15 +5,17 @@ import { SYSTEMS } from '../../src/systems/registry.js';
 import type { Campaign } from './campaign.js';
 import { createScenarioRandom, faultableMessageTypes, type ScenarioRandom } from './random-scenarios.js';
 
-/** Clients that give up so soon have many programs at work at once. That answers come too late for them is no mistake. */
+/**
+ * Clients with a short timeout leave many requests in flight at once. Late replies are not violations in these cases.
+ */
 const IMPATIENT = ' with impatient clients';
-/** Where faults let no payment through, a run shows nothing; that has to be rare. */
+/** A run is unknown if the faults block every transfer. That must be rare, or the campaign tests little. */
 const MAX_UNKNOWN_RATE = 0.05;
 const MIN_RUNS = 200;
 
-/** Shipped scenarios vary their seeds, and keep their settings. Here those are drawn, too: sizes, timers, and what goes wrong. */
+/** The shipped scenarios vary only their seed. This campaign also randomizes cluster sizes, timers and faults. */
 export const randomFaultsCampaign: Campaign = {
-  description: 'both banks of clusters break no rule, whatever their sizes, timers and faults',
+  description: 'paxos-bank and shard-bank violate no rule under random cluster sizes, timers and faults',
   seeds: 2500,
   cases: () => ['paxos-bank', 'shard-bank'].flatMap((system) => [system, system + IMPATIENT]),
   scenario: (name) => (seed) => scenarioOf(name, seed),
@@ -24,7 +26,7 @@ export const randomFaultsCampaign: Campaign = {
     return [
       ...failures.map(([rule, { seeds, summary }]) => `${name}: seed ${seeds[0]}: ${rule}: ${summary}`),
       ...(runs >= MIN_RUNS && unknown > runs * MAX_UNKNOWN_RATE
-        ? [`${name}: ${unknown} of ${runs} runs are undecided`]
+        ? [`${name}: ${unknown} of ${runs} runs have the verdict unknown`]
         : []),
     ];
   },
@@ -35,7 +37,7 @@ function scenarioOf(name: string, seed: number): Scenario {
   const random = createScenarioRandom('weather', name, seed);
   const { between, pick } = random;
   const [size, clusters, clients] = [pick(1, 2, 3, 3, 3, 3, 5), pick(2, 2, 2, 3), between(2, 4)];
-  // Above a client's own patience, a leader that was replaced is still asked.
+  // With values above the clients' own retry timeout, clients keep contacting a leader that has been replaced.
   const patienceMs = pick(100, 250, 600, 1200);
   const reads = Object.keys(SYSTEMS[system]!.operations).map((operation) => [operation, 1]);
   const scenario = {
@@ -71,7 +73,7 @@ function scenarioOf(name: string, seed: number): Scenario {
 
 interface Topology {
   system: string;
-  /** Nodes in a cluster. */
+  /** The number of nodes per cluster. */
   size: number;
   clusters: number;
   clients: number;
@@ -79,7 +81,7 @@ interface Topology {
 
 function randomFault({ between, pick }: ScenarioRandom, { system, size, clusters, clients }: Topology): object {
   const nodes = Array.from({ length: size * clusters }, (_, i) => `n${i + 1}`);
-  // Mostly those who lead at the start; the first and the last node keep both sides from being empty.
+  // One side gets mostly the initial leaders. The first and last nodes are fixed, so that neither side is empty.
   const side = nodes.slice(0, -1).filter((_, i) => i === 0 || between(1, 12) <= (i % size === 0 ? 8 : 1));
   const sides = [side, nodes.filter((node) => !side.includes(node))];
   const only = { message: pick(...faultableMessageTypes(system)) };

@@ -5,7 +5,7 @@ import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import type { Campaign } from './campaign.js';
 import { requireAllPass } from './require-all-pass.js';
 
-/** Scenarios in which the reference must be right whatever the schedule. */
+/** Scenarios that the reference implementations must pass under any schedule. */
 const SCENARIOS = [
   'branch-bank/reference-rough-links.yaml',
   'mutex-ledger/reference-rough-links.yaml',
@@ -13,9 +13,8 @@ const SCENARIOS = [
   'snapshot-bank/reference-rough-links.yaml',
 ];
 
-/** The reference passes under heavy delay and holding partitions, whatever the seed. */
 export const referenceCampaign: Campaign = {
-  description: 'the reference systems pass under heavy delay and holding partitions',
+  description: 'the reference implementations pass under heavy delay and partitions that hold messages back',
   seeds: 10_000,
   cases: () => SCENARIOS,
   scenario(name) {

@@ -15,21 +15,30 @@ import { replayCampaign } from './replay.js';
 import { scenariosCampaign } from './scenarios.js';
 import { transactionsCampaign } from './transactions/campaign.js';
 
-/** Every campaign, by the name that `npm run campaign -- NAME` takes. */
+/** All campaigns, keyed by the name given to `npm run campaign -- NAME`. */
 export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   broker: brokerCampaign,
-  checkers: checkerMutationCampaign,
+  'checker-mutation': checkerMutationCampaign,
   consensus: consensusCampaign,
-  damage: corruptedHistoriesCampaign,
+  'corrupted-histories': corruptedHistoriesCampaign,
+  'crash-points': crashPointsCampaign,
   disk: diskCampaign,
   explore: exploreCampaign,
-  falls: crashPointsCampaign,
-  hunt: mutantSearchCampaign,
+  'mutant-search': mutantSearchCampaign,
   mutants: mutantsCampaign,
   outputs: outputsCampaign,
+  'random-faults': randomFaultsCampaign,
   reference: referenceCampaign,
   replay: replayCampaign,
   scenarios: scenariosCampaign,
   transactions: transactionsCampaign,
-  weather: randomFaultsCampaign,
+};
+
+/** Former campaign names, which are still accepted. */
+export const CAMPAIGN_ALIASES: Readonly<Record<string, string>> = {
+  checkers: 'checker-mutation',
+  damage: 'corrupted-histories',
+  falls: 'crash-points',
+  hunt: 'mutant-search',
+  weather: 'random-faults',
 };

@@ -14,15 +14,15 @@ import { withMutantNodes } from './mutant-catalog.js';
 import { inTempDir } from './temp-dir.js';
 
 const SCENARIO = 'mutex-ledger/reference-slow-replies.yaml';
-/** Bugs that show under random delay, each tried with other seeds. */
+/** Mutants that fail under random delay. Each is used for several histories, with different seeds. */
 const MUTANTS = ['own-clock-queued', 'stale-replies', 'tie-by-arrival', 'queue-ignored', 'early-block-fatal'];
 const HISTORIES = 20;
-/** Runs on a broker until one fails. */
+/** The maximum number of broker runs to try for one failing history. */
 const MAX_ATTEMPTS = 8;
 
 /**
- * Failing runs are recorded on the embedded broker under random delay, and replayed by enforcing what each node was
- * given: every message and event must come out again, and so the same violations.
+ * Records failing runs on the embedded broker under random delay, then replays them by feeding each node its recorded
+ * inputs. The replay must reproduce every message and event, and therefore the same violations.
  */
 export const replayCampaign: Campaign = {
   description: `${HISTORIES} failing histories, recorded on the embedded broker, replay to the same violations`,
@@ -42,7 +42,7 @@ function scenarioOf(name: string, seed: number): Scenario {
   return withSeed({ ...scenario, limits }, seed * 1000 + Number(number) * 10);
 }
 
-/** The simulated run of the case only says which seeds to begin with. */
+/** The case's simulated run serves only to choose the first seed. */
 async function recordAndReplay(name: string, tally: SeedTally): Promise<CampaignAnalysis> {
   const first = tally.firstNonPass?.seed ?? scenarioOf(name, 0).seed;
   return inTempDir(async (out) => {
@@ -63,6 +63,6 @@ async function recordAndReplay(name: string, tally: SeedTally): Promise<Campaign
         figures: { seed: scenario.seed, rules: rules.join(' '), compared, exact: difference === undefined },
       };
     }
-    return { problems: [`${name}: no run of ${MAX_ATTEMPTS} failed`], figures: {} };
+    return { problems: [`${name}: none of ${MAX_ATTEMPTS} runs failed`], figures: {} };
   });
 }

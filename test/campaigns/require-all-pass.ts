@@ -1,7 +1,7 @@
 import type { SeedTally } from '../../src/explore/tally.js';
 
-/** What is wrong with a case of which every run is to pass. */
-export function requireAllPass(name: string, { runs, pass, firstNonPass: firstOdd }: SeedTally): string[] {
+/** A `findProblems` for cases in which every run must pass. */
+export function requireAllPass(name: string, { runs, pass, firstNonPass }: SeedTally): string[] {
   if (pass === runs) return [];
-  return [`${name}: ${runs - pass} of ${runs} runs did not pass; seed ${firstOdd?.seed}: ${firstOdd?.because}`];
+  return [`${name}: ${runs - pass} of ${runs} runs did not pass; seed ${firstNonPass?.seed}: ${firstNonPass?.because}`];
 }

@@ -3,12 +3,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** Which commit is measured, and whether anything was changed since. */
+/** Returns the current commit hash, followed by " with changes" if the working tree is modified. */
 export function currentCommit(): string {
   const git = (...args: string[]) =>
     execFileSync('git', args, { cwd: PACKAGE_ROOT, encoding: 'utf8', stdio: 'pipe' }).trim();
   try {
-    // The results that campaigns and benches write are no change of what is measured.
+    // Result files written by campaigns and benchmarks do not change the code under test.
     const changes = git('status', '--porcelain', '--untracked-files=no', '--', '.', ':!bench/results');
     return git('rev-parse', 'HEAD') + (changes === '' ? '' : ' with changes');
   } catch {
@@ -16,11 +16,11 @@ export function currentCommit(): string {
   }
 }
 
-/** Writes bench/results/NAME.json, and says so. */
+/** Writes bench/results/NAME.json and prints its path. */
 export function writeResults(name: string, results: object): void {
   const folder = join(PACKAGE_ROOT, 'bench', 'results');
   mkdirSync(folder, { recursive: true });
   const path = join(folder, `${name}.json`);
   writeFileSync(path, `${JSON.stringify(results, null, 2)}\n`);
-  process.stderr.write(`written to ${path}\n`);
+  process.stderr.write(`results written to ${path}\n`);
 }

@@ -7,7 +7,7 @@ import type { SeedBatch } from './seed-worker.js';
 
 const SEEDS_PER_BATCH = 10;
 
-/** Spreads the seeds of all cases over the cores. `tell` hears how many runs are over. */
+/** Runs the seeds of all cases on all cores. `onProgress` receives the number of finished runs. */
 export async function runCampaignSeeds(
   campaign: string,
   cases: readonly string[],
@@ -35,20 +35,20 @@ export async function runCampaignSeeds(
   return tallies;
 }
 
-/** Looks closer at every case, over the cores. */
+/** Runs the campaign's `analyze` for every case, on all cores. */
 export async function analyzeCampaignCases(
   campaign: string,
   tallies: ReadonlyMap<string, SeedTally>,
 ): Promise<Map<string, CampaignAnalysis>> {
   const cases = [...tallies];
   const analyses = new Map<string, CampaignAnalysis>();
-  await runWorkerPool<FinishedCase, { name: string; study: CampaignAnalysis }>({
+  await runWorkerPool<FinishedCase, { name: string; analysis: CampaignAnalysis }>({
     entry: 'test/campaigns/analysis-worker.ts',
     next() {
       const [name, tally] = cases.shift() ?? [];
       return name === undefined ? undefined : { campaign, name, tally: tally! };
     },
-    onResult: ({ name, study }) => void analyses.set(name, study),
+    onResult: ({ name, analysis }) => void analyses.set(name, analysis),
   });
   return analyses;
 }

@@ -11,9 +11,9 @@ import { requireAllPass } from './require-all-pass.js';
 
 const FOLDER = join(PACKAGE_ROOT, 'scenarios');
 
-/** What the tests ask of each scenario of the references with its own seed holds with any. */
+/** The test suite runs each reference scenario with its own seed. This campaign checks the same on many seeds. */
 export const scenariosCampaign: Campaign = {
-  description: 'every scenario of the references passes whatever the seed, and twice to the same bytes',
+  description: 'every reference scenario passes on any seed, and two runs of a seed produce identical histories',
   seeds: 100,
   minSeeds: 2,
   cases: () =>

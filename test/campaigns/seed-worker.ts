@@ -3,7 +3,7 @@ import { trySeeds } from '../../src/explore/try-seeds.js';
 import { serveTasks } from '../../src/explore/worker-pool.js';
 import { CAMPAIGNS } from './registry.js';
 
-/** Seeds of one case of a campaign. */
+/** A range of seeds for one case of a campaign. */
 export interface SeedBatch {
   campaign: string;
   name: string;
@@ -11,11 +11,11 @@ export interface SeedBatch {
   count: number;
 }
 
-// A child process: takes one portion of seeds after another.
+// Child process: runs one batch of seeds at a time.
 serveTasks(async ({ campaign, name, first, count }: SeedBatch) => {
-  const { scenario, runSeed: once } = CAMPAIGNS[campaign]!;
+  const { scenario, runSeed } = CAMPAIGNS[campaign]!;
   const tally =
-    once === undefined ? trySeeds(scenario!(name), first, count).tally : await runSeeds(once(name), first, count);
+    runSeed === undefined ? trySeeds(scenario!(name), first, count).tally : await runSeeds(runSeed(name), first, count);
   return { name, tally };
 });
 

@@ -5,10 +5,10 @@ import { recordHistoryBytes } from './record-history.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const CLIENTS = 500;
-/** Writes that a branch may lag behind the newest. */
+/** The maximum number of writes by which a branch may lag. */
 const LAG = 12;
 
-/** A participant: its numbers, its clock, and a branch's state. */
+/** A customer or branch: its counters and its Lamport clock. Only branches use `seen` and `balance`. */
 interface Participant {
   name: string;
   seq: number;
@@ -27,8 +27,9 @@ interface Write {
 }
 
 /**
- * The pinned generator: customers move between branches that pass their deposits and withdrawals on to each other, in
- * the order of acceptance and some writes late; each branch catches up with what its customer knows before it answers.
+ * Generates a correct branch-bank history. Customers move between branches, which replicate deposits and withdrawals to
+ * each other in acceptance order, with some lag. A branch catches up with what a customer has observed before replying.
+ * Do not change the output, or benchmark results will no longer be comparable.
  */
 export function generateBranchBankHistory(events: number): Uint8Array {
   const clients = Array.from({ length: CLIENTS }, (_, k) => `c${k + 1}`);
@@ -57,7 +58,7 @@ function header(clients: string[]): Header {
   return { ...base, spec, accounts: { bank: 1_000 }, nodes: NODES, clients };
 }
 
-/** Answers a function that plays one operation. */
+/** Returns a function that records the events of one random operation. */
 function createOperationRecorder(recorder: Recorder, clients: readonly string[]): () => void {
   const createParticipant = (name: string): Participant => ({
     name,
@@ -72,13 +73,13 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
   const customers = clients.map(createParticipant);
   const operations = clients.map(() => 0);
   const writes: Write[] = [];
-  /** By branch: how many of all writes it has applied. */
+  /** For each branch: the length of the prefix of `writes` that it has applied. */
   const applied = NODES.map(() => 0);
-  /** By customer: how many of all writes it has been shown. */
+  /** For each customer: the length of the prefix of `writes` that it has observed. */
   const known = clients.map(() => 0);
   let state = 1;
 
-  /** The generator's only dice: xorshift (Marsaglia 2003). */
+  /** The only source of randomness: xorshift (Marsaglia 2003). */
   function randomBelow(n: number): number {
     state ^= state << 13;
     state ^= state >>> 17;
@@ -96,7 +97,7 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
   ): number | undefined {
     const seq = ++from.seq;
     const isClient = from.name[0] === 'c';
-    // What is between branches needs no answer, and so no number.
+    // Messages between branches get no reply, so they need no msg_id.
     const msgId = isClient || to.name[0] === 'c' ? ++from.msgId : undefined;
     const body = JSON.stringify({ type, ...fields, clock, msg_id: msgId, in_reply_to: inReplyTo });
     const order = isClient ? {} : { seen: from.deliveries };
@@ -124,7 +125,7 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
     local(branch, 'apply', { by: NODES[by], seq, change, balance: branch.balance }, { tx });
   }
 
-  /** Brings a branch on to the first `count` writes; each comes from the branch that accepted it. */
+  /** Applies the first `count` writes on a branch. Each missing write is sent by the branch that accepted it. */
   function catchUp(b: number, count: number): void {
     for (; applied[b]! < count; applied[b]!++) {
       const write = writes[applied[b]!]!;
@@ -135,7 +136,7 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
       receive(branch, origin.clock);
       apply(branch, write);
       send(branch, origin, 'got', { seq });
-      // The origin looks whether it must send again.
+      // These timers model the origin's retransmission checks.
       for (let n = 0; n < 6; n++) local(origin, 'timer', undefined, {});
     }
   }
@@ -156,7 +157,7 @@ function createOperationRecorder(recorder: Recorder, clients: readonly string[])
     catchUp(b, Math.max(known[c]!, writes.length - randomBelow(LAG)));
     let write: Write | undefined;
     if (tx !== undefined) {
-      // An accepted write comes after all that its branch knows.
+      // A branch catches up completely before it accepts a write, so all writes are totally ordered.
       catchUp(b, writes.length);
       write = { by: b, seq: branch.seen[b]! + 1, tx, change: kind === 'deposit' ? amount : -amount };
       writes.push(write);

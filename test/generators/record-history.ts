@@ -3,10 +3,10 @@ import { createRecorder } from '../../src/history/io/recorder/jsonl-recorder.js'
 import { memorySink } from '../../src/history/io/recorder/sinks.js';
 import type { HistorySink, Recorder } from '../../src/history/recorder.js';
 
-/** Nanoseconds from one event of a generated history to the next. */
+/** The time between consecutive events of a generated history. */
 const STEP_NS = 700;
 
-/** Writes what `write` records to `sink` as a sealed history; returns how many events it has. */
+/** Writes the events that `write` records to `sink` as a sealed history, and returns the number of events. */
 export function recordHistoryTo(
   sink: HistorySink,
   header: Header,
@@ -20,7 +20,7 @@ export function recordHistoryTo(
   return recorder.count;
 }
 
-/** The bytes of a sealed history of exactly so many events: what `write` leaves to be done is filled up with healings. */
+/** Returns a sealed history of exactly `events` events. If `write` records fewer, it is padded with `healed` events. */
 export function recordHistoryBytes(
   events: number,
   header: Header,

@@ -6,19 +6,19 @@ import { recordHistoryBytes } from './record-history.js';
 
 const NODES = 16;
 const INITIAL = 1_000_000;
-/** Of a thousand steps: transfers, deliveries; the rest are other local events. */
+/** Cumulative thresholds out of 1,000 for a step to be a transfer or a delivery. All other steps are local events. */
 const SEND = 300;
 const DELIVER = 950;
-/** Messages under way, on average, before deliveries are preferred. */
+/** With this many messages in flight, a transfer step becomes a delivery. */
 const MAX_IN_FLIGHT = 200;
-/** Steps between the beginnings of two snapshots: several are under way at once. */
+/** The number of steps between the starts of two snapshots. It is short enough for snapshots to overlap. */
 const SNAPSHOT_INTERVAL = 900;
 
 interface Message {
   from: number;
   seq: number;
   vector: number[];
-  /** A transfer's name and amount, or a snapshot's. */
+  /** A transfer has `tx` and `amount`. A marker has `snapshot`. */
   tx?: string;
   amount: number;
   snapshot?: string;
@@ -42,9 +42,9 @@ interface Node {
 }
 
 /**
- * The pinned generator: a sealed history of exactly `events` events of 16 nodes that pay each other at random, carry
- * vector clocks with every message and event, and take one snapshot after the other, several at once. Messages to one
- * node are delivered in the order in which they were sent, so that they are in causal order as well.
+ * Generates a correct, sealed snapshot-bank history of exactly `events` events. 16 nodes send each other random transfers,
+ * put a vector clock on every message and event, and take overlapping snapshots. Each node receives its messages in global
+ * send order, which is also a causal order. Do not change the output, or benchmark results will no longer be comparable.
  */
 export function generateSnapshotBankHistory(events: number): Uint8Array {
   return recordHistoryBytes(events, header(), (recorder) => recordRun(recorder, events), false);
@@ -174,7 +174,7 @@ function recordRun(recorder: Recorder, events: number): void {
     if (recording.open.size === 0) node.recordings.delete(snapshot);
   }
 
-  // A step makes at most what a first marker makes: its delivery, a record, markers to all others, the end of a channel.
+  // The largest step handles a first marker: its delivery, a record, a marker to each other node, and a channel event.
   const MAX_EVENTS_PER_STEP = NODES + 4;
   for (let step = 1; recorder.count + MAX_EVENTS_PER_STEP < events; step++) {
     const n = integerIn(random(), 0, NODES - 1);

@@ -8,50 +8,60 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { mutantCompiles } from './compile.js';
 import type { SourceMutation } from './sample.js';
 
-/** Several times what all tests need: whoever takes more is in a loop that does not end. */
+/** Several times what all the tests need. A run that exceeds it is assumed to be in an infinite loop. */
 const CPU_SECONDS = 120;
 const MEGABYTES = 2000;
 
-/** What a test came to, as the stand-in for Jest reports it. */
+/** One test result, as reported by mini-jest.ts. */
 interface TestReport {
   name: string;
   outcome: 'passed' | 'failed';
   ms: number;
 }
 
-/** Who notices that the checkers are broken so. Throws if he objects to them as they are, too: that would make every break noticed. */
-export async function detectMutation(mutation: SourceMutation): Promise<'tests' | 'compiler' | 'nobody'> {
+/**
+ * Returns what detects a mutation, or undefined if it survives. Throws if the same test or compilation also fails without
+ * the mutation, because every mutation would then count as detected.
+ */
+export async function detectMutation(mutation: SourceMutation): Promise<'tests' | 'compiler' | undefined> {
   const { file } = mutation;
   const tests = await testsImporting(file);
   const name =
     (await firstFailure(await bundleText(tests, mutation))) ?? (mutantCompiles(mutation) ? undefined : COMPILER);
-  if (name === undefined) return 'nobody';
+  if (name === undefined) return undefined;
   const passesUnmutated =
     knownToPass.has(name) ||
     (name === COMPILER
       ? mutantCompiles({ file, text: readFileSync(join(PACKAGE_ROOT, file), 'utf8') })
       : (await firstFailure(await bundleText(tests), name === ABNORMAL_EXIT ? undefined : name)) === undefined);
-  if (!passesUnmutated) throw new Error(`"${name}" fails although nothing is broken`);
+  if (!passesUnmutated) throw new Error(`"${name}" fails even without a mutation`);
   knownToPass.add(name);
   return name === COMPILER ? 'compiler' : 'tests';
 }
 
-const COMPILER = 'the compiler';
-const ABNORMAL_EXIT = 'the tests come to their end';
+/** Pseudo test names for a compile error, and for a test process that crashes or is killed. */
+const COMPILER = 'compilation';
+const ABNORMAL_EXIT = 'the test process';
 
-/** Tests that are known to pass when nothing is broken. */
+/** Tests that are known to pass without a mutation. */
 const knownToPass = new Set<string>();
-/** Tests that took long when they last ran: they come last. */
+/** Tests that were slow in an earlier run. They run last. */
 const slow = new Set<string>();
 const SLOW_MS = 300;
 
 let graph: Metafile['inputs'] | undefined;
+const TEST_FOLDERS = ['checkers', 'test/contracts/checkers'];
 
-/** Only a test that imports a file, be it by way of others, can notice that it is broken. The nearest come first. */
+/**
+ * Returns the tests that import a file directly or indirectly, nearest first. No other test can detect a mutation in
+ * it.
+ */
 async function testsImporting(file: string): Promise<string[]> {
-  const tests = readdirSync(join(PACKAGE_ROOT, 'checkers'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => `checkers/${name}`);
+  const tests = TEST_FOLDERS.flatMap((folder) =>
+    readdirSync(join(PACKAGE_ROOT, folder), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.test.ts'))
+      .map((name) => `${folder}/${name}`),
+  );
   graph ??= (await bundle(tests)).metafile.inputs;
   const proximity = (test: string): number => (file.startsWith(`${dirname(test)}/`) ? dirname(test).length : 0);
   return tests.filter((test) => reachedFrom(test, graph!).has(file)).sort((a, b) => proximity(b) - proximity(a));
@@ -67,13 +77,13 @@ async function bundleText(tests: readonly string[], mutation?: SourceMutation): 
   return (await bundle(tests, mutation)).outputFiles[0]!.text;
 }
 
-/** All in one text, which is never written down: whoever works on the checkers meanwhile finds them as they were. */
+/** Bundles the tests and the mutation in memory, so that the source files on disk are never modified. */
 function bundle(tests: readonly string[], mutation?: SourceMutation) {
   const imports = tests.map((test) => `import './${test}';`).join('\n');
-  // The folder of what a checker stands on bears its name.
+  // The folder below checkers/ is named after its checker. Tests that mention that name run first.
   const subject = mutation?.file.split(/[/.]/)[1] ?? '';
   const order = `${JSON.stringify(subject)}, ${JSON.stringify([...slow])}`;
-  const contents = `import { runTests } from './bench/breaks/stand-in.ts';\n${imports}\nawait runTests(${order}, process.argv[2]);`;
+  const contents = `import { runDeclaredTests } from './test/campaigns/checker-mutation/mini-jest.ts';\n${imports}\nawait runDeclaredTests(${order}, process.argv[2]);`;
   return build({
     stdin: { contents, resolveDir: PACKAGE_ROOT, loader: 'ts' },
     absWorkingDir: PACKAGE_ROOT,
@@ -83,7 +93,7 @@ function bundle(tests: readonly string[], mutation?: SourceMutation) {
     format: 'esm',
     platform: 'node',
     packages: 'external',
-    // By its own place a file finds the folder of the package.
+    // The bundled code finds the package root from its own URL.
     define: { 'import.meta.url': JSON.stringify(pathToFileURL(join(PACKAGE_ROOT, 'checkers', 'all.js')).href) },
     plugins: mutation === undefined ? [] : [mutationPlugin(mutation)],
   });
@@ -91,12 +101,12 @@ function bundle(tests: readonly string[], mutation?: SourceMutation) {
 
 function mutationPlugin({ file, text }: SourceMutation): Plugin {
   const filter = new RegExp(`/${file.replaceAll('.', '\\.')}$`);
-  return { name: 'break', setup: ({ onLoad }) => onLoad({ filter }, () => ({ contents: text, loader: 'ts' })) };
+  return { name: 'mutation', setup: ({ onLoad }) => onLoad({ filter }, () => ({ contents: text, loader: 'ts' })) };
 }
 
-/** The name of the first test that fails, or what ended the tests before their end. */
+/** Returns the name of the first failing test, `ABNORMAL_EXIT` if the process dies, or undefined if all tests pass. */
 async function firstFailure(code: string, only?: string): Promise<string | undefined> {
-  // Processor time does not pass faster on a busy machine, as a clock's does.
+  // The limit is on CPU time, so a busy machine does not cause false timeouts.
   const command = `ulimit -t ${CPU_SECONDS}; exec "$0" --input-type=module --max-old-space-size=${MEGABYTES} - "$@"`;
   const child = spawn('sh', ['-c', command, process.execPath, ...(only === undefined ? [] : [only])], {
     cwd: PACKAGE_ROOT,

@@ -2,8 +2,8 @@ import { format } from 'node:util';
 import { expect } from 'expect';
 
 /**
- * As much of Jest as the checkers' tests use, for running them many times over: Jest itself takes longer to load them than
- * they take.
+ * The subset of Jest that the checkers' tests use. The campaign runs them hundreds of times, and Jest takes longer to
+ * load them than they take to run.
  */
 interface Test {
   name: string;
@@ -26,7 +26,7 @@ function describe(name: string, body: Body): void {
   path = outer;
 }
 
-/** What `.each` makes of `test` and `describe`. */
+/** Implements `test.each` and `describe.each`. */
 function each(declare: (name: string, body: Body) => void) {
   return (table: readonly unknown[]) => (name: string, body: Body) => {
     for (const row of table) {
@@ -46,8 +46,8 @@ Object.assign(describe, { each: each(describe) });
 Object.assign(globalThis, { test, describe, expect });
 
 /**
- * Runs the tests that were declared until one fails: first those that name `subject`, last those in `slow`. Each is reported
- * as a line of JSON.
+ * Runs the declared tests until one fails, and prints each result as a line of JSON. Tests whose name contains `subject`
+ * run first, and those in `slow` run last. With `only`, runs just the test of that name.
  */
 export async function runDeclaredTests(
   subject: string,

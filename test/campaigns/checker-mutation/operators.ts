@@ -1,13 +1,13 @@
 import { createRequire } from 'node:module';
 import type { BinaryExpression, CallExpression, IfStatement, LogicalExpression, Node } from '@babel/types';
 
-// Its named exports are not to be seen from an ES module.
+// The named exports of this CommonJS package are not visible to an ES module import.
 const { isExpression, isFunction } = createRequire(import.meta.url)('@babel/types') as typeof import('@babel/types');
 
-/** One way of getting a piece of code wrong. */
+/** One mutation of a piece of source code. */
 export interface SourceEdit {
   kind: string;
-  /** What is replaced, from `start` to before `end` in the text. */
+  /** The replaced range of the text, from `start` (inclusive) to `end` (exclusive). */
   start: number;
   end: number;
   after: string;
@@ -23,7 +23,7 @@ const OPPOSITE: Readonly<Record<string, string>> = {
   '!==': '===',
 };
 
-/** What a slip of the hand could make of a node; `around` are the nodes that it stands in, the outermost first. */
+/** Returns the possible mutations of a syntax node. `ancestors` are its enclosing nodes, outermost first. */
 export function sourceEditsOf(node: Node, ancestors: readonly Node[], text: string): SourceEdit[] {
   const source = (part: Node): string => text.slice(part.start!, part.end!);
   const change = (kind: string, part: Node, after: string): SourceEdit[] =>
@@ -33,7 +33,7 @@ export function sourceEditsOf(node: Node, ancestors: readonly Node[], text: stri
       return mutateComparison(node, text);
     case 'LogicalExpression':
       if (node.operator === '??') return [];
-      return [withOperator('and for or', node, node.operator === '&&' ? '||' : '&&', text)];
+      return [withOperator('logical operator swapped', node, node.operator === '&&' ? '||' : '&&', text)];
     case 'IfStatement':
       return [...change('condition inverted', node.test, `!(${source(node.test)})`), ...dropGuard(node)];
     case 'NumericLiteral':
@@ -43,7 +43,7 @@ export function sourceEditsOf(node: Node, ancestors: readonly Node[], text: stri
     case 'UnaryExpression':
       return node.operator === '!' ? change('condition inverted', node, `(${source(node.argument)})`) : [];
     case 'ForOfStatement':
-      return change('first left out', node.right, `[...${source(node.right)}].slice(1)`);
+      return change('first element skipped', node.right, `[...${source(node.right)}].slice(1)`);
     case 'ReturnStatement': {
       const enclosingFunction = ancestors.findLast((outer) => isFunction(outer));
       if (!node.argument || enclosingFunction === undefined || !returnsArray(enclosingFunction, source)) return [];
@@ -77,7 +77,7 @@ function withOperator(
   return { kind, start, end, after };
 }
 
-/** An if that only leaves or skips is forgotten as a whole. */
+/** Deletes an `if` statement whose body is only a return, continue or break. */
 function dropGuard(node: IfStatement): SourceEdit[] {
   const { consequent, alternate } = node;
   const only = consequent.type === 'BlockStatement' && consequent.body.length === 1 ? consequent.body[0]! : consequent;
@@ -93,7 +93,7 @@ function mutateCall(node: CallExpression, source: (part: Node) => string): Sourc
     return [{ kind: `${method} dropped`, start: node.start!, end: node.end!, after: 'undefined' }];
   }
   const [a, b] = node.arguments.slice(-2);
-  // The brackets around an argument are no part of it, and would stay where they are.
+  // Parentheses are outside an argument's source range, so a swap would leave them behind.
   const isPlain = (part: Node): boolean =>
     isExpression(part) && !/Function|Literal/.test(part.type) && part.extra?.parenthesized !== true;
   if (a === undefined || b === undefined || !isPlain(a) || !isPlain(b) || source(a) === source(b)) return [];

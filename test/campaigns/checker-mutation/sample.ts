@@ -9,21 +9,21 @@ import { type SourceEdit, sourceEditsOf } from './operators.js';
 
 const { traverse } = createRequire(import.meta.url)('@babel/types') as typeof import('@babel/types');
 
-/** One small mistake in the code of the checkers. */
+/** One small change to the checkers' source code. */
 export interface SourceMutation {
-  /** From the package's root. */
+  /** The path, relative to the package root. */
   file: string;
   line: number;
   kind: string;
   before: string;
   after: string;
-  /** The whole file with the mistake in it. */
+  /** The complete text of the mutated file. */
   text: string;
 }
 
 /**
- * The break that a seed means, as long as the code stays as it is. Folders come before kinds, and kinds before places:
- * otherwise the largest folder and the commonest kind would be most of what is tried.
+ * Returns the mutation for a seed, which is stable as long as the source code does not change. It samples a folder, then
+ * a kind of mutation, then a position, so that the largest folder and the most common kind do not dominate.
  */
 export function sampleSourceMutation(seed: number): SourceMutation {
   const next = randomSequence(keyedRandom(seed, 'break', 'checkers'));
@@ -45,7 +45,7 @@ export function sampleSourceMutation(seed: number): SourceMutation {
 
 function sourceFiles(): string[] {
   return readdirSync(join(PACKAGE_ROOT, 'checkers'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => /(?<!\.(test|fixture))\.ts$/.test(file))
+    .filter((file) => /(?<!\.test)\.ts$/.test(file))
     .map((file) => `checkers/${file}`)
     .sort();
 }
@@ -72,7 +72,7 @@ function candidatesIn(file: string): Candidate[] {
   return candidates;
 }
 
-/** Types are gone when the code runs: no test could notice a change in them. */
+/** Types are erased at run time, so no test could detect a change in them. */
 function isTypeOnly({ type }: Node): boolean {
   return type.startsWith('TS') && !/^TS(NonNull|As|Satisfies)Expression$/.test(type);
 }

@@ -4,13 +4,16 @@ import { withNodeCommand, withSeed } from '../../../src/scenario/overrides.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
-/** What nodes tell of themselves, and which checks cannot pass without the rest. Every other check has to pass. */
+/**
+ * An amount of evidence that nodes provide, and the checkers that cannot pass with it. All other checkers must pass.
+ */
 export interface EvidenceLevel {
   scenario(seed: number): Scenario;
-  /** Checks that some runs leave unknown, and checks that no run can decide. */
+  /** Checkers that may return `unknown`. */
   sometimesUnknown?: readonly string[];
+  /** Checkers that must never pass. */
   alwaysUnknown?: readonly string[];
-  /** Nodes that report no events: what only those could show is taken on trust. */
+  /** True if the nodes report no local events, so the run needs `--black-box` to pass. */
   blackBox?: true;
 }
 
@@ -20,10 +23,10 @@ const EVENTS = ['mutual-exclusion', 'hash-chain', 'exactly-once'];
 const CONTENTION = 'scenarios/mutex-ledger/reference-contention.yaml';
 const ROUGH = 'test/campaigns/evidence/rough-links.yaml';
 
-/** From all the evidence down to none. */
+/** Ordered from full evidence to none. */
 export const EVIDENCE_LEVELS: Readonly<Record<string, EvidenceLevel>> = {
   everything: { scenario: withEvidence(CONTENTION, 'events', 'seq', 'seen', 'clock') },
-  'recv events in place of Ts-Seen': { scenario: withEvidence(CONTENTION, 'events', 'seq', 'recv', 'clock') },
+  'recv events instead of Ts-Seen': { scenario: withEvidence(CONTENTION, 'events', 'seq', 'recv', 'clock') },
   'no Ts-Seq': { scenario: withEvidence(CONTENTION, 'events', 'seen', 'clock') },
   'no Ts-Seen': {
     scenario: withEvidence(CONTENTION, 'events', 'seq', 'clock'),
@@ -36,9 +39,9 @@ export const EVIDENCE_LEVELS: Readonly<Record<string, EvidenceLevel>> = {
     sometimesUnknown: ['lamport-clock'],
   },
   'no clocks': { scenario: withEvidence(CONTENTION, 'events', 'seq', 'seen'), alwaysUnknown: ORDER_AND_CLOCKS },
-  'local events alone': { scenario: withEvidence(CONTENTION, 'events'), alwaysUnknown: ORDER_AND_CLOCKS },
-  'local events alone, rough links': { scenario: withEvidence(ROUGH, 'events'), alwaysUnknown: ORDER_AND_CLOCKS },
-  'local events alone from one of three': {
+  'only local events': { scenario: withEvidence(CONTENTION, 'events'), alwaysUnknown: ORDER_AND_CLOCKS },
+  'only local events, unreliable links': { scenario: withEvidence(ROUGH, 'events'), alwaysUnknown: ORDER_AND_CLOCKS },
+  'only local events from one of three nodes': {
     scenario: fromFile('scenarios/harness/example-without-evidence.yaml'),
     alwaysUnknown: ORDER_AND_CLOCKS,
   },
@@ -47,8 +50,8 @@ export const EVIDENCE_LEVELS: Readonly<Record<string, EvidenceLevel>> = {
     alwaysUnknown: EVENTS,
     blackBox: true,
   },
-  'nothing at all': { scenario: withEvidence(CONTENTION), alwaysUnknown: [...EVENTS, 'lamport-clock'], blackBox: true },
-  'nothing at all, rough links': {
+  'no evidence': { scenario: withEvidence(CONTENTION), alwaysUnknown: [...EVENTS, 'lamport-clock'], blackBox: true },
+  'no evidence, unreliable links': {
     scenario: withEvidence(ROUGH),
     alwaysUnknown: [...EVENTS, 'lamport-clock'],
     blackBox: true,

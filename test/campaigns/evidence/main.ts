@@ -10,15 +10,15 @@ import { parseIntegerOption } from '../integer-option.js';
 import { EVIDENCE_LEVELS, type EvidenceLevel } from './levels.js';
 
 /**
- * `node dist/test/campaigns/evidence/main.js`: correct nodes in Python that tell much or little of themselves, on a broker, with
- * several runs at a time as load. Never a false alarm, never a pass without the evidence for it. Exit 0: so it was; 1: it
- * was not, and the folder of each such run is kept. Needs python3 with nats-py.
+ * `npm run evidence` runs correct Python nodes that provide varying amounts of evidence, on a broker and with several runs
+ * in parallel to create load. No checker may report a violation, and none may pass without the evidence that it needs.
+ * Exits with 1 otherwise, and keeps the folder of each offending run. Requires python3 with nats-py.
  */
 const program = new Command('evidence')
-  .option('--runs <n>', 'runs of each level', parseIntegerOption, 100)
-  .option('--first-seed <n>', 'first seed (random unless given)', parseIntegerOption)
-  .option('--level <text>', 'only levels with this in their names', '')
-  .option('--jobs <n>', 'runs at a time', parseIntegerOption, 4)
+  .option('--runs <n>', 'runs per evidence level', parseIntegerOption, 100)
+  .option('--first-seed <n>', 'first seed (default: random)', parseIntegerOption)
+  .option('--level <text>', 'run only the levels whose name contains this text', '')
+  .option('--jobs <n>', 'number of parallel runs', parseIntegerOption, 4)
   .option('--nats <broker>', 'embedded, server or a URL', 'embedded')
   .action(run);
 await program.parseAsync();
@@ -33,11 +33,13 @@ interface Options {
 
 async function run(options: Options): Promise<void> {
   if (spawnSync('python3', ['-c', 'import nats']).status !== 0)
-    program.error('needs python3 with nats-py: pip install -r examples/mutex-ledger/python/requirements.txt');
+    program.error('python3 with nats-py is required: pip install -r examples/mutex-ledger/python/requirements.txt');
   const first = options.firstSeed ?? randomInt(2 ** 31);
   const out = mkdtempSync(join(tmpdir(), 'touchstone-evidence-'));
   let unexpectedRuns = 0;
-  console.log(`${options.runs} runs of each level from seed ${first} on, ${options.jobs} at a time, ${options.nats}`);
+  console.log(
+    `${options.runs} runs per level, starting at seed ${first}, ${options.jobs} in parallel, broker ${options.nats}`,
+  );
   for (const [name, level] of Object.entries(EVIDENCE_LEVELS).filter(([name]) => name.includes(options.level))) {
     const seeds = Array.from({ length: options.runs }, (_, i) => first + i);
     const counts: Record<string, number> = {};
@@ -51,7 +53,7 @@ async function run(options: Options): Promise<void> {
         count(counts, result);
         const problems = problemsOf(result, level);
         unexpectedRuns += problems.length === 0 ? 0 : 1;
-        for (const problem of problems) console.log(`NOT AS IT SHOULD BE: ${name}, seed ${seed}: ${problem}`);
+        for (const problem of problems) console.log(`PROBLEM: ${name}, seed ${seed}: ${problem}`);
         if (problems.length === 0) rmSync(dirname(result.history!), { recursive: true });
         else console.log(`  ${result.history ?? 'no history'}`);
       }
@@ -67,7 +69,7 @@ async function run(options: Options): Promise<void> {
   process.exitCode = unexpectedRuns === 0 ? 0 : 1;
 }
 
-/** Counts runs by what became of a check, except where it passed. */
+/** Counts the run's overall verdict, and the verdict of each checker that did not pass. */
 function count(counts: Record<string, number>, { verdict, checks }: RunResult): void {
   const found = checks
     .filter((check) => check.verdict !== 'pass')
@@ -85,7 +87,7 @@ function problemsOf(
   if (broken !== undefined) return [broken];
   const problems = checks.flatMap((check) => {
     const { checker } = check;
-    if (check.verdict === 'fail') return [`a false alarm: ${checker}: ${check.violations[0]!.summary}`];
+    if (check.verdict === 'fail') return [`false positive from ${checker}: ${check.violations[0]!.summary}`];
     if (check.verdict === 'pass') return alwaysUnknown.includes(checker) ? [`${checker} passed without evidence`] : [];
     if (alwaysUnknown.includes(checker) || sometimesUnknown.includes(checker)) return [];
     return [`${checker} is ${check.verdict} (${check.reason})`];

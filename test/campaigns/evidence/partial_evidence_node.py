@@ -1,12 +1,12 @@
-"""The example node, giving only the evidence that its arguments name: seq, seen, recv, clock, events."""
+"""The example node, restricted to the kinds of evidence named in its arguments: seq, seen, recv, clock, events."""
 import asyncio, json, pathlib, sys
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / 'examples' / 'mutex-ledger' / 'python'))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / 'examples' / 'mutex-ledger' / 'python'))
 import node
 
 GIVEN = sys.argv[1:]
 
 
-class Witness(node.Node):
+class PartialEvidenceNode(node.Node):
     async def deliver(self, delivery):
         if 'recv' in GIVEN:
             self.event('recv', delivery=int(delivery.headers['Ts-Delivery']))
@@ -25,4 +25,4 @@ class Witness(node.Node):
         self.outbox.put_nowait({'subject': subject, 'payload': json.dumps(content).encode(), 'headers': evidence or None})
 
 
-asyncio.run(node.main(Witness()))
+asyncio.run(node.main(PartialEvidenceNode()))

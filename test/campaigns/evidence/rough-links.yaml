@@ -1,7 +1,7 @@
-# yaml-language-server: $schema=../../specs/scenario.schema.json
-# Long delays, duplicates and two partitions that hold messages, five nodes, two clients at each: what was delivered, what
-# was consumed and what was answered are far apart, and a checker that guesses guesses wrong.
-scenario: little evidence over rough links
+# yaml-language-server: $schema=../../../specs/scenario.schema.json
+# Five nodes with two clients each, long delays, duplicates, and two partitions that hold messages back. Delivery,
+# consumption and reply are far apart, so a checker that guesses their order will guess wrong.
+scenario: partial evidence over unreliable links
 system: mutex-ledger
 host: nats
 nodes: {count: 5}

@@ -1,8 +1,8 @@
 import { integerIn, keyedRandom } from '../../../src/node-api/random.js';
 
 /**
- * The text with money moved from one number of the printed snapshot to another, so that the total stays right: where it
- * can, all that a channel holds goes to its receiver's state, as if it had been received before the cut.
+ * Moves money between two numbers of a printed snapshot, keeping the total. Usually it moves a channel's whole content to
+ * the channel's receiver, as if the money had been received before the cut.
  */
 export function withMoneyMoved(text: string, seed: number): string {
   const random = keyedRandom(seed, 'move', 'outputs');
@@ -21,17 +21,17 @@ export function withMoneyMoved(text: string, seed: number): string {
   const available = Number(from.groups!.amount);
   const moved = isReceipt ? available : integerIn(random(3), 1, available);
   const changed = [
-    { of: from, by: -moved },
-    { of: to, by: moved },
-  ].sort((a, b) => b.of.index - a.of.index);
-  return changed.reduce((result, { of: { index, groups, 0: whole }, by }) => {
+    { match: from, by: -moved },
+    { match: to, by: moved },
+  ].sort((a, b) => b.match.index - a.match.index);
+  return changed.reduce((result, { match: { index, groups, 0: whole }, by }) => {
     const number = groups!.amount!;
     const end = index + whole.length;
     return `${result.slice(0, end - number.length)}${Number(number) + by}${result.slice(end)}`;
   }, text);
 }
 
-/** The text with one of its numbers changed by a little; ids of nodes stay as they are. `numbers` finds those that may be. */
+/** Changes one number in the text by a small amount. `numbers` matches the candidates, which must exclude node ids. */
 export function withOneNumberChanged(text: string, seed: number, numbers = /(?<=Transfer |= )\d+/g): string {
   const amounts = [...text.matchAll(numbers)];
   const random = keyedRandom(seed, 'change', 'outputs');

@@ -1,4 +1,4 @@
-/** What a customer asks of branch-bank: at a branch, from 0, for a change of the account; 0: for the balance. */
+/** A customer's request to branch-bank. `branch` counts from 0. A `change` of 0 is a balance query. */
 export interface BranchModelRequest {
   branch: number;
   change: number;
@@ -7,11 +7,14 @@ export interface BranchModelRequest {
 interface Write {
   name: string;
   change: number;
-  /** All that its branch had applied before. */
+  /** The writes that its branch had applied before it. */
   after: readonly string[];
 }
 
-/** Everything at one moment: what each branch has applied, what each customer knows and was told, and all writes. */
+/**
+ * A global state: the writes that each branch has applied, what each customer depends on and has observed, and all
+ * writes.
+ */
 interface State {
   branches: readonly (readonly string[])[];
   customers: readonly { knows: readonly string[]; observed: readonly (number | boolean)[] }[];
@@ -19,8 +22,8 @@ interface State {
 }
 
 /**
- * All that the customers of branch-bank may be told, by the rules of its protocol and in each order of all that can happen: slow and
- * obvious. Of a query the balance, of a change whether it was applied; as JSON, customer by customer.
+ * A brute-force model of branch-bank. Explores every interleaving and returns every possible set of results as JSON, with
+ * one list per customer: the balance for a query, and whether it was applied for a deposit or withdrawal.
  */
 export function allBranchResults(
   initialBalance: number,
@@ -72,7 +75,7 @@ export function allBranchResults(
   }
 }
 
-/** A branch hears of one write of another, when it has all that this comes after. */
+/** Returns the states in which one branch has applied one more write, whose dependencies it already had. */
 function deliveries(state: State): State[] {
   return state.branches.flatMap((applied, branch) =>
     state.writes

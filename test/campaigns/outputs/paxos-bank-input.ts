@@ -2,7 +2,7 @@ import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/ra
 
 const ACCOUNTS = [1, 2, 3, 3001, 3002, 6001];
 
-/** A random input of one or two sets for paxos-bank, small enough that every order of its payments can be tried. */
+/** Generates a paxos-bank input of one or two sets, small enough to try every order of its transfers. */
 export function randomPaxosInput(seed: number, { withFailures }: { withFailures: boolean }): string {
   const random = randomSequence(keyedRandom(seed, 'sets', 'outputs'));
   const upTo = (max: number) => integerIn(random(), 0, max);
@@ -17,7 +17,7 @@ export function randomPaxosInput(seed: number, { withFailures }: { withFailures:
       failed.delete(recovered);
       return `R(n${recovered})`;
     }
-    // A node of each cluster at most, so that every payment comes to an end.
+    // At most one node per cluster fails, so that every transfer completes.
     if (withFailures && kind === 2) {
       const node = oneOf([1, 2, 3, 5, 9]);
       if (![...failed].some((other) => Math.ceil(other / 3) === Math.ceil(node / 3))) {

@@ -1,4 +1,7 @@
-/** Whether some order of the payments prints this table for this input: slow and obvious, and for our own form of prints alone. */
+/**
+ * A brute-force model of paxos-bank: whether some order of the input's transfers produces this output. It parses only the
+ * output format that Touchstone itself prints.
+ */
 export function isPossiblePaxosOutput(input: string, output: string): boolean {
   const printed = output.split(/^Set \d+\n/m).slice(1);
   const sets = input
@@ -9,7 +12,7 @@ export function isPossiblePaxosOutput(input: string, output: string): boolean {
 }
 
 type Balances = Readonly<Record<string, number>>;
-/** From, to and amount; or an item alone, and whether any balance that it had will do. */
+/** A transfer (from, to, amount) or a read (account). An eventual read may return any earlier balance. */
 type Command = { numbers: readonly number[]; isEventual: boolean };
 
 function commandOf([text, ...numbers]: RegExpExecArray): Command {
@@ -23,7 +26,10 @@ function isPossible(commands: readonly Command[], printed: string): boolean {
   const failed = results.filter(([, mark]) => mark === '✗').length;
   if (counts[0] !== done || counts[1] !== failed) return false;
 
-  /** Goes through the prints in their order; payments up to the next read may have come in any. `past`: what was held before. */
+  /**
+   * Matches the results in output order. The transfers between two reads (`waiting`) may have been applied in any order.
+   * `past` holds the earlier states, for eventual reads.
+   */
   function search(past: readonly Balances[], balances: Balances, at: number, waiting: readonly number[]): boolean {
     if (waiting.length > 0)
       return waiting.some((position) => {
@@ -75,7 +81,7 @@ function applyTransfer(
   return { ...without, [to]: balanceOf(without, to) + Number(amount) };
 }
 
-/** Whether every node has its cluster's balances. */
+/** Whether the final table shows every node with the balances of its cluster. */
 function matchesFinalTable(balances: Balances, printed: string): boolean {
   return [...printed.matchAll(/^ {2}Node (\d+): (.*)$/gm)].every(([, node, line], i) => {
     const own = Object.entries(balances)

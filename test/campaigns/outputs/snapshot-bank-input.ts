@@ -1,14 +1,14 @@
 import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
 
 /**
- * A random script for snapshot-bank of two or three nodes, small enough that every order of what ReceiveAll leaves open
- * can be tried. A receipt is only asked for where something must be under way, and names its sender now and then.
+ * Generates a snapshot-bank script for two or three nodes, small enough to try every delivery order that ReceiveAll allows.
+ * Receive is used only when a message is certainly in flight, and sometimes names the sender.
  */
 export function randomSnapshotInput(seed: number): string {
   const random = randomSequence(keyedRandom(seed, 'script', 'outputs'));
   const upTo = (max: number) => integerIn(random(), 0, max);
   const nodes = [upTo(2), 7, ...(upTo(2) > 0 ? [10] : [])];
-  /** What each node holds at least, and the senders of what must be under way to it. */
+  /** A lower bound on each node's balance, and the senders of the messages that are certainly in flight to it. */
   const minBalances = new Map(nodes.map((node) => [node, 10 + upTo(5)]));
   const inFlight = new Map(nodes.map((node) => [node, [] as number[]]));
   const lines = ['StartMaster', ...nodes.map((node) => `CreateNode ${node} ${minBalances.get(node)}`)];
@@ -20,7 +20,7 @@ export function randomSnapshotInput(seed: number): string {
     if (waiting.length > 0 && upTo(2) === 0) {
       const isNamed = upTo(2) === 0;
       const source = isNamed ? waiting[0]! : undefined;
-      // Unless it is named, any one of them may be the one.
+      // A Receive without a sender may take any of the messages, so none remains certain.
       if (isNamed) waiting.shift();
       else waiting.length = 0;
       lines.push(`Receive ${from}${source === undefined ? '' : ` ${source}`}`);

@@ -1,21 +1,21 @@
 import type { SnapshotCommand } from '../../../src/systems/snapshot-bank/assignment/script.js';
 
-/** One way in which things may stand; small, so that it can be written down whole. */
+/** A global state. It is small enough to use its JSON as a key. */
 interface State {
   balances: Record<number, number>;
-  /** By `receiver sender`; -1: a token. */
+  /** The channel queues, keyed by `receiver sender`. -1 is a snapshot marker. */
   queues: Record<string, number[]>;
   recorded: Record<number, number>;
   contents: Record<string, number>;
   open: Record<string, boolean>;
   printed: string[];
-  /** Who takes part in the snapshot. */
+  /** The nodes that take part in the snapshot. */
   members: number[];
 }
 
 /**
- * Every text that a script can print, by trying every order: slow, obvious, and written apart from the checker. Throws
- * RangeError beyond so many worlds at once.
+ * A brute-force model of snapshot-bank, independent of the checker. Tries every delivery order and returns every output
+ * that the script can produce. Throws a RangeError if there are more than `maxStates` states at once.
  */
 export function allSnapshotOutputs(commands: readonly SnapshotCommand[], maxStates = 200_000): Set<string> {
   const start: State = { balances: {}, queues: {}, recorded: {}, contents: {}, open: {}, printed: [], members: [] };
@@ -25,7 +25,7 @@ export function allSnapshotOutputs(commands: readonly SnapshotCommand[], maxStat
     for (const state of states)
       for (const after of successors(state, command, maxStates)) next.set(JSON.stringify(after), after);
     states = [...next.values()];
-    if (states.length > maxStates) throw new RangeError('too many worlds');
+    if (states.length > maxStates) throw new RangeError(`more than ${maxStates} states`);
   }
   return new Set(states.map(({ printed }) => printed.join('\n')));
 }
@@ -108,7 +108,7 @@ function record(state: State, nodes: readonly number[], node: number, first?: nu
   }
 }
 
-/** Every world in which nothing is left under way. */
+/** Returns every state that results from delivering all messages in flight. */
 function drain(start: State, nodes: readonly number[], maxStates: number): State[] {
   const ends = new Map<string, State>();
   const seen = new Set<string>();
@@ -117,7 +117,7 @@ function drain(start: State, nodes: readonly number[], maxStates: number): State
     const key = JSON.stringify(state);
     if (seen.has(key)) continue;
     seen.add(key);
-    if (seen.size > maxStates) throw new RangeError('too many worlds');
+    if (seen.size > maxStates) throw new RangeError(`more than ${maxStates} states`);
     const busy = Object.entries(state.queues).filter(([, queue]) => queue.length > 0);
     if (busy.length === 0) ends.set(key, state);
     for (const [name] of busy) {
