@@ -34,7 +34,10 @@ describe('rejects an output with', () => {
     const sent = '"logical_clock":4,"interface":"propogate_deposit","comment":"event_recv from branch 1"';
     expect(checkGolden(2, (output) => output.replaceAll(sent, sent.replace('4', '3')))).toEqual({
       verdict: 'fail',
-      violations: { 'lamport-clock/receive': 'branch-2 took in a message of clock 3 and then claimed clock 3' },
+      violations: {
+        'lamport-clock/receive':
+          'branch-2 consumed a message with clock 3 and then reported clock 3. Expected more than 3.',
+      },
     });
   });
 
@@ -43,7 +46,7 @@ describe('rejects an output with', () => {
       output.replaceAll(/"logical_clock":\d+/g, '"logical_clock":1'),
     );
     expect(verdict).toBe('fail');
-    expect(violations['lamport-clock/program-order']).toBe('the clock of branch-1 did not go up: 1, then 1');
+    expect(violations['lamport-clock/program-order']).toBe("branch-1's clock did not increase: it went from 1 to 1.");
   });
 
   test('a propagation received by its own sender', () => {
@@ -54,24 +57,24 @@ describe('rejects an output with', () => {
     const { verdict, violations } = checkGolden(2, relabel);
     expect(verdict).toBe('fail');
     expect(violations['protocol/misprint']).toBe(
-      'branch-1 lists the propagation of request 4 as received from itself, but the sender is branch-2',
+      'branch-1 lists the propagation of request 4 as received from itself, but the sender is branch-2.',
     );
   });
 
   test('all balances 0', () => {
     const zeros = (output: string) => output.replaceAll(/"balance":\d+/g, '"balance":0');
     expect(checkGolden(1, zeros).violations['money-conservation/balance']).toBe(
-      'customer-1 was told at branch-1 that account joint holds 0; the transfers make that 210 or 300 or 330 or 420',
+      "customer-1's request to branch-1 returned balance 0 for account joint. Expected 210 or 300 or 330 or 420, based on the requested transfers.",
     );
     expect(checkGolden(3, zeros).violations['read-your-writes/stale-read']).toBe(
-      'customer-1 read 0 at branch-2 without its own deposit customer-1-1 of 250, made at branch-1',
+      "customer-1 read balance 0 at branch-2. That state is missing customer-1's own deposit customer-1-1 (amount 250), which branch-1 had acknowledged.",
     );
   });
 
   test('a query answered by the wrong branch', () => {
     expect(checkGolden(3, (output) => output.replace('"branch":2', '"branch":1')).violations).toEqual({
       'protocol/misprint':
-        "customer-1's query (event 2) was sent to branch-2, but the output shows a reply from branch-1",
+        "customer-1's query (event 2) was sent to branch-2, but the output shows a reply from branch-1.",
     });
   });
 
@@ -81,9 +84,9 @@ describe('rejects an output with', () => {
       '{"customer-request-id":3,"logical_clock":3,"interface":"propogate_withdraw","comment":"event_sent to branch 1"},';
     expect(checkGolden(2, (output) => output.replace(received, received + sent)).violations).toMatchObject({
       'money-conservation/overdraft':
-        "customer-2's withdraw request-3 of 5000 was carried out, although joint could hold no more than 415 at branch-2",
+        "customer-2's withdraw request-3 (amount 5000) was applied, but account joint held at most 415 at branch-2.",
       'protocol/misprint':
-        'branch-2 propagates a withdrawal of 5000 (request 3), but according to its earlier events its balance was at most 400',
+        'branch-2 propagates a withdrawal of 5000 (request 3), but according to its earlier events its balance was at most 400.',
     });
   });
 
@@ -101,11 +104,11 @@ describe('rejects an output with', () => {
         '"interface":"deposit","comment":"event_recv from customer 1"',
       );
     expect(checkGolden(2, mislabel).violations['protocol/misprint']).toBe(
-      'branch-1 lists request 2 as "deposit", but the input has "withdraw"',
+      'branch-1 lists request 2 as "deposit", but the input has "withdraw".',
     );
     const dropLastEvent = (output: string) => `${output.slice(0, output.lastIndexOf(',\n'))}]\n`;
     expect(checkGolden(2, dropLastEvent).violations['protocol/misprint']).toBe(
-      'the combined event list is missing an event of branch-3: request 5 (query) with clock 2, received from customer-3',
+      'the combined event list is missing an event of branch-3: request 5 (query) with clock 2, received from customer-3.',
     );
   });
 
@@ -114,10 +117,10 @@ describe('rejects an output with', () => {
       checkGolden(1, (output) => output.replace('{"interface":"deposit","result":"success"},', '')).violations[
         'protocol/misprint'
       ],
-    ).toBe('the output has 1 reply for the 2 events of customer-2');
+    ).toBe('the output has 1 reply for the 2 events of customer-2.');
     expect(
       checkGolden(3, (output) => output.replace('"balance":250', '"balance":"much"')).violations['protocol/misprint'],
-    ).toBe(`customer-1's query (event 2) has no valid balance: found "much"`);
+    ).toBe(`customer-1's query (event 2) has no valid balance: found "much".`);
   });
 });
 
@@ -195,7 +198,7 @@ describe('a clock output with two branches', () => {
   ])('fails if %s', (_what, first, second, summary) => {
     const result = checkOutput(deposit, [customerEvents, branch(1, ...first), branch(2, ...second)]);
     expect(result.verdict).toBe('fail');
-    expect(result.violations).toContain(`protocol/misprint: ${summary}`);
+    expect(result.violations).toContain(`protocol/misprint: ${summary}.`);
   });
 
   test('fails if a deposit is not propagated', () => {
@@ -231,7 +234,7 @@ describe('a clock output with two branches', () => {
     expect(checkOutput(input, output)).toEqual({
       verdict: 'fail',
       violations: [
-        'protocol/misprint: branch-1 propagates a withdrawal of 20 (request 1), but according to its earlier events its balance was at most 10',
+        'protocol/misprint: branch-1 propagates a withdrawal of 20 (request 1), but according to its earlier events its balance was at most 10.',
       ],
     });
   });
@@ -308,10 +311,10 @@ describe('impossible replies', () => {
   test('rejects a failed deposit and a customer without replies', () => {
     const input = [{ id: 1, type: 'customer', events: [{ id: 1, interface: 'deposit', money: 5 }] }, ...branches];
     expect(checkOutput(input, [{ id: 1, recv: [{ interface: 'deposit', result: 'fail' }] }]).violations).toContain(
-      "protocol/misprint: customer-1's deposit (event 1) is listed as failed, but a deposit always succeeds",
+      "protocol/misprint: customer-1's deposit (event 1) is listed as failed, but a deposit always succeeds.",
     );
     expect(checkOutput(input, [{ id: 1, recv: [] }]).violations).toContain(
-      'protocol/misprint: the output has 0 replies for the 1 event of customer-1',
+      'protocol/misprint: the output has 0 replies for the 1 event of customer-1.',
     );
   });
 
@@ -372,7 +375,7 @@ describe('the 2021 format, which lists the stages of each request', () => {
     const other = { eventid: 2, data: lists()[1]!.data.slice(0, 3) };
     expect(check2021((output) => [...output, byEvent, other])).toEqual({ verdict: 'pass', violations: [] });
     expect(check2021((output) => [...output, byEvent, { ...other, data: other.data.slice(1) }]).violations).toEqual([
-      'protocol/misprint: the lists by event ID are missing an entry for event 2 with clock 2',
+      'protocol/misprint: the lists by event ID are missing an entry for event 2 with clock 2.',
     ]);
   });
 
@@ -382,7 +385,7 @@ describe('the 2021 format, which lists the stages of each request', () => {
       return output;
     });
     expect(early.violations).toEqual([
-      'lamport-clock/receive: branch-3 took in a message of clock 3 and then claimed clock 3',
+      'lamport-clock/receive: branch-3 consumed a message with clock 3 and then reported clock 3. Expected more than 3.',
     ]);
     const response = check2021((output) => {
       output[0]!.data[3]!.clock = 6;
@@ -394,12 +397,12 @@ describe('the 2021 format, which lists the stages of each request', () => {
       'lamport-clock/receive',
     ]);
     expect(check2021((output) => output.slice(0, 2)).violations).toEqual([
-      'protocol/misprint: the output has no events for branch-3',
-      'protocol/misprint: branch-1 receives a message for event 1 that no branch sent to it',
+      'protocol/misprint: the output has no events for branch-3.',
+      'protocol/misprint: branch-1 receives a message for event 1 that no branch sent to it.',
     ]);
     expect(
       check2021((output) => [{ pid: 3, data: [event(1, 'withdraw_propagate_request', 4)] }, ...output.slice(0, 2)])
         .violations[0],
-    ).toBe('protocol/misprint: branch-3 lists event 1 as "withdraw", but the input has "deposit"');
+    ).toBe('protocol/misprint: branch-3 lists event 1 as "withdraw", but the input has "deposit".');
   });
 });

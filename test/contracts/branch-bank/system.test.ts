@@ -56,7 +56,9 @@ describe('an overdraft caused by concurrent withdrawals', () => {
     expect(verdict).toBe('pass');
     expect(coverage.warnings).toHaveLength(3);
     for (const warning of coverage.warnings) {
-      expect(warning).toMatch(/^n\d holds -80 in joint: withdrawals that were each covered where they were accepted /);
+      expect(warning).toMatch(
+        /^n\d's replica of account joint fell to -80 \(event \d+\): withdrawals at different nodes each had enough funds/,
+      );
     }
   });
 

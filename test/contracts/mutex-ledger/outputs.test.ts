@@ -34,15 +34,27 @@ test.each<[string, (output: string) => string]>([
 ])('accepts an output %s', (_, change) => expect(checkOutput('original-example', change)).toBe('pass'));
 
 test.each<[string, (output: string) => string, string]>([
-  ['a wrong balance', (output) => output.replace('after: $6.0', 'after: $4.0'), 'client-1 is read as 4'],
-  ['an overdraft', (output) => output.replace('FAILED', 'SUCCESS'), 'although client-1 held 6'],
+  [
+    'a wrong balance',
+    (output) => output.replace('after: $6.0', 'after: $4.0'),
+    'a read of account client-1 returned 4,',
+  ],
+  [
+    'an overdraft',
+    (output) => output.replace('FAILED', 'SUCCESS'),
+    'was applied, but the balance of account client-1 was 6',
+  ],
   [
     'a wrongly refused transfer',
     (output) => output.replace('SUCCESS', 'FAILED'),
-    'was refused, although client-1 held 10',
+    'was refused, but the balance of account client-1 was 10',
   ],
-  ['extra money in the table', (output) => output.replaceAll('$14.0', '$15.0'), 'client-2 is read as 15'],
-  ['a balance that is 50 cents too high', (output) => output.replace('after: $6.0', 'after: $6.50'), 'is read as 650'],
+  [
+    'extra money in the table',
+    (output) => output.replaceAll('$14.0', '$15.0'),
+    'a read of account client-2 returned 15',
+  ],
+  ['a balance that is 50 cents too high', (output) => output.replace('after: $6.0', 'after: $6.50'), 'returned 650'],
   [
     'a wrong chain',
     (output) => output.replaceAll('pays Client<2>', 'pays Client<3>'),

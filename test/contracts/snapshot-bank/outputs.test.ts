@@ -71,17 +71,17 @@ test("accepts the assignment's format with either arrow, and ignores blank lines
 describe('rejects an output with', () => {
   test('a total that is off by one transfer', () => {
     expect(violationsAfter((output) => output.replace('(10 -> 2) = 100', '(10 -> 2) = 0'))).toEqual([
-      'snapshot-consistency/script-channel: the channel node-10 -> node-2 is told to hold 0; between the two cuts 100 came that way (the snapshot holds 1500 in all; there are 1600)',
+      'snapshot-consistency/script-channel: the snapshot has amount 0 for the channel from node-10 to node-2. Expected 100, the amount in flight across the cut. The snapshot adds up to 1500 instead of 1600.',
     ]);
   });
 
   test('a duplicate or missing channel', () => {
     expect(violationsAfter((output) => output.replace('(3 -> 10)', '(3 -> 2)'))).toEqual([
-      'protocol/misprint: channel (3 -> 2) is listed twice',
-      'protocol/misprint: channel (3 -> 10) is missing from the printed snapshot',
+      'protocol/misprint: channel (3 -> 2) is listed twice.',
+      'protocol/misprint: channel (3 -> 10) is missing from the printed snapshot.',
     ]);
     expect(violationsAfter((output) => output.replace('channel (10 -> 3) = 0\n', ''))).toEqual([
-      'protocol/misprint: channel (10 -> 3) is missing from the printed snapshot',
+      'protocol/misprint: channel (10 -> 3) is missing from the printed snapshot.',
     ]);
   });
 
@@ -91,14 +91,14 @@ describe('rejects an output with', () => {
         output.replace('node 10 = 1100\n', '').replace('node 2 =', 'node 10 = 1100\nnode 2 ='),
       ),
     ).toEqual([
-      'protocol/misprint: node 10 is listed before node 2: nodes must be in ascending order',
-      'protocol/misprint: node 10 is listed before node 3: nodes must be in ascending order',
+      'protocol/misprint: node 10 is listed before node 2: nodes must be in ascending order.',
+      'protocol/misprint: node 10 is listed before node 3: nodes must be in ascending order.',
     ]);
   });
 
   test('the balance at collection time instead of the recorded one', () => {
     expect(violationsAfter((output) => output.replace('node 2 = 300', 'node 2 = 150'))).toEqual([
-      'snapshot-consistency/script-state: node-2 is told as 150, but it held 300 when it recorded: 150 is what it holds at the end, so the state was not recorded but read when it was collected (the snapshot holds 1450 in all; there are 1600)',
+      'snapshot-consistency/script-state: the snapshot has balance 150 for node-2. Expected 300, its balance when it recorded. The snapshot adds up to 1450 instead of 1600. Likely cause: node-2 returned its current balance instead of the recorded one.',
     ]);
   });
 
@@ -109,27 +109,27 @@ describe('rejects an output with', () => {
         output.replace('node 10 = 1100', 'node 10 = 1200').replace('(10 -> 2) = 100', '(10 -> 2) = 0'),
       ),
     ).toEqual([
-      'snapshot-consistency/script-channel: the channel node-10 -> node-2 is told to hold 0; between the two cuts 100 came that way',
-      'snapshot-consistency/script-state: node-10 is told as 1200, but it held 1100 when it recorded',
+      'snapshot-consistency/script-channel: the snapshot has amount 0 for the channel from node-10 to node-2. Expected 100, the amount in flight across the cut.',
+      'snapshot-consistency/script-state: the snapshot has balance 1200 for node-10. Expected 1100, its balance when it recorded.',
     ]);
     expect(
       violationsAfter((output) =>
         output.replace('2 Transfer 400\n2 SnapshotToken -1', '2 SnapshotToken -1\n2 Transfer 400'),
       ),
     ).toEqual([
-      'snapshot-consistency/script-receipt: node-10 is told to have received SnapshotToken from node-2, but next from there comes Transfer 400 from node-2: it overtook what was sent before it',
+      'snapshot-consistency/script-receipt: node-10 received SnapshotToken from node-2, but the next message in the channel was Transfer 400 from node-2. Cause: the message overtook an earlier one.',
     ]);
   });
 
   test('an extra line or a missing line', () => {
     expect(violationsAfter((output) => output.replace('---Node states', '10 Transfer 100\n---Node states'))).toEqual([
-      'protocol/misprint: expected "---Node states", found "10 Transfer 100": ReceiveAll, CollectState and successful sends print nothing',
+      'protocol/misprint: expected "---Node states", found "10 Transfer 100": ReceiveAll, CollectState and successful sends print nothing.',
     ]);
     expect(violationsAfter((output) => output.replace('Started by Node 2\n', ''))).toContain(
-      'protocol/misprint: expected "Started by Node 2", found "2 Transfer 400": ReceiveAll, CollectState and successful sends print nothing',
+      'protocol/misprint: expected "Started by Node 2", found "2 Transfer 400": ReceiveAll, CollectState and successful sends print nothing.',
     );
     expect(violationsAfter((output) => output.replace('ERR_SEND\n', ''))).toEqual([
-      'snapshot-consistency/script-refusal: the send of 101 from node-3 to node-2 was carried out, although it held only 100',
+      'snapshot-consistency/script-refusal: the send of 101 from node-3 to node-2 was applied, but node-3 held only 100.',
     ]);
   });
 });
@@ -160,13 +160,13 @@ test.each([
     'prints nothing',
     'Send 1 2 3\nReceiveAll',
     '',
-    'nothing that was told can be compared: no snapshot, no receipt, no refusal',
+    'there is nothing to check: no collected snapshot, no receipt and no refusal',
   ],
   [
     'prints no snapshot',
     'Send 1 2 3\nReceive 2',
     '1 Transfer 3\n',
-    'no snapshot was told: only receipts and refusals were compared',
+    'no snapshot was collected, so only receipts and refusals were checked',
   ],
 ])(
   'a script that %s does not exercise the snapshot check, and the reason is reported',

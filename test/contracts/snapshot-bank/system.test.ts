@@ -75,6 +75,6 @@ test('a run passes with a warning if every collect comes too early', () => {
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-snapshots.yaml'));
   expect(checkInSimulation(withSeed(scenario, 785216233)).verdict).toMatchObject({
     verdict: 'pass',
-    remarks: ['"collect" was asked for 10 times, and never succeeded'],
+    remarks: ['"collect" was requested 10 times and never succeeded'],
   });
 });
