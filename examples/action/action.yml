@@ -1,16 +1,16 @@
-# A step for workflows on GitHub: `uses: OWNER/touchstone/examples/action@REF`, with OWNER and REF those of your copy. It takes
-# Node.js 20 or later, which GitHub's runners have, and what your node needs.
+# A GitHub action. Use it as `uses: OWNER/touchstone/examples/action@REF`, where OWNER and REF identify your copy of Touchstone.
+# It needs Node.js 20 or later, which GitHub's runners have, and your node's own dependencies.
 name: Touchstone
-description: Tries a node of yours in all scenarios of its bank, and says what to mend next
+description: Tests your node against all reference scenarios of its system and suggests what to fix next
 inputs:
   system:
-    description: The bank whose contract the node keeps, such as mutex-ledger
+    description: The system that the node implements, such as mutex-ledger
     required: true
   node:
-    description: The program of the node, such as python3 my_node.py
+    description: The command that starts the node, such as python3 my_node.py
     required: true
   flags:
-    description: More flags of touchstone conform, such as --black-box --seeds 3
+    description: Additional flags for touchstone conform, such as --black-box --seeds 3
     default: ''
 runs:
   using: composite
@@ -19,13 +19,13 @@ runs:
       shell: bash
       working-directory: ${{ github.action_path }}/../..
       run: npm ci --no-audit --no-fund
-    - name: Try the node
+    - name: Test the node
       shell: bash
       env:
         SYSTEM: ${{ inputs.system }}
         NODE_PROGRAM: ${{ inputs.node }}
         FLAGS: ${{ inputs.flags }}
-      # What a workflow passes on stays text: blanks part the flags, and nothing else happens to it.
+      # The inputs are passed as environment variables, so the shell never executes them. FLAGS is only split on whitespace.
       run: |
         set -f
         node "$GITHUB_ACTION_PATH/../../dist/src/cli/main.js" conform "$SYSTEM" --node "$NODE_PROGRAM" $FLAGS

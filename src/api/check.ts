@@ -12,29 +12,38 @@ import { historyOf, type Operation, READ_OPTIONS, type ReadOptions, readHistory,
 import { createApiResult, type Result, reportOfApiResult } from './result.js';
 import { withTrimmedStack } from './trim-stack.js';
 
-/** What has to hold. Nothing: what the history itself asks for. */
+/** Selects what `check` checks. By default it runs the checks that the history's header lists. */
 export interface CheckOptions extends ReadOptions {
-  /** Only these: ours by their names (`touchstone list checkers`), and your own. */
+  /** Run only these checkers: built-in ones by name (see `touchstone list checkers`) and custom ones as objects. */
   checkers?: readonly (string | CustomChecker)[];
-  /** Judge transactions, and at this isolation level. */
+  /** Check transactions at this isolation level. */
   level?: IsolationLevel | 'strict';
-  /** Judge single objects, and as this kind of them. */
+  /** Check single-object operations for linearizability against this model. */
   model?: 'bank' | 'register' | 'map' | 'multi-register' | 'mutex' | 'queue';
-  /** Take on trust what only the nodes' own events could show. */
+  /** Assume the properties that only the nodes' local events could confirm. */
   blackBox?: boolean;
-  /** The least share of operations that have to succeed, from 0 to 1. */
+  /** The minimum fraction of operations that must succeed, from 0 to 1. */
   minOk?: number;
 }
 
-/** The same in a word: a checker, or an isolation level. */
+/** What to check: full options, the name of a checker or isolation level, or a custom checker. */
 export type Property = CheckOptions | string | CustomChecker;
 
-/** What can be judged: a file, a history, operations in memory, or what came of a run. */
+/** The input of `check`: the path of a log, a history, a list of operations, or the result of a run. */
 export type Log = string | History | Iterable<Operation> | Result;
 
 const OPTIONS = ['checkers', 'level', 'model', 'blackBox', 'minOk', ...READ_OPTIONS];
 
-/** Judges a history, all of it or one property. */
+/**
+ * Checks a history.
+ *
+ * @param log The history to check.
+ * @param property What to check. By default, the checks that the history's header lists.
+ * @throws If the log cannot be read or an option is invalid. A violation is returned, not thrown.
+ * @example
+ * const result = check('store/latest/history.edn', 'snapshot-isolation');
+ * if (result.verdict !== 'pass') console.error(result.explain());
+ */
 export function check(log: Log, property: Property = {}): Result {
   return withTrimmedStack(check, () => {
     const options = toCheckOptions(property);
@@ -51,7 +60,7 @@ export function check(log: Log, property: Property = {}): Result {
       selection,
       DEFAULT_INVOCATION,
     );
-    // Nobody but this process can ask for checkers that are in no file.
+    // `touchstone show` cannot load a custom checker that was passed as an object, so do not suggest it then.
     const canBeShown = file !== undefined && selection.checkers?.every((one) => typeof one === 'string') !== false;
     return createApiResult(
       { ...report, ...(canBeShown && { history: file, showFlags: toShowFlags(options) }) },
@@ -60,7 +69,7 @@ export function check(log: Log, property: Property = {}): Result {
   });
 }
 
-/** How a user calls the program on the command line. */
+/** The command that reports use when they suggest a command line. */
 export const DEFAULT_INVOCATION = ['npx', 'touchstone'];
 
 function toCheckOptions(property: Property): CheckOptions {
@@ -96,42 +105,43 @@ function toCheckSelection({
   };
 }
 
-/** Throws UsageError. */
+/** Throws UsageError unless `minOk` is undefined or between 0 and 1. */
 export function validateMinOk(minOk: number | undefined): void {
   if (minOk !== undefined && !(minOk >= 0 && minOk <= 1))
-    throw new UsageError(`minOk is ${describeArgument(minOk)}: it is a share, from 0 to 1.`);
+    throw new UsageError(`minOk must be a number from 0 to 1, but got ${describeArgument(minOk)}.`);
 }
 
-/** Ours by their names, and others ready to judge by. Throws UsageError and CheckerError. */
+/** Validates built-in checker names and adapts custom checkers. Throws UsageError or CheckerError. */
 export function resolveCheckerOption(given: readonly (string | CustomChecker)[]): (string | Checker)[] {
   if (!Array.isArray(given))
-    throw new UsageError(`checkers is ${describeArgument(given)}: it is a list of names and checkers.`);
-  const found = given.map((one, i) => {
-    if (typeof one !== 'string') return adaptCustomChecker(one, `checker ${one?.name ?? i + 1}`);
-    if (Object.hasOwn(CHECKERS, one)) return one;
+    throw new UsageError(`checkers must be an array of names and checkers, but got ${describeArgument(given)}.`);
+  const checkers = given.map((checker, i) => {
+    if (typeof checker !== 'string') return adaptCustomChecker(checker, `checker ${checker?.name ?? i + 1}`);
+    if (Object.hasOwn(CHECKERS, checker)) return checker;
     throw unknownNameError(
       'checker',
-      one,
+      checker,
       Object.keys(CHECKERS),
-      ' One of your own is given as it is, not by its file.',
+      ' Pass a custom checker as an object, not a path.',
     );
   });
-  validateCheckerNames(found);
-  return found;
+  validateCheckerNames(checkers);
+  return checkers;
 }
 
 function toHistory(log: Log, options: CheckOptions): History {
   const { format, total, negativeBalances } = options;
   const readOption = READ_OPTIONS.find((name) => options[name] !== undefined);
   if (typeof log === 'string') return readHistory(log, { format, total, negativeBalances } as ReadOptions);
-  if (readOption !== undefined) throw new UsageError(`${readOption} says how a file is read, and there is none.`);
+  if (readOption !== undefined)
+    throw new UsageError(`the ${readOption} option applies only when the log is a file path.`);
   if (reportOfApiResult(log) !== undefined) return (log as Result).history;
   const { header, kindOf } = (log ?? {}) as Partial<History>;
   if (header !== undefined && typeof kindOf === 'function') return log as History;
   if (typeof (log as Partial<Iterable<Operation>> | null)?.[Symbol.iterator] === 'function')
     return historyOf(log as Iterable<Operation>);
   throw new UsageError(
-    `there is nothing to judge in ${describeArgument(log)}: expected the path of a log, a history, or a list of operations.`,
+    `check expects the path of a log, a history or a list of operations, but got ${describeArgument(log)}.`,
   );
 }
 

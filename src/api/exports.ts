@@ -1,4 +1,4 @@
-/** All that `touchstone` exports: what programs and tests of others rely on. */
+/** The public API of the `touchstone` package. Other projects depend on these names. */
 export type { Findings, Rule } from '../../checkers/core/checker.js';
 export { createFindings, step } from '../../checkers/core/findings.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';

@@ -7,40 +7,51 @@ import { HistoryError } from '../history/io/errors.js';
 import { describeArgument, validateOptionNames } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 
-/** One event of a client, as Jepsen and Elle have them: an operation begins with `invoke` and ends with one of the others. */
+/**
+ * A client event in the format of Jepsen and Elle. An operation begins with `invoke` and completes with `ok`, `fail` or
+ * `info`.
+ */
 export interface Operation {
   process: number | string;
   type: 'invoke' | 'ok' | 'fail' | 'info';
-  /** What it is: `txn`, `read`, `write`, `cas`, `transfer`, ... */
+  /** The operation's name, such as `txn`, `read`, `write`, `cas` or `transfer`. */
   f: string;
   value?: unknown;
-  /** Which object, where there are several. */
+  /** The object that the operation accesses, if the history has several. */
   key?: unknown;
 }
 
-/** What the log of another tool does not tell. */
+/** Facts that an imported log does not contain. */
 export interface ReadOptions {
-  /** What kind of log it is, where its beginning does not show it. */
+  /** The log's format. By default it is detected from the start of the file. */
   format?: string;
-  /** What the accounts of a Jepsen bank hold in all, and whether they may be below zero. */
+  /** The sum of all balances in a Jepsen bank test. */
   total?: number;
+  /** Whether balances in a Jepsen bank test may be negative. */
   negativeBalances?: boolean;
-  /** Whether what transactions read and nobody wrote was there before the log began. */
+  /** Whether a value that is read but never written existed before the log began. */
   preloaded?: boolean;
 }
 
 export const READ_OPTIONS = ['format', 'total', 'negativeBalances', 'preloaded'] as const;
 
-/** Which file a history was read from. */
+/** The file that each history was read from. */
 const sourceFiles = new WeakMap<History, string>();
 export const sourceFileOf = (history: History): string | undefined => sourceFiles.get(history);
 export const rememberSourceFile = (history: History, file: string): void => void sourceFiles.set(history, file);
 
-/** The history of a run, or the log of another tool. */
+/**
+ * Reads a Touchstone history or imports the log of another tool.
+ *
+ * @param file The path of the log.
+ * @throws If the file cannot be read or parsed.
+ * @example
+ * const history = readHistory('bank.edn', { total: 100 });
+ */
 export function readHistory(file: string, options: ReadOptions = {}): History {
   return withTrimmedStack(readHistory, () => {
     if (typeof file !== 'string')
-      throw new UsageError(`readHistory takes the path of a log; it was given ${describeArgument(file)}.`);
+      throw new UsageError(`readHistory expects the path of a log, but got ${describeArgument(file)}.`);
     validateOptionNames(options, 'readHistory', READ_OPTIONS);
     const { format, total, negativeBalances, preloaded } = options;
     if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
@@ -55,12 +66,21 @@ export function readHistory(file: string, options: ReadOptions = {}): History {
   });
 }
 
-/** The history of operations that a test holds in memory, in the order in which they happened. */
+/**
+ * Builds a history from operations in memory.
+ *
+ * @param operations The invocations and completions, in the order in which they happened.
+ * @example
+ * const history = historyOf([
+ *   { process: 0, type: 'invoke', f: 'write', value: 1 },
+ *   { process: 0, type: 'ok', f: 'write', value: 1 },
+ * ]);
+ */
 export function historyOf(operations: Iterable<Operation>): History {
   return withTrimmedStack(historyOf, () => {
     if (typeof (operations as Partial<Iterable<Operation>> | undefined)?.[Symbol.iterator] !== 'function')
       throw new UsageError(
-        `historyOf takes a list of operations {process, type, f, value}; it was given ${describeArgument(operations)}.`,
+        `historyOf expects a list of operations {process, type, f, value}, but got ${describeArgument(operations)}.`,
       );
     const lines = Array.from(operations, (operation, i) => JSON.stringify(operation, rejectNonJson(i + 1)) ?? 'null');
     try {
@@ -68,14 +88,16 @@ export function historyOf(operations: Iterable<Operation>): History {
     } catch (error) {
       if (!(error instanceof HistoryError)) throw error;
       const { line, problem, hint } = error;
-      throw new UsageError(
-        `operation ${line} given to historyOf: ${problem.replace(/of line (?=\d)/g, 'number ')}; ${hint}.`,
-      );
+      // The importer refers to lines, and each line is one of the caller's operations.
+      const message = problem
+        .replace(/operation on line (?=\d)/g, 'operation ')
+        .replace(/on line (?=\d)/g, 'in operation ');
+      throw new UsageError(`historyOf: operation ${line}: ${message}; ${hint}.`);
     }
   });
 }
 
-/** JSON knows less than JavaScript, and would say something else without a word. */
+/** Returns a JSON replacer that throws for values that `JSON.stringify` would silently drop or change. */
 function rejectNonJson(number: number): (this: unknown, key: string, value: unknown) => unknown {
   return (key, value) => {
     const isUnrepresentable =
@@ -86,7 +108,7 @@ function rejectNonJson(number: number): (this: unknown, key: string, value: unkn
     if (!isUnrepresentable) return value;
     const what = typeof value === 'object' ? 'a Map or a Set' : String(value);
     throw new UsageError(
-      `operation ${number} given to historyOf: ${key} is ${what}; expected numbers, texts, lists and plain objects.`,
+      `historyOf: operation ${number}: ${key} is ${what}; expected a number, string, array or plain object.`,
     );
   };
 }

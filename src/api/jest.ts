@@ -2,8 +2,11 @@ import { check, type Log, type Property } from './exports.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /**
- * `expect(log).toSatisfy('serializable')`: whether a history has a property, or all that it asks for itself. What cannot be
- * decided satisfies neither this nor its opposite.
+ * A matcher that checks a history. Without a property, it runs the checks that the history's header lists. If the
+ * verdict is unknown, both `toSatisfy` and `not.toSatisfy` fail.
+ *
+ * @example
+ * expect(operations).toSatisfy('serializable');
  */
 export function toSatisfy(
   this: unknown,
@@ -12,7 +15,7 @@ export function toSatisfy(
 ): { pass: boolean; message(): string } {
   const isNot = (this as { isNot?: boolean } | undefined)?.isNot === true;
   const call = `expect(received)${isNot ? '.not' : ''}.toSatisfy(${formatProperty(property)})`;
-  // Vitest and jest-extended have a matcher of this name, which takes a predicate.
+  // Vitest and jest-extended have a matcher with this name that takes a predicate. Keep that usage working.
   if (typeof property === 'function')
     return { pass: Boolean(property(received)), message: () => `${call}\n\nReceived: ${String(received)}` };
   const result = withTrimmedStack(toSatisfy, () => check(received as Log, property));
@@ -32,13 +35,13 @@ function formatProperty(property: unknown): string {
 declare global {
   namespace jest {
     interface Matchers<R, T> {
-      /** Whether a history has a property: a checker, an isolation level, or `{checkers, level, model}`. */
+      /** Checks a history against a checker, an isolation level, or `{checkers, level, model}`. */
       toSatisfy(property?: Property): R;
     }
   }
 }
 
-// The same for `import { expect } from '@jest/globals'`.
+// The same declaration for users of `import { expect } from '@jest/globals'`.
 declare module 'expect' {
   interface Matchers<R extends void | Promise<void>, T> {
     toSatisfy(property?: Property): R;

@@ -3,16 +3,22 @@ import type { History } from '../history/history.js';
 import type { Report } from '../report/report.js';
 import { formatExplanation } from '../report/terminal/explanation.js';
 
-/** What a history came to. */
+/** The result of `check` or `run`. */
 export interface Result {
-  /** `fail`, too, where a step or a final balance is not as the scenario says. `unknown` is no pass. */
+  /**
+   * The overall verdict. An unmet expectation about a step or final balance also gives `fail`. Do not treat `unknown`
+   * as a pass.
+   */
   verdict: 'pass' | 'fail' | 'unknown';
-  /** Whether it came out as its scenario expects, which may be a violation. Without a scenario: whether it passed. */
+  /**
+   * Whether the result is the one the scenario expects, which may be a violation. Without a scenario, whether it
+   * passed.
+   */
   asExpected: boolean;
-  /** The answer of each checker. */
+  /** The verdict of each checker. */
   checks: readonly Verdict[];
   history: History;
-  /** Why, in words: for a failure, how it follows from which events. */
+  /** Returns a readable explanation. For a failure, it lists the steps and events of each violation. */
   explain(): string;
 }
 
@@ -30,7 +36,7 @@ export function createApiResult(report: Report, history: History): Result {
   return result;
 }
 
-/** The report behind a result; undefined: it is none. */
+/** Returns the report that a `Result` was created from, or undefined if the value is not a `Result`. */
 export function reportOfApiResult(result: unknown): Report | undefined {
   return typeof result === 'object' && result !== null ? reports.get(result as Result) : undefined;
 }

@@ -3,11 +3,10 @@ import { chooseHost, describeHostChoice } from '../app/host-choice.js';
 import { ensureProgramsRunnable } from '../app/node-programs.js';
 import { buildRunReport } from '../app/run-report.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
-import { splitCommand } from '../app/split-command.js';
+import { createScenarioOverride } from '../app/scenario-overrides.js';
 import { UsageError } from '../app/usage-error.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { runScenario } from '../run/run.js';
-import { withClientCommand, withNodeCommand, withSeed } from '../scenario/overrides.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { describeArgument, validateOptionNames } from './arguments.js';
@@ -16,30 +15,38 @@ import { rememberSourceFile } from './histories.js';
 import { createApiResult, type Result } from './result.js';
 import { trimUserErrorStack } from './trim-stack.js';
 
-/** As the flags of `touchstone run`. */
+/** The options of `run`. They correspond to the flags of `touchstone run`. */
 export interface RunOptions {
-  /** The program of every node, such as `python3 my_node.py`. */
+  /** The command that starts each node, such as `python3 my_node.py`. */
   node?: string;
-  /** The program of every client, instead of ours. */
+  /** The command that starts each client, instead of the built-in client. */
   client?: string;
+  /** Overrides the scenario's seed. */
   seed?: number;
-  /** In virtual time: the same seed gives the same history. */
+  /** Run in the deterministic simulator, where the same seed always gives the same history. */
   sim?: boolean;
   /** `embedded`, `server`, or the URL of a broker. */
   nats?: string;
-  /** Where the run gets a folder; `runs` unless said. */
+  /** The directory in which the run's directory is created. The default is `runs`. */
   out?: string;
-  /** By whom it is judged besides the checks of the scenario. */
+  /** Checkers to run in addition to the scenario's checks. */
   checkers?: readonly (string | CustomChecker)[];
+  /** Assume the properties that only the nodes' local events could confirm. */
   blackBox?: boolean;
+  /** The minimum fraction of operations that must succeed, from 0 to 1. */
   minOk?: number;
 }
 
 const OPTIONS = ['node', 'client', 'seed', 'sim', 'nats', 'out', 'checkers', 'blackBox', 'minOk'];
 
 /**
- * Runs a scenario (a file, one that comes with Touchstone, or the document itself), records it and judges the record. Rejects
- * where it cannot be run, or where the broker fails.
+ * Runs a scenario, records its history and checks it.
+ *
+ * @param scenario The path of a scenario file, the name of a bundled scenario, or the scenario as an object.
+ * @throws If the scenario is invalid, or if it cannot be started, for example because the broker is unreachable.
+ * @example
+ * const result = await run('mutex-ledger/reference-contention', { node: 'python3 my_node.py' });
+ * expect(result.verdict).toBe('pass');
  */
 export async function run(scenario: string | object, options: RunOptions = {}): Promise<Result> {
   try {
@@ -51,13 +58,12 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
 
 async function runUnwrapped(given: string | object, options: RunOptions): Promise<Result> {
   validateOptionNames(options, 'run', OPTIONS);
-  const { node, client, seed, out = 'runs', checkers = [], blackBox, minOk } = options;
+  const { seed, out = 'runs', checkers = [], blackBox, minOk } = options;
   if (seed !== undefined && !(Number.isSafeInteger(seed) && seed >= 0))
-    throw new UsageError(`seed is ${describeArgument(seed)}: it is a whole number from 0.`);
+    throw new UsageError(`seed must be a non-negative integer, but got ${describeArgument(seed)}.`);
   validateMinOk(minOk);
-  const seeded = seed === undefined ? toScenario(given) : withSeed(toScenario(given), seed);
-  const withNodes = node === undefined ? seeded : withNodeCommand(seeded, splitCommand(node));
-  const scenario = client === undefined ? withNodes : withClientCommand(withNodes, splitCommand(client, '--client'));
+  const base = toScenario(given);
+  const scenario = createScenarioOverride(options)(base);
   const hostChoice = chooseHost(scenario, options, process.env);
   ensureProgramsRunnable([scenario]);
   const demands = { blackBox, minOk, checkers: resolveCheckerOption(checkers) };
@@ -71,11 +77,11 @@ function toScenario(given: string | object): Scenario {
   if (typeof given !== 'string') {
     if (typeof given !== 'object' || given === null || Array.isArray(given))
       throw new UsageError(
-        `run takes a scenario: the path of a file, a name, or an object; it was given ${describeArgument(given)}.`,
+        `run expects the path of a scenario, its name or a scenario object, but got ${describeArgument(given)}.`,
       );
-    return parseScenario(JSON.stringify(given, undefined, 2), 'the scenario given to run', SCENARIO_CONTEXT);
+    return parseScenario(JSON.stringify(given, undefined, 2), 'the scenario passed to run', SCENARIO_CONTEXT);
   }
   const files = resolveScenarioFiles([given]);
-  if (files.length !== 1) throw new UsageError(`run takes one scenario, and there are ${files.length} in ${given}.`);
+  if (files.length !== 1) throw new UsageError(`run expects one scenario, but ${given} matches ${files.length}.`);
   return openScenario(files[0]!);
 }

@@ -12,8 +12,14 @@ import { describeArgument } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /**
- * The contract suite for authors of checkers. `histories` is a folder of small logs whose names say what each must come to:
- * `pass-WHAT`, `fail-RULE-WHAT`, `unknown-REASON-WHAT`. Throws an error with all that the checker does not keep.
+ * Tests a custom checker against the contract that all checkers must meet.
+ *
+ * @param checker The checker to test.
+ * @param histories A directory of small logs. Each file name gives the expected verdict: `pass-NAME`, `fail-RULE-NAME`
+ *   or `unknown-REASON-NAME`.
+ * @throws An error that lists every way in which the checker breaks the contract.
+ * @example
+ * test('meets the checker contract', () => testChecker(smallTransfers, 'testdata'));
  */
 export function testChecker(checker: CustomChecker, histories: string): void {
   withTrimmedStack(testChecker, () => {
@@ -23,12 +29,12 @@ export function testChecker(checker: CustomChecker, histories: string): void {
     );
     if (problems.length > 0)
       throw new CheckerError(
-        `${checker.name} does not keep the contract of checkers:\n${problems.map((one) => `  ${one}\n`).join('')}`,
+        `${checker.name} does not meet the checker contract:\n${problems.map((problem) => `  ${problem}\n`).join('')}`,
       );
   });
 }
 
-/** A history whose name says what it must come to. */
+/** A history whose file name gives its expected verdict. */
 export interface CheckerFixture {
   name: string;
   history: History;
@@ -43,46 +49,48 @@ export function loadCheckerFixtures(folder: string): CheckerFixture[] {
       .filter((file) => !file.endsWith('golden.txt'))
       .sort();
   } catch (error) {
-    throw new UsageError(`there is no folder of histories ${describeArgument(folder)}: ${(error as Error).message}.`);
+    throw new UsageError(
+      `cannot read the directory of histories ${describeArgument(folder)}: ${(error as Error).message}.`,
+    );
   }
   const misnamed = files.find((file) => !FIXTURE_NAME.test(file));
   if (misnamed !== undefined)
     throw new UsageError(
-      `${join(folder, misnamed)}: expected the name to say what it must come to, as in pass-at-rest.jsonl, fail-RULE.jsonl, unknown-vacuous.jsonl.`,
+      `${join(folder, misnamed)}: the file name must give the expected verdict, as in pass-NAME.jsonl, fail-RULE.jsonl or unknown-vacuous.jsonl.`,
     );
   return files.map((name) => ({ name, history: readLog(join(folder, name)) }));
 }
 
-/** What a checker owes to whoever judges by it, as far as histories show: everything that it does not keep, in words. */
+/** Runs a checker on its fixtures and returns one message for each breach of the checker contract. */
 export function findCheckerContractProblems(checker: Checker, fixtures: readonly CheckerFixture[]): string[] {
   const rules = Object.keys(checker.rules);
   const violatedRules = new Set<string>();
   const problems: string[] = [];
   if (runChecker(checker, historyFromEvents({}, [])).verdict !== 'unknown')
-    problems.push('an empty history does not come to unknown, though there is nothing in it to judge');
+    problems.push('the verdict for an empty history must be unknown, because there is nothing to check');
   for (const { name, history } of fixtures) {
     const before = fingerprint(history);
     const verdict = checkWithHeaderOptions(checker, deepFreeze(history));
     const again = checkWithHeaderOptions(checker, history);
     if (JSON.stringify(again) !== JSON.stringify(verdict))
-      problems.push(`${name}: judged twice, it comes to two verdicts`);
-    if (fingerprint(history) !== before) problems.push(`${name}: the checker changes the history`);
+      problems.push(`${name}: two runs of the checker gave different verdicts`);
+    if (fingerprint(history) !== before) problems.push(`${name}: the checker modified the history`);
     const mismatch = describeMismatch(name, verdict, rules);
     if (mismatch !== undefined) problems.push(`${name}: ${mismatch}`);
     for (const { rule } of verdict.violations) violatedRules.add(rule);
   }
   for (const rule of rules)
-    if (!violatedRules.has(rule)) problems.push(`no history breaks ${rule}: add fail-${rule}.jsonl`);
-  if (!fixtures.some(({ name }) => name.startsWith('pass-'))) problems.push('no history passes: add pass-WHAT.jsonl');
+    if (!violatedRules.has(rule)) problems.push(`no history violates ${rule}: add fail-${rule}.jsonl`);
+  if (!fixtures.some(({ name }) => name.startsWith('pass-'))) problems.push('no history passes: add pass-NAME.jsonl');
   return problems;
 }
 
-/** With the options that the history's header asks for. */
+/** Runs a checker with the options that the history's header gives for it. */
 export function checkWithHeaderOptions(checker: Checker, history: History): Verdict {
   return runChecker(checker, history, history.header.checks.find(({ name }) => name === checker.name)?.options);
 }
 
-/** Why a verdict is not the one that the history's name tells; undefined: it is. */
+/** Describes how a verdict differs from the one in the fixture's name. Returns undefined if they match. */
 function describeMismatch(
   name: string,
   { verdict, reason, why, violations }: Verdict,
@@ -92,7 +100,7 @@ function describeMismatch(
   const allowed = { pass: [], fail: rules, unknown: UNKNOWN_REASONS }[expected];
   const named = longestPrefix(suffix, allowed);
   if (expected !== 'pass' && named === undefined)
-    return `after ${expected}- its name has ${expected === 'fail' ? 'no rule' : 'no reason'}: one of ${allowed.join(', ')}`;
+    return `"${expected}-" must be followed by ${expected === 'fail' ? 'a rule' : 'a reason'}: one of ${allowed.join(', ')}`;
   const found = [...new Set(violations.map(({ rule }) => rule))];
   const matches = verdict === expected && reason === (expected === 'unknown' ? named : undefined);
   if (matches && found.join() === (expected === 'fail' ? named : '')) return undefined;
@@ -101,15 +109,15 @@ function describeMismatch(
     fail: ` (${found.join(', ')}: ${violations[0]?.summary})`,
     unknown: ` (${reason}: ${why})`,
   };
-  return `comes to ${verdict}${because[verdict]}`;
+  return `the verdict is ${verdict}${because[verdict]}`;
 }
 
-/** The longest word that a name begins with. */
+/** Returns the longest of `words` that `name` starts with, as a whole hyphen-separated prefix. */
 function longestPrefix(name: string, words: readonly string[]): string | undefined {
   return words.filter((word) => name === word || name.startsWith(`${word}-`)).sort((a, b) => b.length - a.length)[0];
 }
 
-/** Everything that a history says, so that a change would be seen. */
+/** Serializes a history's header and columns, to detect whether a checker modifies them. */
 function fingerprint(history: History): string {
   const columns = Object.entries(history).filter(([, value]) => ArrayBuffer.isView(value));
   const values = columns.map(([name, column]) => [name, Array.from(column as Int32Array)]);

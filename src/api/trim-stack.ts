@@ -2,7 +2,7 @@ import { userErrorMessage } from '../app/user-errors.js';
 
 type ApiFunction = (...given: never[]) => unknown;
 
-/** Does what a function of the library is asked for. What is wrong with that points at the line that asked. */
+/** Runs the body of an API function and applies `trimUserErrorStack` to any error that it throws. */
 export function withTrimmedStack<T>(apiFunction: ApiFunction, work: () => T): T {
   try {
     return work();
@@ -11,7 +11,10 @@ export function withTrimmedStack<T>(apiFunction: ApiFunction, work: () => T): T 
   }
 }
 
-/** Nobody can mend an argument in our files: an error about it begins where somebody called us. Others are ours, and stay. */
+/**
+ * Makes the stack trace of a user error start at the caller of `apiFunction`, which is where it must be fixed. Internal
+ * errors keep their full stack.
+ */
 export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction): unknown {
   const message = userErrorMessage(error);
   if (message === undefined) return error;

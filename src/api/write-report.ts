@@ -22,16 +22,23 @@ const RENDERERS: Readonly<Record<string, (report: Report, result: Result) => str
   '.md': (report) => renderMarkdown([report]),
 };
 
-/** Writes what came of a history: a page (.html), JUnit (.xml), .json, or a table (.csv, .md). */
+/**
+ * Writes a result to a file, creating its directory if necessary.
+ *
+ * @param result The result of `check` or `run`.
+ * @param file The extension selects the format: `.html`, `.xml` (JUnit), `.json`, `.csv` or `.md`.
+ * @example
+ * writeReport(check('history.edn'), 'reports/history.html');
+ */
 export function writeReport(result: Result, file: string): void {
   withTrimmedStack(writeReport, () => {
     const report = reportOfApiResult(result);
     if (report === undefined)
-      throw new UsageError(`writeReport takes what check or run gave; it was given ${describeArgument(result)}.`);
+      throw new UsageError(`writeReport expects the result of check or run, but got ${describeArgument(result)}.`);
     const render = typeof file === 'string' ? RENDERERS[extname(file)] : undefined;
     if (render === undefined)
       throw new UsageError(
-        `writeReport takes a file that ends in ${Object.keys(RENDERERS).join(', ')}; it was given ${describeArgument(file)}.`,
+        `writeReport expects a file name that ends in ${Object.keys(RENDERERS).join(', ')}, but got ${describeArgument(file)}.`,
       );
     const text = render(report, result);
     try {

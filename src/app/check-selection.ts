@@ -7,24 +7,24 @@ import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { UsageError, unknownNameError } from './usage-error.js';
 
-/** What a user asks of the checks of a history. Nothing: what the history itself asks for. */
+/** The checks that the user selected. If no field is set, the history's header decides. */
 export interface CheckSelection {
-  /** Only these: ours by their names, and others as they are. */
+  /** Run only these checkers: built-in ones by name, custom ones as objects. */
   checkers?: readonly (string | Checker)[];
-  /** A level in one of its SPELLINGS, at which transactions are judged. */
+  /** The isolation level at which transactions are checked, as a key of `LEVEL_ALIASES`. */
   level?: string;
-  /** The kind of single objects. */
+  /** The object model against which linearizability is checked. */
   model?: string;
 }
 
-/** The checker that takes a level. */
+/** The checker that `level` selects. */
 export const LEVEL_CHECKER = 'serializability';
-/** The checker that takes a model. */
+/** The checker that `model` selects. */
 const MODEL_CHECKER = 'linearizability';
 
 /**
- * The checks to make: what the user asks for, with the header's options; else what the header asks for; else the spec's own
- * checks; else all. A level asks for the checker that takes it.
+ * Decides which checks to run. It uses the first of these that is not empty: the user's selection (with the options in
+ * the header), the checks in the header, the default checks of the system's spec, all checkers.
  */
 export function selectChecks({ header }: History, { checkers, level, model }: CheckSelection = {}): CheckerRequest[] {
   const optionsOf = (name: string): CheckRequest['options'] => ({
@@ -38,14 +38,16 @@ export function selectChecks({ header }: History, { checkers, level, model }: Ch
       ...(level === undefined ? [] : [LEVEL_CHECKER]),
       ...(model === undefined ? [] : [MODEL_CHECKER]),
     ]);
-    return [...selected].map((one) => createCheckerRequest(one, typeof one === 'string' ? optionsOf(one) : {}));
+    return [...selected].map((checker) =>
+      createCheckerRequest(checker, typeof checker === 'string' ? optionsOf(checker) : {}),
+    );
   }
   if (header.checks.length > 0) return header.host === 'import' ? header.checks.map(withDefaultLevel) : header.checks;
   const byDefault = header.spec.checks.length > 0 ? header.spec.checks : Object.keys(CHECKERS);
   return byDefault.map((name) => ({ name, options: {}, named: false }));
 }
 
-/** Says no to a level or a kind of objects that is not there. Throws UsageError. */
+/** Throws UsageError if the level or model is unknown, or if both are given. */
 export function validateCheckSelection({
   level,
   model,
@@ -58,19 +60,19 @@ export function validateCheckSelection({
   if (model !== undefined && !Object.hasOwn(OBJECT_MODELS, model))
     throw unknownNameError('model', model, Object.keys(OBJECT_MODELS));
   if (model !== undefined && level !== undefined)
-    throw new UsageError('a level is for transactions, and a model for single objects: give one of them.');
+    throw new UsageError('a level (for transactions) cannot be combined with a model (for single objects).');
 }
 
-/** Verdicts are told apart by the names of their checkers. Throws UsageError where two have the same. */
+/** Throws UsageError if two checkers have the same name, because verdicts are identified by that name. */
 export function validateCheckerNames(checkers: readonly (string | Checker)[]): void {
-  const names = checkers.filter((one) => typeof one !== 'string').map(({ name }) => name);
+  const names = checkers.filter((checker) => typeof checker !== 'string').map(({ name }) => name);
   const duplicate = names.find((name, i) => Object.hasOwn(CHECKERS, name) || names.indexOf(name) < i);
   if (duplicate === undefined) return;
-  const conflict = Object.hasOwn(CHECKERS, duplicate) ? 'one of Touchstone is called so' : 'two of them are called so';
-  throw new UsageError(`a checker of yours has the name "${duplicate}", and ${conflict}: give it another name.`);
+  const other = Object.hasOwn(CHECKERS, duplicate) ? 'a built-in checker' : 'another custom checker';
+  throw new UsageError(`the custom checker "${duplicate}" has the same name as ${other}. Rename it.`);
 }
 
-/** With the level that is judged where nobody says one, so that the verdict names it. */
+/** Makes the default isolation level explicit, so that the verdict names it. */
 function withDefaultLevel(check: CheckRequest): CheckRequest {
   return check.name === LEVEL_CHECKER ? { ...check, options: { level: DEFAULT_LEVEL, ...check.options } } : check;
 }

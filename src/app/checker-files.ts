@@ -8,8 +8,8 @@ import { adaptCustomChecker } from './custom-checker.js';
 import { UsageError, unknownNameError } from './usage-error.js';
 
 /**
- * The checkers that words name: ours by their names, and somebody's own by the files that export them. Throws UsageError, with
- * the hint where a word names neither, and CheckerError.
+ * Resolves the values of `--checker`: built-in checkers by name, and custom checkers by the file that exports them.
+ * Throws CheckerError for an invalid checker, and UsageError, with `hint` appended, for an unknown name.
  */
 export async function loadCheckers(names: readonly string[], hint = ''): Promise<(string | Checker)[]> {
   const checkers: (string | Checker)[] = [];
@@ -21,7 +21,7 @@ export async function loadCheckers(names: readonly string[], hint = ''): Promise
         'checker',
         name,
         Object.keys(CHECKERS),
-        ` One of your own is named by its file, ./${name}.js.${hint}`,
+        ` To load a custom checker, give its path, such as ./${name}.js.${hint}`,
       );
   }
   validateCheckerNames(checkers);
@@ -30,17 +30,17 @@ export async function loadCheckers(names: readonly string[], hint = ''): Promise
 
 async function importChecker(file: string): Promise<unknown> {
   const path = resolve(file);
-  if (!existsSync(path)) throw new UsageError(`--checker: there is no file ${file}.`);
+  if (!existsSync(path)) throw new UsageError(`--checker: ${file} does not exist.`);
   let module: Record<string, unknown>;
   try {
     module = await import(pathToFileURL(path).href);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isTypeScript = code === 'ERR_UNKNOWN_FILE_EXTENSION';
-    const why = isTypeScript ? `this Node.js (${process.version}) reads no TypeScript; compile it first` : message;
+    const why = isTypeScript ? `Node.js ${process.version} cannot load TypeScript. Compile the file first.` : message;
     throw new UsageError(`--checker cannot load ${file}: ${why}`);
   }
   const { default: main } = module;
-  // What a CommonJS module compiled from TypeScript exports as default lies one deeper.
+  // A CommonJS module compiled from TypeScript has its default export one level deeper.
   return (main as { default?: unknown } | undefined)?.default ?? main ?? module;
 }

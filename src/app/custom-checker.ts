@@ -3,7 +3,7 @@ import { createFindings, uncheckedFindings } from '../../checkers/core/findings.
 import { UNKNOWN_REASONS, type Violation, type ViolationStep } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 
-/** A checker that somebody else wrote. Of a violation it may leave out the steps, and whose word it rests on. */
+/** A checker written by a user. Unlike a built-in checker, it may omit the `steps` and `vantage` of a violation. */
 export interface CustomChecker extends Omit<Checker, 'check' | 'options'> {
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): CustomFindings;
 }
@@ -13,17 +13,20 @@ export interface CustomFindings extends Omit<Findings, 'violations' | 'misplaced
 }
 
 /**
- * The checker that somebody gave, `where` saying which: one that can be judged by. Where it throws, or gives no findings, its
- * verdict is unknown and names it. Throws CheckerError with all that it lacks.
+ * Validates a user's checker and wraps it as a `Checker`. `label` identifies it in messages. If the checker throws or
+ * returns invalid findings, the verdict is unknown with the reason `broken-checker`. Throws a CheckerError that lists
+ * all missing or invalid fields.
  */
 export function adaptCustomChecker(candidate: unknown, label: string): Checker {
   const checker = (typeof candidate === 'object' && candidate !== null ? candidate : {}) as Partial<CustomChecker>;
-  const missing = Object.entries(REQUIRED_FIELDS).flatMap(([field, [isValid, says]]) =>
-    isValid(checker[field as keyof CustomChecker]) ? [] : [`  ${field}: ${says}`],
+  const missing = Object.entries(REQUIRED_FIELDS).flatMap(([field, [isValid, description]]) =>
+    isValid(checker[field as keyof CustomChecker]) ? [] : [`  ${field}: ${description}`],
   );
   if (missing.length === Object.keys(REQUIRED_FIELDS).length)
-    throw new CheckerError(`${label} is no checker. It takes an object with\n${missing.join('\n')}`);
-  if (missing.length > 0) throw new CheckerError(`${label} is no whole checker. It lacks\n${missing.join('\n')}`);
+    throw new CheckerError(
+      `${label} is not a checker. A checker is an object with these fields:\n${missing.join('\n')}`,
+    );
+  if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields:\n${missing.join('\n')}`);
 
   const custom = checker as CustomChecker;
   const { name, says, rules, needs, evidence } = custom;
@@ -38,7 +41,9 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
       try {
         const findings = custom.check(history, options, budget);
         const problem = validateFindings(custom, history, findings);
-        return problem === undefined ? normalizeFindings(history, findings) : broken(`gave no findings: ${problem}`);
+        return problem === undefined
+          ? normalizeFindings(history, findings)
+          : broken(`returned invalid findings: ${problem}`);
       } catch (error) {
         return broken(`threw ${formatThrown(error)}`);
       }
@@ -55,52 +60,52 @@ function isRule(rule: unknown): boolean {
   return isText(says) && (kind === 'safety' || kind === 'liveness');
 }
 
-/** What each field has to be, and what is said of it where it is not. */
-const REQUIRED_FIELDS: Readonly<Record<string, [isRight: (value: unknown) => boolean, says: string]>> = {
+/** For each required field, its validator and the description that is shown if it is invalid. */
+const REQUIRED_FIELDS: Readonly<Record<string, [isValid: (value: unknown) => boolean, description: string]>> = {
   name: [
     (value) => typeof value === 'string' && /^[A-Za-z][A-Za-z0-9-]*$/.test(value),
-    'what it is called, in letters, digits and -, such as "small-payments"',
+    'a name made of letters, digits and hyphens, such as "small-transfers"',
   ],
-  says: [isText, 'what it demands, in a line'],
+  says: [isText, 'a one-line description of the property that it checks'],
   rules: [
     (value) => hasEntries(value, isRule),
-    'what can be broken, such as {"too-much": {says: "a payment is at most 5", kind: "safety"}}; kind is safety or liveness',
+    'the rules that can be violated, such as {"too-much": {says: "a transfer is at most 5", kind: "safety"}}; kind is safety or liveness',
   ],
   needs: [
     (value) => hasEntries(value, isText),
-    'what has to be there, or nothing was put to the test, such as {payments: "a payment"}; its counts say how many there were',
+    'the counters that must be nonzero for the check to be exercised, such as {transfers: "a transfer"}; check() returns their values in counts',
   ],
   check: [(value) => typeof value === 'function', 'a function (history) => ({violations, counts})'],
 };
 
-/** Why what check() gave is no findings; undefined: it is. */
+/** Returns the first problem with the value that `check()` returned, or undefined if it is valid. */
 function validateFindings(
   { rules, needs }: CustomChecker,
   history: History,
   findings: CustomFindings,
 ): string | undefined {
   if (typeof (findings as { then?: unknown } | undefined)?.then === 'function')
-    return 'check() is asynchronous, and has to give them at once';
+    return 'check() returned a promise, but it must be synchronous';
   const { violations, counts, warnings = [], unjudged = [] } = findings ?? {};
   for (const [field, value] of Object.entries({ violations, warnings, unjudged }))
-    if (!Array.isArray(value)) return `${field} is no array`;
+    if (!Array.isArray(value)) return `${field} is not an array`;
   const uncounted = Object.keys(needs).find(
     (counter) => !(Number.isInteger(counts?.[counter]) && counts[counter] >= 0),
   );
-  if (uncounted !== undefined) return `counts.${uncounted} is no whole number, though needs names it`;
+  if (uncounted !== undefined) return `counts.${uncounted} must be a non-negative integer, because needs lists it`;
   for (const { rule, reason } of unjudged) {
-    if (!Object.hasOwn(rules, rule)) return `unjudged names the rule ${rule}, which is not among its rules`;
+    if (!Object.hasOwn(rules, rule)) return `unjudged refers to the undeclared rule ${rule}`;
     if (!UNKNOWN_REASONS.includes(reason))
-      return `${rule} is unjudged for the reason ${reason}; there are ${UNKNOWN_REASONS.join(', ')}`;
+      return `unjudged gives the invalid reason ${reason} for ${rule}; valid reasons are ${UNKNOWN_REASONS.join(', ')}`;
   }
   for (const violation of violations) {
     const { rule, summary } = violation;
-    if (!Object.hasOwn(rules, rule)) return `a violation is of the rule ${rule}, which is not among its rules`;
-    if (!isText(summary)) return `a violation of ${rule} has no summary, which says in a sentence what happened`;
+    if (!Object.hasOwn(rules, rule)) return `a violation refers to the undeclared rule ${rule}`;
+    if (!isText(summary)) return `a violation of ${rule} has no summary (a sentence that describes what happened)`;
     const rows = stepsOf(violation).flatMap(({ events }) => events ?? [Number.NaN]);
     const invalidRow = rows.find((row) => !(Number.isInteger(row) && row >= 0 && row < history.length));
     if (invalidRow !== undefined)
-      return `a violation of ${rule} names the event ${invalidRow}; events are rows of the history, from 0 to ${history.length - 1}`;
+      return `a violation of ${rule} refers to event ${invalidRow}, but event indexes range from 0 to ${history.length - 1}`;
   }
   return undefined;
 }
@@ -109,20 +114,20 @@ function stepsOf({ summary, events, steps }: CustomFindings['violations'][number
   return steps ?? [{ why: summary, events }];
 }
 
-/** Findings with all that was left out. */
+/** Fills in the fields that a custom checker may omit. */
 function normalizeFindings(
   history: History,
   { violations, counts, warnings = [], ...others }: CustomFindings,
 ): Findings {
   const findings = createFindings(history);
-  for (const one of violations) findings.violation(one.rule, one.summary, ...stepsOf(one));
+  for (const violation of violations) findings.violation(violation.rule, violation.summary, ...stepsOf(violation));
   const found = findings.done({});
-  // Who has gathered them as we do has counted those that are not listed, too.
+  // A checker that uses `createFindings` has also counted the violations that it did not list.
   const all = Math.max(found.counts.violations, counts.violations ?? 0);
   return { ...found, ...others, counts: { ...counts, violations: all }, warnings: [...warnings, ...found.warnings!] };
 }
 
-/** What was thrown, and where. */
+/** Formats a thrown value, with its source location if it has one. */
 function formatThrown(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const location = /\(?((?:file:\/\/)?[^\s()]+:\d+:\d+)\)?$/m.exec(error.stack ?? '')?.[1];

@@ -9,7 +9,7 @@ import { SYSTEMS } from '../systems/registry.js';
 import { type CheckSelection, LEVEL_CHECKER, selectChecks } from './check-selection.js';
 import { checkRecordedExpectations, earlyStopReason } from './recorded-expectations.js';
 
-/** Judges a history by the checks its header asks for, or by those that the options name. */
+/** Runs the selected checks on a history, or by default the checks that its header lists. */
 export function runSelectedChecks(
   history: History,
   selection: CheckSelection = {},
@@ -19,7 +19,7 @@ export function runSelectedChecks(
   return runCheckers(history, selectChecks(history, selection), onProgress, budget);
 }
 
-/** What verdicts on a history come to, for the user who asked for them. */
+/** Combines the verdicts for an existing history into a report. */
 export function buildHistoryReport(
   history: History,
   file: string,
@@ -30,7 +30,7 @@ export function buildHistoryReport(
   const { header } = history;
   const { blackBox, minOk } = selection;
   const promises = header.spec.promises ?? SYSTEMS[header.system]?.spec.promises;
-  // Who names checks asks for nothing else.
+  // If the user selected specific checks, the scenario's expectations and an early stop are not considered.
   const isFullCheck =
     selection.checkers === undefined && selection.level === undefined && selection.model === undefined;
   const overall = computeRunVerdict(checks, selectChecks(history, selection), history, { promises, blackBox });
@@ -60,17 +60,17 @@ export function buildHistoryReport(
   };
 }
 
-/** What the sentence on a violation leaves open: which levels are ruled out. */
+/** Returns the serializability checker's note on which isolation levels a violation rules out. */
 function ruledOutLevels(checks: readonly Verdict[], verdict: Report['verdict']): string | undefined {
-  const check = checks.find((one) => one.checker === LEVEL_CHECKER && one.verdict === 'fail');
-  return verdict === 'fail' ? check?.coverage.warnings.find((one) => one.includes('rules out')) : undefined;
+  const check = checks.find(({ checker, verdict }) => checker === LEVEL_CHECKER && verdict === 'fail');
+  return verdict === 'fail' ? check?.coverage.warnings.find((warning) => warning.includes('rules out')) : undefined;
 }
 
-/** What the reader of the log had to say, as a warning of every check. */
-export function withImportWarnings(checks: readonly Verdict[], remarks: readonly string[]): readonly Verdict[] {
-  if (remarks.length === 0) return checks;
+/** Adds the warnings from importing a log to every verdict. */
+export function withImportWarnings(checks: readonly Verdict[], importWarnings: readonly string[]): readonly Verdict[] {
+  if (importWarnings.length === 0) return checks;
   return checks.map((check) => {
-    const warnings = [...check.coverage.warnings, ...remarks];
+    const warnings = [...check.coverage.warnings, ...importWarnings];
     return { ...check, coverage: { ...check.coverage, warnings } };
   });
 }

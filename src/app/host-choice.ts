@@ -4,7 +4,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { didYouMean } from '../support/did-you-mean.js';
 import { UsageError } from './usage-error.js';
 
-/** Where a run takes place: in simulation, or on a broker. */
+/** Where a scenario runs: in the simulator, or as processes on a NATS broker. */
 export type HostChoice = { kind: 'sim' } | { kind: 'nats'; broker: string };
 
 export interface HostFlags {
@@ -12,26 +12,29 @@ export interface HostFlags {
   sim?: boolean;
 }
 
-/** DESIGN 5's order of choice, and what the scenario allows. Throws UsageError where the two contradict each other. */
+/**
+ * Chooses the simulator if `--sim` or the scenario asks for it. Otherwise chooses the broker from `--nats`, then from
+ * TOUCHSTONE_NATS_URL, then the embedded broker. Throws UsageError if the scenario cannot run there.
+ */
 export function chooseHost(
   scenario: Pick<Scenario, 'file' | 'host' | 'nodes' | 'client' | 'faults'>,
   options: HostFlags,
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
   if (options.sim === true && options.nats !== undefined)
-    throw new UsageError('--sim runs without a broker, so it goes without --nats.');
+    throw new UsageError('--sim cannot be combined with --nats, because the simulator has no broker.');
   if (options.nats !== undefined) validateBroker(options.nats, '--nats');
   if (scenario.host === 'sim' && options.nats !== undefined)
-    throw new UsageError(`${scenario.file} says host: sim, so it goes without --nats.`);
+    throw new UsageError(`${scenario.file} sets host: sim, so it cannot run with --nats.`);
   if (scenario.host === 'nats' && options.sim === true)
-    throw new UsageError(`${scenario.file} says host: nats, so it goes without --sim.`);
+    throw new UsageError(`${scenario.file} sets host: nats, so it cannot run with --sim.`);
   const node = scenario.nodes.find(({ run }) => 'command' in run);
   const externalProgram =
     node !== undefined ? `node ${node.id} is` : scenario.client !== undefined ? 'each client is' : undefined;
   const simulated = options.sim === true || scenario.host === 'sim';
   if (simulated && externalProgram !== undefined)
     throw new UsageError(
-      `${scenario.file}: ${externalProgram} a program of its own, which cannot run in simulation: leave out ${options.sim === true ? '--sim' : 'host: sim'}.`,
+      `${scenario.file}: ${externalProgram} an external program, which cannot run in simulation. Remove ${options.sim === true ? '--sim' : 'host: sim'}.`,
     );
   const impossible = findUnsupportedFault(simulated ? 'sim' : 'nats', scenario);
   if (impossible !== undefined) throw new UsageError(`${scenario.file}: ${impossible}`);
@@ -44,14 +47,14 @@ export function chooseHost(
   return { kind: 'nats', broker };
 }
 
-/** The place in words, without what a URL may give away. */
+/** Describes the host as a phrase, without any credentials in the broker's URL. */
 export function describeHostChoice(host: HostChoice): string {
   if (host.kind === 'sim') return 'in simulation';
   if (host.broker === 'embedded') return 'on the embedded broker';
   return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;
 }
 
-/** The flags that choose this place again. */
+/** Returns the flags that select the same host, without credentials. */
 export function hostChoiceFlags(host: HostChoice): string[] {
   if (host.kind === 'sim') return ['--sim'];
   return host.broker === 'embedded' ? [] : ['--nats', withoutCredentials(host.broker)];
@@ -62,11 +65,11 @@ function validateBroker(given: string, from: string): void {
     parseBrokerChoice(given);
     return;
   } catch {
-    // What was meant is said below, without a password that may be in it.
+    // The parser's message may contain a password, so a separate message is built below.
   }
   const suggestion = didYouMean(given, ['embedded', 'server']);
   throw new UsageError(
-    `${from} is "${withoutCredentials(given)}", which is no broker.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected: embedded, server, or a URL such as nats://127.0.0.1:4222.`,
+    `invalid broker "${withoutCredentials(given)}" in ${from}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
   );
 }
 

@@ -2,8 +2,8 @@ import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /**
- * Makes a folder and those above it, where they are missing; gives those that it made, the outermost first. `mkdirSync`
- * with `recursive` never comes back from a file system that takes no new folders, such as /proc.
+ * Creates a directory and its missing parents, and returns the ones it created, outermost first. `mkdirSync` with
+ * `recursive` is avoided because it hangs on file systems that allow no new directories, such as /proc.
  */
 export function makeDirectories(path: string): string[] {
   const missing: string[] = [];
@@ -18,7 +18,7 @@ export function makeDirectories(path: string): string[] {
   return created;
 }
 
-/** Whether it was made here: another run may have been quicker. */
+/** Returns false if a concurrent run created the directory first. */
 function tryMkdir(directory: string): boolean {
   try {
     mkdirSync(directory);
@@ -26,7 +26,7 @@ function tryMkdir(directory: string): boolean {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST' && isDirectory(directory)) return false;
-    throw code === 'ENOENT' ? new Error('no folder can be made there') : error;
+    throw code === 'ENOENT' ? new Error('a directory cannot be created there') : error;
   }
 }
 

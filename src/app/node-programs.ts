@@ -7,8 +7,8 @@ import { didYouMean } from '../support/did-you-mean.js';
 import { UsageError } from './usage-error.js';
 
 /**
- * Refuses scenarios whose nodes or clients are programs that cannot be run: not one of them would live, and none is to blame. Throws
- * UsageError where a flag names the program, and ScenarioError with every place where a scenario does.
+ * Rejects node and client commands that cannot be started, so that a typo is not reported as a crashed node. Throws
+ * UsageError if the command came from a flag, and ScenarioError with every location if it came from a scenario.
  */
 export function ensureProgramsRunnable(scenarios: readonly Scenario[]): void {
   const problems = new Map<string, ScenarioProblem>();
@@ -23,7 +23,7 @@ export function ensureProgramsRunnable(scenarios: readonly Scenario[]): void {
       if (run.where === undefined) throw programFlagError('node', problem);
       const [line, column] = run.where.split(':').map(Number) as [number, number];
       const source = readFileSync(file, 'utf8').split(/\r?\n/)[line - 1];
-      const expected = 'a program that can be run here, on PATH or by its path from this folder';
+      const expected = 'an executable on PATH, or a path relative to the current directory';
       problems.set(`${file}:${run.where}`, {
         file,
         line,
@@ -46,7 +46,7 @@ interface ProgramProblem {
 function programFlagError(flag: 'node' | 'client', { message, suggestion }: ProgramProblem): UsageError {
   const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
   return new UsageError(
-    `--${flag}: ${message}.${hint} It takes a program and its arguments, such as "python3 my_${flag}.py".`,
+    `--${flag}: ${message}.${hint} Expected a program and its arguments, such as "python3 my_${flag}.py".`,
   );
 }
 
@@ -56,7 +56,7 @@ function findProgramProblem(command: readonly string[]): ProgramProblem | undefi
   const script = why === undefined ? findMissingScript(command) : undefined;
   if (script !== undefined) {
     const suggestion = didYouMean(basename(script), listDirectory(dirname(script)));
-    const message = `"${script}", which ${program} is to read, is not there`;
+    const message = `the ${program} script "${script}" does not exist`;
     return { message, suggestion: suggestion === undefined ? undefined : join(dirname(script), suggestion) };
   }
   if (why === undefined) return undefined;

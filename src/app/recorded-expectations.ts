@@ -7,8 +7,8 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 
 /**
- * What the scenario of a recorded run expects of its steps and of the final balances, held against the record as `run`
- * does it. `remark`: why that could not be done.
+ * Checks a recorded history against the steps and final balances that its scenario expects, as `run` does. Returns a
+ * `warning` instead if the scenario in the header cannot be parsed.
  */
 export function checkRecordedExpectations(
   history: History,
@@ -27,23 +27,23 @@ export function checkRecordedExpectations(
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const warning =
-      'steps and final balances were not held against what is expected of them: this version cannot read its scenario';
+      "the expected steps and final balances were not checked, because this version cannot parse the history's scenario";
     return { unmet: [], warning };
   }
 }
 
-/** A record does not keep the lines of the scenario's file: steps are named by their number. */
+/** Labels steps by number, because a history does not keep the line numbers of the scenario file. */
 function withStepNumbers(scenario: Scenario): Scenario {
   const steps = scenario.steps?.map((step, index) => {
     const where = `step ${index + 1}`;
-    if ('together' in step) return { together: step.together.map((one) => ({ ...one, where })) };
+    if ('together' in step) return { together: step.together.map((operation) => ({ ...operation, where })) };
     return 'client' in step ? { ...step, where } : step;
   });
   const finalStates = scenario.finally?.map((state) => ({ ...state, where: 'finally' }));
   return { ...scenario, ...(steps && { steps }), ...(finalStates && { finally: finalStates }) };
 }
 
-/** Why a recorded run ended early: it broke, was interrupted, or was given up for a node that had gone silent. */
+/** Returns why a recorded run ended early: it broke, was interrupted, or a node stopped responding. */
 export function earlyStopReason(history: History): string | undefined {
   const [silent, unsettled] = (['silent', 'unsettled'] as const).map((k) => history.kindOf('run', k));
   for (let row = 0; row < history.length; row++) {
@@ -52,8 +52,8 @@ export function earlyStopReason(history: History): string | undefined {
     if (kind !== silent && kind !== unsettled) continue;
     const why = history.why(row);
     if (kind === silent) return `the run ended early: ${formatIncarnation(history, history.process[row]!)} ${why}`;
-    // A run that only took too long to settle has no reason there.
+    // An `unsettled` event without a reason means only that settling timed out, which is not an early end.
     if (why !== '') return `the run ended early: ${why}`;
   }
-  return history.ending === 'torn' ? 'the history stops before its end' : undefined;
+  return history.ending === 'torn' ? 'the history is truncated' : undefined;
 }

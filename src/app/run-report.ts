@@ -1,7 +1,7 @@
 import type { Report } from '../report/report.js';
 import type { RunResult } from '../run/result.js';
 
-/** What a run came to, for whoever asked for it. */
+/** Builds the report for a completed run. */
 export function buildRunReport(
   result: RunResult,
   where: string,
@@ -32,7 +32,7 @@ export function buildRunReport(
   };
 }
 
-/** Where nothing is wrong but that operations were not answered, a silent node is the reason, whoever was asked. */
+/** If only the progress check failed and a node stopped responding, names that node first as the likely cause. */
 function reasonOf({ checks, silent, verdict: { verdict, because } }: RunResult): string {
   const onlyProgressFailed =
     verdict === 'fail' && checks.every((check) => check.verdict !== 'fail' || check.checker === 'progress');

@@ -7,23 +7,23 @@ import { UsageError, unknownNameError } from './usage-error.js';
 const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');
 
 /**
- * The scenario files that words on the command line mean: files, folders with all that is in them, patterns such as `tests/*.yaml`,
- * and names of scenarios that come with us: `reference-contention`, `mutex-ledger/reference-contention`, `mutex-ledger`. Throws
- * UsageError at a word that means nothing.
+ * Expands command-line arguments to scenario files. An argument can be a file, a directory (searched recursively), a
+ * glob such as `tests/*.yaml`, or a bundled name: `reference-contention`, `mutex-ledger/reference-contention` or
+ * `mutex-ledger`. Throws UsageError if an argument matches nothing.
  */
 export function resolveScenarioFiles(args: readonly string[]): string[] {
   return args.flatMap((arg) => {
     if (existsSync(arg)) return statSync(arg).isDirectory() ? scenarioFilesIn(arg, arg) : [arg];
     if (/[*?{[]/.test(arg)) {
       const found = globSync(arg, { expandDirectories: false, absolute: isAbsolute(arg) }).sort();
-      if (found.length === 0) throw new UsageError(`no file fits the pattern ${arg}.`);
+      if (found.length === 0) throw new UsageError(`no file matches the pattern ${arg}.`);
       return found;
     }
     return resolveBundled(arg);
   });
 }
 
-/** The scenarios of a system that come with us, whatever folders are here. */
+/** Returns the bundled scenarios of a system, regardless of the current directory. */
 export function bundledScenarioFiles(system: string): string[] {
   return scenarioFilesIn(join(BUNDLED_SCENARIOS, system), system);
 }
@@ -31,11 +31,11 @@ export function bundledScenarioFiles(system: string): string[] {
 function scenarioFilesIn(folder: string, displayName: string): string[] {
   const found = globSync('**/*.{yaml,yml}', { cwd: folder, ignore: ['**/node_modules/**'] }).sort();
   if (found.length === 0)
-    throw new UsageError(`there is no scenario in ${displayName}: expected files that end in .yaml.`);
+    throw new UsageError(`${displayName} contains no scenarios (files that end in .yaml or .yml).`);
   return found.map((file) => join(folder, file));
 }
 
-/** Of what ends like a file the reader of scenarios says that it is not there. */
+/** An argument with a file extension is returned unchanged, so that the scenario loader reports the missing file. */
 function resolveBundled(arg: string): string[] {
   if (/\.\w+$/.test(arg)) return [arg];
   if (/^[\w-]+$/.test(arg) && existsSync(join(BUNDLED_SCENARIOS, arg))) return bundledScenarioFiles(arg);
@@ -45,7 +45,7 @@ function resolveBundled(arg: string): string[] {
   const names = all.map((file) => file.replace('.yaml', ''));
   if (matches.length > 1)
     throw new UsageError(
-      `several systems have a scenario ${arg}: ${matches.map((file) => file.replace('.yaml', '')).join(', ')}.`,
+      `the scenario name ${arg} is ambiguous. Use one of: ${matches.map((file) => file.replace('.yaml', '')).join(', ')}.`,
     );
   throw unknownNameError('scenario', arg, [...names, ...names.map((name) => name.split('/')[1]!)]);
 }

@@ -1,7 +1,7 @@
 import { UsageError } from './usage-error.js';
 
 /**
- * Splits the command of a flag as a shell would: blanks part words, quotes and backslashes keep them together. Nothing is
+ * Splits the value of `--node` or `--client` into words as a shell would, honoring quotes and backslashes. Nothing is
  * expanded.
  */
 export function splitCommand(command: string, flag: '--node' | '--client' = '--node'): string[] {
@@ -20,9 +20,9 @@ export function splitCommand(command: string, flag: '--node' | '--client' = '--n
       word = (word ?? '') + command[++i]!;
     } else word = (word ?? '') + c;
   }
-  if (quote !== '') throw new UsageError(`${flag} has a quotation mark ${quote} that never closes: ${command}`);
+  if (quote !== '') throw new UsageError(`${flag} has an unclosed ${quote} quote: ${command}`);
   if (word !== undefined) words.push(word);
   if (words.length === 0)
-    throw new UsageError(`${flag} takes the command that starts one, such as "python3 my_${flag.slice(2)}.py".`);
+    throw new UsageError(`${flag} is empty. Expected a command, such as "python3 my_${flag.slice(2)}.py".`);
   return words;
 }

@@ -6,7 +6,7 @@ import { AssignmentInputError, ConfigError } from '../systems/system.js';
 import { UsageError } from './usage-error.js';
 import { fileSystemErrorMessage } from './write-errors.js';
 
-/** Errors that are the user's to mend; their messages say how. */
+/** Errors caused by the user's input. Their messages explain how to fix them. */
 const USER_ERRORS = [
   UsageError,
   CheckerError,
@@ -17,7 +17,7 @@ const USER_ERRORS = [
   AssignmentInputError,
 ];
 
-/** What the user is told of an error that is theirs to mend, or their machine's; undefined: it is ours. */
+/** Returns the message for an error in the user's input or environment, or undefined for a bug in Touchstone. */
 export function userErrorMessage(error: unknown): string | undefined {
   return USER_ERRORS.some((kind) => error instanceof kind) ? (error as Error).message : fileSystemErrorMessage(error);
 }

@@ -1,30 +1,32 @@
-/** What a machine says when it lets nobody write, and what that means. */
-const REASONS: Readonly<Record<string, string>> = {
-  EACCES: 'you may not write there',
-  EPERM: 'you may not write there',
-  EROFS: 'it can only be read from',
-  ENOSPC: 'there is no space left on that disk',
-  EDQUOT: 'your share of that disk is used up',
-  EFBIG: 'files there cannot become so large',
-  EIO: 'that disk has failed',
-  EEXIST: 'there is a file of that name, where a folder is needed',
-  ENOTDIR: 'a part of that path is a file, where a folder is needed',
-  EISDIR: 'it is a folder, where a file is needed',
-  ENAMETOOLONG: 'that name is too long',
-  EMFILE: 'too many files are open (ulimit -n says how many may be)',
-  ENFILE: 'too many files are open on this machine',
+/** For each error code that a write can fail with, what it means and how to fix it. */
+const WRITE_ERRORS: Readonly<Record<string, [reason: string, fix: string]>> = {
+  EACCES: ['permission denied', 'Fix the permissions'],
+  EPERM: ['permission denied', 'Fix the permissions'],
+  EROFS: ['read-only file system', 'Make it writable'],
+  ENOSPC: ['no space left on device', 'Free some space'],
+  EDQUOT: ['disk quota exceeded', 'Free some space'],
+  EFBIG: ['file too large', 'Raise the file size limit (ulimit -f)'],
+  EIO: ['I/O error', 'Check the disk'],
+  EEXIST: ['a file exists where a directory is needed', 'Remove the file'],
+  ENOTDIR: ['a component of the path is not a directory', 'Fix the path'],
+  EISDIR: ['the path is a directory', 'Remove the directory'],
+  ENAMETOOLONG: ['file name too long', 'Shorten the name'],
+  EMFILE: ['too many open files', 'Raise the limit (ulimit -n)'],
+  ENFILE: ['too many open files in the system', 'Close other programs'],
 };
 
-/** Why a file or folder cannot be written, for whoever named it. */
+/** Explains why a file or directory could not be written. */
 export function describeWriteFailure(error: unknown): string {
   const { code = '', message } = error as NodeJS.ErrnoException;
-  return code === 'ENOENT' ? 'its folder is not there' : (REASONS[code] ?? message);
+  if (code === 'ENOENT') return 'the parent directory does not exist (ENOENT)';
+  return Object.hasOwn(WRITE_ERRORS, code) ? `${WRITE_ERRORS[code]![0]} (${code})` : message;
 }
 
-/** A sentence about an error that is the machine's answer, and no fault of this program; undefined: it is none. */
+/** Returns a message for a write that the operating system refused, or undefined for any other error. */
 export function fileSystemErrorMessage(error: unknown): string | undefined {
-  const { code, path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
-  if (syscall === undefined || code === undefined || REASONS[code] === undefined) return undefined;
-  const what = path === undefined ? 'cannot write' : `cannot write ${path}`;
-  return `${what}: ${REASONS[code]}. Mend that, or name another place, as with --out.`;
+  const { code = '', path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
+  if (syscall === undefined || !Object.hasOwn(WRITE_ERRORS, code)) return undefined;
+  const [, fix] = WRITE_ERRORS[code]!;
+  const target = path === undefined ? '' : ` ${path}`;
+  return `cannot write${target}: ${describeWriteFailure(error)}. ${fix}, or write elsewhere (see --out).`;
 }

@@ -2,22 +2,25 @@ import { escapeTerminal } from '../report/escape.js';
 import { PLAIN_LAYOUT, type TextLayout, truncateToWidth } from '../report/terminal/layout.js';
 import { ANSI_COLORS, NO_COLORS } from '../report/terminal/palette.js';
 
-/** The world outside a command: where it writes, and what it may know of its surroundings. */
+/** A command's access to its process: output streams, environment and signals. Tests substitute their own. */
 export interface CliConsole {
-  /** Results, for people and pipes. */
+  /** Writes results to standard output. */
   out(text: string): void;
-  /** Everything else. */
+  /** Writes errors and progress to standard error. */
   err(text: string): void;
-  /** Columns of the terminal that it writes to; undefined where that is none. */
+  /** Returns the terminal's width, or undefined if the stream is not a terminal. */
   columns(stream: 'out' | 'err'): number | undefined;
   env: Readonly<Record<string, string | undefined>>;
-  /** Does some work that the user may interrupt; the signal says so. */
+  /** Runs `work` with a signal that is aborted when the user interrupts the process. */
   interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
-  /** The words that call this program from where the user stands: `npx touchstone`. */
+  /** The command that starts Touchstone from the user's directory, such as `npx touchstone`. */
   program: readonly string[];
 }
 
-/** What a stream is written on. Colours are for people who look, and did not ask for none (https://no-color.org). */
+/**
+ * Returns the layout for a stream. Colors are used only on a terminal, and never if NO_COLOR is set
+ * (https://no-color.org).
+ */
 export function layoutFor(console: CliConsole, stream: 'out' | 'err'): TextLayout {
   const width = console.columns(stream);
   if (width === undefined) return PLAIN_LAYOUT;
@@ -25,17 +28,20 @@ export function layoutFor(console: CliConsole, stream: 'out' | 'err'): TextLayou
   return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true };
 }
 
-/** What is going on while something takes long. */
+/** Shows the progress of a long task. */
 export interface ProgressLine {
-  /** `about`: what it is that takes long. */
+  /** `label` names the task and `text` describes its current state. */
   show(label: string, text: string): void;
   clear(): void;
 }
 
-/** In a log, where nothing can be overwritten, a line is worth its while so many ms after the last one. */
+/** The minimum time between progress lines when the output is not a terminal. */
 const LOG_INTERVAL_MS = 60_000;
 
-/** On a terminal a line that overwrites itself; elsewhere a line now and then, so that nobody thinks it hangs. */
+/**
+ * On a terminal, progress is one line that is overwritten. In a log, an occasional line shows that the process is not
+ * hung.
+ */
 export function createProgressLine(console: CliConsole, now: () => number = () => performance.now()): ProgressLine {
   const isDumb = console.env.TERM === 'dumb';
   let lastWrittenAt = now();
@@ -45,7 +51,7 @@ export function createProgressLine(console: CliConsole, now: () => number = () =
       const columns = isDumb ? undefined : console.columns('err');
       const name = escapeTerminal(label);
       if (columns !== undefined) {
-        // A line that is folded could not be overwritten.
+        // The text must fit on one row, because a wrapped line cannot be overwritten.
         console.err(
           `\r\u001b[K${truncateToWidth(`${truncateToWidth(name, Math.floor(columns / 2))}: ${escapeTerminal(text)}`, columns - 1)}`,
         );

@@ -4,7 +4,7 @@ import { escapeTerminal } from '../report/escape.js';
 import type { CliConsole } from './console.js';
 import { EXIT } from './exit-code.js';
 
-/** The one place that turns an error into words and an exit code. */
+/** Prints an error and returns its exit code. All errors of the CLI go through this function. */
 export function handleCliError(error: unknown, console: CliConsole): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.asExpected : EXIT.badInput;
   const userMessage = userErrorMessage(error);
@@ -14,10 +14,10 @@ export function handleCliError(error: unknown, console: CliConsole): number {
   }
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   console.err(
-    `touchstone: something broke that should not have: ${escapeTerminal(message)}\n` +
-      'This is a fault of Touchstone, not of your system. Please report this line, the command you ran and the file you gave it.\n',
+    `touchstone: internal error: ${escapeTerminal(message)}\n` +
+      'This is a bug in Touchstone, not in your system. Please report it with this message, your command and your input file.\n',
   );
-  if ((console.env.TOUCHSTONE_DEBUG ?? '') === '') console.err('TOUCHSTONE_DEBUG=1 shows where it happened.\n');
+  if ((console.env.TOUCHSTONE_DEBUG ?? '') === '') console.err('Set TOUCHSTONE_DEBUG=1 to see the stack trace.\n');
   else if (error instanceof Error) console.err(`${(error.stack ?? '').split('\n').map(escapeTerminal).join('\n')}\n`);
   return EXIT.broken;
 }

@@ -1,3 +1,4 @@
+import { sampleReport } from '../../test/support/report/sample-report.js';
 import { exitCodeOf, worstExitCode } from './exit-code.js';
 
 const unmet = [{ where: 'step 1', summary: 'was refused', events: [] }];
@@ -13,7 +14,7 @@ test.each([
   ['broken', { asExpected: false, verdict: 'unknown', unmet: [], broken: 'n1 never answered' }, 4],
   ['broken before a verdict that was expected', { asExpected: true, verdict: 'unknown', unmet: [], broken: 'x' }, 4],
   ['violated, then broken', { asExpected: false, verdict: 'fail', unmet: [], broken: 'the broker died' }, 1],
-] as const)('%s', (_, report, code) => expect(exitCodeOf(report)).toBe(code));
+] as const)('%s', (_, report, code) => expect(exitCodeOf({ ...sampleReport(), ...report })).toBe(code));
 
 test.each([
   [[], 0],

@@ -1,6 +1,7 @@
+import { deriveReportOutcome, type ReportOutcome } from '../report/outcome.js';
 import type { Report } from '../report/report.js';
 
-/** What the exit codes mean; scripts rely on them. */
+/** The exit codes. Scripts depend on these values. */
 export const EXIT = {
   asExpected: 0,
   notAsExpected: 1,
@@ -10,15 +11,23 @@ export const EXIT = {
   interrupted: 130,
 } as const;
 
-/** The code of one run. A violation that was found is never hidden by a harness that broke later. */
-export function exitCodeOf(report: Pick<Report, 'asExpected' | 'verdict' | 'broken' | 'unmet'>): number {
-  if (report.asExpected) return report.broken === undefined ? EXIT.asExpected : EXIT.broken;
-  if (report.verdict === 'fail' || report.unmet.length > 0) return EXIT.notAsExpected;
-  if (report.broken !== undefined) return EXIT.broken;
-  return report.verdict === 'unknown' ? EXIT.undecided : EXIT.notAsExpected;
+/** The exit code of each outcome, unless the scenario expects that outcome. */
+const EXIT_BY_OUTCOME: Readonly<Record<ReportOutcome['kind'], number>> = {
+  pass: EXIT.asExpected,
+  fail: EXIT.notAsExpected,
+  missed: EXIT.notAsExpected,
+  unknown: EXIT.undecided,
+  broken: EXIT.broken,
+  unreadable: EXIT.badInput,
+};
+
+/** Returns the exit code for one report. An expected violation or an expected unknown verdict exits with 0. */
+export function exitCodeOf(report: Report): number {
+  const { kind } = deriveReportOutcome(report);
+  return report.asExpected && kind !== 'broken' ? EXIT.asExpected : EXIT_BY_OUTCOME[kind];
 }
 
-/** The code of several runs. */
+/** Returns the most severe of several exit codes. */
 export function worstExitCode(codes: readonly number[]): number {
   const { interrupted, badInput, notAsExpected, broken, undecided, asExpected } = EXIT;
   const bySeverity = [interrupted, badInput, notAsExpected, broken, undecided];

@@ -3,8 +3,8 @@ import { delimiter, dirname, join, relative } from 'node:path';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 
 /**
- * The words that call this program from the user's folder, for lines to paste: `npx touchstone` in a clone or in a
- * project that installed it, `touchstone` where the PATH has it, else node and the path of the entry.
+ * Returns the command that starts Touchstone from `cwd`, for use in suggested command lines: `npx touchstone` in a clone
+ * or in a project that installed the package, `touchstone` if it is on the PATH, and otherwise `node` with the entry file.
  */
 export function detectInvocation(cwd: string, path: string | undefined, entry: string): string[] {
   for (let folder = cwd; ; folder = dirname(folder)) {

@@ -4,15 +4,17 @@ import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
 import { EXIT } from './exit-code.js';
 import { detectInvocation } from './invocation.js';
+import { refuseUnsupportedPlatform } from './platform.js';
 import { runCommandLine } from './program.js';
 
-// What goes wrong is then told with its place in the sources, not in what the build has made of them.
+// This module is the entry point of the CLI. It connects the commands to the process's streams, signals and exit code.
+
+// Source maps make stack traces point at the TypeScript sources instead of the bundle.
 if ((process.env.TOUCHSTONE_DEBUG ?? '') !== '') process.setSourceMapsEnabled(true);
 
-/** What kept a result from being written. */
+/** The first error that prevented output from being written. */
 let writeError: Error | undefined;
 
-/** The entry of the command line: gives the program this process's streams, and this process its exit code. */
 const console: CliConsole = {
   out: createWriter(process.stdout, 'standard output'),
   err: createWriter(process.stderr, 'standard error'),
@@ -29,23 +31,24 @@ const console: CliConsole = {
 process.on('uncaughtException', (error) => process.exit(handleCliError(error, console)));
 process.on('unhandledRejection', (error) => process.exit(handleCliError(error, console)));
 
-const code = await runCommandLine(process.argv.slice(2), console);
+const code =
+  refuseUnsupportedPlatform(process.platform, console) ?? (await runCommandLine(process.argv.slice(2), console));
 process.exitCode = code;
-// What was written must be out before the process ends, also where stdout is a pipe.
+// Writes to a pipe are asynchronous, and `process.exit` would discard them.
 for (const stream of [process.stdout, process.stderr]) await flush(stream);
 process.exit(writeError === undefined ? code : handleCliError(writeError, console));
 
-/** Resolves when all that was written has left, or cannot; errors of the stream have been told by then. */
+/** Resolves when all pending writes have completed or failed, and the stream has emitted any error. */
 function flush(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => stream.write('', () => setImmediate(resolve)));
 }
 
-/** The first interrupt ends the work in good order, the second at once. */
+/** The first SIGINT or SIGTERM aborts the work cleanly. The second exits immediately. */
 async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const interrupt = (): void => {
     if (controller.signal.aborted) process.exit(EXIT.interrupted);
-    console.err('\nInterrupted: ending the run. Once more ends it at once.\n');
+    console.err('\nInterrupted: stopping the run. Interrupt again to exit immediately.\n');
     controller.abort();
   };
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
@@ -57,8 +60,8 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
 }
 
 /**
- * Writes until nobody reads any more (`touchstone list | head -1`): then it goes on in silence, for the exit code. What else
- * keeps a result from being written is told in the end.
+ * Returns a function that writes to `stream`. If the reader closes the pipe, as in `touchstone list scenarios | head -1`,
+ * the command continues without output so that its exit code is correct. Any other write error is reported at exit.
  */
 function createWriter(stream: NodeJS.WriteStream, name: string): (text: string) => void {
   let closed = false;

@@ -5,7 +5,7 @@ import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
 import { EXIT } from './exit-code.js';
 
-/** Each brings all that it works with, so that only what is asked for is read. */
+/** Each command is imported lazily, so that startup loads only the code that the command needs. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   init: async () => (await import('./commands/init.js')).addInitCommand,
   run: async () => (await import('./commands/run.js')).addRunCommand,
@@ -21,21 +21,24 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   completion: async () => (await import('./commands/completion.js')).addCompletionCommand,
 };
 
-/** Runs one command line (the words after the program's name) and returns its exit code. Throws nothing. */
+/** Returns the commander program with every command, without running it. The command reference is generated from it. */
+export function createFullProgram(): Promise<Command> {
+  const silent: CliConsole = {
+    out() {},
+    err() {},
+    columns: () => undefined,
+    env: {},
+    interruptible: (work) => work(new AbortController().signal),
+    program: ['touchstone'],
+  };
+  return createProgram(Object.keys(COMMANDS), silent, () => {});
+}
+
+/** Runs a command line, given as the arguments after the program name, and returns its exit code. Never throws. */
 export async function runCommandLine(args: readonly string[], console: CliConsole): Promise<number> {
   let code: number = EXIT.asExpected;
-  const program = new Command('touchstone')
-    .description('A test oracle for distributed banks: runs a scenario, records every event, and judges the record.')
-    .version(VERSION, '-V, --version')
-    .showHelpAfterError('(--help shows what there is)')
-    .exitOverride()
-    .configureOutput({ writeOut: console.out, writeErr: console.err })
-    .addHelpText('after', HELP);
   try {
-    for (const command of commandsToLoad(args)) {
-      const add = await COMMANDS[command]!();
-      add(program, console, (finished) => void (code = finished));
-    }
+    const program = await createProgram(commandsToLoad(args), console, (finished) => void (code = finished));
     if (args.length === 0) {
       program.outputHelp({ error: true });
       return EXIT.badInput;
@@ -47,7 +50,25 @@ export async function runCommandLine(args: readonly string[], console: CliConsol
   }
 }
 
-/** The commands that a command line may be about: help, messages and completion speak of all. */
+async function createProgram(
+  commands: readonly string[],
+  console: CliConsole,
+  finish: (code: number) => void,
+): Promise<Command> {
+  const program = new Command('touchstone')
+    .description(
+      'Touchstone tests distributed banking systems: it runs a scenario, records every event and checks the history.',
+    )
+    .version(VERSION, '-V, --version')
+    .showHelpAfterError('(use --help for usage)')
+    .exitOverride()
+    .configureOutput({ writeOut: console.out, writeErr: console.err })
+    .addHelpText('after', HELP);
+  for (const command of commands) (await COMMANDS[command]!())(program, console, finish);
+  return program;
+}
+
+/** Returns the commands that a command line needs. Help, completion and an unknown command need all of them. */
 function commandsToLoad([first]: readonly string[]): string[] {
   if (first === '--version' || first === '-V') return [];
   return first !== undefined && first !== 'completion' && Object.hasOwn(COMMANDS, first)
@@ -57,7 +78,7 @@ function commandsToLoad([first]: readonly string[]): string[] {
 
 const HELP = `
 Examples:
-  touchstone run scenarios/mutex-ledger/reference-contention.yaml
+  touchstone run mutex-ledger/reference-contention
   touchstone run my-scenario.yaml --node "python3 my_node.py"
   touchstone conform mutex-ledger --node "python3 my_node.py"
   touchstone check runs/*/history.jsonl
@@ -68,5 +89,6 @@ Examples:
   touchstone selftest mutex-ledger
   touchstone list scenarios
 
-Exit codes: 0 as expected, 1 not as expected, 2 bad usage or input, 3 undecided, 4 the harness broke, 130 interrupted.
+Exit codes: 0 as expected, 1 not as expected, 2 bad usage or input, 3 undecided, 4 the run could not complete,
+130 interrupted.
 `;

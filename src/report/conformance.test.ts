@@ -1,6 +1,6 @@
 import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
 import { renderBadge } from './ci/badge.js';
-import { type ConformanceRun, conformanceGaps, firstProblemOf, formatConformanceTable } from './conformance.js';
+import { type ConformanceRun, conformanceGaps, formatConformanceTable } from './conformance.js';
 
 const FAILED = sampleReport('contention');
 const PASSED = { ...FAILED, verdict: 'pass' as const, asExpected: true, checks: [sampleVerdict('pass')], unmet: [] };
@@ -42,10 +42,4 @@ test('gaps have names that stay the same from run to run', () => {
 
 test('a picture says in how many scenarios all runs were right', () => {
   expect(renderBadge(runs)).toContain('aria-label="mutex-ledger: 2 of 3"');
-});
-
-test('what is to be mended first: an answer that was missed, where all checks passed', () => {
-  expect(firstProblemOf(FAILED)).toBe('mutual-exclusion is violated: contention');
-  const missed = { ...PASSED, asExpected: false, unmet: FAILED.unmet, because: 'hash-chain passed' };
-  expect(firstProblemOf(missed)).toBe('12:3: contention');
 });

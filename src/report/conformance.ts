@@ -1,9 +1,12 @@
+import { basename, extname } from 'node:path';
+import { violatedRules } from '../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { escapeTerminal } from './escape.js';
-import { describeMissedExpectation, type Report, reportOutcome } from './report.js';
+import { deriveReportOutcome } from './outcome.js';
+import type { Report } from './report.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './terminal/layout.js';
 
-/** One run of a node in one scenario, by the scenario's number. */
+/** One run of a conformance test. `number` is the scenario's column in the table. */
 export interface ConformanceRun {
   number: number;
   report: Report;
@@ -12,8 +15,8 @@ export interface ConformanceRun {
 const MARKS = { pass: '+', fail: 'x', unknown: '?' } as const;
 
 /**
- * What holds in which scenario: a line for each check, a column for each scenario. `+` it holds, `x` it does not, `?` nobody can say, `.`
- * it was not put to the test. Below it the reason for every gap, once.
+ * Formats a table with a row per checker and a column per scenario: `+` passed, `x` failed, `?` undecided, `.` not
+ * exercised. Below the table, each checker that did not pass gets one line with the reason.
  */
 export function formatConformanceTable(runs: readonly ConformanceRun[], layout: TextLayout = PLAIN_LAYOUT): string {
   const numbers = [...new Set(runs.map(({ number }) => number))];
@@ -36,7 +39,7 @@ export function formatConformanceTable(runs: readonly ConformanceRun[], layout: 
   return [...lines, '', ...reasonLines, ...(reasonLines.length > 0 ? [''] : [])].join('\n');
 }
 
-/** Why nobody can say of a check that was put to the test: the node tells too little. */
+/** Reasons that mean that the check was exercised, but the node reported too little to decide it. */
 const LACKS_EVIDENCE: readonly Verdict['reason'][] = ['ambiguous', 'unsupported'];
 
 function markOf(name: string, reports: readonly Report[]): string {
@@ -59,20 +62,19 @@ function reasonOf(name: string, reports: readonly Report[]): string {
   );
 }
 
-/** What is missing, a line each, in words that stay the same from run to run: the scenario, and the rule. */
+/**
+ * Lists what did not pass as `SCENARIO: RULE`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
+ * baseline file, so they contain nothing that varies between runs. `SCENARIO` is the scenario's file name without its
+ * extension, which stays the same when a title is reworded.
+ */
 export function conformanceGaps(runs: readonly ConformanceRun[]): string[] {
   const gaps = runs.flatMap(({ report }) => {
     if (report.asExpected) return [];
-    const rules = report.checks.flatMap(({ checker, violations }) =>
-      violations.map(({ rule }) => `${checker}/${rule}`),
-    );
-    const others = report.verdict === 'fail' ? [] : [reportOutcome(report)];
-    return [...rules, ...others].map((what) => `${report.scenario}: ${what}`);
+    const scenario = report.file === undefined ? report.scenario : basename(report.file, extname(report.file));
+    // Existing baselines list every broken run as `broken`, even one that also missed an expectation.
+    const outcome = report.broken === undefined ? deriveReportOutcome(report).kind : 'broken';
+    const problems = report.verdict === 'fail' ? violatedRules(report.checks) : [outcome];
+    return problems.map((problem) => `${scenario}: ${problem}`);
   });
   return [...new Set(gaps)].sort();
-}
-
-/** Of a run that was not as expected: what is to be mended. */
-export function firstProblemOf(report: Report): string {
-  return report.broken ?? describeMissedExpectation(report) ?? report.because;
 }

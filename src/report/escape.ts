@@ -1,10 +1,10 @@
 /**
- * One escaper a sink. Text from nodes, scenarios and files is untrusted: a node may name an account so that a terminal
- * obeys it, a build server takes a line for a command, or an XML reader loses its place. Everything a report prints
- * goes through one of these, and they lose nothing: what cannot be shown is spelled out.
+ * One escape function per output format. Text from nodes, scenarios and files is untrusted: an account name could
+ * contain a terminal control sequence, a CI command or XML markup. Everything a report prints goes through one of these
+ * functions. They lose no information, because unprintable characters become escape sequences.
  */
 
-/** For a terminal, and for the log of a build server: what comes out moves no cursor, starts no line and no command. */
+/** Escapes text for a terminal or CI log. The result cannot move the cursor, start a line or run a CI command. */
 export function escapeTerminal(text: string): string {
   return text
     .replace(UNPRINTABLE, escapeCharacter)
@@ -12,7 +12,7 @@ export function escapeTerminal(text: string): string {
     .replace(/^(\s*):(?=:)/, '$1\\x3a');
 }
 
-/** For text and attributes of XML 1.0. What XML cannot hold, not even as a reference, is spelled out. */
+/** Escapes XML 1.0 text or an attribute value. Characters that XML cannot represent become backslash escapes. */
 export function escapeXml(text: string): string {
   return text
     .replace(NOT_XML, escapeCharacter)
@@ -24,7 +24,7 @@ export function escapeXml(text: string): string {
     .replace(/[\t\n\r]/g, (c) => `&#${c.charCodeAt(0)};`);
 }
 
-/** One word for a POSIX shell, safe to show on a terminal. What a terminal must not see needs `$'...'` of bash and zsh. */
+/** Quotes one argument for a POSIX shell. Unprintable characters use the `$'...'` syntax of bash and zsh. */
 export function quoteShellWord(word: string): string {
   if (escapeTerminal(word) === word) {
     const plain = /^(?![-=])[A-Za-z0-9_./:=@%+,-]+$|^--?[a-z][a-z-]*$/.test(word);
@@ -38,20 +38,22 @@ export function quoteShellWord(word: string): string {
   return `$'${quoted}'`;
 }
 
-/** JSON text that also a terminal may see: the same value, with the dangerous characters as `\u` escapes. */
+/**
+ * Like `JSON.stringify`, but writes characters that are unsafe on a terminal as `\u` escapes. The value is unchanged.
+ */
 export function stringifySafely(value: unknown, indent = 0): string {
   return JSON.stringify(value, null, indent)
     .replace(UNPRINTABLE, (c) => (c === '\n' ? c : unicodeEscapes(c)))
     .replace(BUILD_COMMAND, '#\\u0023$1[');
 }
 
-/** Controls, format and direction characters, line separators, half characters, and what takes no room. */
+/** Control, format and bidirectional characters, line separators, lone surrogates and invisible characters. */
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{NChar}\p{DI}]/gu;
 
-/** The same for XML, which has references for tab, line feed and carriage return. */
+/** The unprintable characters except tab, line feed and carriage return, which XML can represent. */
 const NOT_XML = new RegExp(`(?![\\t\\n\\r])${UNPRINTABLE.source}`, 'gu');
 
-/** `##[...]`, `##vso[...]`, `##teamcity[...]`: build servers obey these anywhere in a line. */
+/** CI servers execute `##[...]`, `##vso[...]` and `##teamcity[...]` anywhere in a line. */
 const BUILD_COMMAND = /##(\w*)\[/g;
 
 const NAMED_ESCAPES: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };

@@ -1,16 +1,18 @@
 import type { History } from '../history/history.js';
 import { describeEvent } from './terminal/event-line.js';
 
-/** Where two runs come apart: a participant, how much it did alike in both, and its next event in each, if there is one. */
+/** The point at which a participant's events differ between two histories. */
 export interface HistoryDifference {
   participant: string;
+  /** The number of the participant's events that are equal in both histories. */
   equalEvents: number;
+  /** The participant's next event in each history, or undefined if it has no more. */
   rows: readonly [first: number | undefined, second: number | undefined];
 }
 
 /**
- * The first event, by the order of the first history, that a participant did or was given otherwise in the second one. What others did
- * in between does not count: on a broker it comes in another order each time.
+ * Finds the earliest event of `first` that differs from the same participant's corresponding event in `second`.
+ * Participants are compared separately, because on a broker their events interleave differently in every run.
  */
 export function findFirstDifference(first: History, second: History): HistoryDifference | undefined {
   const [firstRows, secondRows] = [rowsByParticipant(first), rowsByParticipant(second)];

@@ -1,14 +1,13 @@
 import { withShortCertificate } from './certificate.js';
 import { stringifySafely } from './escape.js';
-import type { Report } from './report.js';
-import { rerunCommandOf } from './terminal/terminal-report.js';
+import { type Report, rerunCommandOf } from './report.js';
 
-/** The one document of `--json`: `{version, runs: [{history, scenario, seed, expected, verdict, checks, ...}]}`. */
+/** Renders the `--json` document: `{version, runs: [{history, scenario, seed, expected, verdict, checks, ...}]}`. */
 export function renderJsonReport(version: string, reports: readonly Report[]): string {
   return `${stringifySafely({ version, runs: reports.map(runToJson) }, 2)}\n`;
 }
 
-/** One run of that document; a run's `verdict.json` holds this alone. */
+/** Returns one element of `runs`. A run's `verdict.json` contains the same object. */
 export function runToJson(report: Report): Record<string, unknown> {
   return {
     history: report.history ?? null,

@@ -1,104 +1,80 @@
+import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
-import { pluralize } from '../support/pluralize.js';
+import { quoteShellWord } from './escape.js';
 
 /**
- * What there is to tell of one judged history, whether it was just run or only read: the input of every renderer.
- * `terminal`, `json` and `junit` are pure functions of it (and of the history, for the events' lines).
+ * Everything known about one checked history, whether it was just recorded or read from a file. Every reporter is a
+ * pure function of a report, plus the history if it prints events. Fields that also appear in `--json` output have the
+ * same names here.
  */
 export interface Report {
-  /** The scenario's title; undefined where the history came from none. */
+  /** The scenario's title. Undefined if the history did not come from a scenario. */
   scenario?: string;
   system: string;
   nodes: readonly string[];
   seed: number;
-  /** Where it ran, in words: "in simulation", "on the embedded broker". */
+  /** The host as a phrase, such as "in simulation" or "on the embedded broker". */
   where: string;
-  /** Path of the history; undefined when it was kept in memory. */
+  /** Path of the history. Undefined if it was only kept in memory. */
   history?: string;
-  /** The file that a user gave: a scenario, a log, or somebody's output; and where in it the first violation is. */
+  /** The file that the user named: a scenario, a log or an assignment output. */
   file?: string;
+  /** The line of `file` that contains the first violation or error. */
   line?: number;
-  /** How long it took, in seconds; absent where nothing ran. */
+  /** Duration of the run in seconds. Absent if nothing was run. */
   seconds?: number;
-  /** Flags that `show` needs to see the same in the history as this report does. */
+  /** The flags that `touchstone show` needs to find the same violations as this report. */
   showFlags?: readonly string[];
+  /** A history that is checked without being run is expected to pass. */
   expected: ExpectedVerdict;
   asExpected: boolean;
   verdict: 'pass' | 'fail' | 'unknown';
-  /** One sentence: why this verdict. */
+  /** The reason for the verdict. */
   because: string;
   checks: readonly Verdict[];
-  /** Names of checks that ran by default and had nothing to judge. */
+  /** Names of the checkers that ran by default and found nothing to check. */
   notExercised: readonly string[];
-  /** What the run never put to the test, and the like: it changes no verdict. */
+  /** Warnings that do not affect the verdict, such as a fault that never fired. */
   remarks?: readonly string[];
-  /** Promises of the system that are taken on trust, since only its nodes' own events could show them. */
+  /** Properties that `--black-box` assumes, because only the nodes' local events could confirm them. */
   onTrust?: readonly string[];
-  /** What the original system would show in the end, line by line; absent where it would not fit. */
-  prints?: readonly string[];
-  /** Expectations of the scenario's own steps and final states that were not met. */
+  /** The lines that the assignment's program would print at the end. Absent if they would be too many. */
+  assignmentOutput?: readonly string[];
+  /** The expectations about steps and final state that were not met. */
   unmet: readonly { where: string; summary: string; events: readonly number[] }[];
-  /** The harness, the broker, or a node that never answered `init`. */
+  /** Why the run could not complete: the harness or broker failed, or a node never replied to `init`. */
   broken?: string;
-  /** Nodes that have gone silent, in a sentence: the run ended early because of them. */
+  /** True if the input was invalid, so nothing was checked. `broken` then holds the error message. */
+  isUnreadable?: boolean;
+  /** If the run ended early because nodes stopped responding, a sentence that names them. */
   silent?: string;
-  /** The words that call this program where the user stands: `npx touchstone`. */
+  /** The command that starts Touchstone from the user's directory, such as `npx touchstone`. */
   program: readonly string[];
-  /** The words, after those, of the command that does it again. */
+  /** The arguments to `program` that reproduce this report. */
   again: readonly string[];
 }
 
-/** What the scenario expects. A history that is only checked is expected to pass. */
-export type ExpectedVerdict = 'pass' | 'unknown' | { fail: readonly string[] };
-
-/** `mutual-exclusion/stale-reply`: the name by which a scenario expects a violation. */
-export function violatedRulesOf(checks: readonly Verdict[]): string[] {
-  return [...new Set(checks.flatMap((check) => check.violations.map((v) => `${check.checker}/${v.rule}`)))];
-}
-
-/** What a reader should know of a result though it changes nothing about it, in sentences. */
+/** Returns the sentences that qualify a result without changing it: assumed properties and warnings. */
 export function caveatsOf({ onTrust = [], remarks = [] }: Report): string[] {
-  const trusted = onTrust.length === 0 ? [] : [`Taken on trust: ${onTrust.join('; ')}.`];
-  return [...trusted, ...remarks.map((warning) => `Note: ${warning}.`)];
+  const assumed = onTrust.length === 0 ? [] : [`Assumed, not checked: ${onTrust.join('; ')}.`];
+  return [...assumed, ...remarks.map((warning) => `Note: ${warning}.`)];
 }
 
 export function formatExpectedVerdict(expected: ExpectedVerdict): string {
   return typeof expected === 'string' ? expected : `fail: ${expected.fail.join(', ')}`;
 }
 
-/**
- * What the scenario expects in vain, in a sentence; undefined where there is nothing, or a violation is worse news. Whoever tells
- * the verdict tells this first: a check that passes makes no such run green.
- */
-export function describeMissedExpectation(report: Report): string | undefined {
-  const { asExpected, verdict, expected, unmet } = report;
-  const [first, ...others] = unmet;
-  const takesPrecedence =
-    verdict === 'pass' || (first !== undefined && (verdict === 'unknown' || hasExpectedVerdict(report)));
-  if (asExpected || !takesPrecedence) return undefined;
-  if (first === undefined) return `the scenario expects ${formatExpectedVerdict(expected)}, and every check passed`;
-  const more = others.length === 0 ? '' : ` (and ${pluralize(others.length, 'thing')} more)`;
-  return `${formatUnmetExpectation(report, first)}${more}`;
-}
-
-/** With its place: a line and a column alone look like a time of day. */
+/** Formats an unmet expectation. A bare `line:column` looks like a time of day, so it gets the file name in front. */
 export function formatUnmetExpectation({ file }: Report, { where, summary }: Report['unmet'][number]): string {
   return `${file !== undefined && /^\d+:/.test(where) ? `${file.split(/[/\\]/).at(-1)}:` : ''}${where}: ${summary}`;
 }
 
-/** Whether the verdict, whatever the steps came to, is the one that the scenario expects. */
-export function hasExpectedVerdict({ expected, verdict, checks }: Report): boolean {
-  if (typeof expected === 'string') return verdict === expected;
-  return [...new Set(expected.fail)].sort().join() === violatedRulesOf(checks).sort().join();
-}
-
-/** What a report is called: by the scenario, or else by the file. */
+/** Returns the scenario's title, or else the history's path, or else the system's name. */
 export function reportTitle({ scenario, history, system }: Report): string {
   return scenario ?? history ?? system;
 }
 
-/** What it came to in a word: the verdict, `missed` where the scenario expects something in vain, `broken` where there is no verdict at all. */
-export function reportOutcome(report: Report): Report['verdict'] | 'missed' | 'broken' {
-  if (report.broken !== undefined) return 'broken';
-  return describeMissedExpectation(report) === undefined ? report.verdict : 'missed';
+/** Returns a shell command that reproduces the report. */
+export function rerunCommandOf(report: Report): string {
+  return [...report.program, ...report.again].map(quoteShellWord).join(' ');
 }

@@ -1,25 +1,27 @@
 import type { EventSourceName } from '../history/event.js';
 import type { History } from '../history/history.js';
 
-/** What happened in a run, in numbers. */
+/** Counts of what happened in a history. */
 export interface HistoryStatistics {
   events: number;
   /** Nanoseconds from the first event to the last. */
-  lasted: number;
+  duration: number;
   operations: number;
-  /** How the operations came out, in the words of the system ("applied", "refused", "read"), with `failed` (provably
-   * no effect), `unclear` (timed out) and `unanswered` (the history stops before an answer). */
+  /**
+   * Operation counts by result. The keys are the system's own results (`applied`, `refused`, `read`), plus `completed`
+   * (no result was named), `failed` (definitely had no effect), `indeterminate` (may have had an effect, as after a
+   * timeout) and `pending` (the history ends before the reply).
+   */
   outcomes: Record<string, number>;
   messages: number;
   delivered: number;
   held: number;
   lost: number;
-  garbled: number;
-  /** Local events that nodes reported. */
-  reported: number;
+  malformed: number;
+  localEvents: number;
   faults: number;
   crashes: number;
-  /** Undefined: the history does not say. */
+  /** Undefined if the history does not record whether the system settled. */
   settled?: boolean;
 }
 
@@ -31,26 +33,26 @@ export function computeHistoryStatistics(history: History): HistoryStatistics {
 
   return {
     events: history.length,
-    lasted: history.length === 0 ? 0 : history.time[history.length - 1]! - history.time[0]!,
+    duration: history.length === 0 ? 0 : history.time[history.length - 1]! - history.time[0]!,
     ...operationsOf(history),
     messages: count('relay', 'send'),
     delivered: count('relay', 'deliver'),
     held: count('relay', 'hold'),
     lost: count('relay', 'drop'),
-    garbled: count('relay', 'garbled'),
-    reported: history.kinds.reduce((sum, kind, index) => sum + (kind.v === 'node' ? counts[index]! : 0), 0),
+    malformed: count('relay', 'garbled'),
+    localEvents: history.kinds.reduce((sum, kind, index) => sum + (kind.v === 'node' ? counts[index]! : 0), 0),
     faults: count('fault', 'begin') + count('fault', 'strike'),
     crashes: count('run', 'crash'),
     ...(settled !== undefined && { settled }),
   };
 }
 
-/** The clients' operations and how they came out; what the harness itself asked at the end is not counted. */
+/** Counts the clients' operations by result. The harness's final reads are not counted. */
 function operationsOf(history: History): Pick<HistoryStatistics, 'operations' | 'outcomes'> {
   const clients = new Set(history.header.clients);
   const isClient = history.processes.map(({ participant }) => clients.has(participant));
   const outcomes = new Map<string, number>();
-  const add = (word: string, n: number): void => void outcomes.set(word, (outcomes.get(word) ?? 0) + n);
+  const add = (result: string, n: number): void => void outcomes.set(result, (outcomes.get(result) ?? 0) + n);
   const resultOf = createResultReader(history);
   let operations = 0;
   let ended = 0;
@@ -60,14 +62,14 @@ function operationsOf(history: History): Pick<HistoryStatistics, 'operations' | 
     if (k === 'invoke') operations++;
     else {
       ended++;
-      add(k === 'ok' ? resultOf(row) : k === 'fail' ? 'failed' : 'unclear', 1);
+      add(k === 'ok' ? resultOf(row) : k === 'fail' ? 'failed' : 'indeterminate', 1);
     }
   }
-  if (operations > ended) add('unanswered', operations - ended);
+  if (operations > ended) add('pending', operations - ended);
   return { operations, outcomes: Object.fromEntries([...outcomes].sort(([a], [b]) => (a < b ? -1 : 1))) };
 }
 
-/** `applied`, `refused`, `read`: the system's own word. */
+/** Returns a function that reads the `result` field of a completion, such as `applied` or `refused`. */
 function createResultReader(history: History): (row: number) => string {
   const bufferOf = ({ buffer, byteOffset }: Uint8Array, start: number, length: number) =>
     Buffer.from(buffer, byteOffset + start, length);
@@ -77,10 +79,10 @@ function createResultReader(history: History): (row: number) => string {
     const bytes = history.bodyBytes(row);
     if (bytes !== currentChunk) chunkHasResult = bufferOf(bytes, 0, bytes.length).includes('"result"');
     currentChunk = bytes;
-    // A million logged transactions have no such word, and are not parsed for it.
+    // Imported logs can have millions of transactions without a result. A byte search avoids parsing them.
     if (!chunkHasResult || !bufferOf(bytes, history.bodyStart(row), history.bodyLength(row)).includes('"result"'))
-      return 'answered';
+      return 'completed';
     const { result } = history.body(row);
-    return typeof result === 'string' && result.length <= 20 ? result : 'answered';
+    return typeof result === 'string' && result.length <= 20 ? result : 'completed';
   };
 }

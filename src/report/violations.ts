@@ -1,24 +1,36 @@
 import type { Verdict, Violation } from '../../checkers/core/verdict.js';
 
-/** A violation with the number by which `show --violation` knows it: they count on, from 1, over all checks. */
+/** A violation with the number that `--violation` takes. */
 export interface NumberedViolation {
   checker: string;
   violation: Violation;
   number: number;
 }
 
+/**
+ * Numbers the listed violations of all checks from 1. The first violation of each rule comes before all repeats, so a
+ * report that shows one violation per rule has the numbers 1, 2, 3 without gaps.
+ */
 export function numberViolations(checks: readonly Verdict[]): NumberedViolation[] {
   const all = checks.flatMap(({ checker, violations }) => violations.map((violation) => ({ checker, violation })));
-  return all.map((one, index) => ({ ...one, number: index + 1 }));
+  const seenRules = new Set<string>();
+  const firsts: typeof all = [];
+  const repeats: typeof all = [];
+  for (const entry of all) {
+    const rule = `${entry.checker}/${entry.violation.rule}`;
+    (seenRules.has(rule) ? repeats : firsts).push(entry);
+    seenRules.add(rule);
+  }
+  return [...firsts, ...repeats].map((entry, index) => ({ ...entry, number: index + 1 }));
 }
 
-/** The first violation of every rule, and how many `more` broke the same one, listed or not. */
+/** Returns the first violation of each rule. `more` counts the rule's other violations, including unlisted ones. */
 export function firstViolationPerRule(checks: readonly Verdict[]): (NumberedViolation & { more: number })[] {
   const byRule = new Map<string, NumberedViolation & { more: number }>();
-  for (const one of numberViolations(checks)) {
-    const rule = `${one.checker}/${one.violation.rule}`;
+  for (const entry of numberViolations(checks)) {
+    const rule = `${entry.checker}/${entry.violation.rule}`;
     const first = byRule.get(rule);
-    if (first === undefined) byRule.set(rule, { ...one, more: 0 });
+    if (first === undefined) byRule.set(rule, { ...entry, more: 0 });
     else first.more++;
   }
   for (const check of checks) {
@@ -30,15 +42,15 @@ export function firstViolationPerRule(checks: readonly Verdict[]): (NumberedViol
   return [...byRule.values()];
 }
 
-/** How many violations a check found, listed or not. */
+/** Returns how many violations a check found, including those it did not list. */
 export function countViolations({ coverage, violations }: Verdict): number {
   return Math.max(coverage.counts.violations ?? 0, violations.length);
 }
 
-/** The rules of which more violations were found than are listed, which a warning tells. */
+/** Returns the rules with more violations than the check lists. Their totals appear only in the check's warnings. */
 function truncatedRules({ coverage }: Verdict): { rule: string; count: number }[] {
   return coverage.warnings.flatMap((warning) => {
-    const [, rule, count] = /^([\w-]+): (\d+) violations, of which the first \d+ are listed$/.exec(warning) ?? [];
+    const [, rule, count] = /^([\w-]+): (\d+) violations\b.* first \d+\b/.exec(warning) ?? [];
     return rule === undefined ? [] : [{ rule, count: Number(count) }];
   });
 }

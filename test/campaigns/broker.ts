@@ -57,6 +57,6 @@ async function run(system: string, seed: number, out: string): Promise<SeedTally
     out,
   });
   if (result.log === undefined) return tallyRun(result);
-  const { lasted, crashes, faults, outcomes } = inNumbers(result.log);
+  const { duration: lasted, crashes, faults, outcomes } = inNumbers(result.log);
   return { ...tallyRun(result), counts: { seconds: Math.floor(lasted / 1e9), SIGKILLs: crashes, faults, ...outcomes } };
 }

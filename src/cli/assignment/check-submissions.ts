@@ -20,14 +20,14 @@ import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from
 
 type Options = CheckFlags & AssignmentFlags & ReportFlags & RequirementFlags & HtmlFlags;
 
-/** Whether the files that are named are outputs of many programs for one input. */
+/** Whether the positional arguments are submissions, that is, the outputs of many programs for one assignment input. */
 export function areSubmissions(files: readonly string[], { system, input, output }: AssignmentFlags): boolean {
   return files.length > 0 && system !== undefined && input !== undefined && output === undefined;
 }
 
 /**
- * Judges each submission by itself, and tells a line of each. One that cannot be read is a line, too; an input that cannot be read
- * ends it all. Throws InputError or UsageError for that.
+ * Checks each submission separately and prints one line for it. An unreadable submission also gets a line. An unreadable
+ * assignment input aborts the command with AssignmentInputError or UsageError.
  */
 export function checkSubmissions(
   paths: readonly string[],
@@ -53,19 +53,19 @@ export function checkSubmissions(
     progress.clear();
     print(`${escapeTerminal(`${name.padEnd(width)}  ${verdict.padEnd(10)}  ${sentence}${lineSuffix}`).trimEnd()}\n`);
     reports.push(report);
-    codes.push(report.broken === undefined ? exitCodeOf(report) : EXIT.notAsExpected);
+    codes.push(report.isUnreadable === true ? EXIT.notAsExpected : exitCodeOf(report));
   }
   const passed = reports.filter(({ verdict }) => verdict === 'pass').length;
-  print(`\n${passed} of ${reports.length} pass.\n`);
-  // What one of them alone has left out would drown the table.
+  print(`\n${passed} of ${reports.length} passed.\n`);
+  // Only warnings that apply to every submission are printed. The others would bury the table.
   const common = (warnings[0] ?? []).filter((warning) => warnings.every((others) => others.includes(warning)));
-  for (const warning of common) console.err(escapeTerminal(`Of all: ${warning}.`).concat('\n'));
+  for (const warning of common) console.err(escapeTerminal(`All submissions: ${warning}.`).concat('\n'));
   writeReports(reports, options, console);
   htmlWriter.write();
   return worstExitCode(codes);
 }
 
-/** An output that cannot be read by itself may be a part of one. */
+/** Creates a probe that classifies files by trying to parse them, alone or together. */
 function createOutputProbe(options: Options): OutputProbe {
   const read = (files: readonly string[]): History | undefined => {
     try {
@@ -84,7 +84,10 @@ function createOutputProbe(options: Options): OutputProbe {
   };
 }
 
-/** Whether something in it was understood: what the input says goes without a line, and so does what is missing. */
+/**
+ * Whether any event was parsed from the output. Events that come from the input, or stand for missing output, have no
+ * `line`.
+ */
 function hasParsedEvents(history: History): boolean {
   for (let row = 0; row < history.length; row++) {
     const { v } = history.kinds[history.kind[row]!]!;
@@ -93,10 +96,10 @@ function hasParsedEvents(history: History): boolean {
   return false;
 }
 
-/** Whether it is the output that cannot be read, and not the input. */
+/** Whether an error is about the submission rather than the assignment input. */
 function isOutputError(error: unknown, { input }: Options): boolean {
-  const isInputErrorInOutput = error instanceof AssignmentInputError && !error.message.startsWith(`${input}:`);
-  return isInputErrorInOutput || (error instanceof UsageError && error.message.startsWith('--output'));
+  const isParseError = error instanceof AssignmentInputError && !error.message.startsWith(`${input}:`);
+  return isParseError || (error instanceof UsageError && error.message.startsWith('--output'));
 }
 
 function checkSubmission(
@@ -132,8 +135,8 @@ function checkSubmission(
   }
 }
 
-/** The line of the output that the last event of the first violation stands on. */
-function firstViolationLine(history: ReturnType<typeof readAssignmentOutput>, { checks }: Report): number | undefined {
+/** Returns the line of the output that contains the last event of the first violation. */
+function firstViolationLine(history: History, { checks }: Report): number | undefined {
   const [first] = checks.flatMap(({ violations }) => violations);
   const lines = (first?.events ?? []).map((row) => history.body(row).line).filter((line) => typeof line === 'number');
   return lines.at(-1);
@@ -141,5 +144,5 @@ function firstViolationLine(history: ReturnType<typeof readAssignmentOutput>, { 
 
 function reportEmptySubmission(name: string, { system, input }: Options, { program }: CliConsole): Report {
   const again = ['check', '--system', system!, '--input', input!, name];
-  return buildUnreadableReport(name, 'there is no file in it', { system: system!, program, again });
+  return buildUnreadableReport(name, 'the directory contains no files', { system: system!, program, again });
 }

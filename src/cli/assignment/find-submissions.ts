@@ -2,35 +2,37 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, resolve, sep } from 'node:path';
 import { UsageError } from '../../app/usage-error.js';
 
-/** What somebody's program printed, in one file or in several. */
+/** The output of one program, in one or more files. */
 export interface Submission {
   name: string;
   files: readonly string[];
 }
 
-/** How files are read, for telling outputs from what lies beside them. */
+/** Distinguishes assignment outputs from other files, such as source code. */
 export interface OutputProbe {
-  /** Whether a file tells something of the input by itself. */
+  /** Whether the file alone can be parsed as an output for the assignment input. */
   isOutput(file: string): boolean;
-  /** Whether files are parts of one output. */
+  /** Whether the files together can be parsed as one output. */
   areParts(files: readonly string[]): boolean;
 }
 
 /**
- * What an output may be called, packed or in a document as well: whoever hands in that is told so. Others in its folder are sources
- * and the like.
+ * Extensions of files that may be an output. Archives and documents are included so that they are reported as
+ * unreadable. Files with other extensions are assumed to be source code.
  */
 const OUTPUT_EXTENSION =
   /^(\.(json|jsonl|ndjson|txt|text|out|output|log|csv|tsv|edn|gz|tgz|tar|zip|7z|rar|xz|bz2|zst|docx?|odt|rtf|pdf))?$/i;
 
 /**
- * The submissions that paths mean. A file is one. So is a folder whose files are parts of one output, or of which one alone tells
- * something; of a folder with several outputs each is one, and a folder of folders has what they have. Throws UsageError.
+ * Finds the submissions under the given paths. A file is one submission. A directory is one submission if its files are
+ * parts of one output, or if only one of them is an output. Otherwise each output in it is a submission. Subdirectories
+ * are searched in the same way. Throws UsageError if a path does not exist.
  */
 export function findSubmissions(paths: readonly string[], probe: OutputProbe): Submission[] {
   const found = paths.flatMap((path): Candidate[] => {
     const stat = statSync(path, { throwIfNoEntry: false });
-    if (stat === undefined) throw new UsageError(`there is no ${path}: expected what somebody's program printed.`);
+    if (stat === undefined)
+      throw new UsageError(`${path} does not exist. Expected a program's output, or a directory of outputs.`);
     return stat.isDirectory() ? candidatesInDirectory(path, probe) : [{ path, files: [path], hasOutput: true }];
   });
   const names = shortNames(found.map(({ path }) => path));
@@ -38,7 +40,7 @@ export function findSubmissions(paths: readonly string[], probe: OutputProbe): S
 }
 
 interface Candidate {
-  /** By which it is called. */
+  /** The file or directory that gives the submission its name. */
   path: string;
   files: readonly string[];
   hasOutput: boolean;
@@ -52,9 +54,9 @@ function candidatesInDirectory(folder: string, probe: OutputProbe): Candidate[] 
   const likelyOutputs = files.filter((path) => OUTPUT_EXTENSION.test(extname(path)));
   const nested = paths.filter(isFolder).flatMap((path) => candidatesInDirectory(path, probe));
   const own = groupFiles(folder, likelyOutputs.length > 0 ? likelyOutputs : files, probe);
-  const hasOutput = own.some((one) => one.hasOutput);
-  // Beside an output lie its sources; above outputs, notes about them.
-  if (hasOutput) return [...own, ...nested.filter((one) => one.hasOutput)];
+  const hasOutput = own.some((candidate) => candidate.hasOutput);
+  // Next to an output, a subdirectory without one is source code. Without an output here, the files are only notes.
+  if (hasOutput) return [...own, ...nested.filter((candidate) => candidate.hasOutput)];
   return nested.length > 0 ? nested : own;
 }
 
@@ -69,7 +71,7 @@ function groupFiles(folder: string, files: readonly string[], probe: OutputProbe
   return files.map((file) => ({ path: file, files: [file], hasOutput: outputs.length > 0 }));
 }
 
-/** The ends of paths, as long as they have to be to differ. */
+/** Shortens paths to the fewest trailing components that keep them distinct. */
 function shortNames(paths: readonly string[]): string[] {
   const parts = paths.map((path) => resolve(path).split(sep));
   const longest = Math.max(0, ...parts.map(({ length }) => length));
@@ -80,5 +82,5 @@ function shortNames(paths: readonly string[]): string[] {
   return paths.map((path) => basename(path));
 }
 
-/** `s2` before `s10`. */
+/** Sorts `s2` before `s10`. */
 const { compare: compareNaturally } = new Intl.Collator('en', { numeric: true });

@@ -5,7 +5,10 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { SYSTEMS } from '../../systems/registry.js';
 import type { AssignmentInput, AssignmentOperation, AssignmentPrinter } from '../../systems/system.js';
 
-/** The scenario, as a document, that does what an original input says. Every node has a terminal of its own: client c1 sits at n1. */
+/**
+ * Translates an assignment input into a scenario document. By default each node has its own client: c1 uses n1, c2 uses
+ * n2, and so on.
+ */
 export function assignmentInputToScenario(
   system: string,
   input: AssignmentInput,
@@ -32,8 +35,8 @@ function toStep(input: AssignmentInput, operation: AssignmentOperation): Record<
 }
 
 /**
- * What the original would have printed during a run: a fold over its history. `stepRows` are the rows recorded when each
- * step was over; where the run ended early, so does this.
+ * Yields the lines that the assignment's program would have printed during a run. `stepRows[i]` is the number of events
+ * that had been recorded when step `i` finished. If the run ended early, so does the output.
  */
 export function* assignmentOutputLines(
   input: AssignmentInput,
@@ -66,12 +69,15 @@ export function* assignmentOutputLines(
   }
 }
 
-/** What the original would show in the end of a scenario's steps. A workload's ledger would fill the screen. */
+/**
+ * Returns the final state as the assignment's program would print it. Scenarios without steps print nothing, because a
+ * workload's ledger would fill the screen.
+ */
 export function finalAssignmentOutput(scenario: Scenario, history: History): string[] {
   if (scenario.steps === undefined) return [];
   const printer = SYSTEMS[scenario.system]!.createPrinter?.(scenario.config, history.header.nodes, history.header.host);
   for (let row = 0; row < history.length; row++) printer?.onEvent(toEventLine(history, row), history.time[row]!);
-  const finalReads = finalReadsOf(history).dumps.filter(({ isComplete: whole }) => whole);
+  const finalReads = finalReadsOf(history).dumps.filter(({ isComplete }) => isComplete);
   return printer?.finalOutput(new Map(finalReads.map(({ node, accounts }) => [node, accounts]))) ?? [];
 }
 
@@ -79,7 +85,7 @@ function clientOf(input: AssignmentInput, { client, at }: AssignmentOperation): 
   return client ?? `c${input.nodes.indexOf(at) + 1}`;
 }
 
-/** The rows at which each client's operations ended, in their order. */
+/** Returns each client's completion events in order. */
 function completionsByClient(history: History): Map<string, number[]> {
   const completions = new Map<string, number[]>();
   for (let row = 0; row < history.length; row++) {
@@ -92,7 +98,7 @@ function completionsByClient(history: History): Map<string, number[]> {
   return completions;
 }
 
-/** An event as its recorder was given it, as far as prints look at it. */
+/** Rebuilds an event in the form that was passed to the recorder, with the fields that printers use. */
 function toEventLine(history: History, row: number): EventLine {
   const { v, k } = history.kinds[history.kind[row]!]!;
   const process = history.processes[history.process[row]!];

@@ -13,19 +13,19 @@ export interface AssignmentFlags {
   output?: readonly string[];
 }
 
-/** Whether a user means the output of a program of their own. Throws UsageError where only half of it is said. */
+/** Whether the flags ask to check an assignment output. Throws UsageError if only some of the three flags are given. */
 export function wantsAssignmentOutput({ system, input, output }: AssignmentFlags): boolean {
   const flagCount = [system, input, output].filter((option) => option !== undefined).length;
   if (flagCount === 0) return false;
   if (flagCount === 3) return true;
   throw new UsageError(
-    '--system, --input and --output go together: check --system branch-bank --input input.json --output output.json',
+    '--system, --input and --output must be given together, as in: check --system branch-bank --input input.json --output output.json',
   );
 }
 
 /**
- * What somebody's own program printed for an original input, as a history. Throws UsageError where there is nothing of
- * the kind, InputError where a file is not what it should be.
+ * Converts a program's output for an assignment input into a history. Throws UsageError if the system does not support
+ * this or a file is missing, and AssignmentInputError if a file cannot be parsed.
  */
 export function readAssignmentOutput({ system: name, input, output }: AssignmentFlags): History {
   if (!Object.hasOwn(SYSTEMS, name!)) throw unknownNameError('system', name!, Object.keys(SYSTEMS));
@@ -33,17 +33,15 @@ export function readAssignmentOutput({ system: name, input, output }: Assignment
   if (readOutput === undefined) {
     const supported = Object.values(SYSTEMS).filter((system) => system.readOutput !== undefined);
     const hint =
-      supported.length === 0 ? '' : ` It can be read for ${supported.map((system) => system.name).join(', ')}.`;
-    throw new UsageError(
-      `the output of programs for ${name} cannot be read: it does not show enough to be judged.${hint}`,
-    );
+      supported.length === 0 ? '' : ` Supported systems: ${supported.map((system) => system.name).join(', ')}.`;
+    throw new UsageError(`the assignment output of ${name} contains too little information to be checked.${hint}`);
   }
   const warnings: string[] = [];
   const inputText = readTextArgument('--input', input!);
   const outputTexts = output!.map((file) => {
     const { text, ...rest } = readTextArgument('--output', file);
     const stripped = stripLogPrefixes(text);
-    if (stripped !== text) warnings.push(`left out the times and levels in front of the lines of ${file}`);
+    if (stripped !== text) warnings.push(`ignored the timestamps and log levels at the start of the lines in ${file}`);
     return { ...rest, text: stripped };
   });
   const lines = readOutput(inputText, outputTexts, (text) => warnings.push(text));
@@ -53,14 +51,14 @@ export function readAssignmentOutput({ system: name, input, output }: Assignment
     setImportWarnings(history, warnings);
     return history;
   } catch (error) {
-    // Those lines are ours, whatever the files held.
+    // Touchstone generated these lines, so a parse error is an internal error, whatever the files contained.
     if (error instanceof HistoryError)
-      throw new Error(`the history made of ${displayName} cannot be read: ${error.message}`);
+      throw new Error(`cannot parse the history generated from ${displayName}: ${error.message}`);
     throw error;
   }
 }
 
-/** The words that ask for the same again. */
+/** Returns the arguments that check the same output again. */
 export function assignmentOutputArgs({ system, input, output }: AssignmentFlags): string[] {
   return ['--system', system!, '--input', input!, '--output', ...output!];
 }

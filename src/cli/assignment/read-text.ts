@@ -3,14 +3,17 @@ import { UsageError } from '../../app/usage-error.js';
 import { decodePlainText, NotTextError } from '../../support/plain-text.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/system.js';
 
-/** What is in a file that a flag names, or in standard input. Throws UsageError where there is no such file, InputError where it is no text. */
+/**
+ * Reads the text file named by a flag, or standard input for `-`. Throws UsageError if it cannot be read, and
+ * AssignmentInputError if it is not text.
+ */
 export function readTextArgument(flag: string, file: string): AssignmentFile {
   let bytes: Uint8Array;
   try {
     bytes = readFileSync(file === '-' ? 0 : file);
   } catch (error) {
     throw new UsageError(
-      `${flag} cannot read ${file}: ${(error as Error).message}. It takes a file, or - for standard input.`,
+      `${flag} cannot read ${file}: ${(error as Error).message}. Expected a file, or - for standard input.`,
     );
   }
   const displayName = file === '-' ? 'standard input' : file;

@@ -16,7 +16,7 @@ import { ensureReportFilesWritable, writeReports } from '../output/report-files.
 import { assignmentInputToScenario, assignmentOutputLines } from './input-scenario.js';
 import { readTextArgument } from './read-text.js';
 
-/** `run --system SYSTEM --input FILE`: stdout is what the original prints, the story of the run goes to stderr. */
+/** Implements `run --system SYSTEM --input FILE`. The assignment output goes to stdout and the report to stderr. */
 export async function runAssignmentInput(
   files: readonly string[],
   options: RunFlags,
@@ -24,15 +24,18 @@ export async function runAssignmentInput(
 ): Promise<number> {
   const { system: name, input: file } = options;
   if (name === undefined || file === undefined)
-    throw new UsageError('--system and --input go together: run --system mutex-ledger --input transfers.txt');
-  if (files.length > 0) throw new UsageError('--input takes the place of scenarios: give one or the other.');
+    throw new UsageError(
+      '--system and --input must be given together, as in: run --system mutex-ledger --input transfers.txt',
+    );
+  if (files.length > 0) throw new UsageError('--input cannot be combined with scenario files.');
   if (options.json === true)
     throw new UsageError(
-      "--input prints what the original prints on stdout, so it goes without --json; the run's folder has verdict.json.",
+      "--input cannot be combined with --json, because it prints the assignment output on stdout. Read verdict.json in the run's directory instead.",
     );
   if (!Object.hasOwn(SYSTEMS, name)) throw unknownNameError('system', name, Object.keys(SYSTEMS));
   const system = SYSTEMS[name]!;
-  if (system.readInput === undefined) throw new UsageError(`${name} has no original input format: give it a scenario.`);
+  if (system.readInput === undefined)
+    throw new UsageError(`${name} has no assignment input format. Run a scenario instead.`);
   const override = parseOverrideFlags(options);
 
   const displayName = file === '-' ? 'standard input' : file;

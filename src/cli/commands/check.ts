@@ -20,6 +20,7 @@ import { createProgressLine, layoutFor } from '../console.js';
 import { handleCliError } from '../error-handler.js';
 import { exitCodeOf, worstExitCode } from '../exit-code.js';
 import {
+  CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
   importOptionsFromFlags,
@@ -39,36 +40,40 @@ interface Options extends CheckFlags, AssignmentFlags, ReportFlags, RequirementF
 }
 
 /**
- * `touchstone check`: judges histories that exist. The verdict is about the history, whatever verdict its scenario expected;
- * steps and final balances have to be as the scenario says.
+ * `touchstone check`. The exit code reflects the history's own verdict, even if its scenario expected a violation. The
+ * steps and final balances must still match the scenario.
  */
 export const addCheckCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('check')
-    .description('judges histories that exist: 0 all hold, 1 one is violated, 2 not readable, 3 undecided')
-    .argument('[history...]', 'history.jsonl of a run, one written by hand, or a log of another tool')
-    .option(
-      '--checker <name...>',
-      'only these checks, each of which must then be decided (touchstone list checkers, or a file with one of your own)',
+    .description('check recorded histories, logs of other tools, or assignment outputs')
+    .argument(
+      '[history...]',
+      "a run's history.jsonl, a handwritten history, or another tool's log; - reads standard input",
     )
-    .option('--level <level>', 'judge transactions, and at this isolation level (default: serializable)')
-    .option('--model <model>', 'judge single objects, and as this kind of them (default: what the log shows)')
-    .option('--format <format>', 'what kind of log it is, where its beginning does not show it')
-    .option('--total <amount>', 'what the accounts of a Jepsen bank hold in all (default: what the first read finds)')
-    .option('--negative-balances', 'accounts of a Jepsen bank may be below zero')
-    .option('--preloaded', 'what transactions read and nobody wrote was there before the log began')
-    .option('--no-preloaded', 'nothing was: who reads such has read thin air')
-    .option('--budget <time>', 'wait no longer for a verdict than that, such as 60s')
-    .option('--certificate <file>', 'write what proves the verdict, as one line of JSON')
+    .option(...CHECK_OPTIONS.checker)
+    .option(...CHECK_OPTIONS.level)
+    .option(...CHECK_OPTIONS.model)
+    .option(...CHECK_OPTIONS.format)
+    .option(...CHECK_OPTIONS.total)
+    .option(...CHECK_OPTIONS.negativeBalances)
+    .option(...CHECK_OPTIONS.preloaded)
+    .option(...CHECK_OPTIONS.noPreloaded)
+    .option('--budget <time>', 'give up with the verdict unknown after this time, such as 60s or 5m')
+    .option('--certificate <file>', 'write a proof of the verdict, which touchstone verify can check')
     .option(...HTML_OPTION)
-    .option('--system <name>', 'judge what a program of your own printed: its system (touchstone list systems), ...')
-    .option('--input <file>', '... the original input that it was given ...')
-    .option('--output <file...>', '... and the files that it wrote');
+    .option(
+      '--system <name>',
+      'check assignment outputs of this system (see touchstone list systems); requires --input',
+    )
+    .option('--input <file>', 'the assignment input that the program was given; requires --system')
+    .option('--output <file...>', 'the files that make up one assignment output; requires --system and --input');
   addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
     .action(async (files: string[], options: Options) => {
       validateCheckFlags(options);
       const selection = await parseCheckFlags(options);
+      // Rejects an invalid --budget before any work is done. Each history gets its own budget below.
       startTimeBudget(options);
       if (areSubmissions(files, options)) {
         ensureReportFilesWritable(options);
@@ -85,7 +90,7 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
       const htmlWriter = createHtmlWriter(options, inputs.length);
       for (const [index, { name, read, args, reportFields }] of inputs.entries()) {
         try {
-          progress.show(name, 'reading it');
+          progress.show(name, 'reading');
           const budget = startTimeBudget(options);
           const history = read();
           validateBankFlags(history, name, options);
@@ -121,10 +126,12 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
 };
 
 const HELP = `
-Steps and final balances of a recorded run have to be as its scenario says, unless --checker or --level ask for less.
+The steps and final balances of a recorded run must match its scenario, unless --checker, --level or --model selects
+specific checks.
 
-Levels, the weaker first: ${Object.keys(ISOLATION_LEVELS).join(', ')}.
-strict is strict-serializable. causal, prefix and strong-session- count the order of sessions, strict- that of time.
+Isolation levels, weakest first: ${Object.keys(ISOLATION_LEVELS).join(', ')}.
+"strict" is short for strict-serializable. The levels causal, prefix and strong-session-* also respect session order, and
+strict-* respects real-time order.
 
 Models: ${Object.keys(OBJECT_MODELS).join(', ')}.
 
@@ -133,7 +140,7 @@ ${Object.entries(LOG_FORMATS)
   .map(([name, { says: description }]) => `  ${name.padEnd(10)}  ${description}`)
   .join('\n')}
 
-What each format holds, and how it is judged: specs/logs.md.
+specs/logs.md describes each format and how it is checked.
 
 Examples:
   touchstone check runs/contention-42/history.jsonl
@@ -147,41 +154,43 @@ Examples:
   touchstone check --system branch-bank --input input.json --output output.json
   touchstone check --system branch-bank --input input.json submissions/* --csv marks.csv
 
-With --system and --input, each file that is named is what somebody's program printed; so is a folder of files, with all of them. A
-folder of folders has one in each.
+With --system and --input but no --output, each argument is a submission: a file that holds one program's output, or a
+directory that holds its parts. A directory that holds several outputs, or one subdirectory for each, is expanded.
+
+Exit codes: 0 all checks passed, 1 a violation or unmet expectation, 2 bad usage or unreadable input, 3 undecided.
 `;
 
-/** What there is to judge: how it is called, read, and asked for again. */
+/** One input to check. `args` are the arguments that name it on a command line. */
 interface CheckInput {
   name: string;
   read(): History;
   args: string[];
-  /** How the report names it. */
+  /** Overrides the report's title, path and `show` flags. */
   reportFields: Pick<Report, 'scenario' | 'history' | 'showFlags'>;
 }
 
 function resolveInputs(files: readonly string[], options: Options): CheckInput[] {
   if (wantsAssignmentOutput(options)) {
-    if (files.length > 0) throw new UsageError('--output takes the place of histories: give one or the other.');
+    if (files.length > 0) throw new UsageError('--output cannot be combined with history files.');
     if (options.format !== undefined)
-      throw new UsageError('--format is for histories; --output has the form of its system.');
+      throw new UsageError('--format cannot be combined with --output, whose format is determined by --system.');
     const name = options.output!.join(', ');
-    // What was made of an output is in no file.
+    // The history is generated in memory, so it has no path.
     const reportFields = { scenario: `output ${name}`, history: undefined };
     return [{ name, read: () => readAssignmentOutput(options), args: assignmentOutputArgs(options), reportFields }];
   }
   if (files.length === 0)
     throw new UsageError(
-      'check takes the path of at least one history, such as runs/my-run/history.jsonl, before its flags.',
+      'check needs at least one history, such as runs/my-run/history.jsonl. Put it before the flags.',
     );
   if (files.length > 1 && options.certificate !== undefined)
-    throw new UsageError('--certificate names one file, so it goes with one history.');
+    throw new UsageError('--certificate writes one file, so it requires exactly one history.');
   const { budget: _, ...showOptions } = options;
   return files.map((name) => ({
     name,
     read: () => readLog(name, options.format, importOptionsFromFlags(options)),
     args: [name],
-    // What came by a pipe is in no file.
+    // Standard input cannot be read a second time, so the report gets no path to show.
     reportFields:
       name === '-' ? { scenario: 'standard input', history: undefined } : { showFlags: formatCheckFlags(showOptions) },
   }));

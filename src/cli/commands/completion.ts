@@ -10,12 +10,12 @@ import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { COMPLETION_SCRIPTS, type CompletionCommand } from '../output/completion-scripts.js';
 
-/** `touchstone completion`: what makes a shell complete the commands, their flags, and the names that those take. */
+/** `touchstone completion`. The script completes commands, flags and their known values. */
 export const addCompletionCommand: AddCommand = (program, console, finish) => {
   program
     .command('completion')
-    .description('prints what makes your shell complete these commands')
-    .addArgument(new Argument('<shell>', 'which shell').choices(Object.keys(COMPLETION_SCRIPTS)))
+    .description('print a tab-completion script for bash, zsh or fish')
+    .addArgument(new Argument('<shell>', 'the shell to print the script for').choices(Object.keys(COMPLETION_SCRIPTS)))
     .addHelpText('after', HELP)
     .action((shell: keyof typeof COMPLETION_SCRIPTS) => {
       console.out(COMPLETION_SCRIPTS[shell](program.commands.map(describeCommand)));
@@ -30,7 +30,7 @@ Examples:
   touchstone completion fish > ~/.config/fish/completions/touchstone.fish
 `;
 
-/** Names that stand for something we know, by how an argument or a flag is called. */
+/** The values to offer for an argument or flag, keyed by its name. */
 const KNOWN_VALUES: Readonly<Record<string, () => string[]>> = {
   system: () => Object.keys(SYSTEMS),
   checker: () => Object.keys(CHECKERS),
@@ -51,6 +51,7 @@ function describeCommand(command: Command): CompletionCommand {
     values: command.registeredArguments.flatMap((argument) => [
       ...(argument.argChoices ?? argument.name().split('|').flatMap(knownValuesFor)),
     ]),
+    valuesAfter: command.name() === 'list' ? { rules: knownValuesFor('checker') } : {},
     flags: command.options.filter(({ long }) => long !== undefined).map(describeFlag),
   };
 }

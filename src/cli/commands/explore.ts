@@ -22,9 +22,9 @@ import {
   formatExploreReport,
 } from '../output/explore-report.js';
 import { ensureDirectoryWritable } from '../output/output-paths.js';
+import { JSON_OPTION } from '../output/report-files.js';
 
-/** The flags of explore, as commander reads them. */
-export interface ExploreFlags {
+interface ExploreFlags {
   seeds: string;
   firstSeed?: string;
   jobs?: string;
@@ -34,19 +34,19 @@ export interface ExploreFlags {
   json?: boolean;
 }
 
-/** `touchstone explore`: one scenario on many seeds in simulation; what failed, where, and how to see it again. */
+/** `touchstone explore`. */
 export const addExploreCommand: AddCommand = (program, console, finish) => {
   program
     .command('explore')
-    .description('runs a scenario in simulation on many seeds, over all cores, and groups what failed by rule')
-    .argument('<scenario>', 'a scenario file')
-    .option('--seeds <N>', 'how many seeds', '1000')
-    .option('--first-seed <N>', 'the first of them; a random one unless given')
-    .option('--jobs <N>', 'how many processes (default: one for each core)')
-    .option('--shrink', 'make the first failure small: writes a scenario of a few lines that fails in the same way')
-    .option('--rule <rule...>', 'with --shrink: the first failure of each of these, as checker/rule')
-    .option('--out <dir>', 'where histories of failures and shrunk scenarios go', 'runs')
-    .option('--json', 'print one JSON document on stdout, everything else on stderr')
+    .description('simulate a scenario with many seeds in parallel, and group the failures by rule')
+    .argument('<scenario>', 'a scenario file, or the name of a bundled scenario')
+    .option('--seeds <N>', 'the number of seeds to run', '1000')
+    .option('--first-seed <N>', 'the first of the consecutive seeds (default: random)')
+    .option('--jobs <N>', 'the number of worker processes (default: one per core)')
+    .option('--shrink', 'shrink the first failure, and write a minimal scenario that fails in the same way')
+    .option('--rule <rule...>', 'with --shrink, shrink the first failure of each of these rules, given as checker/rule')
+    .option('--out <dir>', 'the directory for failing histories and shrunk scenarios', 'runs')
+    .option(...JSON_OPTION)
     .addHelpText('after', HELP)
     .action(async (file: string, flags: ExploreFlags) => finish(await exploreFile(file, flags, console)));
 };
@@ -58,17 +58,18 @@ Examples:
   touchstone explore scenarios/mutex-ledger/mutant-stale-replies.yaml --seeds 100 --shrink
   touchstone explore my-scenario.yaml --shrink --rule mutual-exclusion/overlap --out found
 
-A scenario that expects pass must pass on every seed. One that expects {fail: [...]} must violate each of these rules on at
-least one seed, since it may take an unlucky schedule, and no other rule on any. The first seed is run twice: node
-programs must do the same for the same seed. Histories are kept for the first seeds that violate a rule.
+A scenario that expects pass must pass on every seed. A scenario that expects {fail: [...]} must violate each listed rule
+on at least one seed, because a bug may need an unlucky schedule, and must never violate another rule. The first seed runs
+twice to confirm that the nodes are deterministic. Histories are saved for the first seeds that violate each rule.
 
-Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 the harness broke, 130 interrupted.
+Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 a run could not complete,
+130 interrupted.
 `;
 
 async function exploreFile(file: string, flags: ExploreFlags, console: CliConsole): Promise<number> {
   const [path, ...more] = resolveScenarioFiles([file]);
   if (more.length > 0)
-    throw new UsageError(`explore takes one scenario, and ${file} has ${more.length + 1}: name one of them.`);
+    throw new UsageError(`explore runs one scenario, but ${file} matches ${more.length + 1}. Name one of them.`);
   const scenario = openScenario(path!);
   requireSimulation(scenario);
   const rules = rulesToShrink(scenario, flags);
@@ -97,7 +98,7 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
         report.notShrunk = whyNotShrunk(report);
       }
     } catch (error) {
-      // What was found on the way here may have taken hours, and is told all the same.
+      // The exploration may have taken hours, so print its results before reporting the write error.
       if (fileSystemErrorMessage(error) === undefined) throw error;
       writeError = error;
     }
@@ -108,17 +109,15 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   return exploration.interrupted ? EXIT.interrupted : EXIT_CODES[outcome.kind];
 }
 
-/** Seeds decide nothing but in simulation. */
+/** Throws UsageError unless the scenario can be simulated. A seed determines a run only in simulation. */
 function requireSimulation({ file, host, nodes }: Scenario): void {
   const externalNode = nodes.find(({ run }) => 'command' in run);
   const why =
     externalNode === undefined
-      ? 'says host: nats'
-      : `runs a program of its own as ${externalNode.id}, which cannot be simulated`;
+      ? 'sets host: nats'
+      : `runs an external program as ${externalNode.id}, which cannot be simulated`;
   if (host !== 'nats' && externalNode === undefined) return;
-  throw new UsageError(
-    `${file} ${why}; explore takes a scenario whose nodes are built in, with host: any or host: sim.`,
-  );
+  throw new UsageError(`${file} ${why}. explore requires built-in nodes and host: any or host: sim.`);
 }
 
 const EXIT_CODES: Record<ExplorationOutcome['kind'], number> = {
@@ -147,7 +146,7 @@ async function exploreWithProgress(
   }
 }
 
-/** Runs the first seeds that violated each rule once more, to files. */
+/** Reruns the first seeds that violated each rule, this time writing their histories to disk. */
 async function saveFailingHistories(
   { scenario, exploration, histories }: ExploreReport,
   flags: ExploreFlags,

@@ -7,16 +7,22 @@ import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { createOutputDirectory } from '../output/output-paths.js';
 
-/** How a node in a language is started from: what all examples share, how it is called, and what a build server installs. */
+/** The starter files and commands for one language. */
 interface Language {
-  /** Where the node's own files go. */
+  /** The directory that receives the node's files. */
   folder: string;
-  /** In examples/, by where they go. A node's own file of the same name comes first. */
+  /**
+   * Files that all systems need: destination to path in examples/. A file of the node with the same name takes
+   * precedence.
+   */
   shared: Readonly<Record<string, string>>;
-  /** What the banks of clusters share besides. */
+  /** Additional files for the systems that run Paxos clusters. */
   clustered: readonly string[];
+  /** The command that starts the node. */
   command: string;
+  /** The command that installs the node's dependencies or builds it. */
   prepare: string;
+  /** The GitHub workflow step that installs the language. */
   setup: readonly string[];
 }
 
@@ -52,14 +58,14 @@ interface Options {
   language: string;
 }
 
-/** `touchstone init`: a scenario, a node and a workflow to start from. */
+/** `touchstone init`. */
 export const addInitCommand: AddCommand = (program, console, finish) => {
   program
     .command('init')
-    .description('writes a scenario, a node and a workflow to start from; overwrites nothing')
-    .argument('[folder]', 'where', '.')
-    .option('--system <name>', 'of the node (touchstone list systems)', 'mutex-ledger')
-    .option('--language <name>', `of the node: ${Object.keys(LANGUAGES).join(', ')}`, 'python')
+    .description('create a starter scenario, node and GitHub workflow, without overwriting any file')
+    .argument('[folder]', 'the directory to write to', '.')
+    .option('--system <name>', 'the system that the node implements (see touchstone list systems)', 'mutex-ledger')
+    .option('--language <name>', `the language of the node: ${Object.keys(LANGUAGES).join(', ')}`, 'python')
     .addHelpText('after', HELP)
     .action((folder: string, options: Options) => {
       const texts = generateFiles(options);
@@ -72,7 +78,7 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
           mkdirSync(dirname(path), { recursive: true });
           writeFileSync(path, text);
         }
-        console.out(`${exists ? 'is there ' : 'written  '} ${escapeTerminal(path)}\n`);
+        console.out(`${exists ? 'exists ' : 'created'}  ${escapeTerminal(path)}\n`);
       }
       const invocation = [...console.program].map(quoteShellWord).join(' ');
       const { prepare, command } = LANGUAGES[options.language]!;
@@ -82,25 +88,30 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
         `${invocation} run scenario.yaml --node "${command}"`,
         `${invocation} conform ${options.system} --node "${command}"`,
       ];
-      console.out(`\nGo on with:\n${steps.map((step) => `  ${step}\n`).join('')}`);
+      console.out(`\nNext steps:\n${steps.map((step) => `  ${step}\n`).join('')}`);
       if (!existsSync(join(folder, 'package.json')))
-        console.out('\nThe workflow runs npm ci: let a package.json name Touchstone, as its README shows.\n');
+        console.out(
+          "\nThe workflow runs npm ci, so add a package.json that depends on Touchstone (see Touchstone's README).\n",
+        );
       const repository = findFolderContaining('.git', resolve(folder));
       if (repository !== undefined && repository !== resolve(folder))
         console.out(
-          `\nGitHub reads workflows at the top of a repository only: move .github to ${escapeTerminal(repository)}.\n`,
+          `\nGitHub reads workflows only at the root of a repository. Move .github to ${escapeTerminal(repository)}.\n`,
         );
       finish(0);
     });
 };
 
-/** What began with another system's node would be tried as if it were one of this. */
+/**
+ * Rejects a directory that was initialized for another system. Its files would be kept and tested against the wrong
+ * contract.
+ */
 function rejectOtherSystem(folder: string, system: string): void {
   const file = join(folder, 'scenario.yaml');
   const [, other] = /^system: *([\w-]+)/m.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
   if (other === undefined || other === system) return;
   throw new UsageError(
-    `${file} is about ${other}. Name a folder of its own for ${system}: init ${system} --system ${system}`,
+    `${file} is a scenario for ${other}. Use a separate directory for ${system}: init ${system} --system ${system}`,
   );
 }
 
@@ -111,15 +122,15 @@ Examples:
   touchstone init --system snapshot-bank --language javascript
 `;
 
-/** All that is written, by where it goes. */
+/** Returns the contents of the starter files, keyed by relative path. */
 function generateFiles({ system, language: name }: Options): Record<string, string> {
   if (!Object.hasOwn(SYSTEMS, system)) throw unknownNameError('system', system, Object.keys(SYSTEMS));
   if (!Object.hasOwn(LANGUAGES, name)) throw unknownNameError('language', name, Object.keys(LANGUAGES));
   const examples = join(PACKAGE_ROOT, 'examples');
   const available = Object.keys(LANGUAGES).filter((other) => existsSync(join(examples, system, other)));
   if (!available.includes(name)) {
-    const hint = available.length === 0 ? '' : ` There is one in ${available.join(' and ')}.`;
-    throw new UsageError(`There is no node of ${system} in ${name} to start from.${hint}`);
+    const hint = available.length === 0 ? '' : ` Available languages: ${available.join(', ')}.`;
+    throw new UsageError(`${system} has no starter node in ${name}.${hint}`);
   }
   const language = LANGUAGES[name]!;
   const nodeFiles = readdirSync(join(examples, system, name)).filter((file) => !EXCLUDED_FILES.test(file));
@@ -140,10 +151,10 @@ function generateFiles({ system, language: name }: Options): Record<string, stri
 
 const CLUSTERED_SYSTEMS: ReadonlySet<string> = new Set(['paxos-bank', 'shard-bank']);
 
-/** What lies beside an example and is no part of it: nodes that show what is said of them, and what was built. */
+/** Files in an example's directory that are not part of the starter node: demonstration variants and build output. */
 const EXCLUDED_FILES = /^(impatient\.py|without_evidence\.py|mutex-ledger|__pycache__)$/;
 
-/** What clients ask for in the first scenario. */
+/** The workload mix of the starter scenario, by system. */
 const OPERATION_MIX: Readonly<Record<string, string>> = {
   'mutex-ledger': '{transfer: 3, balance: 1}',
   'snapshot-bank': '{send: 8, snapshot: 1, collect: 1, balance: 1}',
@@ -154,7 +165,7 @@ const OPERATION_MIX: Readonly<Record<string, string>> = {
 
 function scenarioTemplate(system: string): string {
   return `# yaml-language-server: $schema=node_modules/touchstone/specs/scenario.schema.json
-# Three clients keep the bank busy, while one node is cut off from the others for a moment.
+# Three clients run a random workload while one node is briefly partitioned from the others.
 scenario: my first scenario
 system: ${system}
 ${CLUSTERED_SYSTEMS.has(system) ? 'nodes: {count: 6}\nconfig: {items: 20}' : 'nodes: {count: 3}'}
@@ -179,7 +190,7 @@ function workflowTemplate(system: string, { setup, prepare, command }: Language)
   const formatted = steps.map(([first, ...rest]) =>
     [`      - ${first}`, ...rest.map((line) => `        ${line}`)].join('\n'),
   );
-  return `# Touchstone ${VERSION}: whether the node keeps the contract of its system.
+  return `# Generated by Touchstone ${VERSION}. Tests the node against the contract of its system.
 name: conformance
 on: [push, pull_request]
 jobs:

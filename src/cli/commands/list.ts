@@ -15,24 +15,30 @@ import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { layoutFor } from '../console.js';
 
-/** `touchstone list`: what there is, from the registries, one line an item, name first. */
+/** `touchstone list`. Every list comes from a registry, so it is always complete. */
 export const addListCommand: AddCommand = (program, console, finish) => {
   program
     .command('list')
-    .description('lists what this version knows, one line an item, name first')
-    .addArgument(new Argument('<what>', 'what to list').choices(Object.keys(LISTS)))
-    .argument('[name]', 'only what has this name; of mutants, operations and scenarios also those of a system')
-    .option('--diff', 'of mutants: the lines of the reference that each changes')
+    .description('list systems, checkers, rules, faults, scenarios, mutants, mutations or operations, one per line')
+    .addArgument(
+      new Argument('<what>', 'what to list; "mistakes" is an alias of "mutations"').choices(Object.keys(LISTS)),
+    )
+    .argument(
+      '[name]',
+      'list only this entry; for rules also a checker, and for mutants, operations and scenarios also a system',
+    )
+    .option('--diff', 'with mutants, show how each one changes the reference implementation')
     .addHelpText('after', HELP)
     .action((kind: keyof typeof LISTS, wanted: string | undefined, { diff }: { diff?: true }) => {
       const all = LISTS[kind]();
-      const rows =
-        wanted === undefined ? all : all.filter((row) => row[0] === wanted || systemOf(kind, row) === wanted);
+      const rows = wanted === undefined ? all : all.filter((row) => row[0] === wanted || ownerOf(kind, row) === wanted);
       if (rows.length === 0 && wanted !== undefined) {
-        throw unknownNameError(kind.slice(0, -1), wanted, [...new Set(all.map(([name]) => name!))]);
+        if (kind === 'rules' && !wanted.includes('/')) throw unknownNameError('checker', wanted, Object.keys(CHECKERS));
+        const singular = kind === 'mistakes' ? 'mutation' : kind.slice(0, -1);
+        throw unknownNameError(singular, wanted, [...new Set(all.map(([name]) => name!))]);
       }
       if (diff) {
-        if (kind !== 'mutants') throw new UsageError(`--diff is for mutants: touchstone list mutants --diff`);
+        if (kind !== 'mutants') throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');
         const layout = layoutFor(console, 'out');
         console.out(rows.map(([name, system]) => formatMutantDiff(system!, name!, layout)).join('\n'));
         return finish(0);
@@ -48,6 +54,10 @@ export const addListCommand: AddCommand = (program, console, finish) => {
 const LISTS = {
   systems: () => Object.values(SYSTEMS).map(({ name, says: description }) => [name, description]),
   checkers: () => Object.values(CHECKERS).map(({ name, says: description }) => [name, description]),
+  rules: () =>
+    Object.values(CHECKERS).flatMap(({ name, rules }) =>
+      Object.entries(rules).map(([rule, { says: description }]) => [`${name}/${rule}`, description]),
+    ),
   faults: () => Object.values(FAULTS).map(({ name, says: description }) => [name, description]),
   scenarios: listScenarios,
   mutants: () =>
@@ -58,12 +68,8 @@ const LISTS = {
         `${kills.join(', ')}: ${bug}`,
       ]),
     ),
-  mistakes: () =>
-    Object.entries<HistoryMutation>(HISTORY_MUTATIONS).map(([name, { says: description, detectedBy: found }]) => [
-      name,
-      found.join(', '),
-      description,
-    ]),
+  mutations: listMutations,
+  mistakes: listMutations,
   operations: () =>
     Object.values(SYSTEMS).flatMap(({ name: system, operations }) =>
       Object.entries<ClientOperation>(operations).map(([name, { says: description, arguments: schema }]) => [
@@ -74,15 +80,24 @@ const LISTS = {
     ),
 } satisfies Record<string, () => string[][]>;
 
-/** What stands behind an operation's name in a step, such as `: {to, amount}`; a question mark follows what may be left out. */
+function listMutations(): string[][] {
+  return Object.entries<HistoryMutation>(HISTORY_MUTATIONS).map(([name, { says: description, detectedBy }]) => [
+    name,
+    detectedBy.join(', '),
+    description,
+  ]);
+}
+
+/** Formats an operation's arguments as a step writes them, such as `: {to, amount}`. Optional ones end with `?`. */
 function formatArguments(schema: { properties?: object; required?: readonly string[] }): string {
   const names = Object.keys(schema.properties ?? {});
   const all = names.map((name) => (schema.required?.includes(name) ? name : `${name}?`));
   return all.length === 0 ? '' : `: {${all.join(', ')}}`;
 }
 
-/** Whose mutant, operation or scenario a row tells of. */
-function systemOf(kind: keyof typeof LISTS, [name, second]: readonly string[]): string | undefined {
+/** Returns the checker that a rule belongs to, or the system that a mutant, operation or scenario belongs to. */
+function ownerOf(kind: keyof typeof LISTS, [name, second]: readonly string[]): string | undefined {
+  if (kind === 'rules') return name!.split('/')[0];
   if (kind === 'mutants' || kind === 'operations') return second;
   return kind === 'scenarios' ? basename(dirname(name!)) : undefined;
 }
@@ -90,29 +105,31 @@ function systemOf(kind: keyof typeof LISTS, [name, second]: readonly string[]): 
 const HELP = `
 Examples:
   touchstone list checkers
-  touchstone list operations         # what a scenario's clients can do, and what each operation takes
-  touchstone list mutants            # name, system, the rules that kill it, and what the bug is
+  touchstone list rules              # every rule as checker/rule, with its description
+  touchstone list rules exactly-once
+  touchstone list operations         # the operations that clients can invoke, with their arguments
+  touchstone list mutants            # each mutant's name, system, violated rules and planted bug
   touchstone list mutants mutex-ledger
-  touchstone list mutants --diff     # the bugs themselves, as changes of our nodes
+  touchstone list mutants --diff     # each planted bug as a diff against the reference implementation
   touchstone list mutants stale-replies --diff
-  touchstone list mistakes           # what selftest changes in a history, who has to find it, and what it is
+  touchstone list mutations          # the changes that selftest makes to a history, and the rules that must detect them
   touchstone run $(touchstone list scenarios | cut -d ' ' -f 1) --sim
 `;
 
-/** What a mutant is about, and what it changes. */
+/** Formats a mutant's description, the rules that it violates, and its diff. */
 function formatMutantDiff(system: string, name: string, layout: TextLayout): string {
   const { bug, kills, diff = '' } = SYSTEMS[system]!.mutants[name]!;
-  const { bold: strong, good, bad, dim: faint } = layout.palette;
+  const { bold, good, bad, dim } = layout.palette;
   const changes = splitMutantDiff(diff).map((line) => {
     if (isDiffFileHeader(line)) return `  ${line}`;
-    const color = line.startsWith('-') ? bad : line.startsWith('+') ? good : faint;
+    const color = line.startsWith('-') ? bad : line.startsWith('+') ? good : dim;
     return line === '' ? '' : `  ${color(line)}`;
   });
-  const rules = wrapText('  breaks ', 9, kills.join(', '), layout);
-  return [strong(`${system}/${name}`), ...wrapText('  ', 2, bug, layout), ...rules, '', ...changes, ''].join('\n');
+  const rules = wrapText('  violates ', 11, kills.join(', '), layout);
+  return [bold(`${system}/${name}`), ...wrapText('  ', 2, bug, layout), ...rules, '', ...changes, ''].join('\n');
 }
 
-/** The scenarios that come with us: path from here, and title. */
+/** Lists each bundled scenario's path, relative to the current directory, and its title. */
 function listScenarios(): string[][] {
   const folder = join(PACKAGE_ROOT, 'scenarios');
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })

@@ -14,28 +14,29 @@ import { EXIT, exitCodeOf } from '../exit-code.js';
 import { addReportFlags, ensureReportFilesWritable, writeReports } from '../output/report-files.js';
 import { runScenarioFiles } from './run.js';
 
-/** `touchstone replay`: does a recorded run again, exactly, or says where it first comes out differently. */
+/** `touchstone replay`. */
 export const addReplayCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('replay')
-    .description('runs a recorded history again, or a scenario with a seed, and says where it diverges')
-    .argument('<history-or-scenario>', 'history.jsonl of a run; or a scenario, with --seed')
-    .option('--seed <N>', 'with a scenario: the seed')
-    .option('--sim', 'with a scenario: in virtual time (the default)')
-    .option('--nats <broker>', 'with a scenario: on a broker, as in run')
-    .option('--out <dir>', "with a scenario: where the run's folder is made", 'runs');
+    .description('replay a recorded history and report the first difference, or rerun a scenario with a given seed')
+    .argument('<history-or-scenario>', "a run's history.jsonl, or a scenario file together with --seed")
+    .option('--seed <N>', 'the seed with which to rerun a scenario')
+    .option('--sim', 'rerun a scenario in the simulator (the default)')
+    .option('--nats <broker>', 'rerun a scenario on this broker: embedded, server or a URL')
+    .option('--out <dir>', 'the directory in which a rerun scenario gets a subdirectory', 'runs');
   addReportFlags(command)
     .addHelpText('after', HELP)
     .action(async (file: string, options: RunFlags) => {
       if (isScenario(file)) return finish(await rerunScenario(file, options, console));
       for (const flag of ['seed', 'sim', 'nats'] as const) {
-        if (options[flag] !== undefined) throw new UsageError(`--${flag} goes with a scenario; ${file} is a history.`);
+        if (options[flag] !== undefined)
+          throw new UsageError(`--${flag} applies only to a scenario, but ${file} is a history.`);
       }
       ensureReportFilesWritable(options);
       const bytes = readHistoryBytes(file);
       const history = parseHistory(bytes, file);
       if (history.header.scenario === null)
-        throw new UsageError(`${file} was not recorded by a run: its header holds no scenario to replay.`);
+        throw new UsageError(`${file} cannot be replayed, because its header contains no scenario.`);
       const result = replayRecordedRun(history, bytes, file);
       const print = options.json === true ? console.err : console.out;
       printReplayResult(result, print);
@@ -54,9 +55,9 @@ Examples:
   touchstone replay runs/slow-replies-42/history.jsonl
   touchstone replay scenarios/mutex-ledger/reference-slow-replies.yaml --seed 42
 
-A history that was recorded in simulation is simulated again and must come out byte for byte. One that was recorded on a
-broker is enforced on the programs: each node is given what it was given then, in the same order, and must say the same.
-Only programs that come with Touchstone are run; what other nodes did is taken from the record, and said to be.
+A history from the simulator is simulated again and must match byte for byte. For a history from a broker, each node gets
+its recorded inputs in the recorded order and must produce the recorded outputs. Only built-in nodes are run. The events
+of external programs are copied from the history, and the output says so.
 `;
 
 function isScenario(file: string): boolean {
@@ -64,37 +65,34 @@ function isScenario(file: string): boolean {
 }
 
 function rerunScenario(file: string, options: RunFlags, console: CliConsole): Promise<number> {
-  if (options.seed === undefined) throw new UsageError('a scenario is replayed with a seed: add --seed N.');
+  if (options.seed === undefined) throw new UsageError('replaying a scenario requires a seed. Add --seed N.');
   return runScenarioFiles([file], { ...options, ...(options.nats === undefined && { sim: true }) }, console);
 }
 
 function printReplayResult(
-  { method: how, compared, difference, externalNodes: foreign }: ReplayResult,
+  { method, compared, difference, externalNodes }: ReplayResult,
   print: (text: string) => void,
 ): void {
-  const unit = how === 'simulated again' ? 'lines of the record' : 'messages and events of nodes';
-  if (foreign.length > 0) {
-    print(`not exact: ${foreign.join(', ')} are programs of their own, which a replay does not run\n`);
-  }
-  if (difference === undefined && compared === 0) print('nothing was run again: what follows judges the record\n\n');
-  else if (difference === undefined) print(`replayed (${how}): ${compared} ${unit} came out the same\n\n`);
-  else
-    print(
-      `replayed (${how}): ${compared} ${unit} came out the same, then it diverged\n${formatReplayDifference(difference)}`,
-    );
+  const unit = method === 'simulated again' ? 'history lines' : 'node messages and events';
+  if (externalNodes.length > 0)
+    print(`partial replay: external programs are not run again (${externalNodes.join(', ')})\n`);
+  const matched = `replayed (${method}): ${compared} ${unit} matched`;
+  if (difference !== undefined) print(`${matched}, then the replay diverged\n${formatReplayDifference(difference)}\n`);
+  else if (compared === 0) print('nothing was replayed; the report below checks the recorded history\n\n');
+  else print(`${matched}\n\n`);
 }
 
 function formatReplayDifference({ row, node, recorded, replayed }: ReplayDifference): string {
   return `  at event ${row}, ${node}\n    recorded: ${escapeTerminal(recorded)}\n    replayed: ${escapeTerminal(replayed)}\n`;
 }
 
-/** The bytes of a history of our own. Throws UsageError, or HistoryError, where it is something else. */
+/** Reads the bytes of a Touchstone history. Throws UsageError or HistoryError if the file is anything else. */
 function readHistoryBytes(file: string): Uint8Array {
   const source = openLogSource(file);
   const format = tryDetectLogFormat(source);
   if (format !== undefined && format !== 'touchstone')
     throw new UsageError(
-      `${file} is a log of another tool (${format}), so there is no run to do again. "check" judges it.`,
+      `${file} is another tool's log (${format}), which cannot be replayed. Use "touchstone check" to check it.`,
     );
   return source.bytes.subarray(0, source.size);
 }

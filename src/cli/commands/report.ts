@@ -7,9 +7,11 @@ import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
 import { numberViolations } from '../../report/violations.js';
+import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
 import {
+  CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
   importOptionsFromFlags,
@@ -25,21 +27,21 @@ interface Options extends CheckFlags {
   violation?: string;
 }
 
-/** `touchstone report`: a judged history as a page that opens anywhere. */
+/** `touchstone report`. */
 export const addReportCommand: AddCommand = (program, console, finish) => {
   program
     .command('report')
-    .description('writes a page about a history: the verdict, and a picture of each violation')
-    .argument('<history>', 'history.jsonl of a run, or a log of another tool')
-    .argument('[other]', 'another run of the same: then the page shows where the two first come apart')
-    .option('-o, --output <file>', 'where the page goes (default: beside the history)')
-    .option('--violation <K>', 'only the K-th violation')
-    .option('--checker <name...>', 'as for check')
-    .option('--level <level>', 'as for check')
-    .option('--model <model>', 'as for check')
-    .option('--format <format>', 'as for check')
-    .option('--preloaded', 'as for check')
-    .option('--no-preloaded', 'as for check')
+    .description('write an HTML report of a history, with its verdict, a diagram of each violation and a timeline')
+    .argument('<history>', "a run's history.jsonl, or another tool's log")
+    .argument('[other]', 'a second history; the report then shows where the two first differ')
+    .option('-o, --output <file>', 'the HTML file to write (default: next to the history)')
+    .option('--violation <K>', 'include only violation number K and the events that led to it')
+    .option(...CHECK_OPTIONS.checker)
+    .option(...CHECK_OPTIONS.level)
+    .option(...CHECK_OPTIONS.model)
+    .option(...CHECK_OPTIONS.format)
+    .option(...CHECK_OPTIONS.preloaded)
+    .option(...CHECK_OPTIONS.noPreloaded)
     .addHelpText('after', HELP)
     .action(async (file: string, other: string | undefined, options: Options) => {
       validateCheckFlags(options);
@@ -53,7 +55,7 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
       const checks = runSelectedChecks(history, selection);
       if (violationNumber !== undefined && violationNumber > numberViolations(checks).length)
         throw new UsageError(
-          `--violation ${violationNumber}: this history has ${numberViolations(checks).length} that are listed.`,
+          `--violation ${violationNumber} is out of range: this history has ${pluralize(numberViolations(checks).length, 'listed violation')}.`,
         );
       const report = buildHistoryReport(history, file, checks, selection, console.program);
       const again = ['check', file, ...formatCheckFlags(options)];
@@ -64,7 +66,7 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
 };
 
 function compareHistories(file: string, other: string, options: Options, console: CliConsole): number {
-  if (options.violation !== undefined) throw new UsageError('--violation is about one history: give one.');
+  if (options.violation !== undefined) throw new UsageError('--violation cannot be used when comparing two histories.');
   const outputPath = options.output ?? defaultOutputPath(file, 'difference');
   ensureFileWritable('--output', outputPath);
   const [first, second] = [file, other].map((name) => ({ name, history: readLog(name, options.format, {}) }));
@@ -72,7 +74,9 @@ function compareHistories(file: string, other: string, options: Options, console
   const difference = findFirstDifference(first!.history, second!.history);
   writeOutputFile('--output', outputPath, renderDifferencePage(difference, runs));
   const summary =
-    difference === undefined ? 'everybody did the same in both' : formatHistoryDifference(difference, runs);
+    difference === undefined
+      ? 'every participant has the same events in both histories'
+      : formatHistoryDifference(difference, runs);
   console.out(`${escapeTerminal(summary)}\n${escapeTerminal(outputPath)}\n`);
   return 0;
 }
@@ -84,10 +88,11 @@ Examples:
   touchstone report runs/contention-42/history.jsonl --violation 1 -o for-the-issue.html
   touchstone report runs/before/history.jsonl runs/after/history.jsonl
 
-The page needs nothing else, loads nothing, and executes nothing that is in the history. It is written whatever the verdict; exit code 0.
+The report is one self-contained file. It loads nothing and executes nothing from the history. The exit code is 0 whatever
+the verdict.
 `;
 
-/** A run's folder has one page; of another log it bears the name. */
+/** Returns `NAME.html` in a run's directory, or for any other log a path derived from the log's file name. */
 function defaultOutputPath(file: string, name = 'report'): string {
   if (file === '-') return `${name}.html`;
   const isRun = existsSync(join(dirname(file), 'verdict.json')) || !statSync(file, { throwIfNoEntry: false })?.isFile();

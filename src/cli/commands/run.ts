@@ -11,7 +11,7 @@ import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
 import { type PlannedRun, runScenarios } from '../execution/run-all.js';
-import { parseOverrideFlags, type RunFlags } from '../execution/run-one.js';
+import { NATS_OPTION, parseOverrideFlags, type RunFlags } from '../execution/run-one.js';
 import { parseJobsFlag } from '../flags/numbers.js';
 import { addExtraCheckerFlag, addRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';
 import { HTML_OPTION } from '../output/html-file.js';
@@ -19,27 +19,34 @@ import { createOutputDirectory } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable, writeReports } from '../output/report-files.js';
 import { buildUnreadableReport } from '../output/unreadable-report.js';
 
-/** `touchstone run`: runs scenarios, records them, and judges the records. */
+/** `touchstone run`. */
 export const addRunCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('run')
-    .description('runs scenarios (or an original input file), records every event, and judges the record')
+    .description('run scenarios or an assignment input, record every event, and check the history')
     .argument(
       '[scenario...]',
-      'files, folders, patterns, or names of scenarios that come with Touchstone; all are read before the first one runs',
+      'scenario files, directories, globs or names of bundled scenarios; all are validated before the first one runs',
     )
-    .option('--nats <broker>', 'embedded (the default), server (a nats-server on this machine), or the URL of your own')
-    .option('--sim', 'in virtual time, without broker or processes: the same seed gives the same history')
-    .option('--seed <N>', 'another seed than the scenario gives')
-    .option('--node <command>', 'run this program as every node, instead of what the scenario says')
-    .option('--jobs <N>', 'run so many scenarios at once, each on a broker of its own', '1')
-    .option('--client <command>', 'run this program as every client, instead of our own (specs/clients.md)')
-    .option('--out <dir>', "where each run gets a folder for its history, verdict and nodes' output", 'runs')
+    .option(...NATS_OPTION)
+    .option('--sim', 'run in the deterministic simulator, where the same seed always gives the same history')
+    .option('--seed <N>', "override the scenario's seed")
+    .option('--node <command>', "run this command as every node, instead of the scenario's nodes")
+    .option('--jobs <N>', 'run this many scenarios in parallel, each with its own broker', '1')
+    .option(
+      '--client <command>',
+      'run this command as every client, instead of the built-in client (see specs/clients.md)',
+    )
+    .option(
+      '--out <dir>',
+      'the directory in which each run gets a subdirectory for its history, verdict and node logs',
+      'runs',
+    )
     .option(...HTML_OPTION)
-    .option('--system <system>', 'with --input: the system whose original input format the file has')
+    .option('--system <system>', 'the system that the assignment input given with --input is for')
     .option(
       '--input <file>',
-      'an original input file, or - for standard input; stdout is then what the original prints',
+      'run this assignment input (- for standard input) and print the assignment output on stdout',
     );
   addReportFlags(addExtraCheckerFlag(addRequirementFlags(command)))
     .addHelpText('after', HELP)
@@ -60,21 +67,23 @@ Examples:
   touchstone run tests shard-bank --nats server
   touchstone run --system mutex-ledger --input transfers.txt
 
-TOUCHSTONE_NATS_URL stands for --nats where that is not given; NATS_SERVER_BIN says which nats-server to start.
-A URL may hold user:password@ or token@, and name several servers, with commas; tls:// takes none in clear.
-A node's program runs as you: Touchstone guards against its bugs, not against malice.
+TOUCHSTONE_NATS_URL is the default for --nats. NATS_SERVER_BIN is the executable that --nats server starts.
+A broker URL may contain user:password@ or token@, and may list several servers separated by commas. A tls:// URL never
+falls back to an unencrypted connection.
+Node programs run with your privileges. Touchstone guards against their bugs, not against malicious code.
+
+Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecided, 4 the run could not complete,
+130 interrupted.
 `;
 
-/** Runs scenario files, and tells what came of them. */
+/** Runs scenario files, prints their reports and returns the exit code. */
 export async function runScenarioFiles(
   files: readonly string[],
   options: RunFlags,
   console: CliConsole,
 ): Promise<number> {
   if (files.length === 0)
-    throw new UsageError(
-      'run takes the path of at least one scenario; touchstone list scenarios shows those that come with Touchstone.',
-    );
+    throw new UsageError('run needs at least one scenario. Use "touchstone list scenarios" to see the bundled ones.');
   const jobs = options.jobs === undefined ? 1 : parseJobsFlag(options.jobs);
   const found = resolveScenarioFiles(files);
   ensureReportFilesWritable(options);
@@ -84,7 +93,7 @@ export async function runScenarioFiles(
   return runScenarios(planned, jobs, options, console);
 }
 
-/** Reads all scenarios and finds them their places. What is wrong with any of them is in the reports, too. */
+/** Loads all scenarios and chooses a host for each. Scenario errors are also written to the requested report files. */
 function planRuns(files: readonly string[], options: RunFlags, console: CliConsole): PlannedRun[] {
   try {
     const planned = assignHosts(loadScenarios(files, options), options, console);
@@ -96,7 +105,7 @@ function planRuns(files: readonly string[], options: RunFlags, console: CliConso
   }
 }
 
-/** One for each file that has mistakes. */
+/** Builds one report for each scenario file that has errors. */
 function reportsForInvalidScenarios({ problems }: ScenarioError, { program }: CliConsole): Report[] {
   return [...new Set(problems.map(({ file }) => file))].map((file) => {
     const fileProblems = problems.filter((problem) => problem.file === file);
@@ -112,22 +121,25 @@ function reportsForInvalidScenarios({ problems }: ScenarioError, { program }: Cl
   });
 }
 
-/** Where each takes place. One that cannot be done there has its own message; among several it is left out, with a word. */
+/**
+ * Chooses a host for each scenario. If there are several, one that cannot run on the requested host is skipped with a
+ * message.
+ */
 function assignHosts(all: readonly Scenario[], options: RunFlags, console: CliConsole): PlannedRun[] {
   const planned = all.flatMap((scenario) => {
     try {
       return [{ scenario, hostChoice: chooseHost(scenario, options, console.env) }];
     } catch (error) {
       if (!(error instanceof UsageError) || all.length === 1 || !error.message.startsWith(scenario.file)) throw error;
-      console.err(`left out: ${escapeTerminal(error.message)}\n`);
+      console.err(`skipped: ${escapeTerminal(error.message)}\n`);
       return [];
     }
   });
-  if (planned.length === 0) throw new UsageError('none of these scenarios can be run there.');
+  if (planned.length === 0) throw new UsageError('none of these scenarios can run on the requested host.');
   return planned;
 }
 
-/** Reads every scenario; a mistake in any of them keeps all from running. */
+/** Loads every scenario, and throws one ScenarioError with the problems of all of them. */
 function loadScenarios(files: readonly string[], options: RunFlags): Scenario[] {
   const override = parseOverrideFlags(options);
   const problems = [];

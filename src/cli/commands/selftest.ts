@@ -21,6 +21,7 @@ import { type CheckFlags, formatCheckFlags, parseCheckFlags, validateCheckFlags 
 import { parseIntegerFlag } from '../flags/numbers.js';
 import { formatRequirementFlags, type RequirementFlags } from '../flags/requirement-flags.js';
 import { createOutputDirectory } from '../output/output-paths.js';
+import { JSON_OPTION } from '../output/report-files.js';
 import {
   formatMutantCatalog,
   formatMutationTest,
@@ -32,25 +33,32 @@ import {
 interface Options extends Pick<CheckFlags, 'checker' | 'level'>, Pick<RequirementFlags, 'blackBox'> {
   seed: string;
   seeds: string;
-  most: string;
+  max: string;
   out?: string;
   json?: boolean;
 }
 
-/** `touchstone selftest`: shows that the checkers notice, by planted bugs or by mistakes in a history. */
+/** `touchstone selftest`. */
 export const addSelftestCommand: AddCommand = (program, console, finish) => {
   program
     .command('selftest')
-    .description('shows what the checkers notice: 0 all that is their business, 1 something survived, 2 bad input')
-    .argument('[system|history]', 'a system, to run its planted bugs; or a history that passes, to make mistakes in it')
-    .option('--seeds <count>', 'on how many seeds each planted bug is run', '3')
-    .option('--most <count>', 'in how many places of the history each mistake is tried at most', '5')
-    .option('--seed <number>', 'the first seed of the runs; or what decides which places are tried', '1')
-    .option('--checker <name...>', 'only these checkers, also those that the history does not ask for')
-    .option('--level <level>', 'the isolation level at which transactions are judged')
-    .option('--black-box', 'take a history that check passes with --black-box')
-    .option('--out <folder>', 'keep each history with a mistake that survived')
-    .option('--json', 'print one JSON document on stdout, everything else on stderr')
+    .description("test the checkers, by running a system's mutants or by mutating a passing history")
+    .argument(
+      '[system|history]',
+      'a system whose mutants are run, or a passing history to mutate (default: the mutants of all systems)',
+    )
+    .option('--seeds <count>', 'the number of seeds with which each mutant is run', '3')
+    .option(
+      '--most, --max <count>',
+      'the maximum number of events at which each mutation is applied (--most is an alias)',
+      '5',
+    )
+    .option('--seed <number>', 'the first seed for mutants, or the seed that chooses where a history is mutated', '1')
+    .option('--checker <name...>', "test only these checkers, even if the history's header does not list them")
+    .option('--level <level>', 'check transactions at this isolation level')
+    .option('--black-box', 'accept a history that passes only with touchstone check --black-box')
+    .option('--out <folder>', 'save each mutated history that a checker missed to this directory')
+    .option(...JSON_OPTION)
     .addHelpText('after', HELP)
     .action(async (target: string | undefined, options: Options) => {
       validateCheckFlags(options);
@@ -58,24 +66,24 @@ export const addSelftestCommand: AddCommand = (program, console, finish) => {
         return finish(testHistory(target, await parseCheckFlags(options), options, console));
       const systemsWithMutants = Object.keys(SYSTEMS).filter((name) => Object.keys(SYSTEMS[name]!.mutants).length > 0);
       if (target !== undefined && !systemsWithMutants.includes(target))
-        throw new UsageError(
-          `no bugs are planted in ${target}. Systems that have some are ${systemsWithMutants.join(', ')}.`,
-        );
+        throw new UsageError(`${target} has no mutants. Systems with mutants: ${systemsWithMutants.join(', ')}.`);
       return finish(testMutants(target === undefined ? systemsWithMutants : [target], options, console));
     });
 };
 
 const HELP = `
-A history is changed as a wrong node, or a wrong recorder of one, would have left it: one mistake in each copy, and
-everything that hangs on it with it. Which checker has to find which mistake is settled beforehand: touchstone list
-mistakes. Only a violation counts as found. A history that does not pass is bad input, and so are logs of other tools.
+A mutant is a reference implementation with a planted bug. A mutation changes a copy of a history, and every event that
+depends on the change, to what a buggy node or recorder would have produced. "touchstone list mutations" shows which rules
+must detect each mutation. Only a violation counts as detection. The history must be a passing Touchstone history.
 
 Examples:
-  touchstone selftest                                     # the planted bugs of all systems
+  touchstone selftest                                     # the mutants of all systems
   touchstone selftest mutex-ledger --seeds 10
   touchstone selftest runs/contention-42/history.jsonl
-  touchstone selftest history.jsonl --most 100 --seed 7 --out survivors
+  touchstone selftest history.jsonl --max 100 --seed 7 --out survivors
   touchstone selftest history.jsonl --checker serializability --json | jq .checkers
+
+Exit codes: 0 everything was detected, 1 a mutant or mutation survived, 2 bad usage or input.
 `;
 
 function testHistory(
@@ -84,39 +92,38 @@ function testHistory(
   options: Options,
   console: CliConsole,
 ): number {
-  const [seed, most] = [parseIntegerFlag('--seed', options.seed, 0), parseIntegerFlag('--most', options.most, 1)];
+  const [seed, max] = [parseIntegerFlag('--seed', options.seed, 0), parseIntegerFlag('--max', options.max, 1)];
   if (!existsSync(file)) throw unknownTargetError(file);
   const format = detectLogFormat(readLogHead(file));
   if (format !== 'touchstone')
-    throw new UsageError(`${file} is a log of another tool (${format}); selftest takes histories of Touchstone.`);
+    throw new UsageError(`${file} is another tool's log (${format}). selftest requires a Touchstone history.`);
   const history = readHistoryFile(file);
-  if (history.ending === 'torn')
-    throw new UsageError(`${file} stops before its end; selftest takes a history that is whole.`);
+  if (history.ending === 'torn') throw new UsageError(`${file} is truncated. selftest requires a complete history.`);
   if (options.out !== undefined) createOutputDirectory(options.out);
   const progress = createProgressLine(console);
   try {
     const startedAt = performance.now();
     const checks = runSelectedChecks(history, selection, (text) => progress.show(file, text));
     requirePassing(buildHistoryReport(history, file, checks, selection, console.program), file, options);
-    const trial = runHistoryMutations(history, selectChecks(history, selection), checks, {
+    const results = runHistoryMutations(history, selectChecks(history, selection), checks, {
       seed,
-      maxSites: most,
+      maxSites: max,
       onProgress: ({ done, of, tried }) =>
-        progress.show(file, `${done} of ${of} kinds of mistakes, ${pluralize(tried, 'history', 'histories')} judged`),
+        progress.show(file, `${done} of ${of} mutation kinds, ${pluralize(tried, 'history', 'histories')} checked`),
     });
     progress.clear();
-    if (trial.tried.length === 0)
-      throw new UsageError(`${file} has nothing in it that could have gone wrong and that its checks would judge.`);
+    if (results.tried.length === 0)
+      throw new UsageError(`no mutation applies to ${file}: it has no events that its checks examine.`);
     const seconds = (performance.now() - startedAt) / 1000;
     const flags = [...formatCheckFlags(options), ...formatRequirementFlags(options)];
-    const again = ['selftest', file, '--most', String(most), '--seed', String(seed), ...flags];
-    const savedHistories = options.out === undefined ? new Map() : saveSurvivors(trial, options.out);
+    const again = ['selftest', file, '--max', String(max), '--seed', String(seed), ...flags];
+    const savedHistories = options.out === undefined ? new Map() : saveSurvivors(results, options.out);
     const report: MutationTestReport = {
       file,
       history,
-      trial,
+      results,
       seed,
-      maxPerMutation: most,
+      maxPerMutation: max,
       seconds,
       again,
       savedHistories,
@@ -126,8 +133,8 @@ function testHistory(
       formatMutationTest(report, console.program, layoutFor(console, isJson ? 'err' : 'out')),
     );
     if (isJson) console.out(`${stringifySafely(mutationTestJson(report), 2)}\n`);
-    const hasSurvivors = trial.tried.some(({ duties }) =>
-      duties.some((duty) => !duty.isFound && duty.excuse === undefined),
+    const hasSurvivors = results.tried.some(({ duties }) =>
+      duties.some(({ isFound, excuse }) => !isFound && excuse === undefined),
     );
     return hasSurvivors ? EXIT.notAsExpected : EXIT.asExpected;
   } finally {
@@ -135,7 +142,9 @@ function testHistory(
   }
 }
 
-/** Says no to a history that `check` does not pass: nobody could tell what was found from what was wrong before. */
+/**
+ * Rejects a history that does not pass, because a detected mutation could not be told apart from an existing violation.
+ */
 function requirePassing(
   { asExpected, verdict, because, unmet, program }: Report,
   file: string,
@@ -147,7 +156,7 @@ function requirePassing(
     .map(quoteShellWord)
     .join(' ');
   throw new UsageError(
-    `selftest takes a history that passes, and ${file} ${verdict === 'unknown' ? 'is undecided' : 'does not'}: ${why}. See ${program.join(' ')} ${check}`,
+    `selftest requires a passing history, but ${file} ${verdict === 'unknown' ? 'is undecided' : 'fails'}: ${why.replace(/\.$/, '')}. See ${program.join(' ')} ${check}`,
   );
 }
 
@@ -155,17 +164,17 @@ function unknownTargetError(name: string): UsageError {
   const suggestion = didYouMean(name, Object.keys(SYSTEMS));
   const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
   const systems = Object.keys(SYSTEMS).join(', ');
-  return new UsageError(`there is neither a file nor a system called "${name}".${hint} Systems are ${systems}.`);
+  return new UsageError(`"${name}" is neither a file nor a system.${hint} Systems: ${systems}.`);
 }
 
-/** Writes the histories in which a checker has missed what was its business. */
+/** Writes each mutated history that a responsible checker did not detect. */
 function saveSurvivors({ tried }: MutationReport, out: string): Map<string, string> {
   const savedHistories = new Map<string, string>();
-  for (const { mutation: mistake, row, duties, bytes } of tried) {
+  for (const { mutation, row, duties, bytes } of tried) {
     if (duties.every(({ isFound }) => isFound)) continue;
-    const path = join(out, `${mistake}-${row}.jsonl`);
+    const path = join(out, `${mutation}-${row}.jsonl`);
     writeFileSync(path, bytes());
-    savedHistories.set(`${mistake} ${row}`, path);
+    savedHistories.set(`${mutation} ${row}`, path);
   }
   return savedHistories;
 }
@@ -178,7 +187,7 @@ function testMutants(names: readonly string[], options: Options, console: CliCon
   const catalogs: { system: string; bugs: MutantResult[] }[] = [];
   for (const system of names) {
     const bugs: MutantResult[] = [];
-    const total = pluralize(Object.keys(SYSTEMS[system]!.mutants).length, 'planted bug');
+    const total = pluralize(Object.keys(SYSTEMS[system]!.mutants).length, 'mutant');
     progress.show(system, `0 of ${total}`);
     for (const bug of runSystemMutants(SYSTEMS[system]!, first, seeds))
       progress.show(system, `${bugs.push(bug)} of ${total}`);

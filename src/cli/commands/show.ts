@@ -3,8 +3,8 @@ import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.
 import { UsageError, unknownNameError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { readLog } from '../../history/import/formats.js';
-import { firstProblemOf } from '../../report/conformance.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
 import {
   type EventFilter,
   filterEvents,
@@ -18,6 +18,7 @@ import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
 import {
+  CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
   importOptionsFromFlags,
@@ -33,30 +34,30 @@ interface ShowFlags extends CheckFlags {
   violation?: string;
 }
 
-/** `touchstone show`: tells what happened, a line an event. */
+/** `touchstone show`. */
 export const addShowCommand: AddCommand = (program, console, finish) => {
   program
     .command('show')
-    .description('tells the story of a history: around an event, of a node, of a transaction, of a violation')
-    .argument('<history>', 'history.jsonl of a run, one written by hand, or a log of another tool')
-    .option('--events <A..B>', 'these events; one number shows what is near it')
-    .option('--node <name>', 'what a node or a client did and what reached it')
-    .option('--txn <id>', 'a transaction: its operation, its messages and their answers')
-    .option('--violation <K>', 'the K-th violation: the argument step by step, and what happened around it')
-    .option('--checker <name...>', 'the violations that these checkers find, as check --checker has them')
-    .option('--level <level>', 'the violations of this isolation level, as check --level finds them')
-    .option('--model <model>', 'as for check')
-    .option('--format <format>', 'what kind of log it is, as for check')
-    .option('--total <amount>', 'as for check')
-    .option('--negative-balances', 'as for check')
-    .option('--preloaded', 'as for check')
-    .option('--no-preloaded', 'as for check')
+    .description("print a history's summary, a selection of its events, or the details of a violation")
+    .argument('<history>', "a run's history.jsonl, a handwritten history, or another tool's log")
+    .option('--events <A..B>', 'print the events with these indexes; a single index prints 10 events on each side')
+    .option('--node <name>', 'print the events of this node or client, including deliveries to it')
+    .option('--txn <id>', 'print the events of this transaction: its operation, messages and replies')
+    .option('--violation <K>', 'print violation number K with its steps and the surrounding events')
+    .option(...CHECK_OPTIONS.checker)
+    .option(...CHECK_OPTIONS.level)
+    .option(...CHECK_OPTIONS.model)
+    .option(...CHECK_OPTIONS.format)
+    .option(...CHECK_OPTIONS.total)
+    .option(...CHECK_OPTIONS.negativeBalances)
+    .option(...CHECK_OPTIONS.preloaded)
+    .option(...CHECK_OPTIONS.noPreloaded)
     .addHelpText('after', HELP)
     .action(async (file: string, options: ShowFlags) => {
       const number =
         options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
       if (number !== undefined && (options.events ?? options.node ?? options.txn) !== undefined)
-        throw new UsageError('--violation tells a story of its own: it goes without --events, --node and --txn.');
+        throw new UsageError('--violation cannot be combined with --events, --node or --txn.');
       const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
       validateCheckFlags(options);
       const checkSelection = await parseCheckFlags(options);
@@ -68,17 +69,20 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
             ? showOverview(history, file, checkSelection, options, console)
             : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
       for (const line of lines) console.out(`${line}\n`);
-      if (history.ending === 'torn') console.err('This history is torn: it stops before its seal.\n');
+      if (history.ending === 'torn') console.err('This history is truncated: it ends before its seal.\n');
       finish(0);
     });
 };
 
 const HELP = `
 Examples:
-  touchstone show runs/contention-42/history.jsonl                  # what is in it, and which violations
+  touchstone show runs/contention-42/history.jsonl                  # summary and numbered violations
   touchstone show runs/contention-42/history.jsonl --violation 1
   touchstone show runs/contention-42/history.jsonl --events 120..140 --node n2
   touchstone show runs/contention-42/history.jsonl --txn c1-4
+
+Violations have the same numbers as in the report of "run" or "check". The first violation of each rule comes first, and
+further violations of the same rules follow.
 `;
 
 function eventFilterOf({ node, txn }: ShowFlags): EventFilter {
@@ -98,8 +102,8 @@ function showViolation(
   if (chosen === undefined) {
     throw new UsageError(
       all.length === 0
-        ? 'this history has no violations, so there is none to show.'
-        : `--violation ${number}: this history has ${pluralize(total, 'violation')}${total > all.length ? `, of which ${all.length} are listed` : ''}; give a number from 1 to ${all.length}.`,
+        ? 'this history has no violations to show.'
+        : `--violation ${number} is out of range: this history has ${pluralize(total, 'violation')}${total > all.length ? ` (${all.length} listed)` : ''}. Use a number from 1 to ${all.length}.`,
     );
   }
   return formatViolationDetails(history, { ...chosen, of: total }, showLayout(console));
@@ -117,7 +121,7 @@ function showEvents(history: History, filter: EventFilter, console: CliConsole):
     );
   const rows = filterEvents(history, filter);
   if (rows.length === 0) {
-    const ofTransaction = txn === undefined ? '' : ` of a transaction "${escapeTerminal(txn)}" (ids look like c1-4)`;
+    const ofTransaction = txn === undefined ? '' : ` for transaction "${escapeTerminal(txn)}" (IDs look like c1-4)`;
     const range = events === undefined ? '' : ` from ${events[0]} to ${events[1]}`;
     throw new UsageError(
       `this history has no events${node === undefined ? '' : ` at ${node}`}${ofTransaction}${range}.`,
@@ -141,11 +145,11 @@ function showOverview(
     checks,
     args,
     showLayout(console),
-    report.asExpected ? undefined : firstProblemOf(report),
+    report.asExpected ? undefined : deriveReportOutcome(report).summary,
   );
 }
 
-/** A pipe leads to somebody who searches: events are cut later there. */
+/** Piped output is usually searched, so its lines are cut at a larger width. */
 function showLayout(console: CliConsole): TextLayout {
   const layout = layoutFor(console, 'out');
   return layout.isTerminal ? layout : { ...layout, width: 200 };

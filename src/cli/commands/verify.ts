@@ -7,29 +7,28 @@ import { digestTransactions } from '../../history/transactions/digest.js';
 import { transactionsOf } from '../../history/transactions/from-history.js';
 import { assumePreloaded } from '../../history/transactions/preloaded.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { pluralize } from '../../support/pluralize.js';
 import { VERIFICATION_TIMED_OUT } from '../../verify/exhaustive.js';
 import { findCertificateFlaw } from '../../verify/verify.js';
 import type { AddCommand } from '../command.js';
 import { EXIT } from '../exit-code.js';
-import { startTimeBudget } from '../flags/check-flags.js';
+import { CHECK_OPTIONS, startTimeBudget } from '../flags/check-flags.js';
 
-/** Bytes of a certificate: one of ten million transactions has fewer. */
+/** The size limit for a certificate file. A certificate for ten million transactions is smaller. */
 const MAX_CERTIFICATE_BYTES = 2 ** 28;
 
-/** `touchstone verify`: checks what proves a verdict, knowing nothing of the checker that gave it. */
+/** `touchstone verify`. It shares no logic with the checker that produced the certificate. */
 export const addVerifyCommand: AddCommand = (program, console, finish) => {
   program
     .command('verify')
-    .description(
-      're-checks a certificate, independently of the checkers: 0 it holds, 1 it does not, 3 it proves nothing, or in no time',
-    )
-    .argument('<certificate>', 'what check --certificate FILE wrote')
-    .argument('<history>', 'the history that it is about')
-    .option('--format <format>', 'what kind of log the history is, where its beginning does not show it')
-    .option('--budget <time>', 'where orders have to be tried, try no longer than that, such as 60s')
+    .description('verify a certificate against its history, independently of the checkers')
+    .argument('<certificate>', 'a file written by touchstone check --certificate')
+    .argument('<history>', 'the history that was checked')
+    .option(...CHECK_OPTIONS.format)
+    .option('--budget <time>', 'give up after this time, such as 60s, if the certificate requires a search over orders')
     .addHelpText('after', HELP)
     .action((file: string, log: string, { format, budget }: { format?: string; budget?: string }) => {
-      const patience = startTimeBudget({ ...(budget !== undefined && { budget }) });
+      const timeBudget = startTimeBudget({ ...(budget !== undefined && { budget }) });
       if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
         throw unknownNameError('format', format, Object.keys(LOG_FORMATS));
       const document = readCertificate(file);
@@ -37,51 +36,47 @@ export const addVerifyCommand: AddCommand = (program, console, finish) => {
       const history = readLog(log, format, { preloaded: false });
       const logged = transactionsOf(history);
       if ('unsupported' in logged) {
-        throw new UsageError(`${log} has no transactions that a certificate could be about: ${logged.unsupported}.`);
+        throw new UsageError(`${log} has no transactions to verify a certificate against: ${logged.unsupported}.`);
       }
       const operations = logged.micro.length;
       const actual = { events: history.length, transactions: logged.count, operations };
       for (const quantity of ['events', 'transactions', 'operations'] as const) {
         if (recorded?.[quantity] === undefined || recorded[quantity] === actual[quantity]) continue;
         throw new UsageError(
-          `${file} is about another history: that had ${recorded[quantity]} ${quantity}, and ${log} has ${actual[quantity]}. Give the history that was checked.`,
+          `${file} belongs to a different history, which had ${recorded[quantity]} ${quantity}; ${log} has ${actual[quantity]}. Pass the history that was checked.`,
         );
       }
       const matchesLog = recorded?.digest === undefined || recorded.digest === digestTransactions(logged);
-      // What nobody wrote may have counted as the start.
+      // The checker may have treated values that were read but never written as the initial state.
       const transactions = matchesLog ? logged : assumePreloaded(logged)?.log;
       if (transactions === undefined || (!matchesLog && recorded.digest !== digestTransactions(transactions))) {
         throw new UsageError(
-          `${file} is about another history: that had as many transactions as ${log}, but not the same. Give the history that was checked.`,
+          `${file} belongs to a different history, which had as many transactions as ${log} but different ones. Pass the history that was checked.`,
         );
       }
       if (certificate.kind === 'none') {
-        const why = `the check gave no certificate for ${certificate.level}: ${certificate.why}`;
+        const why = `the checker produced no certificate for ${certificate.level}: ${certificate.why}`;
         console.out(`${escapeTerminal(`NOTHING TO VERIFY  ${why}`)}\n`);
         finish(EXIT.undecided);
         return;
       }
-      const why = findCertificateFlaw(certificate, transactions, patience?.isOver);
+      const why = findCertificateFlaw(certificate, transactions, timeBudget?.isOver);
       if (why === VERIFICATION_TIMED_OUT) {
-        console.out(`UNDECIDED  ${why}. A longer --budget may do.\n`);
+        console.out(`UNDECIDED  ${why}. Try a larger --budget.\n`);
         return finish(EXIT.undecided);
       }
       const isPass = PROVES_PASS.has(certificate.kind);
-      const condition = isPass && !matchesLog ? ' if what nobody wrote was there before the log began' : '';
-      const claim = `the certificate (${certificate.kind}) that ${certificate.level} ${isPass ? 'holds' : 'is violated'}${condition}`;
+      const condition =
+        isPass && !matchesLog ? ', assuming that values with no writer existed before the log began' : '';
+      const claim = `${certificate.level} ${isPass ? 'holds' : 'is violated'}${condition}`;
+      const subject = `the ${certificate.kind} certificate`;
       const verdictMismatch = findVerdictMismatch(document);
-      const problem =
-        why !== undefined
-          ? `: ${why}`
-          : verdictMismatch !== undefined
-            ? ` is right, but ${verdictMismatch}`
-            : undefined;
-      const line =
-        problem === undefined
-          ? `HOLDS  ${claim}: ${transactions.count} transactions in ${log}.`
-          : `DOES NOT HOLD  ${claim}${problem}.`;
+      let line = `VALID  ${subject} proves that ${claim} (${pluralize(transactions.count, 'transaction')} in ${log}).`;
+      if (why !== undefined) line = `INVALID  ${subject} does not prove that ${claim}: ${why}.`;
+      else if (verdictMismatch !== undefined)
+        line = `INVALID  ${subject} proves that ${claim}, but ${verdictMismatch}.`;
       console.out(`${escapeTerminal(line)}\n`);
-      finish(problem === undefined ? EXIT.asExpected : EXIT.notAsExpected);
+      finish(why === undefined && verdictMismatch === undefined ? EXIT.asExpected : EXIT.notAsExpected);
     });
 };
 
@@ -94,23 +89,26 @@ Examples:
   touchstone check history.jsonl --level strict-serializable --certificate proof.json
   touchstone verify proof.json history.jsonl
   touchstone verify proof.json history.edn --format edn
+
+Exit codes: 0 the certificate is valid, 1 it is invalid, 2 bad usage or input, 3 the file contains no proof or the budget
+ran out.
 `;
 
-/** Why a certificate that holds does not prove the verdict that it comes with; undefined: it does. */
+/** Returns why a correct certificate does not support the verdict recorded with it, or undefined if it does. */
 function findVerdictMismatch({ certificate, verdict, options }: CertificateDocument): string | undefined {
   if (verdict === undefined || verdict === 'unknown') return undefined;
   const isPass = PROVES_PASS.has(certificate.kind);
-  if (isPass !== (verdict === 'pass')) return `the verdict that it comes with is ${verdict}`;
+  if (isPass !== (verdict === 'pass')) return `the recorded verdict is ${verdict}`;
   const proved = LEVEL_ALIASES[certificate.level]!;
   const requested = LEVEL_ALIASES[String(options?.level ?? 'serializable')];
-  if (requested === undefined) return `the verdict that it comes with is about ${JSON.stringify(options!.level)}`;
+  if (requested === undefined) return `the recorded verdict is for the unknown level ${JSON.stringify(options!.level)}`;
   const isEnough = isPass ? levelImplies(proved, requested) : levelImplies(requested, proved);
-  return isEnough ? undefined : `the verdict that it comes with, ${verdict}, is about ${requested}`;
+  return isEnough ? undefined : `the recorded verdict (${verdict}) is for ${requested}`;
 }
 
 /** Reads the file that `check --certificate` writes. Throws UsageError. */
 function readCertificate(file: string): CertificateDocument {
-  const hint = 'verify takes the file that check --certificate FILE wrote, then the history.';
+  const hint = 'Pass the file written by check --certificate first, and the history second.';
   let text: string;
   try {
     const { size } = statSync(file);
@@ -123,6 +121,6 @@ function readCertificate(file: string): CertificateDocument {
     return parseCertificate(text);
   } catch (error) {
     if (!(error instanceof CertificateFileError)) throw error;
-    throw new UsageError(`${file} is no certificate: ${error.message}. ${hint}`);
+    throw new UsageError(`${file} is not a certificate: ${error.message}. ${hint}`);
   }
 }

@@ -14,15 +14,15 @@ import { buildUnreadableReport } from '../output/unreadable-report.js';
 import { type RunFlags, runAndReport } from './run-one.js';
 import type { RunTask, RunTaskResult } from './run-worker.js';
 
-/** A scenario, and where it takes place. */
+/** A scenario and the host chosen for it. */
 export interface PlannedRun {
   scenario: Scenario;
   hostChoice: HostChoice;
 }
 
 /**
- * Runs scenarios one after the other, or so many at once, and tells of them in their order: of a single run its whole story, of
- * several that of those which did not come out as expected.
+ * Runs scenarios, up to `jobs` at a time, and prints their results in the given order. A single run gets a full report.
+ * Among several runs, only the unexpected ones do.
  */
 export async function runScenarios(
   planned: readonly PlannedRun[],
@@ -46,20 +46,23 @@ export async function runScenarios(
   return reporter.close();
 }
 
-/** Each in a process of its own, with its own broker where it needs one. An interrupt lets those that run end in good order. */
+/**
+ * Runs tasks in worker processes, each with its own broker if it needs one. On an interrupt, active runs shut down
+ * cleanly.
+ */
 async function runInParallel(
   tasks: readonly RunTask[],
   jobs: number,
   console: CliConsole,
   onResult: (taskResult: RunTaskResult) => void,
 ): Promise<void> {
-  const { runWorkerPool: runPool } = await import('../../explore/worker-pool.js');
+  const { runWorkerPool } = await import('../../explore/worker-pool.js');
   const progress = createProgressLine(console);
   const waiting = [...tasks];
   let done = 0;
   try {
     await console.interruptible((signal) =>
-      runPool<RunTask, RunTaskResult>({
+      runWorkerPool<RunTask, RunTaskResult>({
         entry: 'src/cli/execution/run-worker.ts',
         jobs: Math.min(jobs, tasks.length),
         signal,
@@ -77,12 +80,15 @@ async function runInParallel(
   }
 }
 
-/** Tells what came of the runs, in the order of their scenarios, as soon as all before them have been told. */
+/**
+ * Prints results in the order of the scenarios. A result that arrives early is buffered until all earlier ones are
+ * printed.
+ */
 function createReporter(planned: readonly PlannedRun[], options: RunFlags, console: CliConsole) {
   const stream = options.json === true ? 'err' : 'out';
   const layout = layoutFor(console, stream);
   const htmlWriter = createHtmlWriter(options, planned.length);
-  const pending = new Map<number, { answer: RunTaskResult; log: History | undefined }>();
+  const pending = new Map<number, { taskResult: RunTaskResult; log: History | undefined }>();
   const reports: Report[] = [];
   const codes: number[] = [];
   let next = 0;
@@ -91,25 +97,26 @@ function createReporter(planned: readonly PlannedRun[], options: RunFlags, conso
     const { scenario } = planned[taskResult.index]!;
     if ('errorText' in taskResult) {
       console.err(taskResult.errorText);
-      const again = ['run', scenario.file];
-      reports.push(
-        buildUnreadableReport(scenario.file, taskResult.errorText.trim(), { program: console.program, again }),
-      );
+      const fields = {
+        program: console.program,
+        again: ['run', scenario.file],
+        isUnreadable: taskResult.code === EXIT.badInput,
+      };
+      reports.push(buildUnreadableReport(scenario.file, taskResult.errorText.trim(), fields));
       codes.push(taskResult.code);
       return;
     }
     const { report, interrupted } = taskResult;
     const code = interrupted ? EXIT.interrupted : exitCodeOf(report);
     const isBrief = planned.length > 1 && code === EXIT.asExpected;
-    const hasHistory = log !== undefined || report.history === undefined || (isBrief && options.html === undefined);
-    const history = hasHistory ? log : readHistoryFile(report.history!);
+    // A worker does not send its history back, so it is read from disk if it is needed.
+    const mustRead = log === undefined && report.history !== undefined && (!isBrief || options.html !== undefined);
+    const history = mustRead ? readHistoryFile(report.history!) : log;
     if (isBrief) console[stream](formatBriefResult(report, layout));
     else {
       const assignmentOutput = history === undefined ? [] : finalAssignmentOutput(scenario, history);
       const [before, after] = [reports.length > 0 ? '\n' : '', planned.length > reports.length + 1 ? '\n' : ''];
-      console[stream](
-        `${before}${renderTerminalReport({ ...report, prints: assignmentOutput }, history, layout)}${after}`,
-      );
+      console[stream](`${before}${renderTerminalReport({ ...report, assignmentOutput }, history, layout)}${after}`);
     }
     htmlWriter.add(report, history);
     reports.push(report);
@@ -121,16 +128,16 @@ function createReporter(planned: readonly PlannedRun[], options: RunFlags, conso
       const waiting = pending.get(next);
       if (waiting === undefined && !isLast) return;
       pending.delete(next);
-      if (waiting !== undefined) reportResult(waiting.answer, waiting.log);
+      if (waiting !== undefined) reportResult(waiting.taskResult, waiting.log);
     }
   }
 
   return {
     add(taskResult: RunTaskResult, log?: History): void {
-      pending.set(taskResult.index, { answer: taskResult, log });
+      pending.set(taskResult.index, { taskResult, log });
       flushPending(false);
     },
-    /** Writes what was asked for; gives the exit code of all. */
+    /** Writes the requested report files and returns the overall exit code. */
     close(): number {
       flushPending(true);
       writeReports(reports, options, console);
@@ -141,19 +148,19 @@ function createReporter(planned: readonly PlannedRun[], options: RunFlags, conso
   };
 }
 
-/** How runs are counted that did not come out as expected, by their exit codes. */
+/** The labels under which the summary counts unexpected runs, with their exit codes. */
 const UNEXPECTED_EXIT_CODES = {
   'not as expected': EXIT.notAsExpected,
   undecided: EXIT.undecided,
-  refused: EXIT.badInput,
+  invalid: EXIT.badInput,
   broken: EXIT.broken,
   interrupted: EXIT.interrupted,
 };
 
 function formatSummary(codes: readonly number[], planned: number): string {
-  const unexpected = Object.entries(UNEXPECTED_EXIT_CODES).flatMap(([word, code]) => {
-    const count = codes.filter((one) => one === code).length;
-    return count === 0 ? [] : [`${count} ${word}`];
+  const unexpected = Object.entries(UNEXPECTED_EXIT_CODES).flatMap(([label, code]) => {
+    const count = codes.filter((other) => other === code).length;
+    return count === 0 ? [] : [`${count} ${label}`];
   });
   const missing = planned - codes.length;
   const rest = missing === 0 ? '' : `, ${missing} not run`;

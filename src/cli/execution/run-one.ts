@@ -2,14 +2,13 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeHostChoice, type HostChoice, type HostFlags, hostChoiceFlags } from '../../app/host-choice.js';
 import { buildRunReport } from '../../app/run-report.js';
-import { splitCommand } from '../../app/split-command.js';
+import { createScenarioOverride } from '../../app/scenario-overrides.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
 import { runToJson } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
-import { withClientCommand, withNodeCommand, withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
 import { type CliConsole, createProgressLine } from '../console.js';
@@ -32,16 +31,18 @@ export interface RunFlags extends ReportFlags, HostFlags, HtmlFlags {
   checker?: readonly string[];
 }
 
-/** Reads the flags that override what a scenario says; throws UsageError. */
-export function parseOverrideFlags(options: RunFlags): (scenario: Scenario) => Scenario {
-  const seed = options.seed === undefined ? undefined : parseIntegerFlag('--seed', options.seed, 0);
-  const command = options.node === undefined ? undefined : splitCommand(options.node);
-  const client = options.client === undefined ? undefined : splitCommand(options.client, '--client');
-  return (scenario) => {
-    const seeded = seed === undefined ? scenario : withSeed(scenario, seed);
-    const withNodes = command === undefined ? seeded : withNodeCommand(seeded, command);
-    return client === undefined ? withNodes : withClientCommand(withNodes, client);
-  };
+export const NATS_OPTION = [
+  '--nats <broker>',
+  'the NATS broker: embedded (the default), server (starts a local nats-server) or a URL',
+] as const;
+
+/** Parses `--seed`, `--node` and `--client` into a function that applies them to a scenario. Throws UsageError. */
+export function parseOverrideFlags({ seed, node, client }: RunFlags): (scenario: Scenario) => Scenario {
+  return createScenarioOverride({
+    seed: seed === undefined ? undefined : parseIntegerFlag('--seed', seed, 0),
+    node,
+    client,
+  });
 }
 
 export interface CompletedRun {
@@ -50,7 +51,10 @@ export interface CompletedRun {
   interrupted: boolean;
 }
 
-/** Runs one scenario and says what came of it; its folder also gets its verdict. `source`: the words that name it. */
+/**
+ * Runs one scenario, builds its report and writes verdict.json to the run's directory. `source` holds the arguments
+ * that name the scenario in the rerun command.
+ */
 export async function runAndReport(
   scenario: Scenario,
   hostChoice: HostChoice,
@@ -92,23 +96,25 @@ export async function runAndReport(
       return { report, result, interrupted: signal.aborted };
     });
   } catch (error) {
-    // What this run itself has recorded is not the user's to mend.
-    throw error instanceof HistoryError ? new Error(`the history of this run cannot be read: ${error.message}`) : error;
+    // Touchstone recorded this history itself, so a parse error is an internal error.
+    throw error instanceof HistoryError ? new Error(`cannot read the history of this run: ${error.message}`) : error;
   } finally {
     progress.clear();
   }
 }
 
-/** A history asks for the checks of its scenario by itself, and lists what they found first. */
-function showFlags({ checks, scenario }: RunResult, { checker }: RunFlags): string[] {
-  const scenarioCheckFailed = scenario.checks.some(({ name }) =>
-    checks.some((one) => one.checker === name && one.verdict === 'fail'),
-  );
-  return scenarioCheckFailed ? [] : checkerFlags(checker);
+/**
+ * Returns the flags that make `show` number the violations as the run's report does. By default `show` runs only the
+ * scenario's checks. If a checker added with `--checker` failed, all failed checkers must be named, in the same order.
+ */
+function showFlags({ checks, scenario }: RunResult, { checker = [] }: RunFlags): string[] {
+  const failed = checks.filter(({ verdict }) => verdict === 'fail').map((check) => check.checker);
+  const failedInScenario = failed.filter((name) => scenario.checks.some((check) => check.name === name));
+  return failedInScenario.length === failed.length ? [] : checkerFlags([...failedInScenario, ...checker]);
 }
 
-function checkerFlags(args: readonly string[] = []): string[] {
-  return [...new Set(args)].flatMap((word) => ['--checker', word]);
+function checkerFlags(names: readonly string[] = []): string[] {
+  return [...new Set(names)].flatMap((name) => ['--checker', name]);
 }
 
 function optionalFlag(flag: string, value: string | undefined): string[] {

@@ -7,7 +7,7 @@ import { handleCliError } from '../error-handler.js';
 import { EXIT } from '../exit-code.js';
 import { type RunFlags, runAndReport } from './run-one.js';
 
-/** A scenario to run, and how its user has asked for it. */
+/** A scenario for a worker to run, with the user's flags. */
 export interface RunTask {
   index: number;
   scenario: Scenario;
@@ -17,13 +17,13 @@ export interface RunTask {
   program: readonly string[];
 }
 
-/** What came of it; or the words and the exit code of what kept it from running. */
+/** The run's report, or the message and exit code of the error that prevented it. */
 export type RunTaskResult = { index: number } & (
   | { report: Report; interrupted: boolean }
   | { errorText: string; code: number }
 );
 
-// A child process: runs one scenario after another, and ends with whatever it has started when its parent is gone.
+// This module is the entry point of a worker process. If the parent dies, the worker exits, which stops its children.
 process.on('disconnect', () => process.exit(EXIT.asExpected));
 serveTasks(async ({ index, scenario, hostChoice, source, options, program }: RunTask): Promise<RunTaskResult> => {
   let stderr = '';

@@ -6,31 +6,36 @@ import { isReproducible, writeShrunkScenario } from '../../explore/shrink/scenar
 import { shrink } from '../../explore/shrink/shrink.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { ExploreFlags } from '../commands/explore.js';
 import { type CliConsole, createProgressLine, type ProgressLine } from '../console.js';
 import type { ExploreReport, ShrunkFile } from '../output/explore-report.js';
 
-/** The rules that --rule asks for. Throws UsageError where there is no such rule, or nothing is to be shrunk. */
-export function rulesToShrink({ checks }: Scenario, { shrink: wantsShrink, rule: rules }: ExploreFlags): string[] {
+/** Returns the rules given with `--rule`. Throws UsageError if one is unknown or `--shrink` is missing. */
+export function rulesToShrink(
+  { checks }: Scenario,
+  { shrink: wantsShrink, rule: rules }: { shrink?: boolean; rule?: string[] },
+): string[] {
   if (rules === undefined) return [];
-  if (wantsShrink !== true) throw new UsageError('--rule says what to shrink, so it goes with --shrink.');
+  if (wantsShrink !== true) throw new UsageError('--rule selects what to shrink, so it requires --shrink.');
   const knownRules = checks.flatMap(({ name }) => Object.keys(CHECKERS[name]!.rules).map((rule) => `${name}/${rule}`));
   for (const rule of rules)
-    if (!knownRules.includes(rule)) throw unknownNameError('rule', rule, knownRules, ' The scenario goes first.');
+    if (!knownRules.includes(rule))
+      throw unknownNameError('rule', rule, knownRules, ' Put the scenario before --rule.');
   return rules;
 }
 
-/** Why there was nothing to shrink; undefined where nothing is wrong, or something was shrunk. */
+/**
+ * Explains why an unexpected result has no shrunk scenario. Returns undefined if it has one or the result was expected.
+ */
 export function whyNotShrunk({ exploration: { tally }, outcome, shrunk }: ExploreReport): string | undefined {
   if (shrunk.length > 0 || outcome.kind === 'as expected') return undefined;
   const isUnmet = Object.keys(tally.unmet).length > 0;
-  const rest = isUnmet ? '; steps and final states that are not as the scenario expects cannot be shrunk' : '';
+  const rest = isUnmet ? '; unmet expectations about steps and final states cannot be shrunk' : '';
   return `no check found a violation${rest}`;
 }
 
 /**
- * Shrinks the first failure of each rule asked for, or else of the rule that failed first. Each file is run twice in
- * processes of its own before it is claimed.
+ * Shrinks the first failure of each requested rule, or by default of the rule that failed first. Each shrunk scenario
+ * is confirmed by running it twice in separate processes.
  */
 export async function shrinkFirstFailures(
   { scenario, exploration: { tally } }: ExploreReport,
@@ -46,7 +51,7 @@ export async function shrinkFirstFailures(
     for (const rule of rules) {
       const seeds = tally.rules[rule]?.seeds ?? [];
       let file: ShrunkFile = { rule, problem: 'no seed violated it' };
-      // Not every run can be said in explicit steps; the next one that broke the rule may be.
+      // Not every run can be expressed as explicit steps. If this one cannot, try the next failing seed.
       for (const seed of seeds) {
         file = await shrinkOne(withSeed(scenario, seed), rule, folder, progress);
         if ('path' in file) break;
@@ -65,9 +70,9 @@ async function shrinkOne(failing: Scenario, rule: string, folder: string, progre
   if (divergence !== undefined || !violatedRules(result.checks).includes(rule))
     return { rule, problem: `seed ${seed} does not fail in the same way each time` };
   const shrunk = shrink(failing, rule, (text) => progress.show(`shrinking ${rule}`, text));
-  if (shrunk === undefined) return { rule, problem: `seed ${seed} cannot be said in explicit steps` };
+  if (shrunk === undefined) return { rule, problem: `the run with seed ${seed} cannot be expressed as explicit steps` };
   const path = writeShrunkScenario(shrunk, failing, folder);
-  progress.show(path, 'running it twice');
+  progress.show(path, 'confirming the failure');
   if (await isReproducible(path)) return { rule, path, shrunk };
-  return { rule, problem: `${path} did not fail in the same way when it was run by itself` };
+  return { rule, problem: `${path} did not reproduce the failure in a separate process` };
 }

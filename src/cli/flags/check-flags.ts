@@ -9,7 +9,7 @@ import type { CheckOverrides } from '../../run/check-run.js';
 import { parseIntegerFlag } from './numbers.js';
 import { parseRequirementFlags, type RequirementFlags } from './requirement-flags.js';
 
-/** What a user may say of the checks of a history. */
+/** The flags that select checks and describe an imported log. */
 export interface CheckFlags {
   checker?: readonly string[];
   level?: string;
@@ -21,7 +21,25 @@ export interface CheckFlags {
   budget?: string;
 }
 
-/** Says no to what is not there. Throws UsageError. */
+/** The definitions of those flags, shared by the commands that read a history. */
+export const CHECK_OPTIONS = {
+  checker: [
+    '--checker <name...>',
+    'run only these checkers, each of which must reach a verdict: built-in names (see touchstone list checkers) or paths of custom checkers',
+  ],
+  level: ['--level <level>', 'check transactions at this isolation level (default: serializable)'],
+  model: ['--model <model>', 'check linearizability against this object model (default: detected from the log)'],
+  format: ['--format <format>', 'the format of the log (default: detected from its first lines)'],
+  total: ['--total <amount>', 'the sum of all balances in a Jepsen bank test (default: the sum in the first read)'],
+  negativeBalances: ['--negative-balances', 'allow negative balances in a Jepsen bank test'],
+  preloaded: ['--preloaded', 'assume that a value that is read but never written existed before the log began'],
+  noPreloaded: [
+    '--no-preloaded',
+    'assume an empty initial state, so that reading a value that was never written is a violation',
+  ],
+} as const;
+
+/** Throws UsageError if the level, model, format or total is invalid. */
 export function validateCheckFlags({ level, model, format, total }: CheckFlags): void {
   validateCheckSelection({ level, model });
   if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
@@ -29,12 +47,12 @@ export function validateCheckFlags({ level, model, format, total }: CheckFlags):
   if (total !== undefined) parseIntegerFlag('--total', total, 0);
 }
 
-/** What the flags ask of the checks; somebody's own checkers are read from their files. Throws UsageError. */
+/** Converts the flags to a check selection, loading custom checkers from their files. Throws UsageError. */
 export async function parseCheckFlags(
   options: CheckFlags & RequirementFlags,
 ): Promise<CheckSelection & CheckOverrides> {
   const { checker, level, model } = options;
-  const checkers = checker && (await loadCheckers(checker, ' Histories go before --checker.'));
+  const checkers = checker && (await loadCheckers(checker, ' Put histories before --checker.'));
   const { blackBox, minOk } = await parseRequirementFlags({ ...options, checker: [] });
   return {
     blackBox,
@@ -45,15 +63,17 @@ export async function parseCheckFlags(
   };
 }
 
-/** Says no to options of a bank where there is none. Throws UsageError. */
+/** Throws UsageError if `--total` or `--negative-balances` is given for a log that is not a Jepsen bank test. */
 export function validateBankFlags({ header }: History, name: string, { total, negativeBalances }: CheckFlags): void {
   if (header.spec.totals !== undefined && header.host === 'import') return;
   if (total === undefined && negativeBalances !== true) return;
   const flag = total === undefined ? '--negative-balances' : '--total';
-  throw new UsageError(`${flag} is for Jepsen's bank, transfers and reads of all accounts, and ${name} has none.`);
+  throw new UsageError(
+    `${flag} applies only to a Jepsen bank test (transfers and reads of all accounts), and ${name} is not one.`,
+  );
 }
 
-/** What a log does not tell. */
+/** Extracts the facts that an imported log does not contain. */
 export function importOptionsFromFlags({ total, negativeBalances, preloaded }: CheckFlags): ImportOptions {
   return {
     ...(preloaded !== undefined && { preloaded }),
@@ -62,17 +82,17 @@ export function importOptionsFromFlags({ total, negativeBalances, preloaded }: C
   };
 }
 
-/** How long a user waits for a verdict, from now on; undefined: as long as it takes. Throws UsageError. */
+/** Starts the time budget given with `--budget`. Returns undefined if there is no limit. Throws UsageError. */
 export function startTimeBudget({ budget }: CheckFlags): TimeBudget | undefined {
   if (budget === undefined) return undefined;
   const [, number, unit = 's'] = /^(\d+(?:\.\d+)?)(ms|s|m)?$/.exec(budget) ?? [];
-  if (number === undefined) throw new UsageError(`--budget ${budget} is no time: it takes one such as 60s or 5m.`);
+  if (number === undefined) throw new UsageError(`--budget must be a duration such as 60s or 5m, but got "${budget}".`);
   const seconds = Number(number) * { ms: 0.001, s: 1, m: 60 }[unit as 's'];
   const deadline = performance.now() + seconds * 1000;
   return { isOver: () => performance.now() > deadline, seconds };
 }
 
-/** The flags that say the same. */
+/** Converts the flags back to command-line arguments. */
 export function formatCheckFlags(options: CheckFlags): string[] {
   const { checker, level, model, format, total, negativeBalances, preloaded, budget } = options;
   return [

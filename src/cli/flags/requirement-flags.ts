@@ -3,7 +3,7 @@ import { loadCheckers } from '../../app/checker-files.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 
-/** Flags by which a user says what a run has to show, whatever its scenario expects. */
+/** The flags that change what a run must show in order to pass, regardless of its scenario. */
 export interface RequirementFlags {
   blackBox?: boolean;
   minOk?: string;
@@ -12,21 +12,21 @@ export interface RequirementFlags {
 
 export function addRequirementFlags(command: Command): Command {
   return command
-    .option('--black-box', "take on trust what only the nodes' own events could show")
-    .option('--min-ok <share>', 'the least share of operations that have to succeed, such as 0.9 or 90%');
+    .option('--black-box', "assume the properties that only the nodes' local events could confirm")
+    .option('--min-ok <share>', 'the minimum fraction of operations that must succeed, such as 0.9 or 90%');
 }
 
-/** For who runs something: what it is judged by besides the checks of its scenario. */
+/** Adds a repeatable `--checker` flag, which adds to a scenario's checks instead of replacing them. */
 export function addExtraCheckerFlag(command: Command): Command {
-  const collect = (word: string, before: string[] = []): string[] => [...before, word];
+  const collect = (name: string, previous: string[] = []): string[] => [...previous, name];
   return command.option(
     '--checker <name>',
-    'judge by this checker, too; one of your own is named by its file',
+    "run this checker in addition to the scenario's checks: a built-in name or the path of a custom checker (repeatable)",
     collect,
   );
 }
 
-/** Somebody's own checkers are read from their files. Throws UsageError. */
+/** Parses the flags, loading custom checkers from their files. Throws UsageError. */
 export async function parseRequirementFlags({
   blackBox,
   minOk,
@@ -36,7 +36,7 @@ export async function parseRequirementFlags({
   return { blackBox, minOk: fraction, checkers: await loadCheckers(checker) };
 }
 
-/** The same as words of a command line. */
+/** Converts `--black-box` and `--min-ok` back to command-line arguments. */
 export function formatRequirementFlags({ blackBox, minOk }: RequirementFlags): string[] {
   return [...(blackBox === true ? ['--black-box'] : []), ...(minOk === undefined ? [] : ['--min-ok', minOk])];
 }
@@ -45,7 +45,5 @@ function parseFraction(text: string): number {
   const [, digits, percent] = /^(\d+(?:\.\d+)?|\.\d+)(%?)$/.exec(text.trim()) ?? [];
   const fraction = Number(digits) / (percent === '%' ? 100 : 1);
   if (fraction >= 0 && fraction <= 1) return fraction;
-  throw new UsageError(
-    `--min-ok ${text} is no share: it takes a number from 0 to 1, or a percentage, such as 0.9 or 90%.`,
-  );
+  throw new UsageError(`--min-ok must be a number from 0 to 1 or a percentage, such as 0.9 or 90%, but got "${text}".`);
 }

@@ -6,7 +6,10 @@ import { transactionsOf } from '../../history/transactions/from-history.js';
 import type { CliConsole } from '../console.js';
 import { writeOutputFile } from './output-paths.js';
 
-/** Writes the first certificate among the verdicts as one line of JSON, and says so on stderr. Throws UsageError. */
+/**
+ * Writes the first certificate among the verdicts as one line of JSON, and prints a confirmation on stderr. Throws
+ * UsageError.
+ */
 export function writeCertificate(
   file: string,
   checks: readonly Verdict[],
@@ -15,7 +18,7 @@ export function writeCertificate(
 ): void {
   const check = checks.find(({ certificate }) => certificate !== undefined);
   if (check === undefined) {
-    console.err('--certificate: no check gave a certificate, so that there is no file.\n');
+    console.err('--certificate: no checker produced a certificate, so no file was written.\n');
     return;
   }
   const { checker, options, verdict } = check;
@@ -39,5 +42,5 @@ export function writeCertificate(
     history: historyInfo,
   };
   writeOutputFile('--certificate', file, `${JSON.stringify(document)}\n`);
-  console.err(`The certificate of ${check.checker} is in ${file}.\n`);
+  console.err(`Wrote the ${check.checker} certificate to ${file}.\n`);
 }

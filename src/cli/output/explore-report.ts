@@ -10,29 +10,54 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 
-/** All that an exploration has to tell. */
+/** The results of `touchstone explore`. */
 export interface ExploreReport {
   scenario: Scenario;
   exploration: Exploration;
   outcome: ExplorationOutcome;
-  /** Path of the history by seed, where it was kept. */
+  /** The paths of the saved histories, by seed. */
   histories: Map<number, string>;
   shrunk: ShrunkFile[];
-  /** Why nothing was shrunk, though it was asked for and something is wrong. */
+  /** Why nothing was shrunk, if `--shrink` was given and the result was unexpected. */
   notShrunk?: string | undefined;
 }
 
-/** A failure made small and written to a file, or why not. */
+/** A shrunk scenario and its path, or the reason why shrinking failed. */
 export type ShrunkFile = { rule: string } & ({ path: string; shrunk: ShrunkScenario } | { problem: string });
 
-/** One line while it goes on. */
+/** Formats the progress line. */
 export function formatExploreProgress({ tally, seeds, seconds, orders }: Exploration): string {
   const failed = Object.keys(tally.rules).length;
   const rules = failed === 0 ? 'nothing failed' : `${pluralize(failed, 'rule')} violated`;
   return `${formatThousands(tally.runs)} of ${pluralize(seeds, 'seed')}, ${formatRate(tally.runs, seconds)}, ${pluralize(orders, 'delivery order')}, ${rules}`;
 }
 
-/** What was covered, what failed by rule with a line that reproduces the first of each, and what it comes to. */
+/** Formats the outcome and its warnings. */
+function formatExploreOutcome({ exploration, outcome }: ExploreReport, layout: TextLayout): string[] {
+  const { good, bad, warning: caution, bold } = layout.palette;
+  const { tally, interrupted } = exploration;
+  const failed = Object.keys(tally.rules);
+  const label = interrupted ? 'INTERRUPTED' : outcome.kind.toUpperCase();
+  const color = interrupted
+    ? caution
+    : { 'as expected': good, 'not as expected': bad, undecided: caution, broken: bad }[outcome.kind];
+  const soFar = failed.length === 0 ? 'nothing failed so far' : `violated so far: ${failed.join(', ')}`;
+  const lines = wrapOnTerminal(
+    `${color(bold(label))}  `,
+    2,
+    interrupted ? soFar : outcome.because,
+    layout,
+    label.length + 2,
+  );
+  for (const [warning, { runs, seeds, summary }] of commonWarnings(exploration)) {
+    const example = summary === warning ? '' : ` (seed ${seeds[0]}: ${summary})`;
+    const text = `on ${formatThousands(runs)} of ${pluralize(tally.runs, 'seed')}: ${warning}${example}`;
+    lines.push(...wrapText('  ', 4, text, layout, 2));
+  }
+  return lines;
+}
+
+/** Formats the outcome, the coverage, and the failures grouped by rule, each with a command that reproduces it. */
 export function formatExploreReport(report: ExploreReport, program: readonly string[], layout: TextLayout): string {
   const { palette } = layout;
   const { scenario, exploration, outcome, histories, shrunk, notShrunk } = report;
@@ -40,80 +65,54 @@ export function formatExploreReport(report: ExploreReport, program: readonly str
   const seedCount = exploration.interrupted
     ? `${formatThousands(tally.runs)} of ${pluralize(seeds, 'seed')}`
     : pluralize(seeds, 'seed');
+  const title = `${scenario.name}: ${seedCount} starting at ${firstSeed}, in simulation`;
   const lines = [
-    ...wrapOnTerminal('', 2, `${scenario.name}: ${seedCount} from ${firstSeed} on, in simulation`, layout, 0).map(
-      palette.bold,
-    ),
+    ...formatExploreOutcome(report, layout),
+    '',
+    ...wrapOnTerminal('', 2, title, layout, 0).map(palette.bold),
     ...wrapOnTerminal('covered  ', 9, formatCoverage(exploration), layout),
   ];
   const addFinding = (title: string, { runs, seeds: [first], summary }: SeedFinding): void => {
-    lines.push('', `${palette.bad(escapeTerminal(title))}  on ${pluralize(runs, 'seed')}, first ${first}`);
+    lines.push('', `${palette.bad(escapeTerminal(title))}  on ${pluralize(runs, 'seed')}, first on seed ${first}`);
     if (summary !== title) lines.push(...wrapText('  ', 2, summary, layout));
-    lines.push(`  again    ${rerunCommand(scenario, first!, program)}`);
+    lines.push(`  rerun    ${rerunCommand(scenario, first!, program)}`);
     if (histories.has(first!)) lines.push(`  history  ${escapeTerminal(histories.get(first!)!)}`);
   };
   for (const [rule, finding] of sortByRunCount(tally.rules)) addFinding(rule, finding);
-  for (const [where, finding] of sortByRunCount(tally.unmet)) addFinding(`step or final state at ${where}`, finding);
+  for (const [where, finding] of sortByRunCount(tally.unmet)) addFinding(`unmet expectation at ${where}`, finding);
   for (const [reason, finding] of sortByRunCount(tally.undecided)) addFinding(`undecided: ${reason}`, finding);
   for (const [reason, finding] of sortByRunCount(tally.broken)) addFinding(`broken: ${reason}`, finding);
   for (const file of shrunk) lines.push('', ...formatShrunkFile(file, program));
   if (notShrunk !== undefined) lines.push('', ...wrapText('', 2, `nothing was shrunk: ${notShrunk}`, layout, 0));
-  const color = {
-    'as expected': palette.good,
-    'not as expected': palette.bad,
-    undecided: palette.warning,
-    broken: palette.bad,
-  };
-  if (!exploration.interrupted)
-    lines.push(
-      '',
-      ...wrapOnTerminal(`${color[outcome.kind](outcome.kind)}: `, 2, outcome.because, layout, outcome.kind.length + 2),
-    );
-  else {
-    const failed = Object.keys(tally.rules);
-    lines.push(
-      '',
-      `${palette.warning('interrupted')}: ${failed.length === 0 ? 'nothing failed' : failed.join(', ')} so far`,
-    );
-  }
-  for (const [warning, { runs, seeds, summary }] of commonWarnings(exploration)) {
-    const example = summary === warning ? '' : ` (seed ${seeds[0]}: ${summary})`;
-    lines.push(
-      ...wrapText(
-        '  ',
-        4,
-        `on ${formatThousands(runs)} of ${pluralize(tally.runs, 'seed')}: ${warning}${example}`,
-        layout,
-        2,
-      ),
-    );
-  }
   if (outcome.kind !== 'as expected' || exploration.interrupted)
     lines.push(
-      `again    ${formatCommand(program, ['explore', ...scenarioArgument(scenario), '--first-seed', String(firstSeed), '--seeds', String(seeds)])}`,
+      '',
+      `rerun    ${formatCommand(program, ['explore', ...scenarioArgument(scenario), '--first-seed', String(firstSeed), '--seeds', String(seeds)])}`,
     );
   return `${lines.join('\n')}\n`;
 }
 
-/** A node program that does not do the same for the same seed: nothing else that is said of seeds would be true. */
+/**
+ * Formats the error for a nondeterministic node. Exploring stops there, because a seed would not reproduce a failure.
+ */
 export function formatDivergence(scenario: Scenario, divergence: Divergence, program: readonly string[]): string {
   const { seed, row, node, first, second } = divergence;
-  const subject = node === undefined ? 'The run' : node;
+  const subject = node === undefined ? 'the run' : node;
   const where = row < 0 ? 'in the header of the history' : `at event #${row}`;
   const formatEvent = (text: string | undefined): string =>
     text === undefined ? '(the run had ended)' : truncateText(escapeTerminal(text), 300);
   return [
     `${escapeTerminal(`${scenario.name}: ${subject} is not deterministic`)}: two runs of seed ${seed} differ ${where}.`,
-    `  one run    ${formatEvent(first)}`,
-    `  the other  ${formatEvent(second)}`,
-    '  A node program may draw on nothing but its context: node.now(), node.random(), node.after(). Look for a real clock,',
-    '  dice of its own, something kept from run to run, or an order that is not the same each time.',
-    `  again    ${rerunCommand(scenario, seed, program)}`,
+    `  first run   ${formatEvent(first)}`,
+    `  second run  ${formatEvent(second)}`,
+    '  A node program must get time and randomness only from its context: node.now(), node.random(), node.after().',
+    '  Look for a real clock, another source of random numbers, state kept between runs, or an unstable iteration order.',
+    `  rerun       ${rerunCommand(scenario, seed, program)}`,
     '',
   ].join('\n');
 }
 
-/** The one document of `--json`. */
+/** Renders the `--json` document. */
 export function formatExploreJson(
   { scenario, exploration, outcome, histories, shrunk, notShrunk }: ExploreReport,
   program: readonly string[],
@@ -154,7 +153,7 @@ export function formatExploreJson(
   return `${stringifySafely(document, 2)}\n`;
 }
 
-/** What is to be said of most seeds is to be said of the exploration. */
+/** Returns the warnings that occurred on more than half of the seeds. */
 function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
   return sortByRunCount(tally.warnings).filter(([, { runs }]) => runs * 2 > tally.runs);
 }
@@ -173,12 +172,12 @@ function formatCoverage({ tally, seconds, orders }: Exploration): string {
 
 function formatShrunkFile(file: ShrunkFile, program: readonly string[]): string[] {
   if ('problem' in file) return [`${escapeTerminal(file.rule)} was not shrunk: ${escapeTerminal(file.problem)}`];
-  const { originalOperations: from, operations, faults, runs } = file.shrunk;
+  const { originalOperations, operations, faults, runs } = file.shrunk;
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
   return [
-    `shrunk   ${escapeTerminal(file.rule)}: from ${pluralize(from, 'operation')} to ${size}, in ${pluralize(runs, 'run')}; run twice by itself`,
+    `shrunk   ${escapeTerminal(file.rule)}: from ${pluralize(originalOperations, 'operation')} to ${size} in ${pluralize(runs, 'run')}; reproduced twice`,
     `  file     ${escapeTerminal(file.path)}`,
-    `  again    ${formatCommand(program, ['run', file.path])}`,
+    `  rerun    ${formatCommand(program, ['run', file.path])}`,
   ];
 }
 
@@ -199,5 +198,5 @@ function formatCommand(program: readonly string[], args: readonly string[]): str
 }
 
 function formatRate(runs: number, seconds: number): string {
-  return `${formatThousands(Math.round(runs / Math.max(seconds, 0.001)))} a second`;
+  return `${formatThousands(Math.round(runs / Math.max(seconds, 0.001)))} per second`;
 }

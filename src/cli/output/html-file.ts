@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import type { History } from '../../history/history.js';
 import { renderOverviewEntry, renderOverviewPage } from '../../report/html/overview-page.js';
 import { renderHtmlReport } from '../../report/html/page.js';
-import { type Report, reportOutcome } from '../../report/report.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
+import type { Report } from '../../report/report.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { ensureFileWritable, writeOutputFile } from './output-paths.js';
 
-/** The script of the page, made by the build. */
+/** The bundled browser script of the timeline. */
 const TIMELINE_SCRIPT = join(PACKAGE_ROOT, 'dist', 'timeline.js');
 
 export interface HtmlFlags {
@@ -16,16 +17,18 @@ export interface HtmlFlags {
 
 export const HTML_OPTION = [
   '--html <file>',
-  'also write a page about it: of one verdict as touchstone report does',
+  'also write an HTML report: with a timeline for one history, or an overview for several',
 ] as const;
 
-/** Writes the page of `--html` when all has been judged: of one verdict with a time line, of several what each says. */
+/**
+ * Collects reports and writes the `--html` file at the end: a full report for one history, or an overview for several.
+ */
 export interface HtmlWriter {
   add(report: Report, history: History | undefined): void;
   write(): void;
 }
 
-/** Makes sure first that the page can be written. Throws UsageError. */
+/** Throws UsageError at once if the file cannot be written. */
 export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number): HtmlWriter {
   ensureFileWritable('--html', file);
   const entries: string[] = [];
@@ -37,7 +40,7 @@ export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number)
       if (reportCount === 1 && history !== undefined)
         single = renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'));
       else entries.push(renderOverviewEntry(report, history));
-      if (reportOutcome(report) === 'pass') passed++;
+      if (deriveReportOutcome(report).kind === 'pass') passed++;
     },
     write() {
       if (file !== undefined) writeOutputFile('--html', file, single ?? renderOverviewPage(entries, passed));
@@ -45,7 +48,7 @@ export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number)
   };
 }
 
-/** Writes the page about a judged history, or about one violation of it, for who has asked for it by `flag`. */
+/** Writes the HTML report of a history, or of one violation. `flag` names the option in error messages. */
 export function writeHtmlReport(
   flag: string,
   file: string,

@@ -9,7 +9,7 @@ import { VERSION } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
 import { ensureFileWritable, writeOutputFile } from './output-paths.js';
 
-/** The flags of every command that ends in verdicts. */
+/** The output flags of every command that produces reports. */
 export interface ReportFlags {
   json?: boolean;
   junit?: string;
@@ -17,23 +17,25 @@ export interface ReportFlags {
   markdown?: string;
 }
 
+export const JSON_OPTION = ['--json', 'print one JSON document on stdout, and all other output on stderr'] as const;
+
 export function addReportFlags(command: Command): Command {
   return command
-    .option('--json', 'print one JSON document on stdout, everything else on stderr')
-    .option('--junit <file>', 'also write the verdicts as JUnit XML, for build servers')
-    .option('--csv <file>', 'also write them as a table for spreadsheets')
-    .option('--markdown <file>', 'also write them as a table for comments');
+    .option(...JSON_OPTION)
+    .option('--junit <file>', 'also write the results as JUnit XML, for CI servers')
+    .option('--csv <file>', 'also write the results as a CSV table')
+    .option('--markdown <file>', 'also write the results as a Markdown table');
 }
 
 const FILE_FORMATS = { junit: renderJunit, csv: renderCsv, markdown: renderMarkdown };
 
-/** Makes sure, before anything runs, that what the flags name can be written. Throws UsageError. */
+/** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
 export function ensureReportFilesWritable(options: ReportFlags): void {
   for (const format of Object.keys(FILE_FORMATS) as (keyof typeof FILE_FORMATS)[])
     ensureFileWritable(`--${format}`, options[format]);
 }
 
-/** Writes what the flags ask for, when all runs are over. */
+/** Writes the reports in every requested format. Call it after all runs have finished. */
 export function writeReports(reports: readonly Report[], options: ReportFlags, console: CliConsole): void {
   if (options.json === true) console.out(renderJsonReport(VERSION, reports));
   for (const [format, render] of Object.entries(FILE_FORMATS)) {
@@ -43,7 +45,7 @@ export function writeReports(reports: readonly Report[], options: ReportFlags, c
   reportToGithub(reports, console);
 }
 
-/** On GitHub's build server results stand beside the code, and in the summary of the step. */
+/** On GitHub Actions, emits annotations and appends a table to the step summary. */
 function reportToGithub(reports: readonly Report[], { env, err }: CliConsole): void {
   if (env.GITHUB_ACTIONS !== 'true') return;
   err(renderGithubAnnotations(reports));
@@ -52,6 +54,6 @@ function reportToGithub(reports: readonly Report[], { env, err }: CliConsole): v
   try {
     appendFileSync(summary, `${renderMarkdown(reports)}\n`);
   } catch (error) {
-    err(`the summary of this step cannot be written: ${(error as Error).message}\n`);
+    err(`cannot write the GitHub step summary: ${(error as Error).message}\n`);
   }
 }

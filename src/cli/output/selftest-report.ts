@@ -10,148 +10,144 @@ import type { DetectionResult, MutationAttempt, MutationReport } from '../../sel
 import { VERSION } from '../../support/package-root.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 
-/** A history whose checkers were tested, and how. */
+/** The results of mutating one history. */
 export interface MutationTestReport {
   file: string;
   history: History;
-  trial: MutationReport;
+  results: MutationReport;
   seed: number;
   maxPerMutation: number;
   seconds: number;
-  /** The words that do it again. */
+  /** The arguments that repeat the test. */
   again: readonly string[];
-  /** Paths of histories that were kept, by mistake and row. */
+  /** The paths of the saved histories, keyed by `MUTATION ROW`. */
   savedHistories: ReadonlyMap<string, string>;
 }
 
-/** So many places of one survivor. */
+/** How many mutated events are printed for one survivor. */
 const MAX_EVENTS_SHOWN = 3;
 
-/** What a checker missed, everywhere where it missed the same. */
+/** A mutation that one checker missed, with all events at which it was missed. */
 interface Survivor {
-  expectation: DetectionResult;
+  detection: DetectionResult;
   first: MutationAttempt;
   rows: number[];
-  tried: number;
+  /** How many times the mutation was applied in total. */
+  attempts: number;
 }
 
 function groupSurvivors({ tried }: MutationReport): Survivor[] {
   const survivors = new Map<string, Survivor>();
-  for (const one of tried) {
-    for (const duty of one.duties.filter(({ isFound }) => !isFound)) {
-      const key = `${one.mutation} ${duty.checker} ${duty.excuse !== undefined}`;
+  for (const attempt of tried) {
+    for (const detection of attempt.duties.filter(({ isFound }) => !isFound)) {
+      const key = `${attempt.mutation} ${detection.checker} ${detection.excuse !== undefined}`;
       const known = survivors.get(key);
-      const count = tried.filter(({ mutation: mistake }) => mistake === one.mutation).length;
-      if (known === undefined) survivors.set(key, { expectation: duty, first: one, rows: [one.row], tried: count });
-      else known.rows.push(one.row);
+      const attempts = tried.filter(({ mutation }) => mutation === attempt.mutation).length;
+      if (known === undefined) survivors.set(key, { detection, first: attempt, rows: [attempt.row], attempts });
+      else known.rows.push(attempt.row);
     }
   }
   return [...survivors.values()];
 }
 
-/** Whose business how many mistakes were, what was found, and what survived, with the reason as far as it is known. */
+function formatHeadline(isDetected: boolean, text: string, layout: TextLayout): string[] {
+  const { good, bad, bold } = layout.palette;
+  return wrapText(`${isDetected ? good(bold('DETECTED')) : bad(bold('SURVIVED'))}  `, 10, text, layout);
+}
+
+/** Formats the result, each checker's detection rate, and the mutations that survived, with the reason if it is known. */
 export function formatMutationTest(report: MutationTestReport, program: readonly string[], layout: TextLayout): string {
-  const { file, history, trial, seed, seconds, again } = report;
+  const { file, history, results, seed, seconds, again } = report;
   const { palette } = layout;
-  const kinds = new Set(trial.tried.map(({ mutation: mistake }) => mistake)).size;
-  const summary = `${pluralize(trial.tried.length, 'mistake')} of ${pluralize(kinds, 'kind')}, one in each copy`;
-  const width = Math.max(...trial.rates.map(({ checker }) => checker.length));
-  const survivors = groupSurvivors(trial);
-  const unexplained = survivors.filter(({ expectation: duty }) => duty.excuse === undefined);
-  const result =
+  const kinds = new Set(results.tried.map(({ mutation }) => mutation)).size;
+  const summary = `${pluralize(results.tried.length, 'mutation')} of ${pluralize(kinds, 'kind')}, one per copy of the history`;
+  const width = Math.max(...results.rates.map(({ checker }) => checker.length));
+  const survivors = groupSurvivors(results);
+  const unexplained = survivors
+    .filter(({ detection }) => detection.excuse === undefined)
+    .map(({ first, detection }) => `${first.mutation} (${detection.checker})`);
+  const exception = survivors.length === 0 ? '' : ', or they reported why they could not check it';
+  const headline =
     unexplained.length === 0
-      ? wrapText(`${palette.good(palette.bold('NOTICED'))}  `, 9, formatAllDetected(survivors.length), layout)
-      : wrapText(`${palette.bad(palette.bold('SURVIVED'))}  `, 10, `${joinWithAnd(unexplained.map(nameOf))}.`, layout);
+      ? `Every mutation was detected by the responsible checkers${exception}.`
+      : `${joinWithAnd(unexplained)}.`;
   return [
+    ...formatHeadline(unexplained.length === 0, headline, layout),
+    '',
     palette.bold(escapeTerminal(file)),
     `${escapeTerminal(history.header.system)}, ${pluralize(history.length, 'event')}, seed ${seed}`,
     '',
     ...wrapText('  ', 2, `${summary}, in ${seconds.toFixed(1)} s`, layout),
     '',
-    ...trial.rates.map(({ checker, mistakes, found }) => {
-      const color = found === mistakes ? palette.good : palette.bad;
-      const rate = `${(Math.floor((found / mistakes) * 1000) / 10).toFixed(1)}%`.padStart(6);
-      return `  ${checker.padEnd(width)}  ${color(rate)}  found ${formatThousands(found)} of ${formatThousands(mistakes)}`;
+    ...results.rates.map(({ checker, mistakes: total, found }) => {
+      const color = found === total ? palette.good : palette.bad;
+      const rate = `${(Math.floor((found / total) * 1000) / 10).toFixed(1)}%`.padStart(6);
+      return `  ${checker.padEnd(width)}  ${color(rate)}  detected ${formatThousands(found)} of ${formatThousands(total)}`;
     }),
     ...survivors.flatMap((survivor, k) => ['', ...formatSurvivor(survivor, k + 1, report, layout)]),
-    ...formatSkipped(trial, layout),
+    ...formatSkipped(results, layout),
     '',
-    ...result,
-    `again    ${[...program, ...again].map(quoteShellWord).join(' ')}`,
+    `rerun    ${[...program, ...again].map(quoteShellWord).join(' ')}`,
     '',
   ].join('\n');
 }
 
-/** Where a mistake was not made, for no history could show it; and rules that cannot be judged in this one. */
+/** Lists the mutations that were skipped because they would be undetectable, and the rules that this history cannot exercise. */
 function formatSkipped({ unseen, unjudged }: MutationReport, layout: TextLayout): string[] {
   const skipped = (Object.keys(unseen) as HistoryMutationName[]).map((name) => {
-    const { undetectableWhen: why }: HistoryMutation = HISTORY_MUTATIONS[name];
-    return `${name}, ${pluralize(unseen[name]!, 'place')}: ${why}`;
+    const { undetectableWhen }: HistoryMutation = HISTORY_MUTATIONS[name];
+    return `${name}, ${pluralize(unseen[name]!, 'event')}: ${undetectableWhen}`;
   });
   const rules = Object.entries(unjudged).map(([rule, why]) => `${rule}: ${why}`);
   const block = (title: string, lines: readonly string[]) =>
     lines.length === 0 ? [] : ['', `  ${title}`, ...lines.flatMap((line) => wrapText('     ', 7, line, layout))];
-  return [...block('Not made where no history could show it', skipped), ...block('Not judged in this history', rules)];
-}
-
-const nameOf = ({ first, expectation: duty }: Survivor) => `${first.mutation} (${duty.checker})`;
-
-function formatAllDetected(excused: number): string {
-  return excused === 0
-    ? 'Every mistake was found by all whose business it was.'
-    : 'Every mistake was found by all whose business it was, or they say why they cannot judge it.';
+  return [...block('Skipped as undetectable', skipped), ...block('Not checked in this history', rules)];
 }
 
 function formatSurvivor(
-  { expectation: duty, first, rows, tried }: Survivor,
+  { detection, first, rows, attempts }: Survivor,
   number: number,
   report: MutationTestReport,
   layout: TextLayout,
 ): string[] {
   const { says: description }: HistoryMutation = HISTORY_MUTATIONS[first.mutation];
-  const [checker, rule] = duty.rules[0]!.split('/') as [string, string];
+  const [checker, rule] = detection.rules[0]!.split('/') as [string, string];
   const path = report.savedHistories.get(`${first.mutation} ${first.row}`);
-  const why = duty.excuse ?? `nobody knows; ${checker}/${rule} promises that ${CHECKERS[checker]!.rules[rule]!.says}`;
-  const title = `${duty.checker} missed ${first.mutation}`;
+  const why = detection.excuse ?? `unknown; ${checker}/${rule} requires that ${CHECKERS[checker]!.rules[rule]!.says}`;
+  const title = `${detection.checker} missed ${first.mutation}`;
   return [
-    `  ${layout.palette.bad(`${number}. ${title}`)}  ${rows.length} of ${tried}`,
+    `  ${layout.palette.bad(`${number}. ${title}`)}  ${rows.length} of ${attempts}`,
     ...wrapText('     ', 5, `${description}.`, layout),
-    ...wrapText('     why  ', 10, why, layout),
+    ...wrapText('     reason   ', 14, why, layout),
     ...rows
       .slice(0, MAX_EVENTS_SHOWN)
       .map((row) => `    ${formatEventLine(report.history, row, { ...layout, width: layout.width - 4 })}`),
-    ...(path === undefined ? [] : [`     see  ${escapeTerminal(path)}`]),
+    ...(path === undefined ? [] : [`     history  ${escapeTerminal(path)}`]),
   ];
 }
 
-/** The one document of `--json` for a history. */
-export function mutationTestJson({
-  file,
-  history,
-  trial,
-  seed,
-  maxPerMutation: most,
-  seconds,
-  savedHistories: kept,
-}: MutationTestReport): object {
+/** Builds the `--json` document for a mutated history. Its keys are public: `mistakes` lists the mutations. */
+export function mutationTestJson(report: MutationTestReport): object {
+  const { file, history, results, seed, maxPerMutation, seconds, savedHistories } = report;
   return {
     version: VERSION,
     history: file,
     system: history.header.system,
     events: history.length,
     seed,
-    most,
+    most: maxPerMutation,
     seconds,
-    checkers: trial.rates,
-    mistakes: trial.tried.map(({ mutation: mistake, row, duties }) => {
-      const path = kept.get(`${mistake} ${row}`);
-      return { mistake, event: row, duties, ...(path !== undefined && { history: path }) };
+    checkers: results.rates,
+    mistakes: results.tried.map(({ mutation, row, duties }) => {
+      const path = savedHistories.get(`${mutation} ${row}`);
+      return { mistake: mutation, event: row, duties, ...(path !== undefined && { history: path }) };
     }),
-    unseen: trial.unseen,
-    unjudged: trial.unjudged,
+    unseen: results.unseen,
+    unjudged: results.unjudged,
   };
 }
 
+/** The results of running a system's mutants on `seeds` consecutive seeds, starting at `first`. */
 export interface MutantCatalogReport {
   system: string;
   bugs: readonly MutantResult[];
@@ -159,13 +155,13 @@ export interface MutantCatalogReport {
   seeds: number;
 }
 
-/** Every planted bug of a system with the rules that it breaks, and on how many seeds it was found. */
+/** Formats the result, followed by each mutant's violated rules and the number of seeds on which it was detected. */
 export function formatMutantCatalog({ system, bugs, first, seeds }: MutantCatalogReport, layout: TextLayout): string {
   const { palette } = layout;
   const width = Math.max(...bugs.map(({ bug }) => bug.length), 0);
   const indent = width + 13;
   const survivors = bugs.filter((bug) => rulesNeverViolated(bug).length > 0);
-  const scope = `${pluralize(bugs.length, 'planted bug')}, each on ${pluralize(seeds, 'seed')} from ${first} on`;
+  const scope = `${pluralize(bugs.length, 'mutant')}, each on ${pluralize(seeds, 'seed')} starting at ${first}`;
   const lines = bugs.flatMap((bug) => {
     const rules = Object.entries(bug.rules).map(([rule, seedCount]) => (seedCount === 0 ? `${rule} (never)` : rule));
     const others = bug.others.length === 0 ? '' : `; also ${bug.others.join(', ')}`;
@@ -173,20 +169,16 @@ export function formatMutantCatalog({ system, bugs, first, seeds }: MutantCatalo
     const rate = color(`${bug.found} of ${seeds}`.padEnd(7));
     return wrapText(`  ${bug.bug.padEnd(width)}  ${rate}  `, indent, `${rules.join(', ')}${others}`, layout);
   });
-  const result =
+  const headline =
     survivors.length === 0
-      ? wrapText(`${palette.good(palette.bold('NOTICED'))}  `, 9, `All bugs of ${system} were found.`, layout)
-      : wrapText(
-          `${palette.bad(palette.bold('SURVIVED'))}  `,
-          10,
-          `${survivors.map(formatSurvivingMutant).join('; ')}.`,
-          layout,
-        );
-  return `${[`${palette.bold(system)}: ${scope}`, '', ...lines, '', ...result].join('\n')}\n`;
+      ? `All mutants of ${system} were detected.`
+      : `${survivors.map(formatSurvivingMutant).join('; ')}.`;
+  const result = formatHeadline(survivors.length === 0, headline, layout);
+  return `${[...result, '', `${palette.bold(system)}: ${scope}`, '', ...lines].join('\n')}\n`;
 }
 
 function formatSurvivingMutant(bug: MutantResult): string {
-  return `${bug.bug} never broke ${joinWithAnd(rulesNeverViolated(bug))}`;
+  return `${bug.bug} never violated ${joinWithAnd(rulesNeverViolated(bug))}`;
 }
 
 export function mutantCatalogJson(

@@ -1,6 +1,9 @@
 import type { Report } from '../../report/report.js';
 
-/** What is told of a file that could not be read, or not be run, among those that could. `why`: as the user is told. */
+/**
+ * Builds a report for a file that could not be read or run, so that it still appears in the report files. `why` is the
+ * error message.
+ */
 export function buildUnreadableReport(
   file: string,
   why: string,
@@ -21,6 +24,7 @@ export function buildUnreadableReport(
     notExercised: [],
     unmet: [],
     broken: why,
+    isUnreadable: true,
     ...fields,
   };
 }

@@ -3,10 +3,10 @@ import { escapeXml } from '../escape.js';
 
 const GREEN = '#2f7d32';
 const RED = '#b3261e';
-/** Of a letter, in pixels, about. */
+/** Approximate width of a character in pixels. */
 const CHARACTER_WIDTH = 6.6;
 
-/** A small picture for a page: in how many scenarios a node did what it should. */
+/** Renders an SVG badge with the number of scenarios in which every run came out as expected. */
 export function renderBadge(runs: readonly ConformanceRun[]): string {
   const numbers = [...new Set(runs.map(({ number }) => number))];
   const isAsExpected = (number: number) => runs.every((run) => run.number !== number || run.report.asExpected);
@@ -17,7 +17,7 @@ export function renderBadge(runs: readonly ConformanceRun[]): string {
     number,
     number,
   ];
-  const text = (x: number, words: string) => `<text x="${x}" y="14" text-anchor="middle">${escapeXml(words)}</text>`;
+  const text = (x: number, label: string) => `<text x="${x}" y="14" text-anchor="middle">${escapeXml(label)}</text>`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${leftWidth + rightWidth}" height="20" role="img" aria-label="${escapeXml(`${name}: ${score}`)}">`,
     `<rect width="${leftWidth}" height="20" fill="#444"/>`,

@@ -1,10 +1,10 @@
 import type { Report } from '../report.js';
 import { toTableRow } from './tables.js';
 
-/** GitHub shows so many annotations of a step. */
+/** GitHub displays at most this many annotations per step. */
 const MAX_ANNOTATIONS = 10;
 
-/** What makes GitHub's build server show a result beside the code: one line for each that is not as expected. */
+/** Renders one GitHub Actions annotation for each report that is not as expected. */
 export function renderGithubAnnotations(reports: readonly Report[]): string {
   const unexpected = reports.filter(({ asExpected }) => !asExpected).slice(0, MAX_ANNOTATIONS);
   return unexpected.map((report) => `${renderAnnotation(report)}\n`).join('');
@@ -18,7 +18,7 @@ function renderAnnotation(report: Report): string {
   return `::${verdict === 'unknown' ? 'warning' : 'error'} ${location}title=${escapeProperty(name)}::${escapeData(`${verdict}: ${message}`)}`;
 }
 
-/** The runner takes these apart by its own escapes. */
+/** Applies the escaping that GitHub's workflow commands require. */
 function escapeData(text: string): string {
   return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 }

@@ -1,16 +1,19 @@
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
-import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, violatedRulesOf } from '../report.js';
+import { deriveReportOutcome } from '../outcome.js';
+import { caveatsOf, formatExpectedVerdict, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { explainUnknown, formatUncheckedRules } from '../terminal/check-table.js';
-import { rerunCommandOf } from '../terminal/terminal-report.js';
 import { countViolations } from '../violations.js';
 
 /**
- * JUnit XML, as build servers read it: a suite a run, a case a check, and the case `expectation` for what no check can say: a
- * step that came out otherwise, a violation that was expected in vain, a run that broke. So each failure counts once. A check
- * that fails as expected is no failure; one that could not be decided is skipped and says why. What qualifies a result stands in the output of its case: a build server shows
- * nothing else of a case that passes. Valid by the schema of Jenkins' xUnit plugin (junit-10.xsd).
+ * Renders JUnit XML that is valid under the schema of Jenkins' xUnit plugin (junit-10.xsd).
+ *
+ * Each run is a suite and each check is a test case. An extra case, `expectation`, reports what no check can: an unmet
+ * step, an expected violation that did not occur, or a broken run. Each failure therefore counts once. A check that
+ * fails as expected is not a failure, and an undecided check is skipped with its reason. Caveats go into a case's
+ * output, because CI servers show nothing else for a passing case.
  */
 export function renderJunit(reports: readonly Report[]): string {
   const names = new Map<string, number>();
@@ -18,11 +21,11 @@ export function renderJunit(reports: readonly Report[]): string {
     const name = reportTitle(report);
     const nth = (names.get(name) ?? 0) + 1;
     names.set(name, nth);
-    // Of two cases with one name GitLab keeps the first.
+    // GitLab drops test cases with duplicate names.
     return renderSuite(report, nth === 1 ? name : `${name} (${nth})`);
   });
   const total = (attribute: keyof Totals): number => suites.reduce((sum, { totals }) => sum + totals[attribute], 0);
-  // The schema by which Jenkins reads this knows `skipped` of a suite only.
+  // Jenkins' schema allows `skipped` on a suite, but not on the root element.
   const time = reports.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
   const counts = (['tests', 'failures', 'errors'] as const).map((a) => `${a}="${total(a)}"`);
   const attributes = [...counts, `time="${time.toFixed(3)}"`].join(' ');
@@ -48,6 +51,7 @@ function renderSuite(report: Report, name: string): { text: string; totals: Tota
     ([key, value]) => `${key}="${escapeXml(String(value))}"`,
   );
   const properties = {
+    outcome: deriveReportOutcome(report).kind,
     ...(report.system !== '' && { system: report.system, seed: report.seed }),
     ...(report.history !== undefined && { history: report.history }),
     again: rerunCommandOf(report),
@@ -70,7 +74,7 @@ interface TestCase {
   children: string[];
 }
 
-/** The time of a run is that of its last case: what it came to. */
+/** `time` is the run's duration for the `expectation` case, and zero for the others. */
 function renderTestCase(suiteName: string, { name, children }: TestCase, time: string): string {
   const open = `    <testcase classname="${escapeXml(suiteName)}" name="${escapeXml(name)}" time="${time}"`;
   if (children.length === 0) return `${open}/>`;
@@ -98,7 +102,7 @@ function checkCase(report: Report, check: Verdict): TestCase {
     const detail = `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
     return `<failure type="${escapeXml(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
   });
-  // One failure a case is what readers of this format count on: the first is told in full, the others in its case's output.
+  // JUnit readers expect one failure per case. The first violation becomes the failure and the others are counted.
   const further = failures.length - 1 + countViolations(check) - check.violations.length;
   const rest =
     failures.length > 0 && further > 0
@@ -107,31 +111,34 @@ function checkCase(report: Report, check: Verdict): TestCase {
   return { name: check.checker, children: [...failures.slice(0, 1), ...observed, ...rest] };
 }
 
-/** The output of a case, line by line; none where there is nothing to say. */
+/** Returns a `system-out` element with the nonempty lines, or nothing if there are none. */
 function systemOut(lines: readonly string[]): string[] {
   const nonEmpty = lines.filter((line) => line !== '');
   return nonEmpty.length === 0 ? [] : [`<system-out>${escapeXml(nonEmpty.join('\n'))}</system-out>`];
 }
 
-/** What else failed than what a check's own case tells. */
+/** Builds the case that reports every failure that is not already reported by a check's own case. */
 function expectationCase(report: Report): TestCase {
   const name = 'expectation';
   const { broken, asExpected, unmet, expected, silent, because } = report;
+  const { kind } = deriveReportOutcome(report);
   const caveats = systemOut(caveatsOf(report));
   const steps = unmet.map(({ where, summary }) => `${where}: ${summary}`);
   const endedEarly = silent === undefined ? [] : [`The run ended early: ${silent}`];
-  const detail = escapeXml([because, ...endedEarly, ...steps, rerunCommandOf(report)].join('\n'));
-  if (broken !== undefined) {
-    const error = `<error type="broken" message="${escapeXml(broken)}">${detail}</error>`;
-    return { name, children: [error, ...caveats] };
+  const alsoBroken = broken === undefined || kind !== 'missed' ? [] : [`The run broke: ${broken}`];
+  const detail = escapeXml([because, ...endedEarly, ...alsoBroken, ...steps, rerunCommandOf(report)].join('\n'));
+  // If the outcome is `fail`, the check's own case has the failure, and this one adds that the run broke.
+  if (broken !== undefined && kind !== 'missed') {
+    const type = kind === 'unreadable' ? kind : 'broken';
+    return { name, children: [`<error type="${type}" message="${escapeXml(broken)}">${detail}</error>`, ...caveats] };
   }
-  const violated = violatedRulesOf(report.checks);
+  const violated = violatedRules(report.checks);
   const expectedRules = typeof expected === 'string' ? [] : expected.fail;
   const isReportedByCheck = steps.length === 0 && violated.some((rule) => !expectedRules.includes(rule));
   const isExpectedRuleMissing = expectedRules.some((rule) => !violated.includes(rule));
   if (asExpected || (isReportedByCheck && !isExpectedRuleMissing)) return { name, children: caveats };
   const actual = report.verdict === 'fail' ? `fail: ${violated.join(', ')}` : report.verdict;
-  const message = steps[0] ?? `expected ${formatExpectedVerdict(expected)}, came to ${actual}`;
-  const failure = `<failure type="${report.verdict}" message="${escapeXml(message)}">${detail}</failure>`;
+  const message = steps[0] ?? `expected ${formatExpectedVerdict(expected)}, got ${actual}`;
+  const failure = `<failure type="${kind}" message="${escapeXml(message)}">${detail}</failure>`;
   return { name, children: [failure, ...caveats] };
 }

@@ -1,35 +1,38 @@
-import { describeMissedExpectation, type Report, reportOutcome, reportTitle, violatedRulesOf } from '../report.js';
-import { countViolations } from '../violations.js';
+import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
+import { type Report, reportTitle } from '../report.js';
+import { countViolations, numberViolations } from '../violations.js';
 
-/** What a table says of one report. */
+/** One report as a table row. The field names are the CSV column names. */
 export interface TableRow {
   name: string;
-  /** `pass`, `fail`, `unknown`, `missed`, or `unreadable`. */
-  verdict: string;
-  /** The first rule that is broken; '' where none is. */
+  verdict: ReportOutcome['kind'];
+  /** The first violated rule, or '' if there is none. */
   rule: string;
+  /** The reason for the outcome, or '' for a pass. */
   sentence: string;
-  /** Where in the file that was judged; '' where nobody can say. */
+  /** The line of the checked file that the sentence refers to, or '' if it is not known. */
   line: string;
 }
 
 export function toTableRow(report: Report): TableRow {
-  const [rule = ''] = violatedRulesOf(report.checks);
-  const [first] = report.checks.flatMap(({ violations }) => violations);
+  const { kind, summary } = deriveReportOutcome(report);
+  const [first] = numberViolations(report.checks);
   const more = report.checks.reduce((sum, check) => sum + countViolations(check), 0) - 1;
-  const summary = first === undefined ? report.because : `${first.summary}${more > 0 ? ` (and ${more} more)` : ''}`;
+  let sentence = kind === 'pass' ? '' : summary;
+  if (kind === 'fail' && first !== undefined)
+    sentence = `${first.violation.summary}${more > 0 ? ` (and ${more} more)` : ''}`;
   return {
     name: reportTitle(report),
-    verdict: report.broken !== undefined ? 'unreadable' : reportOutcome(report),
-    rule,
-    sentence: report.broken ?? describeMissedExpectation(report) ?? (report.verdict === 'pass' ? '' : summary),
+    verdict: kind,
+    rule: first === undefined ? '' : `${first.checker}/${first.violation.rule}`,
+    sentence,
     line: report.line === undefined ? '' : String(report.line),
   };
 }
 
 const COLUMNS = ['name', 'verdict', 'rule', 'sentence', 'line'] as const;
 
-/** RFC 4180, with a heading. What a spreadsheet would take for a formula stays text. */
+/** Renders RFC 4180 CSV with a header row. Cells that a spreadsheet would run as a formula are escaped. */
 export function renderCsv(reports: readonly Report[]): string {
   const rows = reports.map(toTableRow).map((row) => COLUMNS.map((column) => csvCell(row[column])).join(','));
   return `${[COLUMNS.join(','), ...rows].join('\r\n')}\r\n`;
@@ -40,7 +43,7 @@ function csvCell(text: string): string {
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-/** A table for a comment, or for the summary of a build. */
+/** Renders a Markdown table for a pull request comment or a build summary. */
 export function renderMarkdown(reports: readonly Report[]): string {
   const rows = reports
     .map(toTableRow)
@@ -48,7 +51,7 @@ export function renderMarkdown(reports: readonly Report[]): string {
   return `${[`| ${COLUMNS.join(' | ')} |`, `|${' --- |'.repeat(COLUMNS.length)}`, ...rows].join('\n')}\n`;
 }
 
-/** Nothing in a cell is markup, a link or a mention. */
+/** Escapes a cell so that it cannot contain markup, a link or a mention. */
 function markdownCell(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/[\\`*_{}[\]<>()#+!|~@&:]/g, (c) => `&#${c.charCodeAt(0)};`);
 }

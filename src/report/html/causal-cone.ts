@@ -1,18 +1,21 @@
-/** What happens-before needs of events in an order that agrees with it. */
+/** The columns needed to compute happens-before. Events must be listed in an order consistent with it. */
 export interface CausalGraph {
   readonly length: number;
-  /** Who does it, over all lives: what one life had may be on its disk for the next. -1: nobody. */
+  /** The event's participant, or -1. All incarnations of a node count as one, because its disk carries state over. */
   readonly participant: ArrayLike<number>;
-  /** Of a delivery: the event by which its receiver had read it; else -1. */
+  /** For a delivery, the receiver's first event after it may have read the message. Otherwise -1. */
   readonly consumedAt: ArrayLike<number>;
-  /** Of an event: what it follows from, such as the sending of what is delivered; else -1. */
+  /** The event's direct cause, such as the send of a delivered message, or -1. */
   readonly ref: ArrayLike<number>;
   isDelivery(position: number): boolean;
 }
 
 export const [CAUSAL_PAST, CAUSAL_FUTURE] = [1, 2];
 
-/** By event: PAST where it may have led to the event at `place`, FUTURE where that may have led to it, else 0. */
+/**
+ * Marks each event that may have influenced the one at `position` with CAUSAL_PAST, each event that it may have
+ * influenced with CAUSAL_FUTURE, and all others with 0.
+ */
 export function computeCausalCone(graph: CausalGraph, position: number): Uint8Array {
   const cone = new Uint8Array(graph.length);
   mark(graph, position, cone, CAUSAL_PAST!);
@@ -32,7 +35,7 @@ function mark(
   cone[position] = side;
   for (let i = position; i !== end; i += step) {
     const delivered = isDelivery(i);
-    // A delivery belongs to its receiver only from the event on by which it was read.
+    // A delivery is not in the receiver's program order. It affects the receiver only from the event that consumes it.
     const isNext = !delivered && reached.has(participant[i]!);
     const [cause, effect] = [ref[i]!, delivered ? consumedAt[i]! : -1];
     if (side === CAUSAL_PAST) {

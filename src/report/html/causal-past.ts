@@ -1,7 +1,7 @@
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 
-/** The rows that may have led to some events, and those themselves, ascending. */
+/** Returns the given events and all events that may have happened before them, in ascending order. */
 export function causalPastRows(history: History, events: ReadonlySet<number>): Int32Array {
   const { length, process, position, ref, processes } = history;
   const last = Math.max(-1, ...events);
@@ -15,7 +15,7 @@ export function causalPastRows(history: History, events: ReadonlySet<number>): I
   const isPast = Uint8Array.from({ length }, (_, row) =>
     Number(events.has(row) || (row <= last && position[row]! >= 0 && position[row]! < known[process[row]!]!)),
   );
-  // Of deliveries, those of messages that were sent in this past; what a node never got has no part in it.
+  // Events outside program order, such as deliveries, are included if they have no cause or their cause is included.
   return Int32Array.from(Array(length).keys()).filter(
     (row) => isPast[row] === 1 || (row <= last && position[row]! < 0 && (ref[row]! < 0 || isPast[ref[row]!] === 1)),
   );

@@ -4,18 +4,19 @@ import { formatTimestamp } from '../format.js';
 import { describeEvent, eventActor } from '../terminal/event-line.js';
 import { clientsFirst } from './lane-order.js';
 
-/** Pixels from one event to the next. */
+/** Vertical distance between events, in pixels. */
 const ROW_HEIGHT = 26;
 
 /**
- * Some events as a picture: a lane for each participant, time from top to bottom, messages as arrows; beside it what happened, a line an
- * event. Those that prove something are marked. Plain HTML and SVG: build servers run no scripts.
+ * Renders events as a sequence diagram: one lane per participant, time from top to bottom, messages as arrows, and a
+ * line of text beside each event. Witness events are highlighted. The diagram is plain HTML and SVG, because CI servers
+ * block scripts.
  */
 export function renderSequenceDiagram(history: History, rows: readonly number[], witness: ReadonlySet<number>): string {
   const lanes = [...new Set(rows.flatMap((row) => laneOf(history, row) ?? []))].sort(
     clientsFirst(history.header.nodes),
   );
-  // A few lanes have room for their names.
+  // With few lanes there is room for longer names.
   const laneWidth = lanes.length <= 6 ? 58 : 34;
   const positions = new Map(rows.map((row, i) => [row, i]));
   const x = (lane: string) => laneWidth / 2 + lanes.indexOf(lane) * laneWidth;
@@ -30,7 +31,7 @@ export function renderSequenceDiagram(history: History, rows: readonly number[],
     const { v, k } = history.kinds[history.kind[row]!]!;
     const isArrival = v === 'relay' && k !== 'send' && from !== undefined && from !== lane;
     const isLost = isArrival && k !== 'deliver';
-    const kind = witness.has(row) ? ' class="proof"' : '';
+    const kind = witness.has(row) ? ' class="witness"' : '';
     const arrow = isArrival
       ? `<line x1="${x(from)}" y1="${y(sent)}" x2="${x(lane)}" y2="${y(row)}"${kind}${isLost ? ' stroke-dasharray="4 4"' : ' marker-end="url(#tip)"'}/>`
       : '';
@@ -42,7 +43,7 @@ export function renderSequenceDiagram(history: History, rows: readonly number[],
     '<div class="diagram">',
     `<div class="lanes" style="width:${width}px">${headings.join('')}</div><div></div>`,
     `<svg width="${width}" height="${height}" aria-hidden="true">${lifelines.join('')}${marks.join('')}</svg>`,
-    `<ol>${rows.map((row) => `<li${witness.has(row) ? ' class="proof"' : ''}>${renderEventText(history, row)}</li>`).join('')}</ol>`,
+    `<ol>${rows.map((row) => `<li${witness.has(row) ? ' class="witness"' : ''}>${renderEventText(history, row)}</li>`).join('')}</ol>`,
     '</div>',
   ].join('\n');
 }

@@ -12,37 +12,39 @@ export interface NamedHistory {
   history: History;
 }
 
-/** Where two runs come apart, as one sentence. */
+/** Describes the first difference between two histories in one line. */
 export function formatHistoryDifference(
   { participant, equalEvents, rows }: HistoryDifference,
   runs: readonly [NamedHistory, NamedHistory],
 ): string {
   const [first, second] = runs.map(({ history }, i) =>
-    rows[i] === undefined ? 'nothing' : describeEvent(history, rows[i]!),
+    rows[i] === undefined ? 'no further event' : describeEvent(history, rows[i]!),
   );
-  return `${participant} comes apart after ${pluralize(equalEvents, 'event')} that are the same: first ${first}, and then ${second}`;
+  return `${participant} diverges after ${pluralize(equalEvents, 'identical event')}. First history: ${first}. Second history: ${second}`;
 }
 
-/** Where two runs come apart as a page: what happened around it, in the one and in the other. */
+/** Renders a page that shows the events around the first difference in each history. */
 export function renderDifferencePage(
   difference: HistoryDifference | undefined,
   runs: readonly [NamedHistory, NamedHistory],
 ): string {
   const names = runs.map(({ name }) => name).join(' and ');
   const summary =
-    difference === undefined ? 'Everybody did the same in both.' : `${formatHistoryDifference(difference, runs)}.`;
-  const head = `<header><p class="verdict">${difference === undefined ? 'THE SAME' : 'DIFFERENT'}</p><h1>${escapeXml(names)}</h1><p class="because">${escapeXml(summary)}</p></header>`;
+    difference === undefined
+      ? 'Every participant has the same events in both histories.'
+      : `${formatHistoryDifference(difference, runs)}.`;
+  const head = `<header><p class="verdict">${difference === undefined ? 'IDENTICAL' : 'DIFFERENT'}</p><h1>${escapeXml(names)}</h1><p class="because">${escapeXml(summary)}</p></header>`;
   const sections = runs.map(({ name, history }, i) => {
     const row = difference?.rows[i];
     if (difference === undefined) return '';
     const content =
       row === undefined
-        ? `<p>${escapeXml(difference.participant)} does nothing more.</p>`
+        ? `<p>${escapeXml(difference.participant)} has no further events.</p>`
         : renderSequenceDiagram(history, contextRows(history, [row], CONTEXT_EVENTS), new Set([row]));
     return `<section><h2>${escapeXml(name)}</h2>${content}</section>`;
   });
   return renderHtmlDocument(`first difference: ${names}`, [head, '<main>', ...sections, '</main>']);
 }
 
-/** Events of the participant that are shown on each side. */
+/** How many of the participant's events are shown before and after the difference. */
 const CONTEXT_EVENTS = 10;

@@ -3,8 +3,8 @@ import { escapeXml } from '../escape.js';
 import { REPORT_CSS } from './style.js';
 
 /**
- * A page around its parts, as one file that opens anywhere. Nothing is loaded, and of what is in it only `script`, our own, is executed,
- * whatever nodes have said.
+ * Wraps HTML fragments in a self-contained document. Its content security policy forbids loading anything and allows
+ * only `script` to run, so text from nodes can never execute.
  */
 export function renderHtmlDocument(title: string, parts: readonly string[], script = ''): string {
   const hash = createHash('sha256').update(script).digest('base64');
@@ -22,6 +22,6 @@ export function renderHtmlDocument(title: string, parts: readonly string[], scri
   ].join('\n');
 }
 
-/** The tip that arrows of all diagrams share. */
+/** The arrowhead marker shared by all diagrams. */
 const ARROWHEAD =
   '<svg width="0" height="0" aria-hidden="true"><defs><marker id="tip" viewBox="0 0 8 8" refX="9" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z"/></marker></defs></svg>';

@@ -1,4 +1,4 @@
-/** Clients first, as they ask, and then nodes, each by name. */
+/** Returns a comparator that sorts clients before nodes, and each kind by name. */
 export function clientsFirst(nodes: readonly string[]): (a: string, b: string) => number {
   const isNode = new Set(nodes);
   return (a, b) => Number(isNode.has(a)) - Number(isNode.has(b)) || a.localeCompare(b, 'en', { numeric: true });

@@ -2,8 +2,8 @@ import { type ReportedPosting, reportedPostingsOf } from '../../../checkers/anal
 import type { History } from '../../history/history.js';
 
 /**
- * What all accounts hold together, by what nodes have told of them: rows at which it changes, with the new total; none where nodes tell
- * nothing. Money on its way between two accounts is missing until it comes.
+ * Computes the sum of all balances from the postings that nodes report. Returns each event at which the sum changes,
+ * with the new sum, or nothing if nodes report no postings. Money in transit between accounts is not included.
  */
 export function totalMoneyOverTime(history: History): [row: number, total: number][] {
   const { accounts, spec } = history.header;
@@ -12,7 +12,7 @@ export function totalMoneyOverTime(history: History): [row: number, total: numbe
   let total = Object.values(accounts).reduce((sum, balance) => sum + balance, 0);
   const totals: [row: number, total: number][] = all.length === 0 ? [] : [[0, total]];
   for (const [i, posting] of all.entries()) {
-    // Of several copies of an account the first one that tells of a change counts.
+    // Several replicas report the same change. Only the first report counts.
     const change = changeKey(posting);
     if (spec.transit === undefined && seenChanges.has(change)) continue;
     seenChanges.add(change);

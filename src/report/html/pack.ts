@@ -10,7 +10,7 @@ import {
   REASON_SEPARATOR,
 } from './packed-format.js';
 
-/** Some events of a history, in order, as blocks of data for a page. */
+/** Encodes the given events, which must be in ascending order, as data blocks for the timeline script. */
 export function packHistory(history: History, rows: ArrayLike<number>, witness: ReadonlySet<number>): string {
   const { length } = rows;
   const positions = new Int32Array(history.length).fill(-1);
@@ -31,7 +31,7 @@ export function packHistory(history: History, rows: ArrayLike<number>, witness: 
     seq: (row) => history.seq[row]!,
     tx: (row) => transactionNumber(history.tx[row]!),
     ref: (row, i) => distance(i, history.ref[row]!),
-    taken: (row, i) => distance(i, consumedAt[row]!),
+    consumedAt: (row, i) => distance(i, consumedAt[row]!),
   };
   const contents: PackedMetadata = {
     length,
@@ -49,11 +49,11 @@ export function packHistory(history: History, rows: ArrayLike<number>, witness: 
   parts.push(dataBlock('money', bytesOf(Float64Array.from(money, ([, total]) => total))));
   for (const name of PACKED_COLUMNS) parts.push(dataBlock(name, bytesOf(Int32Array.from(rows, columnValue[name]))));
   for (let from = 0; from < length; from += EVENTS_PER_BLOCK)
-    parts.push(dataBlock('words', Buffer.from(serializeBodies(history, rows, from))));
+    parts.push(dataBlock('bodies', Buffer.from(serializeBodies(history, rows, from))));
   return parts.join('\n');
 }
 
-/** By row of a delivery: the event of its receiver by which it had surely or perhaps been read; -1: none. */
+/** Maps each delivery to the receiver's first event after it may have read the message, or to -1. */
 function findConsumingEvents(history: History): Int32Array {
   const consumedAt = new Int32Array(history.length).fill(-1);
   const { count, at, delivery } = computeConsumption(history, 'may');

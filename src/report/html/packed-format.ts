@@ -1,8 +1,9 @@
 import type { Kind, Process } from '../../history/history.js';
 
 /**
- * A history as the time line of a page reads it: columns of numbers, and what events say in blocks that are unpacked when somebody
- * looks. All is packed and spelt in Base64, so that nothing in it can be taken for a part of the page.
+ * The timeline script reads a history as this metadata, numeric columns, and blocks of event bodies that it decodes on
+ * demand. Everything is gzipped and Base64-encoded, so no data can be mistaken for markup. A "position" is an event's
+ * index among the packed events, which may be a subset of the history.
  */
 export interface PackedMetadata {
   readonly length: number;
@@ -10,20 +11,23 @@ export interface PackedMetadata {
   readonly processes: readonly Process[];
   readonly types: readonly string[];
   readonly participants: readonly string[];
-  /** Nodes stand below those who ask them. */
+  /** Names of the nodes, whose lanes are drawn below those of the clients. */
   readonly nodes: readonly string[];
-  /** Places of the events that prove something, those of the first violation before others. */
+  /** Positions of the witness events, starting with those of the first violation. */
   readonly witness: readonly number[];
 }
 
 /**
- * Columns of whole numbers, by place on the page. `row`: which event of the history it is, `ref` and `taken` as distances: back to
- * its cause, and on to the event by which a delivery had been read; 0: none. `tx`: equal for events of one transaction; -1: none.
+ * The integer columns, indexed by position.
+ * - `row`: the event's index in the history, delta-encoded.
+ * - `ref`: the distance back to the event's cause, or 0.
+ * - `consumedAt`: the distance from a delivery to the event that consumes it, or 0.
+ * - `tx`: a number shared by the events of one transaction, or -1.
  */
-export const PACKED_COLUMNS = ['row', 'kind', 'process', 'type', 'to', 'seq', 'tx', 'ref', 'taken'] as const;
+export const PACKED_COLUMNS = ['row', 'kind', 'process', 'type', 'to', 'seq', 'tx', 'ref', 'consumedAt'] as const;
 
-/** Events whose words are unpacked together. */
+/** The number of event bodies that are compressed together. */
 export const EVENTS_PER_BLOCK = 4096;
 
-/** Between events of a block, and between what one said and why. Neither can stand in JSON. */
+/** Separators between the events of a block, and between a body and its `why`. Neither can occur in JSON text. */
 export const [EVENT_SEPARATOR, REASON_SEPARATOR] = ['\u0002', '\u0001'];

@@ -9,7 +9,10 @@ import { EVIDENCE_SOURCES, violationContext } from '../terminal/event-list.js';
 import { countViolations, type NumberedViolation } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 
-/** `isTold`: its sentence stands above already. `hasTimeLine`: the page has one, to which events lead. */
+/**
+ * Renders a violation with its steps and diagram. If `isInHeadline` is set, the summary is not repeated. If
+ * `hasTimeline` is set, event numbers link to the timeline.
+ */
 export function renderViolationSection(
   history: History,
   { checker, violation }: NumberedViolation,
@@ -22,8 +25,8 @@ export function renderViolationSection(
     return `<li>${escapeXml(why)}${links}</li>`;
   });
   return [
-    `<section><h2>${isInHeadline ? 'How it shows' : escapeXml(violation.summary)}</h2>`,
-    `<p class="rule">${escapeXml(`${checker}/${violation.rule}`)}, proved by ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}</p>`,
+    `<section><h2>${isInHeadline ? 'Evidence' : escapeXml(violation.summary)}</h2>`,
+    `<p class="rule">${escapeXml(`${checker}/${violation.rule}`)}, based on ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}</p>`,
     `<ol class="steps">${steps.join('')}</ol>`,
     rows.length === 0 ? '' : renderSequenceDiagram(history, rows, witness),
     '</section>',

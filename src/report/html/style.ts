@@ -1,4 +1,4 @@
-/** Light and dark as the reader has it, down to a phone's width, and on paper. */
+/** The report's style sheet. It supports light and dark mode, phone widths and printing. */
 export const REPORT_CSS = `
 :root { color-scheme: light dark; --text: light-dark(#1d1f23, #e8e8ea); --faint: light-dark(#62666d, #a2a6ad); --page: light-dark(#fff, #17181b);
   --line: light-dark(#d9dbdf, #3a3d43); --good: light-dark(#1f7a33, #62c27a); --bad: light-dark(#b3261e, #ff8a80); --open: light-dark(#8a5a00, #e8b44c);
@@ -7,26 +7,26 @@ export const REPORT_CSS = `
 body { margin: 0 auto; padding: 1.5rem 1rem 4rem; max-width: 68rem; font: 16px/1.5 system-ui, sans-serif; color: var(--text); background: var(--page); }
 a { color: var(--past); } h1 { margin: 0; font-size: 1.1rem; font-weight: 500; } h2 { margin: 0 0 .3rem; font-size: 1.2rem; line-height: 1.35; overflow-wrap: anywhere; }
 header { border-left: .4rem solid var(--open); padding-left: 1rem; } header p { margin: .3rem 0; overflow-wrap: anywhere; }
-header.pass { border-color: var(--good); } header.fail, header.missed, header.broken { border-color: var(--bad); }
+header.pass { border-color: var(--good); } header.fail, header.missed, header.broken, header.unreadable { border-color: var(--bad); }
 .verdict { font-size: 1.6rem; font-weight: 700; line-height: 1.2; } .pass .verdict { color: var(--good); } .fail .verdict, .missed .verdict, .broken .verdict { color: var(--bad); }
 .because { font-size: 1.15rem; } .where, .rule, small { color: var(--faint); }
 section { margin-top: 2.2rem; padding-top: 1.2rem; border-top: 1px solid var(--line); } .rule { margin: 0 0 .6rem; }
 .steps { margin: 0 0 1rem; padding-left: 1.4rem; } .steps li { overflow-wrap: anywhere; }
 .diagram { display: grid; grid-template-columns: max-content minmax(0, 1fr); column-gap: .6rem; overflow-x: auto; font-size: 13px; }
 .diagram svg { display: block; } .diagram circle { fill: var(--faint); } .diagram line { stroke: var(--faint); } .diagram .lane { stroke: var(--line); }
-.diagram circle.proof { fill: var(--bad); } .diagram line.proof { stroke: var(--bad); stroke-width: 2; } marker path { fill: var(--faint); }
+.diagram circle.witness { fill: var(--bad); } .diagram line.witness { stroke: var(--bad); stroke-width: 2; } marker path { fill: var(--faint); }
 .lanes { display: flex; font-weight: 600; } .lanes span { overflow: hidden; text-align: center; text-overflow: ellipsis; }
 .diagram ol { margin: 0; padding: 0; list-style: none; } .diagram li { height: 26px; line-height: 26px; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
-.diagram li.proof { font-weight: 600; color: var(--bad); } .diagram small { display: inline-block; min-width: 8.5em; }
+.diagram li.witness { font-weight: 600; color: var(--bad); } .diagram small { display: inline-block; min-width: 8.5em; }
 form { display: flex; flex-wrap: wrap; gap: .4rem 1rem; align-items: center; margin-bottom: .6rem; } select, input, button { font: inherit; } select { max-width: 10rem; }
 .zoom { margin-left: auto; } .picture { max-height: 70vh; overflow-y: auto; } canvas { display: block; width: 100%; cursor: grab; touch-action: pan-y; }
-#legend { font-size: 13px; color: var(--faint); } #legend span { margin-right: .8rem; } #legend .proof { color: var(--bad); } #legend .past { color: var(--past); }
+#legend { font-size: 13px; color: var(--faint); } #legend span { margin-right: .8rem; } #legend .witness { color: var(--bad); } #legend .past { color: var(--past); }
 #legend .future { color: var(--future); } #legend .fault { color: var(--open); } #legend .text { color: var(--text); } #legend .line { color: var(--line); } #legend .page { color: var(--page); }
 #events { margin: 0; padding: 0; list-style: none; font: 13px/1.7 ui-monospace, monospace; } #events a { display: block; color: inherit; text-decoration: none; overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
 #events a:hover { text-decoration: underline; } #events a[aria-current] { font-weight: 700; white-space: normal; } #events li:has([aria-current]) { border-left: 3px solid var(--past); padding-left: .6rem; }
-#events .proof a { color: var(--bad); } #events p { margin: 0; } #events p a { display: inline; text-decoration: underline; } #events pre { margin: 0; max-height: 20rem; overflow: auto; }
+#events .witness a { color: var(--bad); } #events p { margin: 0; } #events p a { display: inline; text-decoration: underline; } #events pre { margin: 0; max-height: 20rem; overflow: auto; }
 details { border-top: 1px solid var(--line); padding: .5rem 0; } summary { cursor: pointer; overflow-wrap: anywhere; } summary span { display: block; color: var(--faint); }
-details.pass b { color: var(--good); } details.fail b, details.missed b, details.broken b { color: var(--bad); } details.unknown b { color: var(--open); }
+details.pass b { color: var(--good); } details.fail b, details.missed b, details.broken b, details.unreadable b { color: var(--bad); } details.unknown b { color: var(--open); }
 table { border-collapse: collapse; width: 100%; } th { font-weight: 600; } td:first-child, th { white-space: nowrap; } td, th { padding: .25rem .8rem .25rem 0; text-align: left; vertical-align: top; overflow-wrap: anywhere; }
 tr.pass td:first-child { color: var(--good); } tr.fail td:first-child { color: var(--bad); } tr.unknown td:first-child { color: var(--open); } tr.idle { color: var(--faint); }
 pre, code { font: 13px/1.5 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }

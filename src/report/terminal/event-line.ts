@@ -3,7 +3,7 @@ import { escapeTerminal } from '../escape.js';
 import { formatFields, formatTimestamp, truncateText } from '../format.js';
 import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
 
-/** What the words for an event need of its history. The time line of a page has just that. */
+/** The part of a history that is needed to describe an event. The timeline script has only this part. */
 export interface DescribableHistory
   extends Pick<History, 'kinds' | 'processes' | 'types' | 'participants' | 'why' | 'body'> {
   readonly kind: ArrayLike<number>;
@@ -14,7 +14,10 @@ export interface DescribableHistory
   readonly type: ArrayLike<number>;
 }
 
-/** One readable line an event: which, when, who, what, and what caused it. Cut to the page, and safe for a terminal. */
+/**
+ * Formats an event as one line: index, time, actor, description and cause. The line is escaped and cut to the layout's
+ * width.
+ */
 export function formatEventLine(
   history: History,
   row: number,
@@ -33,10 +36,13 @@ export function formatEventLine(
   return `${mark}${v === 'fault' || mark !== ' ' ? palette.bold(text) : text}${cause === '' ? '' : palette.dim(cause)}`;
 }
 
-/** Columns that are left to what happened, however narrow the page is. */
+/** The description gets at least this many columns, however narrow the terminal is. */
 const MIN_DESCRIPTION_COLUMNS = 20;
 
-/** The participant an event belongs to, with its life from the second on: `n2`, `n2.3`, or `run`. */
+/**
+ * Returns an event's participant, with the incarnation if it is not the first: `n2` or `n2.3`. Events without a
+ * participant belong to `run` or `fault`.
+ */
 export function eventActor(history: DescribableHistory, row: number): string {
   const process = history.process[row]!;
   if (process < 0) return history.kinds[history.kind[row]!]!.v === 'fault' ? 'fault' : 'run';
@@ -44,7 +50,7 @@ export function eventActor(history: DescribableHistory, row: number): string {
   return escapeTerminal(incarnation > 1 ? `${participant}.${incarnation}` : participant);
 }
 
-/** Room for the longest name; asked for with every line, and known once. */
+/** Caches the width of the actor column, which every line needs. */
 const actorColumnWidths = new WeakMap<History, number>();
 
 function actorColumnWidth(history: History): number {
@@ -56,7 +62,7 @@ function actorColumnWidth(history: History): number {
   return width;
 }
 
-/** What happened, without when and to whom. */
+/** Describes an event without its time and actor. */
 export function describeEvent(history: DescribableHistory, row: number): string {
   const { v, k } = history.kinds[history.kind[row]!]!;
   return describeEventOfKind(history, row, v, k);
@@ -73,13 +79,13 @@ function describeEventOfKind(history: DescribableHistory, row: number, v: string
     case 'relay drop':
       return `← ${sender(history, row)}  ${typeName(history, history.ref[row]!)}  ${k === 'hold' ? 'HELD' : 'LOST'}${why}`;
     case 'relay garbled':
-      return history.to[row]! < 0 ? `reports what is GARBLED${why}` : `→ ${recipient(history, row)}  GARBLED${why}`;
+      return history.to[row]! < 0 ? `MALFORMED local event${why}` : `→ ${recipient(history, row)}  MALFORMED${why}`;
     case 'fault begin':
     case 'fault end':
     case 'fault strike':
-      return `fault ${history.seq[row]} ${{ begin: 'begins', end: 'ends', strike: 'strikes' }[k]}${why}`;
+      return `fault ${history.seq[row]} ${{ begin: 'begins', end: 'ends', strike: 'fires' }[k]}${why}`;
     case 'fault missed':
-      return `fault ${history.seq[row]} finds nobody to strike${why}`;
+      return `fault ${history.seq[row]} has no target${why}`;
     default:
       return `${joinWithSpace(escapeTerminal(k), eventData(history, row))}${why}`;
   }
@@ -89,7 +95,7 @@ function joinWithSpace(name: string, data: string): string {
   return data === '' ? name : `${name} ${data}`;
 }
 
-/** Characters of an event's data that are looked at: more than a line has room for. */
+/** The most characters of an event's data that are formatted. This is more than fits on a line. */
 const MAX_DETAIL_LENGTH = 300;
 
 function recipient(history: DescribableHistory, row: number): string {

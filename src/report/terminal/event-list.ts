@@ -5,17 +5,17 @@ import { escapeTerminal } from '../escape.js';
 import { formatEventLine } from './event-line.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 
-/** Which events a story is about; what is given narrows it down together. */
+/** Selects events. An event must match every field that is set. */
 export interface EventFilter {
-  /** First and last row, both included. */
+  /** An inclusive range of event indexes. */
   events?: readonly [first: number, last: number];
-  /** A node or a client: what it did and what reached it. */
+  /** A node or client. Selects its own events and the deliveries to it. */
   node?: string;
-  /** A transaction: its operation, its messages, and all that answered them. */
+  /** A transaction. Selects its operation, its messages and the replies to them. */
   txn?: string;
 }
 
-/** The rows of a selection, ascending. */
+/** Returns the indexes of the matching events in ascending order. */
 export function filterEvents(history: History, { events, node, txn }: EventFilter): number[] {
   const first = Math.max(events?.[0] ?? 0, 0);
   const last = Math.min(events?.[1] ?? history.length - 1, history.length - 1);
@@ -29,7 +29,7 @@ export function filterEvents(history: History, { events, node, txn }: EventFilte
   return rows;
 }
 
-/** The story of some rows, a line each; a gap in it shows as a line of its own. */
+/** Formats events, one per line. If `marked` is given, those events get an arrow and gaps are shown as `...`. */
 export function* formatEventList(
   history: History,
   rows: readonly number[],
@@ -43,7 +43,7 @@ export function* formatEventList(
   }
 }
 
-/** The story of a violation: what is wrong, the argument step by step with its events, and what happened around it. */
+/** Formats a violation in full: its summary, each step with its events, and the surrounding events. */
 export function* formatViolationDetails(
   history: History,
   { checker, violation, number, of }: { checker: string; violation: Violation; number: number; of: number },
@@ -52,7 +52,7 @@ export function* formatViolationDetails(
   const { palette } = layout;
   yield palette.bold(`Violation ${number} of ${of}: ${escapeTerminal(`${checker}/${violation.rule}`)}`);
   yield* wrapText('', 2, violation.summary, layout, 0).map(palette.bad);
-  yield palette.dim(`The proof rests on ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
+  yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';
   for (const [index, step] of violation.steps.entries()) {
     yield* wrapText(`${index + 1}. `, 3, step.why, layout);
@@ -65,19 +65,19 @@ export function* formatViolationDetails(
   yield* wrapText(
     '',
     2,
-    `Around it${participants.length === 0 ? '' : `, for ${participants.join(', ')}`}:`,
+    `Surrounding events${participants.length === 0 ? '' : ` at ${participants.join(', ')}`}:`,
     layout,
     0,
   ).map(palette.bold);
   yield* formatEventList(history, rows, layout, witness);
 }
 
-/** The events that prove a violation. */
+/** Returns the witness events of a violation and of its steps. */
 export function witnessRowsOf({ events, steps }: Violation): Set<number> {
   return new Set([...events, ...steps.flatMap((step) => step.events)]);
 }
 
-/** The same, and among what others they stand. */
+/** Returns a violation's witness events, and the same events together with their context. */
 export function violationContext(
   history: History,
   violation: Violation,
@@ -87,21 +87,22 @@ export function violationContext(
 }
 
 export const EVIDENCE_SOURCES: Record<string, string> = {
-  client: 'what clients asked and were answered',
-  relay: 'messages that the harness itself saw',
-  node: "the nodes' own reports",
-  disk: "what the nodes' disks held",
-  fault: 'the faults that were injected',
-  run: 'what the harness itself did',
+  client: "the clients' requests and replies",
+  relay: 'the messages that the harness observed',
+  node: "the nodes' local events",
+  disk: "the contents of the nodes' disks",
+  fault: 'the injected faults',
+  run: "the harness's own events",
 };
 
-/** How many events of the participants involved are shown on each side of a witness, and in all. */
+/** How many context events are shown on each side of a witness event, and roughly how many in total. */
 const CONTEXT_EVENTS = 3;
 const MAX_CONTEXT_EVENTS = 40;
 
 /**
- * The witnesses, what caused them, and what the participants involved, or else all of them, did just before and after; and where clients
- * are the witnesses, what nodes did for the transaction in question, and who of them fell meanwhile.
+ * Returns the witness events, their causes, and the nearby events of the same participants (of all participants, if the
+ * witness has none). If all witness events are client events, also includes what nodes did for those transactions and
+ * any crashes in between.
  */
 export function contextRows(history: History, witness: readonly number[], radius = CONTEXT_EVENTS): number[] {
   const participants = new Set(participantsOf(history, new Set(witness)));
@@ -130,7 +131,7 @@ export function contextRows(history: History, witness: readonly number[], radius
   return [...rows].sort((a, b) => a - b);
 }
 
-/** What goes on within a node, and what it says all the time, tells little to who looks for a cause. */
+/** Returns a filter that hides disk events, nodes' bookkeeping events and background messages such as heartbeats. */
 function createInformativeFilter({ kinds, kind, types, type, ref, header }: History): (row: number) => boolean {
   const internalKinds: readonly string[] = Object.values(NODE_KINDS);
   const isInternal = kinds.map(({ v, k }) => v === 'disk' || (v === 'node' && internalKinds.includes(k)));
@@ -142,7 +143,7 @@ function createInformativeFilter({ kinds, kind, types, type, ref, header }: Hist
   };
 }
 
-/** What nodes did for the transactions of some events, and which of them fell while they did. */
+/** Returns the nodes' events for the transactions of the witness events, and any node crashes between them. */
 function transactionWorkRows(
   { length, tx, ref, kinds, kind, process, processes }: History,
   witness: readonly number[],
@@ -165,8 +166,8 @@ function participantsOf(history: History, rows: ReadonlySet<number>): string[] {
 }
 
 /**
- * 1 for every row that belongs to a transaction: it names it, be it deep within, as a batch of proposals does, or it delivers,
- * answers or completes one that does.
+ * Marks each event of a transaction with 1. An event belongs to the transaction if it names it, even in a nested field
+ * such as a batch of proposals, or if it delivers, replies to or completes an event that belongs to it.
  */
 function rowsOfTransaction(history: History, name: string): Uint8Array {
   const member = new Uint8Array(history.length);

@@ -7,12 +7,11 @@ import { formatEventList } from './event-list.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 import { formatHeadline, formatHistoryPointers, formatUnmetExpectations } from './terminal-report.js';
 
-/** So many rules are argued out; of others the table of checks tells. */
+/** How many violated rules are explained step by step. The others appear only in the check table. */
 const MAX_EXPLAINED_RULES = 3;
 
 /**
- * Why a verdict is what it is, for who meets it in the message of a failed test: in a sentence, what each check observed, and
- * how each violation follows from its events.
+ * Explains a result for the message of a failed test: the headline, the check table and the steps of each violation.
  */
 export function formatExplanation(report: Report, history: History, layout: TextLayout = PLAIN_LAYOUT): string {
   const parts = [
@@ -21,7 +20,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
     ...firstViolationPerRule(report.checks)
       .slice(0, MAX_EXPLAINED_RULES)
       .map(({ checker, violation, more }) => [
-        // What the first line says is not said again.
+        // Skip the summary if the headline already contains it.
         ...(report.because.includes(violation.summary)
           ? []
           : [

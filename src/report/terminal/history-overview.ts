@@ -8,8 +8,8 @@ import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 import { formatStatistics } from './terminal-report.js';
 
 /**
- * What is in a history, for somebody who opens it for the first time, and how to see more. `missed`: why it is no good run although
- * no rule is violated.
+ * Summarizes a history and its violations, and suggests `show` commands for details. `problem` is the reason why the
+ * history did not pass, and is printed if there are no violations.
  */
 export function* formatHistoryOverview(
   history: History,
@@ -27,12 +27,12 @@ export function* formatHistoryOverview(
   yield* formatStatistics(history, layout);
   const restarts = history.processes.filter(({ role, life: incarnation }) => role === 'node' && incarnation > 1);
   for (const { participant, life: incarnation } of restarts)
-    yield escapeTerminal(`  ${participant} was started again: its life ${incarnation}`);
+    yield escapeTerminal(`  ${participant} was restarted (incarnation ${incarnation})`);
   yield '';
   const count = checks.reduce((sum, check) => sum + countViolations(check), 0);
   yield palette.bold(count === 0 ? 'No violations.' : `${pluralize(count, 'violation')}:`);
   if (count === 0 && problem !== undefined)
-    yield* wrapText('  ', 2, `It did not pass all the same: ${problem}`, layout);
+    yield* wrapText('  ', 2, `The history still did not pass: ${problem}`, layout);
   for (const { checker, violation, number, more } of firstViolationPerRule(checks)) {
     const others = more > 0 ? palette.dim(`  and ${more} more like it`) : '';
     yield `  ${number}. ${palette.bad(escapeTerminal(`${checker}/${violation.rule}`))}${others}`;
@@ -46,7 +46,7 @@ export function* formatHistoryOverview(
   yield `  ${command} --events 0..${Math.max(Math.min(history.length - 1, 40), 0)}`;
 }
 
-/** A log of another tool may have thousands. */
+/** Shortens a long list of names. An imported log can have thousands of clients. */
 function abbreviateList(names: readonly string[]): string {
   return names.length <= 20 ? joinWithAnd(names) : `${names.slice(0, 10).join(', ')} and ${names.length - 10} more`;
 }

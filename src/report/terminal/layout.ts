@@ -1,24 +1,24 @@
 import { escapeTerminal } from '../escape.js';
 import { NO_COLORS, type Palette } from './palette.js';
 
-/** What a report is written on: a terminal, or whatever a pipe leads to. */
+/** How text is laid out for an output stream. */
 export interface TextLayout {
   palette: Palette;
-  /** Columns of a line. */
+  /** The line width in columns. */
   width: number;
-  /** On a terminal every sentence is broken; elsewhere those stay whole that tools look for. */
+  /** On a terminal all text is wrapped. Elsewhere, the lines that scripts search for are left whole. */
   isTerminal: boolean;
 }
 
-/** A file, a pipe, the log of a build server. */
+/** The layout for files, pipes and CI logs. */
 export const PLAIN_LAYOUT: TextLayout = { palette: NO_COLORS, width: 100, isTerminal: false };
 
-/** Sentences that are longer than this are hard to read, however wide a terminal is. */
+/** Text wraps at this width even on a wider terminal, because longer lines are hard to read. */
 const MAX_TEXT_WIDTH = 100;
 
 /**
- * Columns that a text takes on a terminal. It must have been through `forTerminal`, which leaves neither escapes nor
- * characters that join others.
+ * Returns the number of terminal columns that `text` occupies. The text must have passed through `escapeTerminal`, which
+ * removes control sequences and joining characters.
  */
 export function displayWidth(text: string): number {
   if (/^[ -~]*$/.test(text)) return text.length;
@@ -27,19 +27,19 @@ export function displayWidth(text: string): number {
   return columns;
 }
 
-/** Accents and the like, which stand on the letter before them. */
+/** Combining marks such as accents, which take no column of their own. */
 const COMBINING_MARK = /[\p{Mn}\p{Me}]/u;
 
-/** What Unicode's East Asian Width calls wide or fullwidth: the scripts of East Asia, and emoji. */
+/** Characters that are wide or fullwidth in Unicode's East Asian Width property: CJK scripts and emoji. */
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97c\uac00-\ud7a3\uf900-\ufaff\ufe10-\ufe19\ufe30-\ufe6b\uff01-\uff60\uffe0-\uffe6\u{16fe0}-\u{18dff}\u{1aff0}-\u{1b2ff}\u{1f200}-\u{1f2ff}\u{20000}-\u{3fffd}]|(?![\u{1f1e6}-\u{1f1ff}])\p{Emoji_Presentation}/u;
 
-/** Fills a cell of a table. */
+/** Pads text with spaces to the given display width. */
 export function padToWidth(text: string, columns: number): string {
   return text + ' '.repeat(Math.max(columns - displayWidth(text), 0));
 }
 
-/** Cuts what is too long for a line, and says so. */
+/** Cuts text to the given display width, ending with an ellipsis if it was too long. */
 export function truncateToWidth(text: string, columns: number): string {
   if (displayWidth(text) <= columns) return text;
   let kept = '';
@@ -53,8 +53,8 @@ export function truncateToWidth(text: string, columns: number): string {
 }
 
 /**
- * A sentence after a `lead`, broken between words; further lines are indented. `taken`: columns of the lead, where those
- * are not as many. Words that are longer than a line, such as paths, stay whole: a terminal folds them, and they can be copied.
+ * Escapes `text` and wraps it between words. The first line starts with `prefix`, which is `prefixWidth` columns wide,
+ * and later lines are indented by `indent`. A word longer than a line, such as a path, stays whole so it can be copied.
  */
 export function wrapText(
   prefix: string,
@@ -77,15 +77,15 @@ export function wrapText(
     column += columns + (line === undefined ? 0 : 1);
     line = line === undefined ? word : `${line} ${word}`;
   }
-  // What was harmless to a build server in the middle of a sentence may be a command at the beginning of a line.
+  // Escape again: text that was harmless in mid-line may be a CI command at the start of a line.
   const [first, ...rest] = [...lines, line ?? ''].map(escapeTerminal);
   return [`${prefix}${first}`, ...rest.map((one) => `${' '.repeat(indent)}${one}`)];
 }
 
-/** A terminal that has no room for a column of this width folds the lines itself. */
+/** Text always gets at least this many columns. A narrower terminal wraps the lines itself. */
 const MIN_TEXT_WIDTH = 24;
 
-/** The same for a line that tools look for: only a terminal has it broken. */
+/** Like `wrapText`, but wraps only on a terminal. Use it for lines that scripts search for. */
 export function wrapOnTerminal(
   prefix: string,
   indent: number,

@@ -1,4 +1,6 @@
-/** The few ways in which a report sets words apart. Without colours every one of them leaves the text as it is. */
+import type { ReportOutcome } from '../outcome.js';
+
+/** The text styles that reports use. */
 export interface Palette {
   good(text: string): string;
   bad(text: string): string;
@@ -9,7 +11,7 @@ export interface Palette {
 
 export const NO_COLORS: Palette = { good: identity, bad: identity, warning: identity, bold: identity, dim: identity };
 
-/** ANSI colours, for a terminal. The text must have been through `forTerminal`. */
+/** ANSI styles for a terminal. The text must have passed through `escapeTerminal`. */
 export const ANSI_COLORS: Palette = {
   good: sgr(32),
   bad: sgr(31),
@@ -18,8 +20,8 @@ export const ANSI_COLORS: Palette = {
   dim: sgr(2),
 };
 
-export function verdictColor(verdict: 'pass' | 'fail' | 'unknown', palette: Palette): (text: string) => string {
-  return { pass: palette.good, fail: palette.bad, unknown: palette.warning }[verdict];
+export function outcomeColor(kind: ReportOutcome['kind'], palette: Palette): (text: string) => string {
+  return kind === 'pass' ? palette.good : kind === 'unknown' ? palette.warning : palette.bad;
 }
 
 function identity(text: string): string {

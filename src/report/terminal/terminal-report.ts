@@ -1,97 +1,164 @@
+import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
 import { formatElapsed, joinWithAnd } from '../format.js';
+import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
   caveatsOf,
-  describeMissedExpectation,
   formatExpectedVerdict,
   formatUnmetExpectation,
-  hasExpectedVerdict,
   type Report,
   reportTitle,
-  violatedRulesOf,
+  rerunCommandOf,
 } from '../report.js';
 import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
 import { formatEventLine } from './event-line.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
-import { verdictColor } from './palette.js';
+import { outcomeColor } from './palette.js';
 
 /**
- * The story of a run in a screenful: what ran, what happened in numbers, a line for every check with what it observed,
- * the violations with their events, and a line to paste that does it again. `history` is undefined where the run
- * broke before there was one.
+ * Renders a report on about one screen: the result, what ran, statistics, one entry per check, the violations with
+ * their events, and commands to inspect and rerun. `history` is undefined if the run broke before recording began.
  */
 export function renderTerminalReport(
   report: Report,
   history: History | undefined,
   layout: TextLayout = PLAIN_LAYOUT,
 ): string {
-  const parts = [
+  const sections = [
+    formatResult(report, layout),
     formatHeading(report, layout),
     history === undefined ? [] : formatStatistics(history, layout),
-    (report.prints ?? [])
+    (report.assignmentOutput ?? [])
       .filter((line) => line.trim() !== '')
       .flatMap((line) => wrapOnTerminal('  ', 4, line, layout, 2)),
-    formatCheckTable(report, layout),
+    formatCheckTable(report, layout, ' (--json gives the reasons)'),
     formatViolations(report, history, layout),
     formatUnmetExpectations(report, history, layout),
-    formatConclusion(report, layout),
+    [...formatHistoryPointers(report), `rerun    ${rerunCommandOf(report)}`],
   ];
-  return `${parts
+  return `${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`;
 }
 
+/** Indentation of the lines that continue or qualify the headline. */
+const RESULT_INDENT = 6;
+
+/** Formats the headline and everything that qualifies it. */
+function formatResult(report: Report, layout: TextLayout): string[] {
+  const { broken, silent, because } = report;
+  const lines = [...formatHeadline(report, layout), ...caveatsOf(report).flatMap((text) => formatDetail(text, layout))];
+  if (silent !== undefined)
+    lines.push(...formatDetail(`The run ended early${because.startsWith(silent) ? '' : `: ${silent}`}.`, layout));
+  const { kind } = deriveReportOutcome(report);
+  // A bug that was found takes the headline, so a later failure of the harness gets its own line.
+  if (broken !== undefined && (kind === 'fail' || kind === 'missed'))
+    lines.push(...formatLabeledLine('broken', OUTCOME_LABELS.broken, broken, layout));
+  return lines;
+}
+
+/**
+ * Formats the outcome and how it relates to the scenario's expectation. The label is consistent with the exit code:
+ * PASS appears only with code 0, and UNKNOWN only with code 0 or 3.
+ */
+export function formatHeadline(report: Report, layout: TextLayout): string[] {
+  const { verdict, expected, checks, unmet, broken, because, onTrust = [] } = report;
+  const { kind, summary } = deriveReportOutcome(report);
+  const label = OUTCOME_LABELS[kind];
+  if (kind === 'broken' || kind === 'unreadable') return formatLabeledLine(kind, label, summary, layout);
+
+  const details: string[] = [];
+  if (kind === 'missed') {
+    if (verdict === 'fail') details.push(`The expected violations did occur: ${withFinalPeriod(because)}`);
+    if (verdict === 'unknown' && broken === undefined)
+      details.push(`The verdict is also unknown: ${withFinalPeriod(because)}`);
+  } else {
+    if (expected !== 'pass')
+      details.push(
+        matchesExpectedVerdict(expected, verdict, checks)
+          ? 'The scenario expects this result.'
+          : `The scenario expects ${formatExpectedVerdict(expected)}.`,
+      );
+    if (unmet.length > 0) details.push(`The run also has ${pluralize(unmet.length, 'unmet expectation')}.`);
+  }
+  const qualifier = kind !== 'missed' && onTrust.length > 0 ? ' (black box)' : '';
+  const text = withFinalPeriod(kind === 'pass' ? describePass(report) : summary);
+  return [
+    ...formatLabeledLine(kind, `${label}${qualifier}`, text, layout),
+    ...details.flatMap((detail) => formatDetail(detail, layout)),
+  ];
+}
+
+function describePass({ checks }: Report): string {
+  const passed = checks.filter((check) => check.verdict === 'pass');
+  const level = passed.length === 1 ? passed[0]!.options.level : undefined;
+  return typeof level === 'string' ? `${level} holds.` : `${pluralize(passed.length, 'check')} passed.`;
+}
+
+function formatLabeledLine(kind: ReportOutcome['kind'], label: string, text: string, layout: TextLayout): string[] {
+  const prefix = `${outcomeColor(kind, layout.palette)(layout.palette.bold(label))}  `;
+  return wrapOnTerminal(prefix, RESULT_INDENT, text, layout, label.length + 2);
+}
+
+function formatDetail(text: string, layout: TextLayout): string[] {
+  return wrapText(' '.repeat(RESULT_INDENT), RESULT_INDENT, text, layout);
+}
+
+function withFinalPeriod(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}
+
 function formatHeading(report: Report, layout: TextLayout): string[] {
   const title = wrapOnTerminal('', 2, reportTitle(report), layout, 0).map(layout.palette.bold);
-  // Logs of other tools have no nodes.
+  // Imported logs have neither nodes nor a seed.
   const nodes = report.nodes.length === 0 ? '' : ` with ${joinWithAnd(report.nodes)}`;
   const seed = report.nodes.length === 0 ? '' : `, seed ${report.seed}`;
   return [...title, ...wrapText('', 2, `${report.system}${nodes} ${report.where}${seed}`, layout, 0)];
 }
 
-const TRUSTED_IDENTITIES_NOTE = 'the broker is your own: who said what was taken on trust';
+const TRUSTED_IDENTITIES_NOTE = 'external broker: the identity of message senders was not enforced';
 
-/** What happened, in numbers. */
+/** Formats the counts of operations, messages, faults and events. */
 export function formatStatistics(history: History, layout: TextLayout): string[] {
   const stats = computeHistoryStatistics(history);
-  const outcomes = Object.entries(stats.outcomes).map(([word, n]) => `${formatThousands(n)} ${escapeTerminal(word)}`);
+  const outcomes = Object.entries(stats.outcomes).map(([name, n]) => `${formatThousands(n)} ${escapeTerminal(name)}`);
   const undelivered = [
     stats.held > 0 && `${stats.held} held back`,
     stats.lost > 0 && `${stats.lost} lost`,
-    stats.garbled > 0 && `${stats.garbled} garbled`,
+    stats.malformed > 0 && `${stats.malformed} malformed`,
   ].filter((part) => part !== false);
   const faultCounts = [
     stats.faults > 0 && pluralize(stats.faults, 'fault'),
     stats.crashes > 0 && pluralize(stats.crashes, 'crash', 'crashes'),
   ].filter((part) => part !== false);
-  const end = history.ending === 'torn' ? 'the history is torn' : stats.settled === false ? 'did not settle' : '';
-  // Hand-written and imported logs have no times of their own.
-  const span = history.header.host === 'import' ? '' : ` in ${formatElapsed(stats.lasted)}`;
+  const end = history.ending === 'torn' ? 'the history is truncated' : stats.settled === false ? 'did not settle' : '';
+  // Handwritten and imported logs have no real timestamps.
+  const span = history.header.host === 'import' ? '' : ` in ${formatElapsed(stats.duration)}`;
   const events = `${pluralize(stats.events, 'event')}${span}`;
   const messages = `${pluralize(stats.messages, 'message')}${undelivered.length > 0 ? ` (${undelivered.join(', ')})` : ''}`;
-  const groups = Object.entries(history.header.groups ?? {}).map(
+  const clusters = Object.entries(history.header.groups ?? {}).map(
     ([name, { nodes, accounts }]) =>
-      `${name} (${nodes.join(', ')}) holds ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
+      `${name} (${nodes.join(', ')}) holds ${accounts.length === 1 ? 'account' : 'accounts'} ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
   );
   const lines = [
-    ...(groups.length === 0 ? [] : [escapeTerminal(groups.join('; '))]),
+    ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),
     `${pluralize(stats.operations, 'operation')}${outcomes.length > 0 ? `: ${outcomes.join(', ')}` : ''}`,
-    ...(history.header.nodes.length === 0 ? [] : [`${messages}, ${pluralize(stats.reported, 'local event')}`]),
+    ...(history.header.nodes.length === 0 ? [] : [`${messages}, ${pluralize(stats.localEvents, 'local event')}`]),
     [...faultCounts, events, end].filter((part) => part !== '').join(', '),
     ...(history.header.identities === 'trusted' && history.header.host === 'nats' ? [TRUSTED_IDENTITIES_NOTE] : []),
   ];
   return lines.flatMap((line) => wrapText('  ', 4, line, layout, 2));
 }
 
-/** How many violations a screen holds, and how many events of each. `show` tells the rest. */
+/** Limits that keep the report on one screen. `touchstone show` prints the rest. */
 const MAX_VIOLATIONS = 4;
-const MAX_EVENTS = 6;
+const MAX_EVENTS_PER_VIOLATION = 6;
 
 function formatViolations(report: Report, history: History | undefined, layout: TextLayout): string[] {
   const all = firstViolationPerRule(report.checks);
@@ -114,119 +181,43 @@ function formatViolations(report: Report, history: History | undefined, layout: 
 function formatEvents(history: History | undefined, rows: readonly number[], layout: TextLayout): string[] {
   if (history === undefined) return [];
   const indented = { ...layout, width: layout.width - 4 };
-  const lines = rows.slice(0, MAX_EVENTS).map((row) => `    ${formatEventLine(history, row, indented)}`);
-  if (rows.length > MAX_EVENTS)
-    lines.push(layout.palette.dim(`     ... and ${pluralize(rows.length - MAX_EVENTS, 'event')} more`));
+  const lines = rows.slice(0, MAX_EVENTS_PER_VIOLATION).map((row) => `    ${formatEventLine(history, row, indented)}`);
+  const omitted = rows.length - MAX_EVENTS_PER_VIOLATION;
+  if (omitted > 0) lines.push(layout.palette.dim(`     ... and ${pluralize(omitted, 'more event')}`));
   return lines;
 }
 
 export function formatUnmetExpectations(report: Report, history: History | undefined, layout: TextLayout): string[] {
-  const title = 'not as the scenario says';
+  const title = 'unmet expectation';
+  const prefix = `  ${layout.palette.bad(title)}  `;
   const shown = report.unmet
     .slice(0, MAX_VIOLATIONS)
-    .flatMap((one) => [
-      ...wrapOnTerminal(
-        `  ${layout.palette.bad(title)}  `,
-        5,
-        formatUnmetExpectation(report, one),
-        layout,
-        title.length + 4,
-      ),
-      ...formatEvents(history, one.events, layout),
+    .flatMap((unmet) => [
+      ...wrapOnTerminal(prefix, 5, formatUnmetExpectation(report, unmet), layout, title.length + 4),
+      ...formatEvents(history, unmet.events, layout),
     ]);
   const more = report.unmet.length - MAX_VIOLATIONS;
   return more > 0 ? [...shown, layout.palette.dim(`  and ${more} more`)] : shown;
 }
 
-function describePass({ checks }: Report): string {
-  const passed = checks.filter((check) => check.verdict === 'pass');
-  const level = passed.length === 1 ? passed[0]!.options.level : undefined;
-  return typeof level === 'string' ? `${level} holds.` : `${pluralize(passed.length, 'check')} passed.`;
-}
-
-/** Where the text of the last lines begins. */
-const MARGIN = 6;
-
-function formatConclusion(report: Report, layout: TextLayout): string[] {
-  const { broken, silent } = report;
-  const lines = formatHeadline(report, layout);
-  const addDetail = (text: string): void => void lines.push(...wrapText(' '.repeat(MARGIN), MARGIN, text, layout));
-  for (const caveat of caveatsOf(report)) addDetail(caveat);
-  if (broken !== undefined) lines.push(...formatLabeledLine('BROKEN', layout.palette.bad, broken, layout));
-  if (silent !== undefined) addDetail(`The run ended early${report.because.startsWith(silent) ? '' : `: ${silent}`}.`);
-  return [...lines, ...formatHistoryPointers(report), `again    ${rerunCommandOf(report)}`];
-}
-
-/** Where the record is, and how to see more of it: to be copied, so that no line is broken. */
+/** Formats the history's path and a command to inspect it. The lines are never wrapped, so they can be copied. */
 export function formatHistoryPointers({ history, broken, silent, checks, program, showFlags = [] }: Report): string[] {
   if (history === undefined) return [];
   const lines = [`history  ${escapeTerminal(history)}`];
   if (broken !== undefined || silent !== undefined)
-    lines.push('         What the nodes wrote on stdout and stderr is in the same folder.');
+    lines.push("         The nodes' stdout and stderr are in the same directory.");
   if (checks.every(({ violations }) => violations.length === 0)) return lines;
-  const words = [...program, 'show', history, '--violation', '1', ...showFlags];
-  return [...lines, `look     ${words.map(quoteShellWord).join(' ')}`];
+  const command = [...program, 'show', history, '--violation', '1', ...showFlags];
+  return [...lines, `inspect  ${command.map(quoteShellWord).join(' ')}`];
 }
 
-/**
- * What the run came to, in the words of its exit code: PASS stands there only where that is 0, and UNKNOWN only where it is
- * 0 or 3. What a scenario expects in vain comes first, unless a violation is worse news.
- */
-export function formatHeadline(report: Report, layout: TextLayout): string[] {
-  const { verdict, expected, unmet, broken, because, onTrust = [] } = report;
-  const missed = describeMissedExpectation(report);
-  const addDetail = (text: string): string[] => wrapText(' '.repeat(MARGIN), MARGIN, text, layout);
-  if (missed !== undefined) {
-    const first = formatLabeledLine('NOT AS EXPECTED', layout.palette.bad, withFinalPeriod(missed), layout);
-    if (verdict === 'fail')
-      return [...first, ...addDetail(`Else it fails as the scenario expects: ${withFinalPeriod(because)}`)];
-    // What broke is told below, by itself.
-    return verdict === 'pass' || broken !== undefined
-      ? first
-      : [...first, ...addDetail(`Besides, it is undecided: ${withFinalPeriod(because)}`)];
-  }
-  if (verdict === 'unknown' && broken !== undefined) return [];
-  const word = `${verdict.toUpperCase()}${onTrust.length > 0 ? ', seen from outside' : ''}`;
-  const lines = formatLabeledLine(
-    word,
-    verdictColor(verdict, layout.palette),
-    withFinalPeriod(verdict === 'pass' ? describePass(report) : because),
-    layout,
-  );
-  if (expected !== 'pass')
-    lines.push(
-      ...addDetail(
-        hasExpectedVerdict(report)
-          ? 'That is what the scenario expects.'
-          : `The scenario expects ${formatExpectedVerdict(expected)}.`,
-      ),
-    );
-  if (unmet.length > 0)
-    lines.push(...addDetail(`But ${pluralize(unmet.length, 'thing')} did not come out as the scenario says.`));
-  return lines;
-}
-
-/** A line that begins with a word in capitals. */
-function formatLabeledLine(word: string, color: (text: string) => string, text: string, layout: TextLayout): string[] {
-  return wrapOnTerminal(`${color(layout.palette.bold(word))}  `, MARGIN, text, layout, word.length + 2);
-}
-
-function withFinalPeriod(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
-}
-
-/** A run that came out as expected, among many: one line, and below it what qualifies the result. */
+/** Formats one of several runs that came out as expected: one line, followed by its caveats. */
 export function formatBriefResult(report: Report, layout: TextLayout = PLAIN_LAYOUT): string {
-  const rules = report.verdict === 'fail' ? `  as expected: ${violatedRulesOf(report.checks).join(', ')}` : '';
+  const { kind } = deriveReportOutcome(report);
+  const rules = kind === 'fail' ? `  as expected: ${violatedRules(report.checks).join(', ')}` : '';
   const text = `${report.scenario ?? report.system}  (seed ${report.seed}, ${report.where})${rules}`;
-  const lines = wrapOnTerminal(`${layout.palette.good(report.verdict.padEnd(7))}  `, 9, text, layout);
-  // A violation that was expected is there, whatever else was not put to the test.
-  const notes = report.verdict === 'fail' ? [] : caveatsOf(report);
-  const caveats = notes.flatMap((caveat) => wrapText(' '.repeat(9), 11, caveat, layout, 9));
-  return `${[...lines, ...caveats].join('\n')}\n`;
-}
-
-/** A line to paste that does it again. */
-export function rerunCommandOf(report: Report): string {
-  return [...report.program, ...report.again].map(quoteShellWord).join(' ');
+  const lines = wrapOnTerminal(`${layout.palette.good(kind.padEnd(7))}  `, 9, text, layout);
+  // Caveats weaken a pass, but not a violation that was found.
+  const caveats = kind === 'fail' ? [] : caveatsOf(report);
+  return `${[...lines, ...caveats.flatMap((caveat) => wrapText(' '.repeat(9), 11, caveat, layout, 9))].join('\n')}\n`;
 }

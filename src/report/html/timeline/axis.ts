@@ -1,10 +1,13 @@
-/** The part of an axis that is to be seen. */
+/** The visible part of the axis. */
 export interface AxisRange {
   from: number;
   to: number;
 }
 
-/** Events at even distances, or where the clock had them. What a clock says never goes back here. */
+/**
+ * Returns each event's coordinate: its position if evenly spaced, or else its time, adjusted so that it never
+ * decreases.
+ */
 export function buildAxis(time: Float64Array, isEvenlySpaced: boolean): Float64Array {
   const at = new Float64Array(time.length);
   let latest = 0;
@@ -12,7 +15,10 @@ export function buildAxis(time: Float64Array, isEvenlySpaced: boolean): Float64A
   return at;
 }
 
-/** The first place that is not before `value`. `places`: those to look among; else all. */
+/**
+ * Returns the index of the first event whose coordinate is at least `value`. If `positions` is given, searches only
+ * those events and returns an index into it.
+ */
 export function lowerBoundOnAxis(axis: ArrayLike<number>, value: number, positions?: Int32Array): number {
   let [low, high] = [0, positions?.length ?? axis.length];
   while (low < high) {
@@ -23,7 +29,7 @@ export function lowerBoundOnAxis(axis: ArrayLike<number>, value: number, positio
   return low;
 }
 
-/** Nearer by `factor`, with `value` staying where it is. */
+/** Zooms in by `factor`, keeping the coordinate `value` fixed on screen. */
 export function zoomRange({ from, to }: AxisRange, factor: number, value: number, axis: Float64Array): AxisRange {
   return clampRange({ from: value - (value - from) / factor, to: value + (to - value) / factor }, axis);
 }
@@ -32,7 +38,7 @@ export function panRange({ from, to }: AxisRange, by: number, axis: Float64Array
   return clampRange({ from: from + by, to: to + by }, axis);
 }
 
-/** Not beyond the ends by more than a margin, and never so near that nothing is left. */
+/** Limits a range to the axis plus a small margin, and enforces a minimum width. */
 export function clampRange({ from, to }: AxisRange, axis: Float64Array): AxisRange {
   const end = axis[axis.length - 1] ?? 0;
   const minWidth = Math.max(end / 1e7, 1e-3);

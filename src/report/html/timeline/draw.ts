@@ -3,11 +3,11 @@ import { type AxisRange, lowerBoundOnAxis } from './axis.js';
 import type { TimelineLanes } from './lanes.js';
 import type { UnpackedHistory } from './unpack.js';
 
-/** Pixels of a lane, and of the names on the left. */
+/** The height of a lane and the width of the lane labels, in pixels. */
 export const LANE_HEIGHT = 26;
 export const LABEL_WIDTH = 76;
 
-/** Above this many events that are to be seen, only how many there are is drawn. */
+/** If more events than this are visible, their density is drawn instead. */
 const MAX_DRAWN_EVENTS = 4000;
 
 export interface TimelineState extends TimelineLanes {
@@ -15,17 +15,20 @@ export interface TimelineState extends TimelineLanes {
   axis: Float64Array;
   span: AxisRange;
   witness: ReadonlySet<number>;
-  /** The event that the reader looks at; -1: none. What led to it, and what it led to, is marked. */
+  /** The position of the selected event, or -1. Its causal past and future are highlighted. */
   selected: number;
   cone: Uint8Array | undefined;
   isShown(position: number): boolean;
-  /** What an event is called in the picture. */
+  /** Returns the label that is drawn next to an event. */
   labelOf(position: number): string;
 }
 
-export type TimelineColors = Record<'text' | 'faint' | 'page' | 'line' | 'proof' | 'past' | 'future' | 'fault', string>;
+export type TimelineColors = Record<
+  'text' | 'faint' | 'page' | 'line' | 'witness' | 'past' | 'future' | 'fault',
+  string
+>;
 
-/** Draws what is to be seen. Time goes from left to right. */
+/** Draws the visible range. Time runs from left to right. */
 export function drawTimeline(canvas: HTMLCanvasElement, state: TimelineState, colors: TimelineColors): void {
   const { axis, span, lanes } = state;
   const hasMoney = state.history.money.at.length > 0;
@@ -90,7 +93,7 @@ function drawEvents(
   const { history, laneOfProcess, witness, selected, cone } = state;
   const y = (position: number) => laneCenter(laneOfProcess[history.process[position]!]!);
   const color = (position: number): string => {
-    if (witness.has(position)) return colors.proof;
+    if (witness.has(position)) return colors.witness;
     if (!state.isShown(position)) return colors.line;
     const side = cone?.[position];
     return side === CAUSAL_PAST
@@ -101,14 +104,14 @@ function drawEvents(
           ? colors.line
           : colors.faint;
   };
-  // Arrows that end a little beyond the edge are still to be seen.
+  // Also draws the arrows that end slightly beyond the right edge.
   for (let position = first; position < Math.min(last + MAX_DRAWN_EVENTS / 4, history.length); position++) {
     const { v, k } = history.kinds[history.kind[position]!]!;
     const sent = history.ref[position]!;
     if (v !== 'relay' || k === 'send' || sent < 0 || history.process[position]! < 0 || history.process[sent]! < 0)
       continue;
     const isWitness = witness.has(position) || witness.has(sent);
-    context.strokeStyle = isWitness ? colors.proof : color(position);
+    context.strokeStyle = isWitness ? colors.witness : color(position);
     context.lineWidth = isWitness ? 2 : 1;
     context.setLineDash(k === 'deliver' ? [] : [4, 4]);
     drawArrow(context, x(sent), y(sent), x(position), y(position));
@@ -124,9 +127,9 @@ function drawEvents(
     context.fill();
     if (position === selected) drawRing(context, x(position), y(position), colors.text);
     const name = state.labelOf(position);
-    // A name stands where it hides neither the next event nor its name.
+    // A label is drawn only if it does not overlap the next label in its lane.
     if (x(position) + context.measureText(name).width + 8 < nextLabelX[lane]!) {
-      context.fillStyle = witness.has(position) ? colors.proof : colors.faint;
+      context.fillStyle = witness.has(position) ? colors.witness : colors.faint;
       context.fillText(name, x(position) - 2, y(position) - 11);
       nextLabelX[lane] = x(position) - 6;
     }
@@ -153,7 +156,7 @@ function drawRing(context: CanvasRenderingContext2D, x: number, y: number, color
   context.stroke();
 }
 
-/** By lane and column, how many events there are: the higher, the more. */
+/** Draws a histogram of events for each lane. A bar's height is logarithmic in its number of events. */
 function drawDensity(
   context: CanvasRenderingContext2D,
   state: TimelineState,
@@ -173,7 +176,7 @@ function drawDensity(
       from = to;
     }
   }
-  context.fillStyle = colors.proof;
+  context.fillStyle = colors.witness;
   for (const position of witness) {
     const at = LABEL_WIDTH + ((axis[position]! - span.from) / perStep) * step;
     const lane = state.laneOfProcess[state.history.process[position]!];
@@ -182,7 +185,7 @@ function drawDensity(
   }
 }
 
-/** What all accounts hold together, as a line that steps where it changes. */
+/** Draws the sum of all balances as a step line. */
 function drawMoney(
   context: CanvasRenderingContext2D,
   state: TimelineState,
@@ -217,7 +220,7 @@ function drawMoney(
   }
 }
 
-/** Totals beyond which none is written. */
+/** If this many totals or more are visible, they are not labeled. */
 const MAX_MONEY_LABELS = 400;
 
 function drawLaneLabels(

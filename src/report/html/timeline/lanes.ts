@@ -2,16 +2,16 @@ import { escapeTerminal } from '../../escape.js';
 import { clientsFirst } from '../lane-order.js';
 import type { UnpackedHistory } from './unpack.js';
 
-/** One participant on the page. */
+/** The lane of one participant. */
 export interface TimelineLane {
   name: string;
-  /** Its events and what came to it, in order. */
+  /** Positions of the participant's events, including deliveries to it, in ascending order. */
   positions: Int32Array;
-  /** Of each life its first and last event. */
+  /** The first and last event of each incarnation. */
   incarnations: [first: number, last: number][];
 }
 
-/** What lasts: an operation, a critical section, the time of a leader, a lock for a transaction. */
+/** A period drawn as a bar: an operation, a critical section, a leader's term or a held lock. */
 export interface LaneInterval {
   lane: number;
   from: number;
@@ -20,14 +20,14 @@ export interface LaneInterval {
 
 export interface TimelineLanes {
   lanes: readonly TimelineLane[];
-  /** Lane of a process. */
+  /** Maps a process index to its lane. */
   laneOfProcess: Int32Array;
   intervals: readonly LaneInterval[];
-  /** From when to when faults were at work. */
+  /** The periods in which faults were active. */
   faults: readonly Omit<LaneInterval, 'lane'>[];
 }
 
-/** Who has a lane, clients above nodes, and what lasts in it. */
+/** Assigns a lane to each participant, with clients above nodes, and finds the intervals in each lane. */
 export function buildLanes(history: UnpackedHistory): TimelineLanes {
   const { processes, process, length, kinds, kind, ref, seq } = history;
   const seen = new Uint8Array(processes.length);
@@ -50,7 +50,7 @@ export function buildLanes(history: UnpackedHistory): TimelineLanes {
     positions[lane]!.push(i);
     const incarnation = incarnations.get(p);
     if (incarnation === undefined) incarnations.set(p, [i, i]);
-    // What is lost on its way to somebody who has fallen is no sign of life.
+    // A message that is dropped or held on its way to a crashed node does not extend the incarnation.
     else if (k !== 'drop' && k !== 'hold') incarnation[1] = i;
     if (v === 'client' && k !== 'invoke' && ref[i]! >= 0) intervals.push({ lane, from: ref[i]!, to: i });
   }
@@ -66,7 +66,7 @@ export function buildLanes(history: UnpackedHistory): TimelineLanes {
   };
 }
 
-/** What lasts by what nodes tell: it begins with one kind of event, and ends with another. */
+/** The kinds of local events that open and close an interval. */
 const INTERVAL_KINDS = [
   { begins: 'enter', ends: ['leave'] },
   { begins: 'lead', ends: ['resign'] },
@@ -82,7 +82,7 @@ function findNodeIntervals(
   for (const { begins, ends, isForTransaction = false } of INTERVAL_KINDS) {
     const isBegin = kinds.map(({ v, k }) => v === 'node' && k === begins);
     const isEnd = kinds.map(({ v, k }) => v === 'node' && ends.includes(k));
-    /** By process, and by transaction where it has one. */
+    /** Start positions, keyed by process and, for locks, by transaction. */
     const openIntervals = new Map<number, number>();
     const keyOf = (i: number) => process[i]! + (isForTransaction ? (tx[i]! + 1) * laneOfProcess.length : 0);
     for (let i = 0; i < length; i++) {
@@ -92,7 +92,7 @@ function findNodeIntervals(
       openIntervals.delete(keyOf(i));
       if (isBegin[kind[i]!]) openIntervals.set(keyOf(i), i);
     }
-    // A leader who falls leads to the end of his life.
+    // An interval that is never closed, such as the term of a crashed leader, lasts until its incarnation ends.
     if (isForTransaction) continue;
     for (const [p, from] of openIntervals)
       intervals.push({ lane: laneOfProcess[p]!, from, to: incarnations.get(p)![1] });

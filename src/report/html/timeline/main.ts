@@ -8,26 +8,26 @@ import { buildLanes } from './lanes.js';
 import { type UnpackedHistory, unpackHistory } from './unpack.js';
 
 /**
- * The time line of a page: everything that happened, to look at closely. Which event is chosen stands in the address (`#e34`), so that a
- * link leads to it. Text of nodes becomes text nodes only.
+ * The browser script of the HTML report's timeline. The selected event is kept in the URL fragment (`#e34`), so it can
+ * be linked to. Text from nodes is only ever inserted as DOM text nodes.
  */
 const byId = <T extends HTMLElement>(name: string) => document.getElementById(name) as T;
 const canvas = byId<HTMLCanvasElement>('lanes');
 const list = byId<HTMLOListElement>('events');
-const [participantFilter, typeFilter] = [byId<HTMLSelectElement>('who'), byId<HTMLSelectElement>('what')];
+const [participantFilter, typeFilter] = [byId<HTMLSelectElement>('participant'), byId<HTMLSelectElement>('type')];
 const [searchInput, searchStatus, evenSpacing] = [
   byId<HTMLInputElement>('text'),
   byId('found'),
   byId<HTMLInputElement>('even'),
 ];
 
-/** Events around the chosen one that the list shows, on each side. */
+/** How many events the list shows before and after the selected one. */
 const CONTEXT_EVENTS = 12;
-/** Pixels that an event takes at first: as much as a name needs. */
+/** Pixels per event at the initial zoom level, which is enough for a label. */
 const INITIAL_EVENT_WIDTH = 30;
 
 const history = await unpackHistory(document);
-/** Names by kind and type of message. */
+/** Cache for `categoryOf`, keyed by event kind and message type. */
 const categoryNames = new Map<number, string>();
 const state: TimelineState = {
   ...buildLanes(history),
@@ -59,7 +59,7 @@ function populateFilters(): void {
   typeFilter.append(...[...used].sort().map((name) => new Option(name)));
 }
 
-/** What an event is sorted by: the type of its message, or its kind. */
+/** Returns the name that the type filter uses for an event: its message type, or else its kind. */
 function categoryOf(position: number): string {
   const kind = history.kind[position]!;
   const { v, k } = history.kinds[kind]!;
@@ -90,7 +90,7 @@ function rangeAround(position: number): AxisRange {
 }
 
 let isRedrawScheduled = false;
-/** Shows a part of the picture, or the same again. */
+/** Schedules a redraw of the given range, by default the current one. */
 function redraw(span: AxisRange = state.span): void {
   state.span = clampRange(span, state.axis);
   if (isRedrawScheduled) return;
@@ -101,16 +101,16 @@ function redraw(span: AxisRange = state.span): void {
   });
 }
 
-/** The legend shows what the colours mean, and so it has them. */
+/** Reads the canvas colors from the legend, so that they follow the style sheet. */
 function readColors(): TimelineColors {
   const of = (name: string) => getComputedStyle(document.querySelector(`#legend .${name}`)!).color;
-  const names = ['text', 'faint', 'page', 'line', 'proof', 'past', 'future', 'fault'] as const;
+  const names = ['text', 'faint', 'page', 'line', 'witness', 'past', 'future', 'fault'] as const;
   return Object.fromEntries(names.map((name) => [name, of(name)])) as TimelineColors;
 }
 
 async function selectEvent(position: number): Promise<void> {
   state.selected = position;
-  const { processes, process, kinds, kind, ref, taken: consumedAt, length } = history;
+  const { processes, process, kinds, kind, ref, consumedAt, length } = history;
   const lane = Int32Array.from(process, (p) => state.laneOfProcess[p] ?? -1);
   const isDelivery = (i: number) => kinds[kind[i]!]!.v === 'relay' && !['send', 'garbled'].includes(kinds[kind[i]!]!.k);
   state.cone =
@@ -122,7 +122,7 @@ async function selectEvent(position: number): Promise<void> {
   await renderEventList(position);
 }
 
-/** Lists the events around a place, those that are shown, and what the chosen one says. */
+/** Lists the events around a position that pass the filters, with the body of the selected event. */
 async function renderEventList(position: number): Promise<void> {
   const near = [
     ...visibleEventsFrom(position, -1, CONTEXT_EVENTS).reverse(),
@@ -149,7 +149,7 @@ function renderListItem(position: number): HTMLLIElement {
     `#${history.row[position]} ${formatTimestamp(history.time[position]!)}  ${eventActor(history, position)} ${describeEvent(history, position)}`,
   );
   const entry = element('li', line);
-  if (state.witness.has(position)) entry.className = 'proof';
+  if (state.witness.has(position)) entry.className = 'witness';
   if (position !== state.selected) return entry;
   line.setAttribute('aria-current', 'true');
   const bodyText = escapeTerminal(JSON.stringify(history.body(position), null, 2)).replaceAll('\\n', '\n');
@@ -174,13 +174,13 @@ function element<K extends keyof HTMLElementTagNameMap>(
   return created;
 }
 
-/** Goes to the next event, after the chosen one and then from the beginning, whose line or data has the text. */
+/** Selects the next event whose description or body contains the search text. The search wraps around. */
 async function search(): Promise<void> {
   const text = searchInput.value.toLowerCase();
   if (text === '') return;
   for (let i = 1; i <= history.length; i++) {
     const position = (state.selected + i + history.length) % history.length;
-    if (i % 20_000 === 0) searchStatus.textContent = `looking: ${Math.floor((100 * i) / history.length)}%`;
+    if (i % 20_000 === 0) searchStatus.textContent = `searching: ${Math.floor((100 * i) / history.length)}%`;
     if (!state.isShown(position)) continue;
     await history.load(position);
     const searchText = `${eventActor(history, position)} ${describeEvent(history, position)} ${JSON.stringify(history.body(position))}`;
@@ -189,7 +189,7 @@ async function search(): Promise<void> {
     location.hash = `e${history.row[position]}`;
     return;
   }
-  searchStatus.textContent = 'no event has it';
+  searchStatus.textContent = 'no matching event';
 }
 
 function addListeners(): void {
@@ -220,9 +220,9 @@ function addListeners(): void {
     state.axis = buildAxis(history.time, evenSpacing.checked);
     redraw(rangeAround(state.selected < 0 ? middle : state.selected));
   });
-  byId('nearer').addEventListener('click', () => zoom(2));
-  byId('farther').addEventListener('click', () => zoom(0.5));
-  byId('whole').addEventListener('click', () => redraw({ from: 0, to: Number.MAX_VALUE }));
+  byId('zoom-in').addEventListener('click', () => zoom(2));
+  byId('zoom-out').addEventListener('click', () => zoom(0.5));
+  byId('zoom-all').addEventListener('click', () => redraw({ from: 0, to: Number.MAX_VALUE }));
   canvas.addEventListener('keydown', handleKey);
   addPointerListeners();
 }
@@ -241,7 +241,7 @@ function handleKey(event: KeyboardEvent): void {
   if (position !== undefined) location.hash = `e${history.row[position]}`;
 }
 
-/** Dragging moves the picture, a click chooses the nearest event of a lane, the wheel zooms where a map would. */
+/** Dragging pans, a click selects the nearest event in a lane, and the wheel zooms while Ctrl or Cmd is held. */
 function addPointerListeners(): void {
   const perPixel = () => (state.span.to - state.span.from) / (canvas.clientWidth - LABEL_WIDTH);
   const valueAt = (offset: number) => state.span.from + (offset - LABEL_WIDTH) * perPixel();

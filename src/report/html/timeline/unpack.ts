@@ -7,18 +7,21 @@ import {
   REASON_SEPARATOR,
 } from '../packed-format.js';
 
-/** A packed history, opened: what the page draws and tells. A place is an event's number on the page, `row` that in its history. */
+/**
+ * A decoded history. Columns are indexed by position on the page; `row` maps a position to the index in the full
+ * history.
+ */
 export interface UnpackedHistory extends DescribableHistory, PackedMetadata {
   readonly row: Int32Array;
   readonly kind: Int32Array;
   readonly time: Float64Array;
-  /** Of a delivery: the place of the event by which it had been read; else -1. */
-  readonly taken: Int32Array;
-  /** Equal for events of one transaction; -1: none. */
+  /** For a delivery, the position of the event that consumes it. Otherwise -1. */
+  readonly consumedAt: Int32Array;
+  /** A number shared by the events of one transaction, or -1. */
   readonly tx: Int32Array;
-  /** What all accounts hold together, from a place on. */
+  /** The sum of all balances is `total[i]` from position `at[i]` on. */
   readonly money: { at: Int32Array; total: Float64Array };
-  /** Unpacks what the events of a block say. `body` and `why` know nothing before. */
+  /** Decodes the block that contains an event. `body` and `why` return empty values until then. */
   load(position: number): Promise<void>;
 }
 
@@ -28,8 +31,8 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
     ['contents', 'time', 'money-at', 'money', ...PACKED_COLUMNS].map((name) => decompress(blocks(name)[0]!)),
   );
   const column = Object.fromEntries(PACKED_COLUMNS.map((name, i) => [name, new Int32Array(columns[i]!)]));
-  const { row, ref, taken, ...others } = column as Record<(typeof PACKED_COLUMNS)[number], Int32Array>;
-  const bodyBlocks = blocks('words');
+  const { row, ref, consumedAt, ...others } = column as Record<(typeof PACKED_COLUMNS)[number], Int32Array>;
+  const bodyBlocks = blocks('bodies');
   const loadedBlocks = new Map<number, string[]>();
   const bodyAndReason = (position: number) =>
     loadedBlocks.get(Math.floor(position / EVENTS_PER_BLOCK))?.[position % EVENTS_PER_BLOCK]?.split(REASON_SEPARATOR) ??
@@ -41,7 +44,7 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
     money: { at: new Int32Array(moneyAt!), total: new Float64Array(money!) },
     time: prefixSums(new Float64Array(time!)),
     ref: ref.map((distance, position) => (distance === 0 ? -1 : position - distance)),
-    taken: taken.map((distance, position) => (distance === 0 ? -1 : position + distance)),
+    consumedAt: consumedAt.map((distance, position) => (distance === 0 ? -1 : position + distance)),
     body: (position) => JSON.parse(bodyAndReason(position)[0] || '{}') as Record<string, unknown>,
     why: (position) => JSON.parse(bodyAndReason(position)[1] ?? '""') as string,
     async load(position) {
@@ -53,7 +56,7 @@ export async function unpackHistory(root: Document): Promise<UnpackedHistory> {
   };
 }
 
-/** Blocks that stay unpacked: a long search must not fill the memory. */
+/** Limits the cache of decoded blocks, so that a long search does not exhaust memory. */
 const MAX_LOADED_BLOCKS = 64;
 
 async function decompress(block: Element): Promise<ArrayBuffer> {
