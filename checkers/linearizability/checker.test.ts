@@ -3,7 +3,10 @@ import { createLogSource } from '../../src/history/import/source.js';
 import { runChecker } from '../core/run-checker.js';
 import { linearizability } from './checker.js';
 
-/** `0 write 5 ok 5` as two lines of a log: who, what, the value asked with, how it ended, and what was told. */
+/**
+ * Expands `0 write 5 ok 5` (process, function, argument, outcome, result) into an invocation line and a completion
+ * line.
+ */
 function toEdn(...operations: string[]): string {
   return operations
     .map((operation) => {
@@ -23,7 +26,7 @@ function checkLog(text: string, options = {}): string {
     LOG_FORMATS[detectLogFormat(source)]!.read(source, {}),
     options,
   );
-  return [verdict, violations[0]?.summary ?? why].filter((operation) => operation !== undefined).join(': ');
+  return [verdict, violations[0]?.summary ?? why].filter((part) => part !== undefined).join(': ');
 }
 
 const twoEnqueues = ['0 enqueue 1 ok 1', '0 enqueue 2 ok 2'];
@@ -31,78 +34,82 @@ const transfer = '0 transfer {:from,0,:to,1,:amount,1} ok nil';
 
 test.each<[string, string, string, object?]>([
   [
-    'a dequeue without an answer may have taken what nobody finds',
+    'a dequeue that timed out may have removed a value',
     toEdn(...twoEnqueues, '1 dequeue nil info nil', '0 dequeue nil ok 2'),
     'pass',
   ],
-  ['one that never ended may have, too', toEdn(...twoEnqueues, '1 dequeue nil', '0 dequeue nil ok 2'), 'pass'],
   [
-    'one that failed has not',
+    'a dequeue that never completed may have removed a value',
+    toEdn(...twoEnqueues, '1 dequeue nil', '0 dequeue nil ok 2'),
+    'pass',
+  ],
+  [
+    'a failed dequeue removes nothing',
     toEdn(...twoEnqueues, '1 dequeue nil fail nil', '0 dequeue nil ok 2'),
-    'fail: p0 dequeues 2, and the queue was [1, 2]',
+    'fail: p0 dequeues 2, but the queue was [1, 2].',
   ],
-  ['a register of which all is read', toEdn('0 read nil ok 9', '1 read nil ok 9'), 'pass'],
+  ['a register that is only read may have any initial value', toEdn('0 read nil ok 9', '1 read nil ok 9'), 'pass'],
   [
-    'a register that is another one though nobody writes',
+    'a register must not change without a write',
     toEdn('0 read nil ok 9', '1 read nil ok 3'),
-    'fail: p1 reads 3, and the register was 9',
+    'fail: p1 reads 3, but the register was 9.',
   ],
   [
-    'the start is written again later',
+    'the initial value may be written again',
     toEdn('0 read nil ok 0', '0 write 5 ok 5', '0 write 0 ok 0', '1 read nil ok 0'),
     'pass',
   ],
   [
-    'the start comes back though nobody writes it',
+    'the initial value must not return before it is written again',
     toEdn('0 read nil ok 0', '0 write 5 ok 5', '1 read nil ok 0', '0 write 0 ok 0'),
-    'fail: p1 reads 0, and the register was 5',
+    'fail: p1 reads 0, but the register was 5.',
   ],
   [
-    'what nobody ever writes, though much else is open',
+    'indeterminate writes do not explain a value that was never written',
     toEdn('0 write 1 info 1', '2 cas [1,2] info nil', '3 write 1 ok 1', '4 cas [1,3] info nil', '1 read nil ok 9'),
-    'fail: p1 reads 9, and the register was 1',
+    'fail: p1 reads 9, but the register was 1.',
   ],
   [
-    'registers that a transaction reads together',
+    'a transaction must read several registers atomically',
     toEdn(
       '0 txn [[:w,:x,1],[:w,:y,1]] ok [[:w :x 1] [:w :y 1]]',
       '1 txn [[:r,:x,nil],[:r,:y,nil]] ok [[:r :x 1] [:r :y nil]]',
     ),
-    "fail: p1's transaction 1 saw what p0's transaction 1 wrote to :x, but not what it wrote to :y",
+    "fail: p1's transaction 1 observed the write of :x by p0's transaction 1, but missed the same transaction's write of :y.",
     { model: 'multi-register' },
   ],
   [
-    'one of them written meanwhile',
+    'a transaction may read an indeterminate write',
     toEdn('0 txn [[:w,:x,1]] info nil', '1 txn [[:r,:x,nil],[:w,:y,2]] ok [[:r :x 1] [:w :y 2]]'),
     'pass',
     { model: 'multi-register' },
   ],
   [
-    'nobody has read what accounts hold',
+    'a bank is undecided if its balances are never read',
     toEdn(transfer),
-    'unknown: nobody was told what 0, 1 held at one moment, so that no payment can be right or wrong',
+    'unknown: no read returned the balances of 0, 1 together, so the initial balances are unknown',
     { model: 'bank' },
   ],
   [
-    'a bank whose log begins with its only read',
+    'a read at the start of a bank log gives the initial balances',
     toEdn('0 read nil ok {0 1, 1 0}', transfer),
     'pass',
     { model: 'bank' },
   ],
   [
-    'an account that would have begun below zero',
+    'an inferred initial balance must not be negative',
     toEdn('0 transfer {:from,1,:to,0,:amount,1} ok nil', '0 read nil ok {0 0, 1 1}'),
-    'fail: somebody finds 0=0, 1=1 although, by the payments before, 0 would have begun with -1',
+    'fail: a read returned 0=0, 1=1. Given the earlier transfers, account 0 would have started at -1.',
     { model: 'bank' },
   ],
   [
-    'more payments beside the first read than are tried, of which the last had been made',
+    'a bank is undecided if too many transfers are concurrent with the first read',
     toEdn(
       ...Array.from({ length: 12 }, (_, k) => `${k + 2} transfer {:from,0,:to,1,:amount,100} info nil`),
       '1 transfer {:from,0,:to,1,:amount,1}',
       '0 read nil ok {0 4, 1 6}',
     ).concat('\n{:process 1, :type :ok, :f :transfer, :value nil}\n', toEdn('0 read nil ok {0 4, 1 6}')),
-    'unknown: 13 payments went on beside the first read of all accounts, too many to say what these held at the start',
+    'unknown: 13 transfers were concurrent with the first read of all accounts, too many to infer the initial balances',
     { model: 'bank' },
   ],
 ])('%s', (_, log, expected, options = {}) => expect(checkLog(log, options)).toBe(expected));

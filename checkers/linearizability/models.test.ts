@@ -7,9 +7,9 @@ import {
   type TransferOp,
 } from './models.js';
 
-// The search and its twin step through the same models: what is wrong here, they agree on.
+// The search and the brute-force checker share these models, so comparing the two cannot reveal a bug in a model.
 
-test.each<[held: string | null, RegisterOp, next: (string | null)[]]>([
+test.each<[value: string | null, RegisterOp, next: (string | null)[]]>([
   [null, { expected: null }, [null]],
   ['x', { expected: null }, []],
   ['x', { expected: 'x', written: 'y' }, ['y']],
@@ -18,7 +18,9 @@ test.each<[held: string | null, RegisterOp, next: (string | null)[]]>([
   ['x', { unexpected: 'y' }, ['x']],
   ['x', { appended: 'y' }, ['xy']],
   [null, { appended: 'y' }, ['y']],
-])('a register that holds %j: %j', (value, op, next) => expect(createRegisterModel([]).step(value, op)).toEqual(next));
+])('steps a register with value %j by %j', (value, op, next) =>
+  expect(createRegisterModel([]).step(value, op)).toEqual(next),
+);
 
 test.each<[values: string[], QueueOp, next: string[][]]>([
   [['x'], { is: 'enqueue', value: 'y' }, [['x', 'y']]],
@@ -27,7 +29,7 @@ test.each<[values: string[], QueueOp, next: string[][]]>([
   [[], { is: 'dequeue', value: undefined }, [[]]],
   [['x'], { is: 'dequeue', value: undefined }, []],
   [['x', 'y'], { is: 'take' }, [['y']]],
-])('a queue of %j: %j', (values, op, next) => expect(queueModel.step(values, op)).toEqual(next));
+])('steps the queue %j by %j', (values, op, next) => expect(queueModel.step(values, op)).toEqual(next));
 
 const [UNCHANGED, ALL_TRANSFERRED] = [
   [3, 1],
@@ -43,13 +45,13 @@ test.each<[Pick<TransferOp, 'amount' | 'result' | 'mayFail'>, next: number[][]]>
   [{ amount: 4, result: 'unknown' }, [UNCHANGED]],
   [{ amount: 3, result: 'unknown', mayFail: true }, [UNCHANGED, ALL_TRANSFERRED]],
   [{ amount: 3, result: 'applied', mayFail: true }, [ALL_TRANSFERRED]],
-])('an account that holds 3 pays %j', (transfer, next) => {
+])('steps an account with balance 3 by the transfer %j', (transfer, next) => {
   expect(createBankModel(['a', 'b'], []).step(UNCHANGED, { is: 'transfer', from: 'a', to: 'b', ...transfer })).toEqual(
     next,
   );
 });
 
-test('an account that may owe money pays whatever it holds', () => {
+test('applies an uncovered transfer if overdrafts are allowed', () => {
   const transfer: TransferOp = { is: 'transfer', from: 'a', to: 'b', amount: 4, result: 'applied' };
   expect(createBankModel(['a', 'b'], [], true).step(UNCHANGED, transfer)).toEqual([[-1, 5]]);
 });

@@ -62,7 +62,7 @@ const MODELS: Record<string, { model: SequentialModel<unknown, unknown>; op: fc.
       fc.constant({ is: 'take' as const }),
     ) as fc.Arbitrary<QueueOp>,
   ),
-  'a text': modelCase(
+  'appendable string': modelCase(
     createRegisterModel(['']),
     fc
       .oneof(
@@ -74,16 +74,16 @@ const MODELS: Record<string, { model: SequentialModel<unknown, unknown>; op: fc.
   ),
 };
 
-/** Operations at random times, some without an end; few of them can be right by chance, so half are drawn from a real run. */
+/** Generates operations at random times. Some are indeterminate. */
 function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<TimedOp<Op>[]> {
   const span = fc.record({
     op,
     from: fc.integer({ min: 0, max: 20 }),
-    lasts: fc.integer({ min: 1, max: 9 }),
+    duration: fc.integer({ min: 1, max: 9 }),
     ends: fc.integer({ min: 0, max: 4 }),
   });
   return fc.array(span, { minLength: 1, maxLength: 6 }).map((spans) =>
-    spans.map(({ op, from, lasts: duration, ends }, operation) => ({
+    spans.map(({ op, from, duration, ends }, operation) => ({
       operation,
       op,
       invoke: from * 10 + operation / 10,
@@ -92,7 +92,7 @@ function tasksOf<Op>(op: fc.Arbitrary<Op>): fc.Arbitrary<TimedOp<Op>[]> {
   );
 }
 
-test.each(Object.entries(MODELS))('%s: every order was tried, and the search says the same', (_, { model, op }) => {
+test.each(Object.entries(MODELS))('%s: the search agrees with brute force', (_, { model, op }) => {
   let passed = 0;
   let failed = 0;
   fc.assert(
@@ -114,21 +114,25 @@ function modelCase<State, Op>(model: SequentialModel<State, Op>, op: fc.Arbitrar
 test.each([
   ['x', 'y'],
   ['y', 'x'],
-])('of two writes without an end that would do, the search keeps either for later: %s, %s', (one, other) => {
-  const open = [one, other].map((written, k): TimedOp<RegisterOp> => ({ operation: k, op: { written }, invoke: k }));
+])('keeps both choices when either of two indeterminate writes would fit: %s, %s', (one, other) => {
+  const indeterminate = [one, other].map(
+    (written, k): TimedOp<RegisterOp> => ({ operation: k, op: { written }, invoke: k }),
+  );
   for (const expected of [one, other]) {
     const ops: RegisterOp[] = [{ unexpected: 'z' }, { written: 'z' }, { expected }];
     const tasks = ops.map((op, k) => ({ operation: 2 + k, op, invoke: 10 + 2 * k, end: 11 + 2 * k }));
-    expect(searchLinearization(createRegisterModel(['z']), [...open, ...tasks], createSearchBudget())).toBeUndefined();
+    expect(
+      searchLinearization(createRegisterModel(['z']), [...indeterminate, ...tasks], createSearchBudget()),
+    ).toBeUndefined();
   }
 });
 
-test('who waits no longer is told how far it came', () => {
+test('reports its progress when the time limit ends the search', () => {
   const at = (operation: number, op: RegisterOp, invoke: number, end: number) => ({ operation, op, invoke, end });
   const writes = Array.from({ length: 12 }, (_, i) => at(i, { written: String(i) }, i, 100 + i));
   const tasks = [at(20, { expected: '0' }, -2, -1), ...writes];
-  const isOver = () => true;
+  const isTimeUp = () => true;
   expect(() =>
-    searchLinearization(createRegisterModel(['0']), tasks, createSearchBudget(undefined, undefined, isOver)),
-  ).toThrow('the first 1 of 13 have an order, and to try more takes too long');
+    searchLinearization(createRegisterModel(['0']), tasks, createSearchBudget(undefined, undefined, isTimeUp)),
+  ).toThrow('the first 1 of 13 operations are linearizable, and then the budget ran out');
 });

@@ -12,11 +12,11 @@ interface Span {
   isWrite: boolean;
   value: number;
   from: number;
-  lasts: number;
+  duration: number;
   ends: boolean;
 }
 
-/** Operations at random times; nobody writes 0. */
+/** Operations at random times. The value 0 is never written. */
 const anySpans: fc.Arbitrary<Span[]> = fc
   .array(
     fc.record({
@@ -24,14 +24,14 @@ const anySpans: fc.Arbitrary<Span[]> = fc
       isWrite: fc.boolean(),
       value: fc.integer({ min: 0, max: 3 }),
       from: fc.integer({ min: 0, max: 20 }),
-      lasts: fc.integer({ min: 1, max: 12 }),
+      duration: fc.integer({ min: 1, max: 12 }),
       ends: fc.integer({ min: 0, max: 3 }).map((n) => n > 0),
     }),
     { minLength: 2, maxLength: 7 },
   )
   .map((all) => all.filter(({ isWrite, value }) => !isWrite || value > 0));
 
-/** The same, where a value is written once in each register at most. */
+/** Like anySpans, but each value is written at most once per register. */
 const spans = anySpans.map((all) =>
   all.filter(
     (one, i) =>
@@ -40,7 +40,7 @@ const spans = anySpans.map((all) =>
   ),
 );
 
-/** Operations that took effect one after the other, some at the same time as others; now and then one reads what is long gone. */
+/** Overlapping operations that take effect in sequence, with an occasional stale read. */
 const runs: fc.Arbitrary<Span[]> = fc
   .array(
     fc.record({
@@ -56,11 +56,11 @@ const runs: fc.Arbitrary<Span[]> = fc
     return steps.map(({ isWrite, before, after, stale }, i): Span => {
       if (isWrite) written++;
       const value = isWrite || stale > 1 ? written : Math.max(0, written - 1 - stale);
-      return { object: 0, isWrite, value, from: i * 10 - before, lasts: before + after, ends: true };
+      return { object: 0, isWrite, value, from: i * 10 - before, duration: before + after, ends: true };
     });
   });
 
-test('registers have a clash exactly if they have no order', () => {
+test('finds a conflict exactly when a register is not linearizable', () => {
   let conflicting = 0;
   fc.assert(
     fc.property(spans, (all) => {
@@ -78,7 +78,7 @@ test('registers have a clash exactly if they have no order', () => {
   expect(conflicting).toBeGreaterThan(300);
 });
 
-test('what a clash names has no order by itself', () => {
+test('returns conflicts that are not linearizable on their own', () => {
   fc.assert(
     fc.property(spans, (all) => {
       const log = logOf(all);
@@ -91,7 +91,7 @@ test('what a clash names has no order by itself', () => {
   );
 });
 
-test('registers of many operations are judged as the general search does', () => {
+test('agrees with the general search on long histories', () => {
   let conflicting = 0;
   fc.assert(
     fc.property(runs, (all) => {
@@ -107,7 +107,7 @@ test('registers of many operations are judged as the general search does', () =>
   expect(conflicting).toBeLessThan(450);
 });
 
-test('of values that several may have written, what a clash names has no order either', () => {
+test('returns only real conflicts when a value has several writers', () => {
   let conflicting = 0;
   const isCas = fc.array(fc.boolean(), { minLength: 7, maxLength: 7 });
   fc.assert(
@@ -120,8 +120,8 @@ test('of values that several may have written, what a clash names has no order e
         log.value[index] = (log.newValue[index]! + 1) % 4;
       }
       const { conflicts, isExact } = findZoneConflicts(log);
-      const written = log.operation.map((does, index) =>
-        does === OBJECT_OP.read ? -1 - index : log.object[index]! * 9 + log.value[index]!,
+      const written = log.operation.map((action, index) =>
+        action === OBJECT_OP.read ? -1 - index : log.object[index]! * 9 + log.value[index]!,
       );
       expect(isExact).toBe(!log.operation.includes(OBJECT_OP.cas) && new Set(written).size === log.count);
       for (const indexes of conflicts) {
@@ -139,22 +139,22 @@ test('of values that several may have written, what a clash names has no order e
   expect(conflicting).toBeGreaterThan(300);
 });
 
-/** What nobody has written may have been there at the start. */
+/** Any value that is never written may be the initial value. */
 function modelFor(tasks: readonly TimedOp<RegisterOp>[]) {
   const written = tasks.map(({ op }) => op.written);
   return createRegisterModel(['0', '1', '2', '3'].filter((value) => !written.includes(value)));
 }
 
-/** A read without an end has found nothing, and is in no log. */
+/** Drops indeterminate reads, as the log reader does, because they observe nothing. */
 function logOf(all: readonly Span[]): ObjectLog {
   const kept = all.filter(({ isWrite, ends }) => isWrite || ends);
   const rows = kept
-    .flatMap(({ from, lasts, ends }, index) => [
-      { place: index, at: from + index / 100, isEnd: false },
-      ...(ends ? [{ place: index, at: from + lasts + index / 100, isEnd: true }] : []),
+    .flatMap(({ from, duration, ends }, index) => [
+      { index, at: from + index / 100, isEnd: false },
+      ...(ends ? [{ index, at: from + duration + index / 100, isEnd: true }] : []),
     ])
     .sort((a, b) => a.at - b.at);
-  const rowOf = (index: number, isEnd: boolean) => rows.findIndex((row) => row.place === index && row.isEnd === isEnd);
+  const rowOf = (index: number, isEnd: boolean) => rows.findIndex((row) => row.index === index && row.isEnd === isEnd);
   return {
     kind: 'register',
     count: kept.length,
@@ -170,22 +170,22 @@ function logOf(all: readonly Span[]): ObjectLog {
 }
 
 function tasksOf(
-  { count, object, operation: does, value, newValue: left, invoke, end }: ObjectLog,
+  { count, object, operation: actions, value, newValue, invoke, end }: ObjectLog,
   objectId: number,
 ): TimedOp<RegisterOp>[] {
   const indexes = Array.from({ length: count }, (_, index) => index).filter((index) => object[index] === objectId);
   return indexes.map((operation) => {
-    const [expected, written] = [String(value[operation]), String(left[operation])];
-    const what = does[operation];
-    const access =
-      what === OBJECT_OP.write
+    const [expected, written] = [String(value[operation]), String(newValue[operation])];
+    const action = actions[operation];
+    const op: RegisterOp =
+      action === OBJECT_OP.write
         ? { written: expected }
-        : what === OBJECT_OP.cas
-          ? { finds: expected, written }
-          : { finds: expected };
+        : action === OBJECT_OP.cas
+          ? { expected, written }
+          : { expected };
     return {
       operation,
-      op: access,
+      op,
       invoke: invoke[operation]!,
       ...(end[operation]! >= 0 && { end: end[operation]! }),
     };

@@ -7,7 +7,7 @@ import { serializability } from './checker.js';
 
 type Micro = ['append', string, number] | ['r', string, number[]];
 
-/** A history of one transaction after the other. */
+/** Builds a history in which the transactions run one after another. */
 function sequentialHistory(...transactions: [client: string, ...operations: Micro[]][]) {
   const counts = new Map<string, number>();
   return historyFromEvents(
@@ -24,7 +24,7 @@ function sequentialHistory(...transactions: [client: string, ...operations: Micr
   );
 }
 
-test('a cycle is told in words, each step with its events, and what it leaves', () => {
+test('reports a cycle with its steps, their events, and the levels that still hold', () => {
   const history = sequentialHistory(['c1', ['append', 'x', 1]], ['c2', ['append', 'x', 2]], ['c3', ['r', 'x', [1]]]);
   const { verdict, violations, coverage } = runChecker(serializability, history, { level: 'strict' });
   expect(verdict).toBe('fail');
@@ -32,23 +32,23 @@ test('a cycle is told in words, each step with its events, and what it leaves', 
     {
       rule: 'G-single-realtime',
       summary:
-        "c3's transaction 1 read x as [1], although c2's transaction 1, which had ended before that began, appended 2 to x",
+        "c3's transaction 1 read x as [1], which is stale. c2's transaction 1 appended 2 to x before the read began.",
       vantage: 'client',
       events: [3, 4, 5],
       steps: [
         {
-          why: "c3's transaction 1 came before c2's transaction 1: the former read x as [1], before the latter appended 2 to x",
+          why: "c3's transaction 1 must precede c2's transaction 1: the first reads x as [1] before the second appends 2 to x",
           events: [3, 5],
         },
         {
-          why: "yet c2's transaction 1 came before c3's transaction 1: it had ended when the other one began",
+          why: "but c2's transaction 1 must precede c3's transaction 1: the first completes before the second begins",
           events: [3, 4],
         },
       ],
     },
   ]);
   expect(coverage.warnings).toEqual([
-    'what was found rules out strict-snapshot-isolation and all that is stronger; strong-session-serializable still holds',
+    'this failure rules out strict-snapshot-isolation and all stronger levels; strong-session-serializable still holds',
   ]);
 });
 
@@ -68,12 +68,12 @@ function checkWithoutRealTime(second: number | null) {
   return runChecker(serializability, history, { level: 'strict' });
 }
 
-test('a log that does not tell real time is never strict, but may fail to be for other reasons', () => {
+test('never passes a strict level without real time, but still reports other violations', () => {
   expect(checkWithoutRealTime(1)).toMatchObject({ verdict: 'unknown', reason: 'unsupported' });
   expect(checkWithoutRealTime(null)).toMatchObject({ verdict: 'fail', violations: [{ rule: 'G-single-session' }] });
 });
 
-test('a log that cannot be read in one way does not pass', () => {
+test('is undecided when a value is written twice', () => {
   const history = sequentialHistory(['c1'], ['c2'], ['c3']);
   const builder = createTransactionsBuilder('register', { hasRealTime: true, enforcesSessionOrder: true });
   for (const session of [0, 1]) {

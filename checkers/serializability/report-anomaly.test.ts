@@ -8,8 +8,8 @@ import { runChecker } from '../core/run-checker.js';
 import { serializability } from './checker.js';
 
 /**
- * How logs are told that are wrong in several ways: by the shortest proof, with every fact that it rests on. An operation is
- * its process, and `+` where it begins, or what it came to.
+ * Checks a Jepsen log and verifies the certificate. `0+ [...]` is an invocation by process 0, and `0 [...]` is its
+ * completion.
  */
 function checkLog(level: string, ...lines: string[]) {
   const log = lines.map((line) => {
@@ -22,16 +22,16 @@ function checkLog(level: string, ...lines: string[]) {
   return { verdict, rules: violations.map(({ rule }) => rule), violations };
 }
 
-/** One operation after the other. */
+/** Expands each transaction into an invocation that is directly followed by its completion. */
 const sequential = (...lines: string[]) => lines.flatMap((line) => [line.replace(' ', '+ '), line]);
 
 test.each([
   {
-    what: 'time goes on between the two',
+    description: 'an unrelated transaction runs in between',
     lines: sequential('0 [[:append :x 1]]', '0 [[:append :z 1]]', '1 [[:r :x []]]', '2 [[:r :x [1]]]'),
   },
   {
-    what: 'sessions, other writes and other reads lie between the two',
+    description: 'other reads and writes form a longer cycle',
     lines: sequential(
       '0 [[:append :x 1]]',
       '0 [[:append :y 1]]',
@@ -42,29 +42,29 @@ test.each([
       '2 [[:r :x [1 2]]]',
     ),
   },
-])('a stale read is a cycle of two, though $what', ({ lines }) => {
+])('reports a stale read as a cycle of two although $description', ({ lines }) => {
   const { rules, violations } = checkLog('strict', ...lines);
   expect(rules).toEqual(['G-single-realtime']);
   expect(violations[0]!.steps).toHaveLength(2);
   expect(violations[0]!.summary).toMatch(
-    /^p1's transaction 1 read :x as an empty list, although p\d's transaction \d, which had ended before that began, appended . to :x$/,
+    /^p1's transaction 1 read :x as an empty list, which is stale\. p\d's transaction \d appended . to :x before the read began\.$/,
   );
 });
 
-test('of registers, the write is named without which a read would not be stale', () => {
+test('names the write that makes a register read stale', () => {
   const { violations } = checkLog('strict', ...sequential('0 [[:w :y 2]]', '1 [[:w :y 1]]', '1 [[:r :y 2]]'));
   expect(violations).toMatchObject([
     {
       rule: 'G-single-realtime',
       summary:
-        "p1's transaction 2 read :y = 2 of p0's transaction 1, although p1's transaction 1, which had come before that in the same session, wrote :y = 1 after that",
+        "p1's transaction 2 read :y = 2 from p0's transaction 1, which is stale. p1's transaction 1 wrote :y = 1 after that write and earlier in the reader's session.",
       events: [1, 2, 3, 5],
     },
   ]);
 });
 
-test('so is the reader by whom one write is known to have been first', () => {
-  // Whoever read y = 1 had seen x = 2, and still found x = 1: so 2 was replaced by 1, and nobody may find it later.
+test('names the reader that establishes the order of two writes', () => {
+  // The reader of y = 1 had seen x = 2 and still read x = 1. So 1 replaced 2, and no later read may return 2.
   const { violations } = checkLog(
     'strict',
     ...['0+ [[:w :x 1]]', '1+ [[:w :x 2] [:w :y 1]]', '0 [[:w :x 1]]', '1 [[:w :x 2] [:w :y 1]]'],
@@ -81,7 +81,7 @@ const LOST = ['0+ [[:r :x nil] [:append :x 1]]', '1+ [[:r :x nil] [:append :x 2]
 
 test.each([
   {
-    what: 'writes in two orders (G0)',
+    description: 'a write cycle (G0)',
     lines: [
       ...['0+ [[:r :x nil] [:append :x 1] [:append :y 1]]', '1+ [[:r :x nil] [:append :x 2] [:append :y 2]]'],
       ...['0 [[:r :x []] [:append :x 1] [:append :y 1]]', '1 [[:r :x []] [:append :x 2] [:append :y 2]]'],
@@ -90,7 +90,7 @@ test.each([
     rules: ['G0', 'lost-update'],
   },
   {
-    what: 'an aborted read of registers',
+    description: 'an internal anomaly in a register log',
     lines: [
       ...['0+ [[:r :x nil] [:w :x 1]]', '1+ [[:r :x nil] [:w :x 2]]', '0 [[:r :x nil] [:w :x 1]]'],
       ...['1 [[:r :x nil] [:w :x 2]]', ...sequential('2 [[:w :z 1] [:r :z 3] [:w :z 3]]')],
@@ -98,7 +98,7 @@ test.each([
     rules: ['internal', 'lost-update'],
   },
   {
-    what: 'nothing else',
+    description: 'no other anomaly',
     lines: [
       ...LOST,
       '0 [[:r :x []] [:append :x 1]]',
@@ -107,6 +107,6 @@ test.each([
     ],
     rules: ['lost-update'],
   },
-])('a lost update is named beside $what', ({ lines, rules }) => {
+])('reports a lost update together with $description', ({ lines, rules }) => {
   expect(checkLog('serializable', ...lines).rules.sort()).toEqual(rules);
 });

@@ -1,4 +1,3 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { findCertificateFlaw } from '../../src/verify/verify.js';
@@ -8,19 +7,24 @@ import {
   type DatabaseProfile,
   type DatabaseProfileName,
 } from '../../test/generators/transactions/databases/profiles.js';
+import type { GeneratorPlan } from '../../test/generators/transactions/generate.js';
 import { DEFAULT_GENERATOR_PLAN } from '../../test/generators/transactions/generate.js';
+import { expectGolden } from '../../test/support/golden.js';
 import { createSearchBudget } from '../core/search-budget.js';
 import { checkKnownOrder } from './known-order/check.js';
 import { ISOLATION_LEVELS, type IsolationLevel, levelImplies } from './levels.js';
 import { checkUnknownOrder } from './unknown-order/check.js';
 
 const STEPS = 200_000;
-const SHAPES = [
-  { transactions: 40, clients: 5, infos: 0.02, writesPerKey: 6 },
-  { transactions: 60, clients: 6, infos: 0.2 },
+const SHAPES: Partial<GeneratorPlan>[] = [
+  { transactions: 40, clients: 5, infoRate: 0.02, writesPerKey: 6 },
+  { transactions: 60, clients: 6, infoRate: 0.2 },
 ];
 
-/** What a log of a simulated database comes to at each level. No level that the database keeps fails, and every proof holds. */
+/**
+ * Returns the verdict and step count at each level. Asserts that no guaranteed level fails and that every certificate
+ * is valid.
+ */
 function checkAllLevels(
   profile: DatabaseProfileName,
   model: 'append' | 'versioned' | 'register',
@@ -35,28 +39,27 @@ function checkAllLevels(
       level,
       budget,
     );
-    const where = { strength: profile, model, seed, level };
+    const where = { profile, model, seed, level };
     if (guarantees !== null && levelImplies(guarantees, level))
       expect({ ...where, anomalies }).toEqual({ ...where, anomalies: [] });
-    if (certificate.kind !== 'none')
-      expect({ ...where, refused: findCertificateFlaw(certificate, log) }).toEqual(where);
+    if (certificate.kind !== 'none') expect({ ...where, flaw: findCertificateFlaw(certificate, log) }).toEqual(where);
     return `${anomalies.length > 0 ? `F${anomalies.length}` : unknown === undefined ? 'P' : 'U'}/${STEPS - budget.steps}`;
   });
 }
 
 /**
- * The twins take logs too small to need a guess or a search. Where one of those is broken, verdicts stay right, and become unknown or
- * take more work: so both are held to what they were. `UPDATE_GOLDEN=1 npx jest transactions/strengths` writes the file anew.
+ * The logs that brute force can handle are too small to need guessing or search. A bug in those heuristics gives no wrong
+ * verdict, only more `unknown` results or more steps, so this test pins both. To update the golden file, run
+ * `UPDATE_GOLDEN=1 npx jest simulated-databases`.
  */
-test('transactions of databases of known strength are decided as before, with as much work', () => {
+test('verdicts and step counts for simulated databases match the golden file', () => {
   const rows = (Object.entries(DATABASE_PROFILES) as [DatabaseProfileName, DatabaseProfile][]).flatMap(
     ([profile, { models }]) =>
       (models ?? (['append', 'versioned', 'register'] as const)).flatMap((model) =>
         SHAPES.map((_, seed) => `${profile} ${model} ${seed}: ${checkAllLevels(profile, model, seed).join(' ')}\n`),
       ),
   );
-  const actual = `Pass, Unknown, or Fail with so many anomalies / steps, at: ${Object.keys(ISOLATION_LEVELS).join(', ')}\n${rows.join('')}`;
+  const actual = `Verdict/steps at each level. P: pass, U: unknown, Fn: fail with n anomalies. Levels: ${Object.keys(ISOLATION_LEVELS).join(', ')}\n${rows.join('')}`;
   const file = join(PACKAGE_ROOT, 'checkers', 'serializability', 'testdata', 'simulated-databases.golden.txt');
-  if (process.env.UPDATE_GOLDEN) writeFileSync(file, actual);
-  expect(actual).toBe(readFileSync(file, 'utf8'));
+  expectGolden(file, actual);
 });

@@ -9,8 +9,8 @@ import { findCertificateFlaw } from './verify.js';
 type Model = Transactions['model'];
 
 /**
- * A log of transactions in the order of their ends, "c1 ok 0-3: w x 1, r y [2 3]": session, outcome, rows of invoke and
- * completion, operations. A read of `-` found nothing, of `?` is not known; "w x 2>1" replaced version 1.
+ * Parses one transaction per line, in order of completion. "c1 ok 0-3: w x 1, r y [2 3]" gives the session, the outcome, the
+ * invoke and completion events, and the operations. `-` is the initial state, `?` is unknown, and "w x 2>1" replaces version 1.
  */
 function parseLog(model: Model, ...lines: string[]): Transactions {
   const builder = createTransactionsBuilder(model, { hasRealTime: true, enforcesSessionOrder: false });
@@ -47,7 +47,7 @@ const pair = (level: string, anomaly: string, ...operations: number[]): Certific
   operations,
 });
 
-describe('an order', () => {
+describe('order certificate', () => {
   const lists = parseLog(
     'append',
     'c0 ok 0-1: w x 1',
@@ -57,26 +57,26 @@ describe('an order', () => {
     'c3 info 7-: w y 4',
   );
 
-  test('explains every read, as far as time and sessions are free', () => {
+  test('accepts an order that explains every read, unless it violates a required real-time order', () => {
     expect(findCertificateFlaw(order('serializable', 0, 3, 1), lists)).toBeUndefined();
     expect(findCertificateFlaw(order('strong-session-serializable', 4, 0, 3, 1), lists)).toBeUndefined();
     expect(findCertificateFlaw(order('strict-serializable', 0, 3, 1), lists)).toEqual(
-      'transaction 3 begins before transaction 1 commits: that had ended before it was invoked',
+      'transaction 3 begins before transaction 1 commits, but it was invoked after that transaction completed',
     );
   });
 
   test.each([
-    [[0, 1, 3], 'transaction 3 reads x = 1, which is not the last of it that it sees'],
-    [[3, 0, 1], 'transaction 3 reads x = 1, which is not the last of it that it sees'],
-    [[1, 0, 3], 'transaction 1 did not replace the version of x before it in the order'],
-    [[0, 3], 'transaction 1 is ok and not in it'],
-    [[0, 3, 1, 0], 'transaction 0 is in it twice, or not in the log'],
-    [[0, 3, 1, 2], 'transaction 2 failed and is in it'],
-  ])('%j is none', (transactions, why) => {
+    [[0, 1, 3], 'transaction 3 reads x = 1, which is not the latest version visible to it'],
+    [[3, 0, 1], 'transaction 3 reads x = 1, which is not the latest version visible to it'],
+    [[1, 0, 3], 'the write of x by transaction 1 contradicts the version order in the log'],
+    [[0, 3], 'transaction 1 committed but is not in the order'],
+    [[0, 3, 1, 0], 'transaction 0 is listed twice or is not in the log'],
+    [[0, 3, 1, 2], 'transaction 2 aborted but is in the order'],
+  ])('rejects %j', (transactions, why) => {
     expect(findCertificateFlaw(order('serializable', ...transactions), lists)).toEqual(why);
   });
 
-  test('versions follow the ones that they replaced; an unanswered write may be the one between', () => {
+  test('enforces the version order, in which an indeterminate write may fill a gap', () => {
     const versions = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>-',
@@ -85,37 +85,37 @@ describe('an order', () => {
       'c3 info 2-: w x ?>?',
     );
     expect(findCertificateFlaw(order('strict-serializable', 0, 3, 1, 2), versions)).toBeUndefined();
-    const other = 'transaction 1 did not replace the version of x before it in the order';
+    const other = 'the write of x by transaction 1 contradicts the version order in the log';
     expect(findCertificateFlaw(order('serializable', 0, 1, 2, 3), versions)).toEqual(other);
     expect(findCertificateFlaw(order('serializable', 3, 0, 1, 2), versions)).toEqual(
-      'transaction 0 did not replace the version of x before it in the order',
+      'the write of x by transaction 0 contradicts the version order in the log',
     );
   });
 });
 
-describe('begins and commits', () => {
+describe('begin-commit-order certificate', () => {
   const skew = parseLog('register', 'c0 ok 0-2: r x -, w y 1', 'c1 ok 1-3: r y -, w x 2', 'c0 ok 4-5: r x 2, w x 3');
 
-  test('each reads what was committed at its begin', () => {
+  test('requires each transaction to read the state at its begin', () => {
     expect(findCertificateFlaw(points('strict-snapshot-isolation', 0, 2, 1, 3, 4, 5), skew)).toBeUndefined();
     expect(findCertificateFlaw(points('serializable', 0, 2, 1, 3, 4, 5), skew)).toEqual(
-      'transaction 1 reads y = nothing, which is not the last of it that it sees',
+      'transaction 1 reads y = nil, which is not the latest version visible to it',
     );
   });
 
   test.each([
-    [[0, 1, 2, 3, 4, 5], 'transaction 1 reads y = nothing, which is not the last of it that it sees'],
-    [[0, 2, 1, 4, 3, 5], 'transaction 2 begins before transaction 1 commits: both write x'],
+    [[0, 1, 2, 3, 4, 5], 'transaction 1 reads y = nil, which is not the latest version visible to it'],
+    [[0, 2, 1, 4, 3, 5], 'transaction 2 begins before transaction 1 commits, but both write x'],
     [[1, 0, 2, 3, 4, 5], 'transaction 0 commits before it begins'],
-    [[0, 0, 2, 1, 3, 4, 5], 'something begins twice, or does not commit'],
-    [[0, 2, 1, 3, 4], 'something begins twice, or does not commit'],
-    [[2, 3, 4, 5], 'transaction 0 is ok and not in it'],
-  ])('%j are none', (list, why) => {
+    [[0, 0, 2, 1, 3, 4, 5], 'a transaction begins twice or never commits'],
+    [[0, 2, 1, 3, 4], 'a transaction begins twice or never commits'],
+    [[2, 3, 4, 5], 'transaction 0 committed but is not in the order'],
+  ])('rejects %j', (list, why) => {
     expect(findCertificateFlaw(points('snapshot-isolation', ...list), skew)).toEqual(why);
   });
 });
 
-describe('an order of commits', () => {
+describe('commit-order certificate', () => {
   const fork = parseLog(
     'append',
     'c0 ok 0-1: w x 1',
@@ -126,36 +126,36 @@ describe('an order of commits', () => {
   );
   const fractured = parseLog('register', 'c0 ok 0-1: w x 1, w y 2', 'c1 ok 2-3: r x 1, r y -', 'c1 ok 4-5: r x -');
 
-  test('a long fork is causal and no prefix', () => {
+  test('accepts a long fork at causal but not at prefix', () => {
     expect(findCertificateFlaw(commits('causal', 0, 1, 2, 3, 4), fork)).toBeUndefined();
-    const old = 'transaction 3 reads x = nothing, which is not the last of it that it sees';
+    const old = 'transaction 3 reads x = nil, which is not the latest version visible to it';
     expect(findCertificateFlaw(commits('prefix', 0, 1, 2, 3, 4), fork)).toEqual(old);
     expect(findCertificateFlaw(commits('serializable', 0, 1, 2, 3, 4), fork)).toEqual(
-      'transaction 2 reads y = nothing, which is not the last of it that it sees',
+      'transaction 2 reads y = nil, which is not the latest version visible to it',
     );
   });
 
-  test('half of a transaction is no read-atomic, and where sessions count no read-committed of registers', () => {
-    const seen = 'transaction 1 reads y = nothing, which is not the last of it that it sees';
+  test('rejects a fractured read at read-atomic, and at read-committed if session order is enforced', () => {
+    const seen = 'transaction 1 reads y = nil, which is not the latest version visible to it';
     expect(findCertificateFlaw(commits('read-atomic', 0, 1, 2), fractured)).toEqual(seen);
     const withSessions = { ...fractured, enforcesSessionOrder: true };
     expect(findCertificateFlaw(commits('read-committed', 0, 1, 2), withSessions)).toEqual(seen);
     expect(findCertificateFlaw(commits('read-committed', 0, 1, 2), fractured)).toBeUndefined();
   });
 
-  test('what a session has seen counts at causal', () => {
+  test('requires monotonic reads within a session at causal', () => {
     const back = parseLog('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: r x 1', 'c1 ok 4-5: r x -');
     expect(findCertificateFlaw(commits('read-atomic', 0, 1, 2), back)).toBeUndefined();
     expect(findCertificateFlaw(commits('causal', 0, 1, 2), back)).toEqual(
-      'transaction 2 reads x = nothing, which is not the last of it that it sees',
+      'transaction 2 reads x = nil, which is not the latest version visible to it',
     );
     expect(findCertificateFlaw(commits('causal', 0, 2, 1), back)).toEqual(
-      'transaction 2 begins before transaction 1 commits: it is the later one of a session',
+      'transaction 2 begins before transaction 1 commits, but it comes later in the same session',
     );
   });
 });
 
-describe('a cycle', () => {
+describe('cycle certificate', () => {
   const skew = parseLog(
     'append',
     'c0 ok 0-2: r x [], w y 1',
@@ -165,7 +165,7 @@ describe('a cycle', () => {
   const rw = (from: number, to: number, ...by: [number, number]): CycleEdge => ({ from, to, type: 'rw', by });
   const edges = [rw(0, 1, 0, 3), rw(1, 0, 2, 1)];
 
-  test('write skew contradicts serializable, and no less', () => {
+  test('accepts write skew as a violation of serializable but not of snapshot-isolation', () => {
     expect(findCertificateFlaw(cycle('serializable', ...edges), skew)).toBeUndefined();
     expect(findCertificateFlaw(cycle('snapshot-isolation', ...edges), skew)).toEqual(
       'the level allows a cycle of rw, rw',
@@ -173,26 +173,30 @@ describe('a cycle', () => {
   });
 
   test.each<[string, CycleEdge[], string]>([
-    ['one edge dropped', [edges[0]!], 'its edges do not lead from each to the next, and back'],
-    ['two operations swapped', [edges[0]!, rw(1, 0, 1, 2)], 'nothing in the log shows that 1 -rw-> 0'],
-    ['one operation changed', [edges[0]!, rw(1, 0, 2, 0)], 'nothing in the log shows that 1 -rw-> 0'],
-    ['an edge of another type', [edges[0]!, { ...edges[1]!, type: 'ww' }], 'nothing in the log shows that 1 -ww-> 0'],
+    ['one edge dropped', [edges[0]!], 'the edges do not form a cycle'],
+    ['two operations swapped', [edges[0]!, rw(1, 0, 1, 2)], 'the log does not support the edge 1 -rw-> 0'],
+    ['one operation changed', [edges[0]!, rw(1, 0, 2, 0)], 'the log does not support the edge 1 -rw-> 0'],
     [
-      'an order of sessions that is none',
+      'an edge of another type',
+      [edges[0]!, { ...edges[1]!, type: 'ww' }],
+      'the log does not support the edge 1 -ww-> 0',
+    ],
+    [
+      'a session edge between different sessions',
       [edges[0]!, { from: 1, to: 0, type: 'so' }],
-      'nothing in the log shows that 1 -so-> 0',
+      'the log does not support the edge 1 -so-> 0',
     ],
     [
-      'real time where it does not count',
+      'a real-time edge at a level that ignores real time',
       [edges[0]!, { from: 1, to: 0, type: 'rt' }],
-      'nothing in the log shows that 1 -rt-> 0',
+      'the log does not support the edge 1 -rt-> 0',
     ],
-    ['the same to and fro', [rw(0, 0, 0, 1)], 'nothing in the log shows that 0 -rw-> 0'],
-  ])('%s', (_, list, why) => {
+    ['a self-loop', [rw(0, 0, 0, 1)], 'the log does not support the edge 0 -rw-> 0'],
+  ])('rejects a cycle with %s', (_, list, why) => {
     expect(findCertificateFlaw(cycle('serializable', ...list), skew)).toEqual(why);
   });
 
-  test('an order of registers needs what forces it', () => {
+  test('requires lemmas for an inferred write order', () => {
     const registers = parseLog(
       'register',
       'c0 ok 0-1: w x 1',
@@ -202,48 +206,48 @@ describe('a cycle', () => {
       'c4 ok 8-9: r z 4, r x 2',
     );
     const wr = (from: number, to: number, ...by: [number, number]): CycleEdge => ({ from, to, type: 'wr', by });
-    // Who read y had seen the writer of x = 2 and read x = 1: that was later.
+    // The reader of y had seen the writer of x = 2 and still read x = 1, so x = 1 is the later version.
     const lemmas = [wr(1, 2, 2, 3), wr(0, 3, 0, 5), wr(3, 4, 6, 7)];
     const forced: CycleEdge = { from: 1, to: 0, type: 'ww', by: [1, 0], shownBy: 4, because: [0] };
     const old: CycleEdge = { from: 0, to: 1, type: 'ww', by: [0, 1], shownBy: 8, because: [1, 2] };
     const claim = (level: string, ...edges: CycleEdge[]): Certificate => ({ kind: 'cycle', level, edges, lemmas });
     expect(findCertificateFlaw(claim('causal', forced, old), registers)).toBeUndefined();
     expect(findCertificateFlaw(claim('read-atomic', forced, old), registers)).toEqual(
-      'nothing in the log shows that 0 -ww-> 1',
+      'the log does not support the edge 0 -ww-> 1',
     );
     for (const because of [undefined, [], [1], [3], [-1]]) {
       const other = { ...forced, because } as CycleEdge;
       expect(findCertificateFlaw(claim('causal', other, old), registers)).toEqual(
-        'nothing in the log shows that 1 -ww-> 0',
+        'the log does not support the edge 1 -ww-> 0',
       );
     }
   });
 
-  test('a lemma rests on lemmas before it alone', () => {
+  test('rejects a lemma that cites a later lemma', () => {
     const registers = parseLog('register', 'c0 ok 0-1: w x 1', 'c1 ok 2-3: w x 2');
     const lemmas: CycleEdge[] = [
       { from: 0, to: 1, type: 'ww', by: [0, 1], because: [1] },
       { from: 0, to: 1, type: 'ww', by: [0, 1], because: [0] },
     ];
     const certificate: Certificate = { kind: 'cycle', level: 'serializable', edges: lemmas.slice(1), lemmas };
-    expect(findCertificateFlaw(certificate, registers)).toEqual('nothing in the log shows that 0 -ww-> 1');
+    expect(findCertificateFlaw(certificate, registers)).toEqual('the log does not support the edge 0 -ww-> 1');
   });
 
-  test('from snapshot isolation up, who changed what another changed unseen was first', () => {
+  test('accepts a ww edge that starts at a read only from snapshot isolation up', () => {
     const both = parseLog('append', 'c0 ok 0-2: r x [], w x 1', 'c1 ok 1-3: r x [], w x 2');
     const edges: CycleEdge[] = [
       { from: 0, to: 1, type: 'rw', by: [0, 3] },
       { from: 1, to: 0, type: 'ww', by: [2, 1] },
     ];
     expect(findCertificateFlaw(cycle('snapshot-isolation', ...edges), both)).toBeUndefined();
-    expect(findCertificateFlaw(cycle('prefix', ...edges), both)).toEqual('nothing in the log shows that 1 -ww-> 0');
+    expect(findCertificateFlaw(cycle('prefix', ...edges), both)).toEqual('the log does not support the edge 1 -ww-> 0');
     expect(findCertificateFlaw(cycle('snapshot-isolation', edges[0]!, { ...edges[1]!, type: 'rw' }), both)).toEqual(
       'the level allows a cycle of rw, rw',
     );
   });
 });
 
-describe('a pair', () => {
+describe('pair certificate', () => {
   const lists = parseLog(
     'append',
     'c0 fail 0-1: w x 1',
@@ -254,7 +258,7 @@ describe('a pair', () => {
     'c5 ok 10-11: r w [6]',
   );
 
-  test('of two versions that nobody made and one write that nobody was told of, neither is thin air for certain', () => {
+  test('rejects thin-air for a version that an indeterminate write may have created', () => {
     const versions = parseLog('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r x 2', 'c2 info 4-: w x ?>?');
     const one = parseLog('versioned', 'c0 ok 0-1: r x 1', 'c1 ok 2-3: r y 2', 'c2 info 4-: w x ?>?');
     expect(findCertificateFlaw(pair('serializable', 'thin-air', 0), versions)).toEqual(expect.any(String));
@@ -263,8 +267,8 @@ describe('a pair', () => {
     expect(findCertificateFlaw(pair('serializable', 'thin-air', 1), one)).toBeUndefined();
   });
 
-  test('versions in a circle, of one or of two', () => {
-    const circle = parseLog(
+  test('accepts a cycle of one or two versions only if all its writes are named', () => {
+    const versionCycle = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>1',
       'c1 ok 2-3: w x 2>3',
@@ -272,14 +276,16 @@ describe('a pair', () => {
       'c3 ok 6-7: w x ?>?',
     );
     for (const operations of [[0], [1, 2], [2, 1]])
-      expect(findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), circle)).toBeUndefined();
+      expect(
+        findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), versionCycle),
+      ).toBeUndefined();
     for (const operations of [[1], [2], [3]])
-      expect(findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), circle)).toEqual(
+      expect(findCertificateFlaw(pair('serializable', 'incompatible-order', ...operations), versionCycle)).toEqual(
         expect.any(String),
       );
   });
 
-  test('an append and a list that has it are no incompatible order', () => {
+  test('rejects incompatible-order for an append and a list that contains it', () => {
     const appended = parseLog('append', 'c0 ok 0-1: w x 1, w x 2', 'c1 ok 2-3: r x [1 2]');
     expect(findCertificateFlaw(pair('serializable', 'incompatible-order', 1, 2), appended)).toEqual(expect.any(String));
   });
@@ -291,12 +297,14 @@ describe('a pair', () => {
     ['duplicate-elements', [5], [4], '2'],
     ['thin-air', [8], [4], '2'],
     ['incompatible-order', [8, 9], [3], '2'],
-  ])('%s', (anomaly, right, other, order) => {
+  ])('accepts %s with the right operations and rejects it with others', (anomaly, right, other, order) => {
     expect(findCertificateFlaw(pair('read-committed', anomaly, ...right), lists)).toBeUndefined();
-    expect(findCertificateFlaw(pair('read-committed', anomaly, ...other), lists)).toEqual(`the order ${order} will do`);
+    expect(findCertificateFlaw(pair('read-committed', anomaly, ...other), lists)).toEqual(
+      `the order ${order} is valid`,
+    );
   });
 
-  test('two that replace one version, and one that reads two', () => {
+  test('checks a lost update and a non-repeatable read', () => {
     const versions = parseLog(
       'versioned',
       'c0 ok 0-1: w x 1>-',
@@ -305,7 +313,7 @@ describe('a pair', () => {
       'c3 ok 6-7: r x 1, r x 2',
     );
     expect(findCertificateFlaw(pair('serializable', 'lost-update', 0, 1, 2), versions)).toBeUndefined();
-    expect(findCertificateFlaw(pair('serializable', 'lost-update', 1, 2), versions)).toEqual('the order 1, 2 will do');
+    expect(findCertificateFlaw(pair('serializable', 'lost-update', 1, 2), versions)).toEqual('the order 1, 2 is valid');
     expect(findCertificateFlaw(pair('serializable', 'lost-update', 0, 1), versions)).toEqual(expect.any(String));
     expect(findCertificateFlaw(pair('read-atomic', 'non-repeatable-read', 3, 4, 0, 1), versions)).toBeUndefined();
     expect(findCertificateFlaw(pair('read-committed', 'non-repeatable-read', 3, 4, 0, 1), versions)).toEqual(
@@ -314,32 +322,35 @@ describe('a pair', () => {
   });
 });
 
-describe('a part of which every order is tried', () => {
-  test.each(['append', 'register', 'versioned'] as const)('%s: none will do where the twin finds none', (model) => {
-    const answers = { agree: 0, allowed: 0 };
-    for (let seed = 1; seed <= 60; seed++) {
-      const shape = {
-        model,
-        transactions: 2 + (seed % 3),
-        sessions: 3,
-        keys: 2,
-        operations: 3,
-        enforcesSessionOrder: seed % 3 === 0,
-      };
-      const all = randomTransactions(seed, shape);
-      const transactions = Array.from(all.outcome, (_, t) => t).filter((t) => all.outcome[t] !== TX_OUTCOME.fail);
-      for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[]) {
-        const answer = findCertificateFlaw({ kind: 'exhausted', level, transactions }, all);
-        if (answer !== undefined && !answer.startsWith('the order')) continue;
-        const isAllowed = isAllowedByBruteForce(all, level);
-        expect({ seed, level, noneWillDo: answer === undefined }).toEqual({ seed, level, noneWillDo: !isAllowed });
-        answers[isAllowed ? 'allowed' : 'agree']++;
+describe('exhausted certificate', () => {
+  test.each(['append', 'register', 'versioned'] as const)(
+    '%s: accepts exactly when brute force finds no order',
+    (model) => {
+      const answers = { violated: 0, allowed: 0 };
+      for (let seed = 1; seed <= 60; seed++) {
+        const shape = {
+          model,
+          transactions: 2 + (seed % 3),
+          sessions: 3,
+          keys: 2,
+          operations: 3,
+          enforcesSessionOrder: seed % 3 === 0,
+        };
+        const all = randomTransactions(seed, shape);
+        const transactions = Array.from(all.outcome, (_, t) => t).filter((t) => all.outcome[t] !== TX_OUTCOME.fail);
+        for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[]) {
+          const answer = findCertificateFlaw({ kind: 'exhausted', level, transactions }, all);
+          if (answer !== undefined && !answer.startsWith('the order')) continue;
+          const isAllowed = isAllowedByBruteForce(all, level);
+          expect({ seed, level, isAccepted: answer === undefined }).toEqual({ seed, level, isAccepted: !isAllowed });
+          answers[isAllowed ? 'allowed' : 'violated']++;
+        }
       }
-    }
-    expect(Math.min(answers.agree, answers.allowed)).toBeGreaterThan(30);
-  });
+      expect(Math.min(answers.violated, answers.allowed)).toBeGreaterThan(30);
+    },
+  );
 
-  test('it must be small, and what others wrote does not count', () => {
+  test('limits the number of transactions, and ignores writes from outside the set', () => {
     const lists = parseLog(
       'append',
       'c0 ok 0-1: w x 1',
@@ -348,30 +359,30 @@ describe('a part of which every order is tried', () => {
     );
     const part = (...transactions: number[]) =>
       findCertificateFlaw({ kind: 'exhausted', level: 'serializable', transactions }, lists);
-    expect(part(1)).toEqual('the order 1 will do');
-    expect(part(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)).toEqual('it has more than 10 transactions');
-    expect(part(0, 1)).toEqual('the order 0, 1 will do');
+    expect(part(1)).toEqual('the order 1 is valid');
+    expect(part(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10)).toEqual('it names more than 10 transactions');
+    expect(part(0, 1)).toEqual('the order 0, 1 is valid');
   });
 });
 
 const ONE = parseLog('append', 'c0 ok 0-1: w x 1, r x [1]');
 
 test.each<[string, Certificate, string]>([
-  ['another level', order('linearizable', 0), 'there is no level "linearizable"'],
-  ['a weak level made strong', order('strict-causal', 0), 'there is no level "strict-causal"'],
-])('of no meaning: %s', (_, certificate, message) => {
+  ['an unknown name', order('linearizable', 0), 'unknown isolation level "linearizable"'],
+  ['a qualifier on a weak level', order('strict-causal', 0), 'unknown isolation level "strict-causal"'],
+])('rejects a level with %s', (_, certificate, message) => {
   expect(findCertificateFlaw(certificate, ONE)).toEqual(message);
 });
 
 test.each<[string, Certificate]>([
   ['a transaction', commits('causal', 0, 1)],
   ['a begin', points('snapshot-isolation', 2, 0, 1)],
-  ['transactions of which all were tried', { kind: 'exhausted', level: 'serializable', transactions: [0, 7] }],
+  ['an exhausted transaction', { kind: 'exhausted', level: 'serializable', transactions: [0, 7] }],
   ['an edge', cycle('strict-serializable', { from: 7, to: 8, type: 'rt' }, { from: 8, to: 7, type: 'so' })],
   ['operations of an edge', cycle('serializable', { from: 0, to: 0, type: 'ww', by: [7, 8] })],
   ['a lemma', cycle('serializable', { from: 0, to: 0, type: 'ww', by: [0, 0], because: [4] })],
   ['operations of a pair', pair('serializable', 'G1a', 7, 8)],
   ['an operation of a pair', pair('serializable', 'incompatible-order', 1, 9)],
-])('of something beyond the log: %s', (_, certificate) => {
+])('rejects an out-of-range index: %s', (_, certificate) => {
   expect(findCertificateFlaw(certificate, ONE)).toEqual(expect.any(String));
 });

@@ -22,7 +22,7 @@ describe.each(['append', 'versioned'] as const)('%s', (model) => {
     }),
   );
 
-  test.each(ALL_LEVELS)('%s holds exactly where some order of all shows it, and the certificate says why', (level) => {
+  test.each(ALL_LEVELS)('agrees with brute force at %s, and gives a valid certificate', (level) => {
     const verdicts = { pass: 0, fail: 0, unknown: 0 };
     let unproved = 0;
     for (const [seed, transactions] of histories.entries()) {
@@ -41,13 +41,13 @@ describe.each(['append', 'versioned'] as const)('%s', (model) => {
     expect({ unknown: verdicts.unknown, unproved }).toEqual({ unknown: 0, unproved: 0 });
   });
 
-  test('what is said of the levels beside a broken one is what judging them says', () => {
+  test('reports the same result for other levels as checking them directly', () => {
     let compared = 0;
     for (const transactions of histories) {
       const { holds = {} } = checkKnownOrder(transactions, 'strict-serializable', createSearchBudget());
       for (const [level, satisfied] of Object.entries(holds) as [IsolationLevel, boolean][]) {
         const { anomalies, unknown } = checkKnownOrder(transactions, level, createSearchBudget());
-        if (unknown === undefined) expect({ level, held: anomalies.length === 0 }).toEqual({ level, held: satisfied });
+        if (unknown === undefined) expect({ level, satisfied: anomalies.length === 0 }).toEqual({ level, satisfied });
         compared++;
       }
     }
@@ -55,7 +55,7 @@ describe.each(['append', 'versioned'] as const)('%s', (model) => {
   });
 });
 
-test('no level keeps what a level below it does not', () => {
+test('passes a level only if it passes all weaker levels', () => {
   for (let seed = 0; seed < 60; seed++) {
     const transactions = randomTransactions(seed, {
       model: 'append',
@@ -72,7 +72,7 @@ test('no level keeps what a level below it does not', () => {
   }
 });
 
-/** Transactions that are all at work at the same time, each in a session of its own. */
+/** Builds a log of fully concurrent transactions, each in its own session. */
 function concurrentLog(
   count: number,
   body: (t: number, builder: ReturnType<typeof createTransactionsBuilder>) => void,
@@ -86,7 +86,7 @@ function concurrentLog(
   return builder.done();
 }
 
-test('one cycle through everything is found whole', () => {
+test('finds a cycle through 20,000 transactions', () => {
   const ring = concurrentLog(20_000, (t, builder) => {
     builder.readList(t, []);
     builder.write((t + 1) % 20_000, t);
@@ -96,7 +96,7 @@ test('one cycle through everything is found whole', () => {
   expect(holds!['strict-snapshot-isolation']).toBe(true);
 });
 
-test('many that append to one list which nobody reads again have an order, unless two of them had read it', () => {
+test('orders many unread appends, and finds a lost update among them', () => {
   const blind = concurrentLog(5000, (t, builder) => {
     if (t === 0) builder.readList('x', []);
     builder.write('x', t);
@@ -112,13 +112,13 @@ test('many that append to one list which nobody reads again have an order, unles
   expect(checkKnownOrder(two, 'prefix', createSearchBudget()).certificate.kind).toBe('commit-order');
 });
 
-test('a budget that is used up is no verdict', () => {
+test('is undecided when the budget runs out', () => {
   const ring = concurrentLog(100, (t, builder) => {
     builder.readList(t, []);
     builder.write((t + 1) % 100, t);
   });
   expect(checkKnownOrder(ring, 'serializable', createSearchBudget(150))).toMatchObject({
     anomalies: [],
-    unknown: { reason: 'budget', why: 'the budget was used up while putting the transactions in order' },
+    unknown: { reason: 'budget', why: 'the budget ran out while sorting the transactions' },
   });
 });

@@ -6,10 +6,14 @@ import { clientOrderOf } from '../levels.js';
 import type { CycleAnomaly } from '../result.js';
 import { checkKnownOrder } from './check.js';
 
-/** By pair of transactions: whether the one must come before the other, and whether that is a step from a read to a later write alone. */
+/**
+ * By pair of transactions: 'rw' if only an rw edge connects them, 'other' for any other edge, and undefined for none.
+ */
 type EdgeMatrix = ('rw' | 'other' | undefined)[][];
 
-/** All that is one step, found by looking at every two micro-operations; the versions of a key are numbered in their order. */
+/**
+ * Finds all edges by comparing every pair of micro-operations. Assumes that version numbers ascend in version order.
+ */
 function allEdgesOf(
   log: Transactions,
   level: 'serializable' | 'snapshot-isolation' | 'strict-serializable',
@@ -39,7 +43,7 @@ function allEdgesOf(
   );
 }
 
-/** The fewest steps of a cycle; of those that have no two rw in a row, if asked for. Infinity: there is none. */
+/** Returns Infinity if there is no cycle. With `isSnapshot`, it ignores cycles that have two adjacent rw edges. */
 function shortestCycleLength(edges: EdgeMatrix, isSnapshot: boolean): number {
   let best = Infinity;
   const walk = (path: number[], last: string | undefined, firstKind: string | undefined): void => {
@@ -55,7 +59,7 @@ function shortestCycleLength(edges: EdgeMatrix, isSnapshot: boolean): number {
 }
 
 test.each(['serializable', 'snapshot-isolation', 'strict-serializable'] as const)(
-  '%s: the cycle that is told has as few steps as any',
+  'reports a shortest cycle at %s',
   (level) => {
     const lengths = new Map<number, number>();
     for (let seed = 0; seed < 300; seed++) {
@@ -71,9 +75,9 @@ test.each(['serializable', 'snapshot-isolation', 'strict-serializable'] as const
       if (anomalies.length > 0) expect({ seed, why: findCertificateFlaw(certificate, log) }).toEqual({ seed });
       if (anomalies.length === 0 || anomalies.some((anomaly) => !('cycle' in anomaly))) continue;
       const reported = Math.min(...(anomalies as CycleAnomaly[]).map(({ cycle }) => cycle.length));
-      expect({ seed, told: reported }).toEqual({
+      expect({ seed, length: reported }).toEqual({
         seed,
-        told: shortestCycleLength(allEdgesOf(log, level), level === 'snapshot-isolation'),
+        length: shortestCycleLength(allEdgesOf(log, level), level === 'snapshot-isolation'),
       });
       lengths.set(reported, (lengths.get(reported) ?? 0) + 1);
     }

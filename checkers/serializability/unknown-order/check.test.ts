@@ -15,7 +15,7 @@ function check(history: Transactions, level: IsolationLevel): IsolationResult {
   return checkUnknownOrder(history, level, createSearchBudget(1e8, 1 << 22));
 }
 
-test.each(ALL_LEVELS)('%s is what the slow and obvious twin says, and others can see why', (level) => {
+test.each(ALL_LEVELS)('agrees with brute force at %s, and gives a valid certificate', (level) => {
   const verdicts = { pass: 0, fail: 0 };
   for (let seed = 0; seed < 150; seed++) {
     const history = randomTransactions(seed, {
@@ -29,43 +29,43 @@ test.each(ALL_LEVELS)('%s is what the slow and obvious twin says, and others can
     });
     const { unknown, anomalies, certificate } = check(history, level);
     const passes = anomalies.length === 0;
-    expect({ seed, isKept: passes, unknown }).toEqual({
+    expect({ seed, passes, unknown }).toEqual({
       seed,
-      isKept: isAllowedByBruteForce(history, level),
+      passes: isAllowedByBruteForce(history, level),
       unknown: undefined,
     });
-    expect({ seed, refused: findCertificateFlaw(certificate, history) }).toEqual({ seed, refused: undefined });
+    expect({ seed, flaw: findCertificateFlaw(certificate, history) }).toEqual({ seed, flaw: undefined });
     verdicts[passes ? 'pass' : 'fail']++;
   }
   expect(Math.min(verdicts.pass, verdicts.fail)).toBeGreaterThan(5);
 });
 
-describe('what no level allows', () => {
+describe('every level forbids', () => {
   test.each([
-    ['G1a', ['0 fail: w x 1', '1: r x 1'], [1, 0], 'read x = 1, a write that had no effect'],
-    ['G1b', ['0: w x 1; w x 2', '1: r x 1'], [2, 0], 'read x = 1, which its writer replaced before it ended'],
-    ['thin-air', ['0: r x 1'], [0], 'read x = 1, which nobody ever wrote'],
-    ['future-read', ['0: r x 1; w x 1'], [0, 1], 'read x = 1 before it wrote that itself'],
-    ['internal', ['0: w x 1; r x -'], [1, 0], 'read x = nothing after it had itself written x = 1'],
+    ['G1a', ['0 fail: w x 1', '1: r x 1'], [1, 0], 'read x = 1, which an aborted transaction wrote'],
+    ['G1b', ['0: w x 1; w x 2', '1: r x 1'], [2, 0], 'read x = 1, an intermediate write of another transaction'],
+    ['thin-air', ['0: r x 1'], [0], 'read x = 1, which no transaction wrote'],
+    ['future-read', ['0: r x 1; w x 1'], [0, 1], 'read x = 1 before writing that value itself'],
+    ['internal', ['0: w x 1; r x -'], [1, 0], 'read x = nil after writing x = 1 itself'],
   ])('%s', (rule, lines, operations, description) => {
     for (const level of ALL_LEVELS) {
       const { anomalies, certificate } = check(parseRegisterLog(lines), level);
-      expect(anomalies).toEqual([{ rule, operations, says: description }]);
+      expect(anomalies).toEqual([{ rule, operations, description }]);
       expect(certificate).toEqual({ kind: 'pair', level, anomaly: rule, operations });
     }
   });
 });
 
-test('reads of a key that disagree are allowed at read-committed alone', () => {
+test('allows a non-repeatable read only at read-committed', () => {
   const history = parseRegisterLog(['0: w x 1', '1: w x 2', '2: r x 1; r x 2']);
   expect(check(history, 'read-committed').anomalies).toEqual([]);
   expect(check(history, 'read-atomic').anomalies).toEqual([
-    { rule: 'non-repeatable-read', operations: [3, 2], says: 'read x = 2 after it had read x = 1' },
+    { rule: 'non-repeatable-read', operations: [3, 2], description: 'read x = 2 after reading x = 1' },
   ]);
 });
 
-test('an order of writes that a read forces comes with what forces it', () => {
-  // t2 has seen t1, and still reads x from t0; t3 has seen t0, and still reads x from t1.
+test('justifies an inferred write order with the reads that force it', () => {
+  // t2 has seen t1 but reads x from t0. t3 has seen t0 but reads x from t1.
   const lines = ['0: w x 1; w z 1', '1: w x 2; w y 2', '2: r y 2; r x 1', '3: r z 1; r x 2'];
   expect(check(parseRegisterLog(lines), 'read-committed').anomalies).toEqual([]);
   const history = parseRegisterLog(lines, { enforcesSessionOrder: true });
@@ -78,7 +78,7 @@ test('an order of writes that a read forces comes with what forces it', () => {
   expect(certificate).toEqual(buildCycleCertificate('read-committed', cycle));
 });
 
-test('a write skew', () => {
+test('allows write skew at snapshot-isolation but not at serializable', () => {
   const history = parseRegisterLog(['0 0..2: r x -; w y 1', '1 1..3: r y -; w x 1']);
   expect(check(history, 'snapshot-isolation').anomalies).toEqual([]);
   expect(check(history, 'serializable').anomalies).toEqual([
@@ -92,7 +92,7 @@ test('a write skew', () => {
   ]);
 });
 
-test('passes come with an order, which the transactions without effect are not in', () => {
+test('certifies a pass with an order that omits aborted and unobserved transactions', () => {
   const history = parseRegisterLog([
     '0: w x 1',
     '1 fail: w x 2',
@@ -110,14 +110,14 @@ test('passes come with an order, which the transactions without effect are not i
   expect(check(history, 'snapshot-isolation').certificate).toMatchObject({ kind: 'begin-commit-order' });
 });
 
-test('a lost update, and which levels a history with one still keeps', () => {
+test('reports a lost update and the levels that still hold', () => {
   const history = parseRegisterLog(['0: w x 1', '1 2..4: r x 1; w x 2', '2 3..5: r x 1; w x 3']);
   const { anomalies, holds } = check(history, 'serializable');
   expect(anomalies).toEqual([
     {
       rule: 'lost-update',
       operations: [3, 4, 1, 2],
-      says: 'read x = 1 and replaced it, as another had done that had read the same',
+      description: 'read x = 1 and overwrote it, but so did another transaction',
     },
   ]);
   expect(holds).toEqual({
@@ -134,36 +134,39 @@ test('a lost update, and which levels a history with one still keeps', () => {
   });
 });
 
-test('two who found nothing and each wrote lost an update, be they the first of their sessions', () => {
+test('reports a lost update of the initial state', () => {
   const history = parseRegisterLog(['0 0..2: r x -; w x 1', '1 1..3: r x -; w x 2']);
   expect(check(history, 'serializable').anomalies).toEqual([
     {
       rule: 'lost-update',
       operations: [2, 3, 0, 1],
-      says: 'read x = nothing and replaced it, as another had done that had read the same',
+      description: 'read x = nil and overwrote it, but so did another transaction',
     },
   ]);
 });
 
-test('a value that was written twice, real time that nobody told, a budget that is used up', () => {
+test('is undecided for a duplicate write, missing real time, or an exhausted budget', () => {
   expect(check(parseRegisterLog(['0: w x 1', '1: w x 1']), 'serializable').unknown).toEqual({
     reason: 'precondition',
-    why: 'x = 1 was written twice, and nothing tells which of the writes a read of it found',
+    why: 'x = 1 was written twice, so a read of it cannot be matched to one write',
   });
   const untimed = parseRegisterLog(['0: w x 1'], { hasRealTime: false });
   expect(check(untimed, 'strict-serializable').unknown).toEqual({
     reason: 'unsupported',
-    why: 'the log does not tell when operations began and ended, and strict-serializable is about that',
+    why: 'strict-serializable requires real-time order, which the log does not record',
   });
   expect(
     checkUnknownOrder(parseRegisterLog(['0: w x 1', '1: r x 1']), 'serializable', createSearchBudget(5)).unknown,
   ).toEqual({
     reason: 'budget',
-    why: expect.stringMatching(/^the budget was used up while /),
+    why: expect.stringMatching(/^the budget ran out while /),
   });
 });
 
-/** Of x and y two versions each, and readers who found each of the one with each of the other: nothing is forced, and no order will do. */
+/**
+ * Two versions each of x and y, and a reader for every combination. No single write order is forced, but no order is
+ * valid.
+ */
 const UNORDERABLE = [
   '0: w x 1',
   '1: w x 2',
@@ -176,7 +179,7 @@ const UNORDERABLE = [
 ];
 
 test.each(['serializable', 'snapshot-isolation'] as const)(
-  'where nothing is forced, every order is tried: %s',
+  'tries every order at %s when no constraint can be inferred',
   (level) => {
     const history = parseRegisterLog(UNORDERABLE);
     const { anomalies, certificate } = check(history, level);
@@ -187,14 +190,14 @@ test.each(['serializable', 'snapshot-isolation'] as const)(
   },
 );
 
-test('two writers of each of two keys, none of whom saw the others, overlap', () => {
+test('finds no snapshot order when two pairs of writers all missed each other', () => {
   const lines = ['0: w x 1; r y -', '1: w x 2; r y -', '2: w y 1; r x -', '3: w y 2; r x -'];
   const log = parseRegisterLog(lines.map((line, t) => line.replace(':', ` ${t}..${t + 4}:`)));
   const { anomalies, certificate, holds } = check(log, 'snapshot-isolation');
   expect([anomalies[0]!.rule, certificate.kind, holds?.prefix]).toEqual(['no-order', 'exhausted', true]);
 });
 
-test('of many transactions, those are named that have no order', () => {
+test('names only the transactions that have no order', () => {
   const others = (first: number) =>
     Array.from(
       { length: 30 },
@@ -208,7 +211,7 @@ test('of many transactions, those are named that have no order', () => {
   expect(findCertificateFlaw(certificate, history)).toBeUndefined();
 });
 
-test('a wrong read among many is told with the numbers of the whole', () => {
+test('reports an anomaly from a window with the indexes of the whole log', () => {
   const lines = Array.from({ length: 400 }, (_, i) => [`0: w x ${i}; w y ${i}`, `1: r x ${i}; r y ${i}`]).flat();
   const history = parseRegisterLog(lines.with(501, '1: r x 250; r y 240'));
   const { anomalies, certificate } = check(history, 'serializable');

@@ -7,10 +7,10 @@ import {
   sortConstraintGraph,
 } from './constraint-graph.js';
 
-/** A graph whose edges all lead to nodes of higher numbers, so that a wrong search is seen, and not waited for. */
+/** Every edge leads to a higher-numbered node, so a buggy search fails instead of looping forever. */
 function acyclic(seed: number, nodes: number, edges: number) {
   const random = createSplitMixRandom(seed);
-  // Room for few: it has to grow.
+  // A small capacity forces the graph to grow.
   const graph = createConstraintGraph(nodes, 2);
   for (let e = 0; e < edges; e++) {
     const from = random(nodes - 1);
@@ -19,7 +19,7 @@ function acyclic(seed: number, nodes: number, edges: number) {
   return graph;
 }
 
-/** How many edges it takes at least from a node to every other, over those that may be used. */
+/** The distance from `start` to every node, over the allowed edges. */
 function distances(graph: ReturnType<typeof acyclic>, start: number, mayUse: (edge: number) => boolean): number[] {
   const distance = Array.from({ length: graph.nodes }, (_, node) => (node === start ? 0 : Infinity));
   for (const _ of distance)
@@ -28,7 +28,7 @@ function distances(graph: ReturnType<typeof acyclic>, start: number, mayUse: (ed
   return distance;
 }
 
-test('a shortest path is one, has no edge that may not be used, and is there where any is', () => {
+test('findConstraintPath returns a shortest path over the allowed edges whenever one exists', () => {
   let found = 0;
   for (let seed = 0; seed < 200; seed++) {
     const nodes = 3 + (seed % 8);
@@ -47,10 +47,10 @@ test('a shortest path is one, has no edge that may not be used, and is there whe
   expect(found).toBeGreaterThan(200);
 });
 
-test('an order has every node after those that lead to it, unless there is a cycle', () => {
+test('sortConstraintGraph returns a topological order, which is incomplete if there is a cycle', () => {
   for (let seed = 0; seed < 100; seed++) {
     const graph = acyclic(seed, 12, 20);
-    // Where numbers are no order, either.
+    // Renumber the nodes so that numerical order is not already topological.
     const mixed = createConstraintGraph(12);
     for (let e = 0; e < graph.edges; e++)
       addConstraint(mixed, (graph.from[e]! * 5) % 12, (graph.to[e]! * 5) % 12, 0, 0);

@@ -17,7 +17,7 @@ function emptyLog() {
   return builder.done();
 }
 
-/** Edges between transactions, and over helpers that stand for several of them. */
+/** Generates edges between transactions, some direct and some through helpers. */
 function randomGraph(seed: number): ConstraintGraph {
   const random = createSplitMixRandom(seed);
   const graph = createConstraintGraph(COUNT + HELPERS);
@@ -30,7 +30,7 @@ function randomGraph(seed: number): ConstraintGraph {
     const from = random(COUNT);
     addConstraint(graph, from, h, CONSTRAINT_KIND.rt, -1);
     for (let i = 0; i < 2; i++) {
-      // A helper leads on to the next one, or to whom it stands for.
+      // A helper leads to the next helper or to a transaction.
       const to = random(2) === 0 && h + 1 < COUNT + HELPERS ? h + 1 : (from + 1 + random(COUNT - 1)) % COUNT;
       addConstraint(graph, h, to, CONSTRAINT_KIND.rt, -1);
     }
@@ -38,7 +38,7 @@ function randomGraph(seed: number): ConstraintGraph {
   return graph;
 }
 
-/** The fewest steps of any cycle, by Floyd and Warshall; what leaves a helper is none. */
+/** Uses Floyd-Warshall. An edge out of a helper has length 0. */
 function shortestCycleLength({ nodes, edges, from, to, kind }: ConstraintGraph, includeInferred: boolean): number {
   const distance = Array.from({ length: nodes }, () => Array.from({ length: nodes }, () => Infinity));
   for (let e = 0; e < edges; e++) {
@@ -51,29 +51,26 @@ function shortestCycleLength({ nodes, edges, from, to, kind }: ConstraintGraph, 
   return Math.min(...distance.slice(0, COUNT).map((row, a) => row[a]!));
 }
 
-test.each([true, false])(
-  'the shortest cycle is as short as any, and is one (with inferred edges: %s)',
-  (includeInferred) => {
-    const all = emptyLog();
-    const lengths = new Set<number>();
-    for (let seed = 0; seed < 400; seed++) {
-      const graph = randomGraph(seed);
-      const cycles = findConstraintCycles(
-        { graph, log: all, points: 1, isTimed: false },
-        createSearchBudget(),
-        100,
-        includeInferred,
-      );
-      const lengthOf = (cycle: readonly number[]) => cycle.filter((edge) => graph.from[edge]! < COUNT).length;
-      const length = Math.min(...cycles.map(lengthOf));
-      // Who reaches himself over a helper alone is on no cycle: such graphs are not made elsewhere either.
-      const expected = shortestCycleLength(graph, includeInferred);
-      if (expected < 2) continue;
-      expect({ seed, length }).toEqual({ seed, length: expected });
-      lengths.add(length);
-      for (const cycle of cycles)
-        expect(cycle.map((edge) => graph.from[edge])).toEqual(cycle.map((_, i) => graph.to[cycle.at(i - 1)!]));
-    }
-    expect(lengths.size).toBeGreaterThan(2);
-  },
-);
+test.each([true, false])('finds a valid cycle of minimal length (inferred edges included: %s)', (includeInferred) => {
+  const log = emptyLog();
+  const lengths = new Set<number>();
+  for (let seed = 0; seed < 400; seed++) {
+    const graph = randomGraph(seed);
+    const cycles = findConstraintCycles(
+      { graph, log, points: 1, isTimed: false },
+      createSearchBudget(),
+      100,
+      includeInferred,
+    );
+    const lengthOf = (cycle: readonly number[]) => cycle.filter((edge) => graph.from[edge]! < COUNT).length;
+    const length = Math.min(...cycles.map(lengthOf));
+    // Skip graphs in which a transaction reaches itself through helpers alone. The checker never builds those.
+    const expected = shortestCycleLength(graph, includeInferred);
+    if (expected < 2) continue;
+    expect({ seed, length }).toEqual({ seed, length: expected });
+    lengths.add(length);
+    for (const cycle of cycles)
+      expect(cycle.map((edge) => graph.from[edge])).toEqual(cycle.map((_, i) => graph.to[cycle.at(i - 1)!]));
+  }
+  expect(lengths.size).toBeGreaterThan(2);
+});

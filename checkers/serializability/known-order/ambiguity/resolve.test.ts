@@ -17,8 +17,8 @@ function checkAndVerify(log: Transactions, level: IsolationLevel): string {
   return `${verdict}, ${proof}`;
 }
 
-test('who made a version is guessed, and some guess explains everything', () => {
-  // Version 2 is of the second, for the first came before nobody but the reader of its other write.
+test('guesses which indeterminate write created each version', () => {
+  // Session 3 read x = 2 but missed the write of y by session 1, so session 2 must have written x = 2.
   const log = parseVersionedLog([
     '0: w x 1<-; w y 1<-',
     '1 info: w x ?; w y ?',
@@ -30,8 +30,8 @@ test('who made a version is guessed, and some guess explains everything', () => 
   expect(checkAndVerify(log, 'serializable')).toBe('holds, order');
 });
 
-test('a version that nobody saw was made between two that somebody did', () => {
-  // Numbers 2 and 3 are missing; the read of 3 tells of both.
+test('infers an unobserved version between two observed ones', () => {
+  // Versions 2 and 3 have no acknowledged writer. The read of 3 shows that both exist.
   const log = parseVersionedLog([
     '0: w x 1<-',
     '1 info: w x ?',
@@ -42,7 +42,7 @@ test('a version that nobody saw was made between two that somebody did', () => {
   expect(checkAndVerify(log, 'serializable')).toBe('holds, order');
 });
 
-test('where nobody can have made it, none of the ways will do', () => {
+test('fails when no assignment of writers has a valid order', () => {
   const first = parseVersionedLog(['0: r x 5; w x 1<-', '1 info: w x ?', '2 info: w x ?']);
   expect(checkAndVerify(first, 'read-committed')).toBe('no-order, unproved');
   const between = parseVersionedLog(['0: r x 2; w x 4<3', '1 info: w x ?', '2 info: w x ?']);
@@ -50,19 +50,19 @@ test('where nobody can have made it, none of the ways will do', () => {
   expect(checkAndVerify(between, 'snapshot-isolation')).toBe('no-order, unproved');
 });
 
-test('two writes of an info to one key are one step of it', () => {
+test('treats two indeterminate writes of a key by one transaction as consecutive versions', () => {
   const log = parseVersionedLog(['0 info: w x ?; w x ?; w y ?', '1: r x 2; r y 1']);
   for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[])
     expect(checkAndVerify(log, level)).toMatch(/^holds/);
 });
 
-test('neither order of two who wrote what nobody read will do', () => {
+test('fails when neither order of two unread writes is valid', () => {
   const log = parseListLog(['2: a x 3; r z -; a y 5', '1: a z 1', '0: r x -; r z 1; a y 6']);
   expect(checkAndVerify(log, 'prefix')).toBe('holds, commit-order');
   expect(checkAndVerify(log, 'snapshot-isolation')).toBe('no-order, exhausted');
 });
 
-test('two of whom neither has seen the other are enough, whatever else nobody read', () => {
+test('finds two conflicting writers among many unread writes', () => {
   const others = Array.from({ length: 20 }, (_, i) => `${i + 2}: a z ${i + 3}`);
   const log = parseListLog(['0: r x -; a y 1; a z 1', '1: r y -; a x 1; a z 2', ...others]);
   const { anomalies, certificate } = checkKnownOrder(log, 'snapshot-isolation', createSearchBudget());
@@ -70,7 +70,7 @@ test('two of whom neither has seen the other are enough, whatever else nobody re
   expect([certificate.kind, findCertificateFlaw(certificate, log)]).toEqual(['exhausted', undefined]);
 });
 
-test('many unanswered writes of a key are given out in no time', () => {
+test('assigns versions to many indeterminate writes within a small budget', () => {
   const many = 20_000;
   const log = parseVersionedLog([
     ...Array.from(
@@ -83,21 +83,21 @@ test('many unanswered writes of a key are given out in no time', () => {
   expect(checkKnownOrder(log, 'strict-serializable', budget).certificate.kind).toBe('order');
 });
 
-test('a write that replaces itself, or not what its own transaction wrote', () => {
+test('reports a write that replaces itself or skips its own earlier write', () => {
   const log = parseVersionedLog(['0: w x 1<1', '1: w y 1<-; w y 2<-', '2: r y 2']);
   const { anomalies } = checkKnownOrder(log, 'read-committed', createSearchBudget());
   expect(anomalies.slice(0, 3)).toEqual([
-    { rule: 'internal', operations: [2, 1], says: 'did not replace what it had itself written' },
-    { rule: 'incompatible-order', operations: [0], says: 'made version 1 in place of itself' },
+    { rule: 'internal', operations: [2, 1], description: 'replaced a version other than its own previous write' },
+    { rule: 'incompatible-order', operations: [0], description: 'replaced version 1 with itself' },
     {
       rule: 'incompatible-order',
       operations: [1, 2],
-      says: 'replaced the state at the start, which another write replaced too',
+      description: 'replaced the initial state, which another write also replaced',
     },
   ]);
 });
 
-test('that a level is broken is told whatever the budget, with some cycle', () => {
+test('reports a cycle even if the budget runs out after the violation is detected', () => {
   const ring = parseListLog(Array.from({ length: 300 }, (_, t) => `${t}: r k${t} -; a k${(t + 1) % 300} ${t}`));
   for (const steps of [2500, 4000, 1e6]) {
     const { anomalies, unknown } = checkKnownOrder(ring, 'serializable', createSearchBudget(steps));
@@ -109,27 +109,27 @@ test('that a level is broken is told whatever the budget, with some cycle', () =
   }
 });
 
-test('versions that replace each other in a circle', () => {
+test('reports versions that replace each other in a cycle', () => {
   const log = parseVersionedLog(['0: w x 1<3', '1: w x 2<1', '2: w x 3<2', '3: r x 3']);
   expect(checkKnownOrder(log, 'read-committed', createSearchBudget()).anomalies[0]).toEqual({
     rule: 'incompatible-order',
     operations: [2, 0, 1],
-    says: 'made a version that replaces its own successor',
+    description: 'wrote a version that is part of a cycle in the version order',
   });
 });
 
-test('what an aborted write replaced nobody need have made', () => {
+test('does not require a writer for the version that an aborted write replaced', () => {
   const log = parseVersionedLog(['0 fail: w x 2<1', '1: r x 2', '2 info: w x ?']);
   for (const level of Object.keys(ISOLATION_LEVELS) as IsolationLevel[])
     expect(checkAndVerify(log, level)).toBe('G1a, pair');
 });
 
-test('where one write must have made two versions, no cycle by way of the one it may have made proves anything', () => {
+test('gives no certificate when there are more orphan versions than indeterminate writes', () => {
   const log = parseVersionedLog(['0: r x 1', '1 info: w x ?', '2: r x 2; w x 3<-', '0: w y 1<-; w x 4<3']);
   expect(checkAndVerify(log, 'strong-session-serializable')).toBe('thin-air, unproved');
 });
 
-/** Of a database that does one transaction after the other, at some time while it lasts, and often does not answer. */
+/** Simulates a serializable database in which a third of the transactions time out. */
 function logWithManyTimeouts(seed: number, transactions: number): Transactions {
   const random = createSplitMixRandom(seed);
   const clients = 6;
@@ -144,7 +144,7 @@ function logWithManyTimeouts(seed: number, transactions: number): Transactions {
         return { key, isWrite, found };
       },
     );
-    // Who is not answered is a session of his own from then on.
+    // A transaction that times out gets a session of its own.
     return {
       session: isAcknowledged ? t % clients : clients + t,
       isAcknowledged,
@@ -168,7 +168,7 @@ function logWithManyTimeouts(seed: number, transactions: number): Transactions {
   return builder.done();
 }
 
-test('of a right database some guess nearly always explains everything, however seldom it answers', () => {
+test('almost always finds a valid guess for a correct database with many timeouts', () => {
   const verdicts = Array.from({ length: 60 }, (_, seed) => {
     const { anomalies, unknown } = checkKnownOrder(logWithManyTimeouts(seed, 60), 'serializable', createSearchBudget());
     return { seed, rules: anomalies.map(({ rule }) => rule), unknown };

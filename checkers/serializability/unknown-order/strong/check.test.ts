@@ -22,44 +22,49 @@ const CASES: [OrderingProblem['family'], ClientOrder][] = [
   ['serializable', 'real-time'],
 ];
 
-test.each(CASES)('%s, %s: what is forced takes no order away, and all are found with little room', (family, order) => {
-  const outcomes = [0, 0];
-  for (let seed = 0; seed < 60; seed++) {
-    const history = randomTransactions(2000 + seed, {
-      model: 'register',
-      transactions: 8 + (seed % 12),
-      sessions: 2 + (seed % 6),
-      keys: 2 + (seed % 5),
-      operations: 1 + (seed % 4),
-    });
-    const index = indexReadsFrom(history);
-    if (index.directAnomalies.length > 0 || findNonRepeatableReads(index).length > 0) continue;
-    const problem = createOrderingProblem(index, family, order, createSearchBudget());
-    if (problem.directAnomalies.length > 0) continue;
-    const found = searchPointOrder(problem, createSearchBudget()).points;
-    // Every third one has no room for all chains.
-    const isAcyclic = saturateConstraints(problem, createSearchBudget(1e8, seed % 3 === 0 ? 400 : 1 << 20));
-    const again = isAcyclic ? searchPointOrder(problem, createSearchBudget()).points : undefined;
-    const decided = isAcyclic ? searchPolygraph(problem, createSearchBudget()) : undefined;
-    const hasOrder = [found, again, decided].map((points) => points !== undefined);
-    expect({ seed, isKept: hasOrder }).toEqual({ seed, isKept: [hasOrder[0], hasOrder[0], hasOrder[0]] });
-    for (const points of [found, again, decided])
-      if (points !== undefined) expect(validatePointOrder(problem, points)).toBeUndefined();
-    outcomes[Number(found !== undefined)]!++;
-  }
-  expect(Math.min(...outcomes)).toBeGreaterThan(2);
-});
+test.each(CASES)(
+  '%s, %s: both searches agree before and after saturation, even with little memory',
+  (family, order) => {
+    const outcomes = [0, 0];
+    for (let seed = 0; seed < 60; seed++) {
+      const history = randomTransactions(2000 + seed, {
+        model: 'register',
+        transactions: 8 + (seed % 12),
+        sessions: 2 + (seed % 6),
+        keys: 2 + (seed % 5),
+        operations: 1 + (seed % 4),
+      });
+      const index = indexReadsFrom(history);
+      if (index.directAnomalies.length > 0 || findNonRepeatableReads(index).length > 0) continue;
+      const problem = createOrderingProblem(index, family, order, createSearchBudget());
+      if (problem.directAnomalies.length > 0) continue;
+      const found = searchPointOrder(problem, createSearchBudget()).points;
+      // Every third seed gets too little memory for all chains.
+      const isAcyclic = saturateConstraints(problem, createSearchBudget(1e8, seed % 3 === 0 ? 400 : 1 << 20));
+      const again = isAcyclic ? searchPointOrder(problem, createSearchBudget()).points : undefined;
+      const decided = isAcyclic ? searchPolygraph(problem, createSearchBudget()) : undefined;
+      const hasOrder = [found, again, decided].map((points) => points !== undefined);
+      expect({ seed, hasOrder }).toEqual({ seed, hasOrder: [hasOrder[0], hasOrder[0], hasOrder[0]] });
+      for (const points of [found, again, decided])
+        if (points !== undefined) expect(validatePointOrder(problem, points)).toBeUndefined();
+      outcomes[Number(found !== undefined)]!++;
+    }
+    expect(Math.min(...outcomes)).toBeGreaterThan(2);
+  },
+);
 
 interface Planned {
   client: number;
   invoked: number;
   completed: number;
-  /** When it happens, by its client's clock. */
+  /** The time at which it takes effect, by its client's clock. */
   time: number;
   operations: { key: number; isWrite: boolean; value: number | null }[];
 }
 
-/** Of clients one transaction after the other each, all at once, serializable in the order of clocks that are wrong by up to `skew` rows. */
+/**
+ * Simulates a serializable database that orders transactions by client clocks, which are wrong by up to `skew` events.
+ */
 function logWithSkewedClocks(
   seed: number,
   transactions: number,
@@ -119,7 +124,7 @@ test.each([
   ['snapshot-isolation', 40],
   ['strong-session-snapshot-isolation', 40],
   ['prefix', 40],
-] as [IsolationLevel, number][])('%s is proved of clocks that are wrong by %d rows', (level, skew) => {
+] as [IsolationLevel, number][])('proves %s when clocks are skewed by %d events', (level, skew) => {
   for (let seed = 0; seed < 6; seed++) {
     const history = logWithSkewedClocks(seed, 300, 4 + 4 * (seed % 3), 4, skew);
     const { anomalies, unknown, certificate } = checkUnknownOrder(history, level, createSearchBudget());

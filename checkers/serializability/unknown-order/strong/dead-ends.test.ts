@@ -2,13 +2,13 @@ import { createSplitMixRandom } from '../../../../test/support/transactions/rand
 import { createSearchBudget } from '../../../core/search-budget.js';
 import { createDeadEndSet } from './dead-ends.js';
 
-test('a set is known if it was added, and no other is', () => {
+test('recognizes exactly the sets that were added', () => {
   const random = createSplitMixRandom(7);
   const deadEnds = createDeadEndSet(200, createSearchBudget());
   const current = new Set<number>();
   const added = new Set<string>();
   const known = [0, 0];
-  // Points come nearly in their order, go, and come again.
+  // Toggle points in roughly ascending order, as a search does.
   for (let i = 0; i < 3000; i++) {
     const point = Math.min(199, Math.max(0, (i >> 4) + random(12) - 6));
     if (!current.delete(point)) current.add(point);
@@ -24,7 +24,7 @@ test('a set is known if it was added, and no other is', () => {
   expect(Math.min(...known)).toBeGreaterThan(20);
 });
 
-test('what there is no room for is forgotten', () => {
+test('drops a set that exceeds the memory budget', () => {
   const deadEnds = createDeadEndSet(64 * 1024, createSearchBudget(1, 1024));
   for (let point = 0; point < 64 * 1024; point += 2) deadEnds.toggle(point);
   deadEnds.add();

@@ -1,7 +1,7 @@
 import { createSplitMixRandom } from '../../../../test/support/transactions/random-transactions.js';
 import { createRankSet } from './rank-set.js';
 
-test.each([1, 31, 32, 33, 1024, 1025, 40_000])('the next of a set below %d is the next', (bound) => {
+test.each([1, 31, 32, 33, 1024, 1025, 40_000])('finds the next member of a set with bound %d', (bound) => {
   const random = createSplitMixRandom(bound);
   const ranks = createRankSet(bound);
   const set = new Set<number>();

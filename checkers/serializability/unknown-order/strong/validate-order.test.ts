@@ -18,7 +18,7 @@ test.each<[IsolationLevel, number]>([
   ['serializable', 4],
   ['strong-session-serializable', 4],
   ['strict-serializable', 4],
-])('%s: some order has no flaw exactly where the definition allows the log', (level, limit) => {
+])('%s: accepts some order exactly when brute force allows the log', (level, limit) => {
   const { family, order } = ISOLATION_LEVELS[level];
   const found = { some: 0, none: 0 };
   for (let seed = 0; seed < 150; seed++) {
@@ -38,7 +38,7 @@ test.each<[IsolationLevel, number]>([
     const valid = permutations([...points]).find(
       (one) => validatePointOrder(problem, Int32Array.from(one)) === undefined,
     );
-    expect({ seed, isKept: valid !== undefined }).toEqual({ seed, isKept: isAllowedByBruteForce(log, level) });
+    expect({ seed, passes: valid !== undefined }).toEqual({ seed, passes: isAllowedByBruteForce(log, level) });
     found[valid === undefined ? 'none' : 'some']++;
     if (valid === undefined) continue;
     expect(validatePointOrder(problem, Int32Array.from(valid.slice(0, -1)))).toMatch(/missing/);

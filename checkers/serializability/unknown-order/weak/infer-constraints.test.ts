@@ -8,7 +8,7 @@ import { inferCausalByClocks } from './causal-clocks.js';
 import type { WeakConstraints } from './constraints.js';
 import { addReadEdges, addSessionEdges, inferWeakConstraints } from './infer-constraints.js';
 
-/** The axioms as they are written down: every t3, every read of it, every other writer. */
+/** Applies the axioms literally, to every transaction t3, every read of it, and every other writer. */
 function satisfiesAxioms(
   index: ReadsFromIndex,
   family: 'read-committed' | 'read-atomic' | 'causal',
@@ -47,7 +47,7 @@ function satisfiesAxioms(
   return sortConstraintGraph(graph, indexOutgoingEdges(graph)).length === graph.nodes;
 }
 
-/** `causal` by vector clocks, which is for logs whose reads are of what was replaced long ago. */
+/** Runs only the vector clock algorithm for `causal`, which normally is the fallback for very stale reads. */
 function inferByClocks(index: ReadsFromIndex): WeakConstraints {
   const constraints: WeakConstraints = {
     graph: createConstraintGraph(index.log.count),
@@ -62,14 +62,14 @@ function inferByClocks(index: ReadsFromIndex): WeakConstraints {
 }
 
 test.each([
-  { family: 'read-committed', how: 'as it is judged' },
-  { family: 'read-atomic', how: 'as it is judged' },
-  { family: 'causal', how: 'as it is judged' },
-  { family: 'causal', how: 'by clocks' },
-] as const)('$family, $how: the few edges say what all would', ({ family, how }) => {
+  { family: 'read-committed', algorithm: 'default' },
+  { family: 'read-atomic', algorithm: 'default' },
+  { family: 'causal', algorithm: 'default' },
+  { family: 'causal', algorithm: 'vector clocks' },
+] as const)('$family ($algorithm): the inferred edges give the same verdict as the axioms', ({ family, algorithm }) => {
   const outcomes = [0, 0];
   for (let seed = 0; seed < 120; seed++) {
-    // In some, transactions that write many keys are read by those that read few.
+    // In half of the logs, small readers read from transactions that write many keys.
     const isWide = seed % 2 === 1;
     const history = randomTransactions(1000 + seed, {
       model: 'register',
@@ -83,27 +83,29 @@ test.each([
     if (family !== 'read-committed' && findNonRepeatableReads(index).length > 0) continue;
     const sessions = family === 'causal' || seed % 2 === 0;
     const { graph, staleInitialReads } =
-      how === 'by clocks' ? inferByClocks(index) : inferWeakConstraints(index, family, sessions, createSearchBudget());
+      algorithm === 'vector clocks'
+        ? inferByClocks(index)
+        : inferWeakConstraints(index, family, sessions, createSearchBudget());
     const isAcyclic = sortConstraintGraph(graph, indexOutgoingEdges(graph)).length === graph.nodes;
     const passes = isAcyclic && staleInitialReads.length === 0;
-    expect({ seed, isKept: passes }).toEqual({ seed, isKept: satisfiesAxioms(index, family, sessions) });
+    expect({ seed, passes }).toEqual({ seed, passes: satisfiesAxioms(index, family, sessions) });
     outcomes[Number(passes)]!++;
   }
   expect(Math.min(...outcomes)).toBeGreaterThan(3);
 });
 
-test.each(['read-committed', 'read-atomic'] as const)('%s: who wrote many keys is seen whole, too', (family) => {
-  for (let width = 2; width <= 30; width++) {
-    const writes = Array.from({ length: width }, (_, i) => `w k${i} 1`);
-    for (const last of [1, width - 1]) {
-      const log = parseRegisterLog([`0: ${writes.join('; ')}`, `1: r k0 1; r k${last} -`], {
-        enforcesSessionOrder: true,
-      });
-      const { staleInitialReads } = inferWeakConstraints(indexReadsFrom(log), family, true, createSearchBudget());
-      expect({ width, contradictions: staleInitialReads }).toEqual({
-        width,
-        contradictions: [{ read: width + 1, writer: 0 }],
-      });
+test.each(['read-committed', 'read-atomic'] as const)(
+  '%s: detects a fractured read of a transaction that wrote many keys',
+  (family) => {
+    for (let width = 2; width <= 30; width++) {
+      const writes = Array.from({ length: width }, (_, i) => `w k${i} 1`);
+      for (const last of [1, width - 1]) {
+        const log = parseRegisterLog([`0: ${writes.join('; ')}`, `1: r k0 1; r k${last} -`], {
+          enforcesSessionOrder: true,
+        });
+        const { staleInitialReads } = inferWeakConstraints(indexReadsFrom(log), family, true, createSearchBudget());
+        expect({ width, staleInitialReads }).toEqual({ width, staleInitialReads: [{ read: width + 1, writer: 0 }] });
+      }
     }
-  }
-});
+  },
+);
