@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The broker is started anew before anything was asked. Every node loses its connection and with it its life; each begins
-# again as its next life, and serves. Needs a broker, which a simulation does not have.
-scenario: the broker is started anew
+# The broker restarts before any request is sent. Every node loses its connection, exits, and is restarted as a new
+# incarnation, which then serves requests. This needs a broker, so it cannot be simulated.
+scenario: broker restarts before the first request
 system: mutex-ledger
 host: nats
 config: {initialBalance: 10}

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node asks for the ledger, is let in, and dies inside. Nobody else gets in any more: this protocol tolerates no crash.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that dies while it has the ledger
+# A node requests the lock, enters the critical section, and dies there. No other node can enter afterward, because this
+# protocol does not tolerate crashes. The scenario expects the violation, so the exit code is 0; without the "expect"
+# line it is 1.
+scenario: node dies inside the critical section
 system: mutex-ledger
 host: nats
 nodes:

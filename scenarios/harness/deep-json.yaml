@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends JSON that is nested 10,000 deep: nobody who reads it may run out of stack.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that nests too deep
+# A node sends JSON that is nested 10,000 levels deep. No reader of the message may overflow its stack. The scenario
+# expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node sends deeply nested JSON
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node never stops to talk. It is cut off when it has said more than any well-behaved node comes near, and killed.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that floods
+# A node publishes messages without end. The harness kills it when it exceeds the publish quota, which is far above what
+# a correct node needs. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node floods the broker with messages
 system: mutex-ledger
 host: nats
 nodes:

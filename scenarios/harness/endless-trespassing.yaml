@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node never stops to try what it may not. It is cut off after a hundred attempts, and killed.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that hammers at the broker
+# A node publishes to a forbidden subject without end. The harness kills it after 100 attempts. The scenario expects the
+# violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node keeps publishing to a forbidden subject
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends a message of 9 MiB. The broker takes no more than 8 MiB, and cuts it off.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node whose message no broker takes
+# A node sends a 9 MiB message. The broker's limit is 8 MiB, so the broker disconnects the node. The scenario expects
+# the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node exceeds the broker's payload limit
 system: mutex-ledger
 host: nats
 nodes:

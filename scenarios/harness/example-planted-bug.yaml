@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The Python node with a bug: it enters when everybody has replied, whoever asked first. Two ask at once over slow links,
-# so both are inside at once, and both append a first block.
-scenario: impatient nodes in Python
+# The Python node with a planted bug: it enters the critical section once all peers have replied, regardless of which
+# request came first. Two nodes request the lock at the same time over slow links, so both enter, and each appends a
+# first block.
+scenario: Python nodes with a planted bug violate mutual exclusion
 system: mutex-ledger
 host: nats
 nodes: {count: 3, run: {command: [python3, examples/mutex-ledger/python/impatient.py]}}

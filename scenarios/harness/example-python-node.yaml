@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One node is a Python program that knows nothing of Touchstone but its specs: it must get on with our own nodes. It needs
-# nats-py (pip install -r examples/mutex-ledger/python/requirements.txt), and to be run in the repository's own folder.
-scenario: a node in Python among reference nodes
+# One node is a Python program written only from the specs. It must interoperate with the reference nodes. It needs
+# nats-py (pip install -r examples/mutex-ledger/python/requirements.txt) and must be run from the repository root.
+scenario: Python node runs among reference nodes
 system: mutex-ledger
 seed: 7
 host: nats

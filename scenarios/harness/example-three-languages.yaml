@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Three programs, written one without the other, keep one ledger: ours, one in Python and one in Go. Build the last first:
+# Three independent implementations maintain one ledger: the reference node, a Python node and a Go node. Build the Go
+# node first:
 # go build -C examples/mutex-ledger/go -o mutex-ledger
-scenario: three languages keep one ledger
+scenario: nodes in three languages share one ledger
 system: mutex-ledger
 seed: 3
 host: nats

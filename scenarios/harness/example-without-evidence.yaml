@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# One node tells nothing that it may leave out: no Ts-Seq, no Ts-Seen, no clocks. What clients and messages show is judged
-# all the same; rules about order and clocks are unknown, and nobody is accused.
-scenario: a node without evidence among reference nodes
+# One node omits all optional evidence: Ts-Seq, Ts-Seen and clocks. Whatever clients and messages show is still checked.
+# Rules about order and clocks are unknown, and no violation is reported.
+scenario: node without order evidence runs among reference nodes
 system: mutex-ledger
 seed: 7
 host: nats

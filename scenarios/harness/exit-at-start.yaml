@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node ends before it has answered init: it died by itself, and there is no run without it.
-# Exit code 1.
-scenario: a node that ends at once
+# A node exits before replying to init. That is a violation (protocol/died), and the run cannot proceed without the
+# node. The exit code is 1.
+scenario: node exits at startup
 system: mutex-ledger
 host: nats
 nodes:
   count: 2
-  n2: {run: {command: [node, -e, 'console.error("I will not"); process.exit(3)']}}
+  n2: {run: {command: [node, -e, 'console.error("startup failed"); process.exit(3)']}}
 steps:
   - {client: c1, at: n1, do: balance}
 checks: [protocol]

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node says in the envelope that it is another one. The subject wins, and the receiver is told the true sender.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that calls itself by the name of another
+# A node puts another node's ID in the src field. The NATS subject determines the sender, so the receiver gets the true
+# one. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node forges the sender in the envelope
 system: mutex-ledger
 host: nats
 nodes:

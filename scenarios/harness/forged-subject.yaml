@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node speaks on the subject of another one. The broker refuses it and tells who it was.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that speaks on the subject of another
+# A node publishes on another node's subject. The broker rejects the message and reports which node sent it. The
+# scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node publishes on another node's subject
 system: mutex-ledger
 host: nats
 nodes:

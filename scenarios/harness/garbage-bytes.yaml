@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends a thousand bytes that mean nothing: they are kept as they came, and are its violation of the protocol.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node that sends garbage
+# A node sends 1,000 random bytes. They are recorded verbatim and count as a protocol violation by that node. The
+# scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node sends random bytes
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node speaks, and dies, in words that a terminal, a build server or an XML reader would obey. They are spelt out.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node whose words are weapons
+# A node puts text into its messages and stderr that a terminal, a CI server or an XML parser would interpret, and then
+# dies. Reports must escape that text. The scenario expects the violation, so the exit code is 0; without the "expect"
+# line it is 1.
+scenario: node emits terminal and CI control sequences
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node in a shell that waits for it, and the shell is killed. The life is over then: what the shell has started goes with
-# it, and is not left behind to speak on.
-# Exit code 0, since the scenario expects that the node died; without its last line 1.
-scenario: a node whose wrapper is killed
+# A node runs under a shell, and the shell is killed. That ends the incarnation, so the harness must also kill the
+# shell's children rather than leave them running. The scenario expects the violation, so the exit code is 0; without
+# the "expect" line it is 1.
+scenario: node's wrapper shell is killed
 system: mutex-ledger
 host: nats
 nodes:

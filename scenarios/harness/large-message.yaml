@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends a message of 2 MiB. The limit is 1 MiB, and the broker lets through more, so that the sender can be named.
-# Exit code 0, since the scenario expects it; without its last line 1.
-scenario: a node whose message is too large
+# A node sends a 2 MiB message. The harness's limit is 1 MiB. The broker allows more, so that the harness can identify
+# the sender. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
+scenario: node exceeds the harness's payload limit
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node writes 128 MiB on stdout: all is read, the first 4 MiB are kept, and nobody waits.
-# Exit code 0: that is no violation.
-scenario: a node that talks to itself
+# A node writes 128 MiB to stdout. The harness reads all of it, so the node never blocks, and keeps the first 4 MiB.
+# That is not a violation, so the exit code is 0.
+scenario: node writes 128 MiB to stdout
 system: mutex-ledger
 host: nats
 nodes:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node runs, listens, and never answers init. There is no run without it.
-# Exit code 4: nothing could be tried.
-scenario: a node that never answers init
+# A node starts and subscribes but never replies to init. The run cannot proceed without it, so nothing is tested and
+# the exit code is 4.
+scenario: node never replies to init
 system: mutex-ledger
 host: nats
 nodes: {count: 1, run: {command: [node, scenarios/harness/nodes/mute.js]}}

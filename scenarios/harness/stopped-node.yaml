@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node is stopped (SIGSTOP) amid the work, and goes on (SIGCONT) a second later: all that was delivered to it in between is
-# there, nobody was cut off, and nothing is its fault.
-# Exit code 0.
-scenario: a node that stands still for a second
+# A node is suspended (SIGSTOP) during the workload and resumed (SIGCONT) one second later. It then receives everything
+# that was delivered in the meantime. No node is disconnected and no violation is reported, so the exit code is 0.
+scenario: node is paused for one second
 system: mutex-ledger
 host: nats
 workload: {clients: 3, operations: 150, mix: {transfer: 2, balance: 1}, amount: [1, 3]}

@@ -1,10 +1,10 @@
 import { createDiskFault } from './disk-fault.js';
 
-/** Disks forget what was safe. */
+/** Disk corruption: a crash damages data that had already been synced. */
 export const bitFlip = createDiskFault({
   name: 'bit-flip',
-  says: 'turns over bits on the disks of nodes, n2 or [n1, n2], whenever they crash; bits: how many (1)',
+  says: 'flips random bits on the disks of the given nodes (n2, [n1, n2] or a role) each time they crash; "bits" sets how many (default 1)',
   siblings: { bits: { type: 'integer', minimum: 1, maximum: 64 } },
-  ills: ({ bits = 1 }) => ({ flip: bits as number }),
+  faulty: ({ bits = 1 }) => ({ flip: bits as number }),
   healthy: { flip: 0 },
 });

@@ -1,9 +1,9 @@
 import type { Fault } from './fault.js';
 
-/** The broker is started anew: every connection breaks, and who loses its connection has ended this life. */
+/** A broker restart. It closes every connection, and losing its connection ends a node's incarnation. */
 export const brokerRestart: Fault<Record<string, never>> = {
   name: 'broker',
-  says: 'restart: every node loses its connection, so that its life ends, and is started again with its disk',
+  says: 'restarts the broker ("broker: restart"); every node loses its connection, exits, and is restarted with its disk intact',
   schema: { enum: ['restart'] },
   lasting: true,
   resolve: () => ({}),
@@ -11,8 +11,8 @@ export const brokerRestart: Fault<Record<string, never>> = {
   decide: () => undefined,
   actions: () => ({ begin: [{ do: 'cut' }], end: [] }),
   unsupported: () => ({
-    sim: 'there is no broker there',
-    server: 'it needs the embedded broker, whose connections can be broken from here',
+    sim: 'the simulator has no broker',
+    server: 'Touchstone can only restart its embedded broker',
   }),
   breaks: () => ({ crashes: true }),
 };

@@ -3,19 +3,19 @@ import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.
 
 interface CrashOptions {
   nodes: string[];
-  /** Absent: none. */
+  /** Omitted if the fault names no clients. */
   clients?: string[];
 }
 
 /**
- * Nodes die at once, and are started again when the fault ends: with their disk, and nothing else of what they knew.
- * Clients die with all that they were about, and go on with their next operation.
+ * Kills nodes or clients, and restarts them when the fault ends. A node keeps only its disk. A client abandons its
+ * operations in progress and continues with the next one.
  */
 export const crash: Fault<CrashOptions> = {
   name: 'crash',
   says:
-    'kills nodes or clients, n2, [n1, c1] or a role, and starts them again when it ends; nodes keep what is on their ' +
-    'disks, clients nothing',
+    'kills the given nodes or clients (n2, [n1, c1] or a role) and restarts them when the fault ends; a node keeps ' +
+    'only its disk, and a client keeps nothing',
   schema: NODES_SCHEMA,
   lasting: true,
   resolve(value, _siblings, targets) {

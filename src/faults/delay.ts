@@ -6,10 +6,10 @@ import {
 } from '../node-api/duration.js';
 import { type Fault, FaultError } from './fault.js';
 
-/** Messages take longer. On a FIFO link a delayed message holds those behind it, unless it may be overtaken. */
+/** Added latency. On a FIFO link, a delayed message also blocks later ones unless `overtake` is set. */
 export const delay: Fault<{ span: DurationDistribution; overtake: boolean }> = {
   name: 'delay',
-  says: 'adds to the way of messages: a duration, {uniform: [a, b]} or {exponential: mean}; overtake: true lets later ones pass',
+  says: 'delays messages by a duration (80ms) or a distribution ({uniform: [1ms, 9ms]} or {exponential: 5ms}); later messages on the same link wait for a delayed one unless "overtake" is true',
   schema: DISTRIBUTION_SCHEMA,
   siblings: { overtake: { type: 'boolean' } },
   lasting: false,

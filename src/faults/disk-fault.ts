@@ -4,25 +4,27 @@ import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.
 
 export interface DiskFaultOptions {
   nodes: string[];
+  /** The disk's behavior while the fault is active. The history records it under this key. */
   ills: DiskFaults;
 }
 
-/** What all faults of disks have in common: whose disks they are, and that only a simulated one can be disturbed. */
+/** Builds a fault that changes the behavior of some nodes' disks. Only the simulator supports such faults. */
 export function createDiskFault(
   definition: Pick<Fault, 'name' | 'says' | 'siblings'> & {
-    /** Throws FaultError. */
-    ills(siblings: Record<string, unknown>): DiskFaults;
+    /** Returns the disk's behavior while the fault is active. Throws FaultError if an option is invalid. */
+    faulty(siblings: Record<string, unknown>): DiskFaults;
+    /** The behavior to restore when the fault ends. */
     healthy: DiskFaults;
   },
 ): Fault<DiskFaultOptions> {
-  const { name, says, siblings, ills, healthy } = definition;
+  const { name, says, siblings, faulty, healthy } = definition;
   return {
     name,
     says,
     schema: NODES_SCHEMA,
     ...(siblings && { siblings }),
     lasting: true,
-    resolve: (value, values, targets) => ({ nodes: parseNodeList(value, name, targets), ills: ills(values) }),
+    resolve: (value, values, targets) => ({ nodes: parseNodeList(value, name, targets), ills: faulty(values) }),
     bind: bindNodes,
     sample: (targets: FaultTargets, random) => ({ [name]: randomNode(targets, random) }),
     decide: () => undefined,
@@ -31,7 +33,7 @@ export function createDiskFault(
       end: nodes.map((node) => ({ do: 'disk', node, faults: healthy })),
     }),
     unsupported: () => ({
-      nats: "a real machine's disk cannot be disturbed from here, and a killed process loses nothing",
+      nats: 'Touchstone cannot inject faults into a real disk, and killing a process loses no writes',
     }),
     breaks: () => ({}),
   };

@@ -1,10 +1,10 @@
 import type { Fault } from './fault.js';
 import { parseProbability } from './loss.js';
 
-/** Messages arrive more than once. */
+/** Message duplication. */
 export const duplicate: Fault<{ probability: number; copies: number }> = {
   name: 'duplicate',
-  says: 'delivers messages again with a probability; copies: how many more (1)',
+  says: 'duplicates each message with the given probability; "copies" sets the number of extra copies (default 1)',
   schema: { type: 'number', minimum: 0, maximum: 1 },
   siblings: { copies: { type: 'integer', minimum: 1, maximum: 10 } },
   lasting: false,

@@ -1,10 +1,10 @@
 import { createDiskFault } from './disk-fault.js';
 
-/** Disks report errors instead of making things safe. */
+/** Syncs return an error instead of making writes durable. */
 export const failedSync = createDiskFault({
   name: 'failed-sync',
-  says: 'lets syncs of the disks of nodes fail, n2 or [n1, n2]; probability: how often (1)',
+  says: 'makes disk syncs fail on the given nodes (n2, [n1, n2] or a role); "probability" sets the chance that a sync fails (default 1)',
   siblings: { probability: { type: 'number', minimum: 0, maximum: 1 } },
-  ills: ({ probability = 1 }) => ({ fail: probability as number }),
+  faulty: ({ probability = 1 }) => ({ fail: probability as number }),
   healthy: { fail: 0 },
 });

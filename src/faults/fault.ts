@@ -1,59 +1,72 @@
 import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
 
-/** A fault: one file each, one literal registry. Pure: it looks at a message on its way and says what becomes of it. */
+/**
+ * The interface that every fault implements. Each fault has its own file and an entry in registry.ts. Faults are pure:
+ * they return decisions and actions, and the relay applies them.
+ */
 
-/** A message on its way, as a fault sees it. */
+/** The properties of an in-flight message that a fault can see. */
 export interface MessageInfo {
   from: string;
   to: string;
-  /** The body's type; '' where the payload is no message. */
+  /** The body's type, or '' if the payload is not a message. */
   type: string;
-  /** Ordinal of this message among all on its link, from 1: the key of every draw about it. */
+  /** The message's position on its link, from 1. It keys every random choice about the message. */
   nth: number;
 }
 
-/** What becomes of a message. Decisions of several faults add up: drop beats hold, hold beats delay, delays add. */
+/**
+ * What a fault does to one message. When faults overlap, drop overrides hold, hold overrides delay, and delays add up.
+ */
 export interface FaultDecision {
-  /** Lost, and never delivered. */
+  /** The message is never delivered. */
   drop?: boolean;
-  /** Kept until the fault ends. */
+  /** The message is held until the fault ends. */
   hold?: boolean;
-  /** Nanoseconds added to its way. */
+  /** Added latency, in ns. */
   delay?: number;
-  /** Further copies delivered besides the original. */
+  /** The number of extra copies to deliver. */
   copies?: number;
-  /** It may pass messages sent before it on the same link. */
+  /** The message is exempt from its link's FIFO order. */
   overtake?: boolean;
 }
 
-/** One kind of fault. `Options` is what the scenario says of it, resolved. */
+/** One kind of fault. `Options` is its parsed configuration, which is also recorded in the history. */
 export interface Fault<Options = unknown> {
   name: string;
+  /** A one-line description of the fault and its options, for `touchstone list` and the reference manual. */
   says: string;
-  /** JSON Schema of the value under the fault's name in a scenario, and of the keys it allows beside it. */
+  /** JSON Schema of the value under the fault's name in a scenario. */
   schema: object;
+  /** JSON Schemas of the options that may appear next to the fault's name, by key. */
   siblings?: Record<string, object>;
-  /** True: once begun it lasts for a while (partition). False: aimed at a message, it strikes that message alone. */
+  /**
+   * True if the fault stays active once triggered, as a partition does. If false, a fault that is triggered by a message
+   * and has no duration affects only that message.
+   */
   lasting: boolean;
-  /** The scenario's value, checked against `schema`, with durations in ns; throws FaultError when it makes no sense. */
+  /** Parses a value that has passed `schema`, converting durations to ns. Throws FaultError if it is invalid. */
   resolve(value: unknown, siblings: Record<string, unknown>, targets: FaultTargets): Options;
-  /** What the fault makes of a message while it lasts. `draw(purpose)` is in [0, 1), keyed by fault and message. */
+  /** Decides what happens to a message while the fault is active. `random` is in [0, 1), keyed by fault and message. */
   decide(options: Options, message: MessageInfo, random: (purpose: string) => number): FaultDecision | undefined;
-  /** Fills in what is known only when it begins: who bears a role, what is drawn. Undefined: nobody bears the role. */
+  /** Resolves roles and random choices when the fault begins. Returns undefined if no node holds a named role. */
   bind?(options: Options, context: FaultStartContext): Options | undefined;
-  /** What it does to nodes when it begins, and when it ends. */
+  /** Returns the actions to apply to nodes when the fault begins and when it ends. */
   actions?(options: Options): { begin: NodeAction[]; end: NodeAction[] };
-  /** Where it cannot be done, and why, as the rest of a sentence; absent: it can be done everywhere. */
+  /** Returns the hosts that cannot inject the fault. Omitted if every host can. */
   unsupported?(options: Options): UnsupportedHosts;
-  /** One of its kind at random, as a scenario would say it (`{crash: 'n2'}`); absent: `random` cannot draw it. */
+  /** Returns a random instance as a scenario entry, such as `{crash: 'n2'}`. The `random` fault requires this. */
   sample?(targets: FaultTargets, random: (purpose: string) => number): Record<string, unknown>;
-  /** Brings forth other faults while it lasts. */
+  /** Set if the fault generates other faults while it is active. */
   generator?: FaultGenerator<Options>;
-  /** What guarantees of the network and of the nodes it breaks. */
+  /** Returns the guarantees of the network and the nodes that the fault breaks. */
   breaks(options: Options): BrokenGuarantees;
 }
 
-/** By host: in simulation, on any broker, on a broker that is not the embedded one. */
+/**
+ * Why a host cannot inject a fault, as a lowercase clause. `sim` is the simulator, `nats` is any broker, and `server`
+ * is any broker other than the embedded one.
+ */
 export type UnsupportedHosts = Partial<Record<'sim' | 'nats' | 'server', string>>;
 
 export interface BrokenGuarantees {
@@ -63,54 +76,57 @@ export interface BrokenGuarantees {
   crashes?: boolean;
 }
 
-/** The moment at which a fault begins. */
+/** What a fault can look up at the moment it begins. */
 export interface FaultStartContext {
-  /** The node itself, or the one that bears the role now. */
+  /** Returns the node itself or, for a role, the node that currently holds it. */
   resolveNode(nodeOrRole: string): string | undefined;
-  /** In [0, 1), keyed by the fault and by how often it has begun. */
+  /** Returns a number in [0, 1), keyed by the fault and by the number of times it has begun. */
   random(purpose: string): number;
 }
 
 export interface FaultGenerator<Options> {
-  /** ns until the next one. */
+  /** Returns the time until the next generated fault, in ns. */
   interval(options: Options, random: (purpose: string) => number): number;
-  /** The next one: as a scenario would say it, and resolved. */
+  /** Generates the next fault. */
   next(options: Options, targets: FaultTargets, random: (purpose: string) => number): GeneratedFault;
 }
 
 export interface GeneratedFault {
+  /** The fault as a scenario entry. */
   entry: Record<string, unknown>;
   fault: string;
   options: unknown;
+  /** Duration in ns. */
   lasts: number;
 }
 
 /**
- * Something done to a node or to its machine. A killed node loses all but its disk; a paused one loses only time. Clients
- * can be killed and started, too.
+ * An action on a node or its machine. A killed node keeps only its disk, and a paused node keeps all its state. `kill`
+ * and `start` also apply to clients.
  */
 export type NodeAction =
   | { do: 'kill' | 'start' | 'pause' | 'resume'; node: string }
-  /** Undefined: its clock is right again. */
+  /** An undefined `skew` restores the correct time. */
   | { do: 'clock'; node: string; skew: ClockSkew | undefined }
   | { do: 'disk'; node: string; faults: DiskFaults }
-  /** All connections break. */
+  /** Closes every node's connection to the broker. */
   | { do: 'cut' };
 
+/** The names that a fault may refer to. */
 export interface FaultTargets {
   nodes: readonly string[];
   clients: readonly string[];
-  /** Names by which the system's nodes may be called besides: see SystemSpec. */
+  /** The system's roles, such as `leader`. See SystemSpec. */
   roles?: readonly string[];
 }
 
-/** A fault that makes no sense in this scenario; the message says what was expected. */
+/** A fault entry is invalid for this scenario. The message states what was expected. */
 export class FaultError extends Error {
   constructor(
     message: string,
-    /** Path of the offending value below the fault's entry. */
+    /** Path of the offending value, relative to the fault's entry. */
     readonly path: readonly (string | number)[] = [],
-    /** A name that there is not, and those that there are. */
+    /** The unknown name and the valid ones, for a "did you mean" suggestion. */
     readonly unknown?: { name: string; known: readonly string[] },
   ) {
     super(message);
@@ -118,38 +134,40 @@ export class FaultError extends Error {
   }
 }
 
-/** A fault as a scenario plans it, with everything resolved. */
+/** A fault entry of a scenario, parsed and validated. */
 export interface PlannedFault {
-  /** Its number in the scenario, from 1. */
+  /** Position among the scenario's faults, from 1. */
   number: number;
   fault: string;
   options: unknown;
   trigger: FaultTrigger;
-  /** Nanoseconds it lasts; absent: until the workload is over and all faults heal (or, aimed and not lasting, one message). */
+  /**
+   * Duration in ns. If omitted, the fault is active until the workload ends, or affects one message (see `lasting`).
+   */
   lasts?: number;
-  /** Only messages that match; absent: all between nodes. */
+  /** Restricts the fault to matching messages. The default is all messages between nodes. */
   only?: MessagePattern;
-  /** What a scenario would have to say to plan it at a time of its own, where its time is not known beforehand. */
+  /** The scenario entry that reproduces the fault at a fixed time. Set if its start time is not known in advance. */
   entry?: Record<string, unknown>;
 }
 
 /**
- * `at` counts from the start of the workload; `nth` counts the messages or events that match the pattern, from 1. `step`: a
- * step of the scenario begins it, and another may end it.
+ * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message or local event,
+ * or only on the `nth` match, counted from 1. `step` means that a scenario step begins the fault and another may end it.
  */
 export type FaultTrigger =
   | { at: number }
   | { when: (MessagePattern | EventPattern) & { nth?: number } }
   | { step: true };
 
-/** A local event that a node reports. */
+/** Matches a local event by its kind. */
 export interface EventPattern {
   event: string;
-  /** Absent: any node. */
+  /** The default is any node. */
   node?: string;
 }
 
-/** Fields that are absent match everything. */
+/** Matches a message by its type, sender and receiver. An omitted field matches anything. */
 export interface MessagePattern {
   message?: string;
   from?: string;

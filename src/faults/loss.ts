@@ -1,9 +1,9 @@
 import { type Fault, FaultError } from './fault.js';
 
-/** Messages are lost on the way. */
+/** Message loss. */
 export const loss: Fault<{ probability: number }> = {
   name: 'loss',
-  says: 'loses messages with a probability: 1 loses every one it meets',
+  says: 'drops each message with the given probability; 1 drops every message that the fault applies to',
   schema: { type: 'number', minimum: 0, maximum: 1 },
   lasting: false,
   resolve: (value) => ({ probability: parseProbability(value, 'loss') }),
@@ -12,7 +12,7 @@ export const loss: Fault<{ probability: number }> = {
   breaks: ({ probability }) => ({ loss: probability > 0 }),
 };
 
-/** A probability, or a FaultError at the fault's name. */
+/** Returns the value if it is a probability, and otherwise throws a FaultError that points at the key `name`. */
 export function parseProbability(value: unknown, name: string): number {
   if (typeof value === 'number' && value >= 0 && value <= 1) return value;
   throw new FaultError('expected a probability from 0 to 1', [name]);

@@ -6,7 +6,7 @@ export const NODES_SCHEMA = {
   oneOf: [{ type: 'string' }, { title: 'list of nodes', type: 'array', minItems: 1, items: { type: 'string' } }],
 };
 
-/** The nodes, or roles, that a fault names, or these clients; throws FaultError at one that there is not. */
+/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role or member of `clients`. */
 export function parseNodeList(
   value: unknown,
   fault: string,
@@ -16,12 +16,12 @@ export function parseNodeList(
   const names = typeof value === 'string' ? [value] : (value as string[]);
   for (const [index, name] of names.entries()) {
     checkNodeName(name, typeof value === 'string' ? [fault] : [fault, index], targets, clients);
-    if (names.indexOf(name) < index) throw new FaultError(`"${name}" stands in the list twice`, [fault, index]);
+    if (names.indexOf(name) < index) throw new FaultError(`"${name}" is listed twice`, [fault, index]);
   }
   return names;
 }
 
-/** Throws FaultError at `path` unless the name is a node's or a role's, or one of these clients'. */
+/** Throws a FaultError at `path` unless the name is a node, a role or one of `clients`. */
 export function checkNodeName(
   name: string,
   path: (string | number)[],
@@ -36,10 +36,10 @@ export function checkNodeName(
     describeNames('roles', roles),
     describeNames('clients', clients),
   ].flat();
-  throw new FaultError(`there is no ${noun} "${name}"; ${kinds.join(', ')}`, path, { name, known });
+  throw new FaultError(`unknown ${noun} "${name}"; ${kinds.join('; ')}`, path, { name, known });
 }
 
-/** There may be a thousand clients. */
+/** Names listed per kind in an error message. A scenario may have a thousand clients. */
 const MAX_LISTED = 16;
 
 function describeNames(noun: string, names: readonly string[]): string[] {
@@ -48,7 +48,7 @@ function describeNames(noun: string, names: readonly string[]): string[] {
   return [`${noun} are ${names.slice(0, MAX_LISTED).join(', ')}${more}`];
 }
 
-/** Options with nodes in the place of roles; undefined where nobody bears one. */
+/** Replaces each role in `options.nodes` with its current holder. Returns undefined if a role has no holder. */
 export function bindNodes<Options extends { nodes: string[] }>(
   options: Options,
   context: FaultStartContext,
@@ -62,7 +62,6 @@ export function bindNodes<Options extends { nodes: string[] }>(
   return { ...options, nodes };
 }
 
-/** Any node. */
 export function randomNode({ nodes }: FaultTargets, random: (purpose: string) => number): string {
   return nodes[integerIn(random('node'), 0, nodes.length - 1)]!;
 }

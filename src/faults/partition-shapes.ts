@@ -1,13 +1,15 @@
 import { FaultError, type FaultTargets } from './fault.js';
 import { checkNodeName } from './node-list.js';
 
-/** Which links are cut. */
+/** The links that a partition cuts. */
 export type PartitionShape =
-  /** Those between groups; one way: from the first to the second only. */
+  /** Links between groups. With `oneWay`, only those from the first group to the second. */
   | { groups: string[][]; oneWay: boolean }
-  /** All but those to the neighbours on both sides. */
+  /** All links except those between neighbors in the ring. */
   | { ring: string[] }
-  /** Those between these nodes (or roles), with as many drawn ones as `size` asks for, and the rest `of` all. */
+  /**
+   * Links between one side and the rest of `of`. The side is `aside` (nodes or roles) plus random nodes up to `size`.
+   */
   | { aside: string[]; of: string[]; size: number };
 
 const nodeSchema = { title: 'node', type: 'string' };
@@ -25,17 +27,33 @@ export const PARTITION_SCHEMA = {
   title: 'partition',
   anyOf: [
     { ...groups, minItems: 2 },
-    shapeSchema('oneWay', { ...groups, minItems: 2, maxItems: 2 }, 'The first group does not reach the second.'),
-    shapeSchema('isolate', nodeSchema, 'A node, or the bearer of a role, reaches no other.'),
-    shapeSchema('ring', { const: true }, 'Each node reaches its two neighbours only.'),
-    shapeSchema('bridge', nodeSchema, 'Two halves that only this node connects.'),
-    shapeSchema('majority', nodeSchema, 'It and a majority against the rest; the others are drawn.'),
-    shapeSchema('minority', nodeSchema, 'It and the largest minority against the rest; the others are drawn.'),
+    shapeSchema(
+      'oneWay',
+      { ...groups, minItems: 2, maxItems: 2 },
+      'Blocks messages from the first group to the second, but not the reverse.',
+    ),
+    shapeSchema('isolate', nodeSchema, 'Separates this node, or the holder of this role, from all other nodes.'),
+    shapeSchema(
+      'ring',
+      { const: true },
+      'Arranges the nodes in a ring in which each can reach only its two neighbors.',
+    ),
+    shapeSchema('bridge', nodeSchema, 'Splits the other nodes into two halves. This node can still reach both.'),
+    shapeSchema(
+      'majority',
+      nodeSchema,
+      'Splits the nodes in two, with this node on the majority side. Its companions are chosen at random.',
+    ),
+    shapeSchema(
+      'minority',
+      nodeSchema,
+      'Splits the nodes in two, with this node in the largest possible minority. Its companions are chosen at random.',
+    ),
   ],
   examples: ['[[n1], [n2, n3]]', '{isolate: n1}', '{minority: n1}'],
 };
 
-/** Reads a partition; throws FaultError where it makes no sense. */
+/** Parses the value of `partition`. Throws FaultError if it does not fit the scenario's nodes. */
 export function parsePartitionShape(value: unknown, targets: FaultTargets): PartitionShape {
   const { nodes } = targets;
   if (Array.isArray(value)) return { groups: checkGroups(value, ['partition'], targets), oneWay: false };
@@ -43,8 +61,10 @@ export function parsePartitionShape(value: unknown, targets: FaultTargets): Part
   const path = ['partition', name];
   const requireNodes = (count: number): void => {
     if (nodes.length >= count) return;
-    const subject = name === 'oneWay' ? 'this' : `a ${name}`;
-    throw new FaultError(`${subject} needs at least ${count} nodes; there are ${nodes.length}`, path);
+    throw new FaultError(
+      `a ${name} partition needs at least ${count} nodes, but the scenario has ${nodes.length}`,
+      path,
+    );
   };
   if (name === 'oneWay') return { groups: checkGroups(given as string[][], path, targets), oneWay: true };
   if (name === 'ring') {
@@ -60,7 +80,7 @@ export function parsePartitionShape(value: unknown, targets: FaultTargets): Part
     return { groups: [rest.slice(0, half), rest.slice(half)], oneWay: false };
   }
   if (name === 'isolate') {
-    if (nodes.length < 2) throw new FaultError('there is no other node to keep it from', path);
+    if (nodes.length < 2) throw new FaultError('cannot isolate the only node; isolate needs at least 2 nodes', path);
     return { aside: [node], of: [...nodes], size: 1 };
   }
   requireNodes(3);
@@ -75,10 +95,11 @@ function checkGroups(given: string[][], base: (string | number)[], targets: Faul
       const path = [...base, group, index];
       if (!targets.nodes.includes(id) && !targets.clients.includes(id)) {
         const known = [...targets.nodes, ...targets.clients];
-        const message = `there is no node or client "${id}"; nodes are ${targets.nodes.join(', ')}`;
+        const message = `unknown node or client "${id}"; nodes are ${targets.nodes.join(', ')}`;
         throw new FaultError(message, path, { name: id, known });
       }
-      if (seen.has(id)) throw new FaultError(`"${id}" stands in two groups; it can be on one side only`, path);
+      if (seen.has(id))
+        throw new FaultError(`"${id}" is listed twice; it can be in only one group of a partition`, path);
       seen.add(id);
     }
   }

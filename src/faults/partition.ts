@@ -5,26 +5,28 @@ import { PARTITION_SCHEMA, type PartitionShape, parsePartitionShape } from './pa
 interface PartitionOptions {
   form: PartitionShape;
   drop: boolean;
-  /** Clients that stand on the side of the rest; absent: they reach everybody. */
+  /** Clients that are cut off from the named side. If omitted, only clients listed in a group are affected. */
   clients?: readonly string[];
 }
 
-/** The network falls apart. Participants that are not named still reach everybody. */
+/** A network partition. Participants that are in no group can still reach all others. */
 export const partition: Fault<PartitionOptions> = {
   name: 'partition',
   says:
-    'cuts links: between groups [[n1], [n2, n3]], {oneWay: [[n1], [n2]]}, {isolate: n1}, {ring: true}, {bridge: n3}, ' +
-    '{majority: n1}, {minority: n1}; messages are held until it heals; drop: true loses them; clients reach everybody, but ' +
-    'for those in a group; clients: true keeps all of them from the node that is isolated, or from that side',
+    'cuts the links between groups of nodes, given as [[n1], [n2, n3]], {oneWay: [[n1], [n2]]}, {isolate: n1}, ' +
+    '{ring: true}, {bridge: n3}, {majority: n1} or {minority: n1}; messages are held until the partition heals, or ' +
+    'lost if "drop" is true; clients are unaffected unless a group lists them or "clients" is true, which cuts all ' +
+    'clients off from the side of the named node',
   schema: PARTITION_SCHEMA,
   siblings: { drop: { type: 'boolean' }, clients: { type: 'boolean' } },
   lasting: true,
   resolve(value, siblings, targets) {
     const form = parsePartitionShape(value, targets);
     if (siblings.clients === true && !('aside' in form))
-      throw new FaultError('clients: true goes with isolate, majority and minority; groups name their clients', [
-        'clients',
-      ]);
+      throw new FaultError(
+        '"clients: true" works only with isolate, majority and minority; otherwise list the clients in the groups',
+        ['clients'],
+      );
     return { form, drop: siblings.drop === true, ...(siblings.clients === true && { clients: targets.clients }) };
   },
   bind(options, context) {
@@ -55,7 +57,10 @@ function isLinkCut(form: PartitionShape, from: string, to: string): boolean {
   return !form.oneWay || one === 0;
 }
 
-/** The named nodes and as many drawn ones as make the side full, against the rest; undefined: nobody bears the role. */
+/**
+ * Fills the named side up to `size` with random nodes and separates it from the rest. Undefined if a role has no
+ * holder.
+ */
 function splitOff(
   { aside, of, size }: Extract<PartitionShape, { aside: string[] }>,
   clients: readonly string[],
@@ -76,7 +81,7 @@ function splitOff(
 }
 
 function randomShape({ nodes }: FaultTargets, random: (purpose: string) => number): unknown {
-  if (nodes.length < 2) throw new FaultError('a partition needs two nodes at least', []);
+  if (nodes.length < 2) throw new FaultError('a partition needs at least 2 nodes', []);
   const one = integerIn(random('one'), 0, nodes.length - 1);
   const other = (one + integerIn(random('other'), 1, nodes.length - 1)) % nodes.length;
   const node = nodes[one]!;

@@ -1,10 +1,10 @@
 import type { Fault } from './fault.js';
 import { bindNodes, NODES_SCHEMA, parseNodeList, randomNode } from './node-list.js';
 
-/** Nodes stand still, as in a long collection of garbage, and go on where they stood. */
+/** A process pause, such as a long garbage collection. The node keeps all its state. */
 export const pause: Fault<{ nodes: string[] }> = {
   name: 'pause',
-  says: 'stops nodes where they stand, n2, [n1, n2] or a role, and lets them go on when it ends',
+  says: 'suspends the given nodes (n2, [n1, n2] or a role) and resumes them, with their state intact, when the fault ends',
   schema: NODES_SCHEMA,
   lasting: true,
   resolve: (value, _siblings, targets) => ({ nodes: parseNodeList(value, 'pause', targets) }),

@@ -9,22 +9,24 @@ import { pickWeighted } from '../node-api/random.js';
 import { type BrokenGuarantees, type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
 
 interface RandomOptions {
-  /** From the beginning of one fault to the beginning of the next. */
+  /** Time between the starts of consecutive faults. */
   every: DurationDistribution;
+  /** Weights by fault name. */
   of: Record<string, number>;
-  /** How long each lasts. */
+  /** Duration of each fault. */
   lasts: DurationDistribution;
-  /** What those that may be drawn do and cannot do. */
+  /** The union of `breaks` over the faults in `of`. */
   breaks: BrokenGuarantees;
+  /** The union of `unsupported` over the faults in `of`. The history records it under this key. */
   impossible: UnsupportedHosts;
 }
 
-/** Faults one after the other, each drawn by weight from those of a registry. */
+/** Builds the `random` fault, which keeps generating faults from `registry`, chosen by weight. */
 export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fault<RandomOptions> {
-  const eligible = Object.values(registry).filter(({ sample: drawn }) => drawn !== undefined);
+  const eligible = Object.values(registry).filter(({ sample }) => sample !== undefined);
   return {
     name: 'random',
-    says: 'draws faults by weight: {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; every: a span instead of a rate',
+    says: 'injects random faults, as in {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; "of" gives the weight of each kind of fault, "for" their duration, and either "rate" or "every" (an interval) how often one begins',
     schema: {
       type: 'object',
       required: ['of', 'for'],
@@ -32,14 +34,14 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
       properties: {
         rate: {
           title: 'rate',
-          description: 'How many begin in a second (s), a minute (m) or a millisecond (ms) on average.',
+          description: 'Average number of faults that begin per second (s), minute (m) or millisecond (ms).',
           type: 'string',
           pattern: '^\\d{1,6}(\\.\\d{1,6})?/(ms|s|m)$',
           examples: ['2/s', '0.5/s', '10/m'],
         },
         every: DISTRIBUTION_SCHEMA,
         of: {
-          description: 'Weights of the faults.',
+          description: 'The kinds of fault to choose from, each with its relative weight.',
           type: 'object',
           minProperties: 1,
           additionalProperties: false,
@@ -81,7 +83,7 @@ function resolve(
 ): RandomOptions {
   const of = Object.fromEntries(Object.entries(config.of).filter(([, weight]) => weight > 0));
   const names = Object.keys(of);
-  if (names.length === 0) throw new FaultError('no weight is above zero', ['random', 'of']);
+  if (names.length === 0) throw new FaultError('at least one weight must be greater than zero', ['random', 'of']);
   const breaks: BrokenGuarantees = {};
   const impossible: UnsupportedHosts = {};
   for (const name of names) {
@@ -94,7 +96,7 @@ function resolve(
   return { every: parseInterval(config), of, lasts: parsePositiveDistribution(config.for, 'for'), breaks, impossible };
 }
 
-/** What it breaks does not hang on the draw. */
+/** Resolves one arbitrary instance of the fault. All instances break the same guarantees, so any will do. */
 function sampleOptions(fault: Fault, targets: FaultTargets): unknown {
   try {
     return resolveEntry(
@@ -115,15 +117,15 @@ function resolveEntry(fault: Fault, entry: Record<string, unknown>, targets: Fau
 
 function parseInterval({ rate, every }: RandomConfig): DurationDistribution {
   if (rate !== undefined && every !== undefined) {
-    throw new FaultError('"rate" and "every" say the same: expected one of the two', ['random', 'every']);
+    throw new FaultError('"rate" and "every" cannot be combined; use one of them', ['random', 'every']);
   }
   if (every !== undefined) return parsePositiveDistribution(every, 'every');
   if (rate === undefined)
-    throw new FaultError('it does not say how often: expected rate: 2/s or every: 500ms', ['random']);
+    throw new FaultError('"random" needs a frequency; add "rate: 2/s" or "every: 500ms"', ['random']);
   const [count, unit] = rate.split('/') as [string, string];
   const mean = parseDuration(`1${unit}`)! / Number(count);
   if (!(mean >= 1e3 && mean <= Number.MAX_SAFE_INTEGER)) {
-    throw new FaultError('expected a rate above zero, of at most 1000/ms', ['random', 'rate']);
+    throw new FaultError('expected a rate greater than zero and at most 1000/ms', ['random', 'rate']);
   }
   return { exponential: mean };
 }
@@ -132,8 +134,8 @@ function parsePositiveDistribution(value: unknown, key: string): DurationDistrib
   const distribution = parseDistribution(value);
   const longest = distribution === undefined ? 0 : sampleDuration(distribution, () => 0.999);
   if (distribution !== undefined && longest >= 1e3) return distribution;
-  const what = distribution === undefined ? 'this is no span of time' : 'this is too short';
-  throw new FaultError(`${what}: expected 50ms, {uniform: [10ms, 90ms]} or {exponential: 50ms}, 1us at least`, [
+  const problem = distribution === undefined ? 'invalid duration' : 'the duration is shorter than 1us';
+  throw new FaultError(`${problem}; expected a value such as 50ms, {uniform: [10ms, 90ms]} or {exponential: 50ms}`, [
     'random',
     key,
   ]);

@@ -30,5 +30,5 @@ const BASIC_FAULTS = {
   'torn-write': tornWrite,
 };
 
-/** Every fault, by the name a scenario calls it. */
+/** All faults, by the name used in scenarios. */
 export const FAULTS: Readonly<Record<string, Fault>> = { ...BASIC_FAULTS, random: createRandomFault(BASIC_FAULTS) };

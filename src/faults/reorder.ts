@@ -7,10 +7,10 @@ import {
 import { type Fault, FaultError } from './fault.js';
 import { parseProbability } from './loss.js';
 
-/** Messages step out of line: later ones of the same link may pass them. */
+/** Message reordering: a message is delayed, and later ones on the same link may overtake it. */
 export const reorder: Fault<{ probability: number; by: DurationDistribution }> = {
   name: 'reorder',
-  says: 'lets messages be overtaken with a probability; by: how long one stays behind ({uniform: [0ms, 10ms]})',
+  says: 'delays each message with the given probability and lets later messages overtake it; "by" sets the delay (default {uniform: [0ms, 10ms]})',
   schema: { type: 'number', minimum: 0, maximum: 1 },
   siblings: { by: DISTRIBUTION_SCHEMA },
   lasting: false,

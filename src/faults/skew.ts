@@ -3,10 +3,10 @@ import type { ClockSkew } from '../node-api/machine-faults.js';
 import { type Fault, FaultError } from './fault.js';
 import { bindNodes, checkNodeName, randomNode } from './node-list.js';
 
-/** A node's clock is wrong: what it shows, and when the node's timers fire. */
+/** Clock skew. It affects both the time that a node reads and when its timers fire. */
 export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
   name: 'skew',
-  says: "sets a node's clock wrong, {node: n2, by: 200ms, drift: 0.01}: ahead (behind: -200ms), and 1 % too fast",
+  says: 'gives a node\'s clock an offset ("by"), a rate error ("drift") or both; {node: n2, by: 200ms, drift: 0.01} sets it 200 ms ahead and makes it run 1% fast',
   schema: {
     title: 'skew',
     examples: ['{node: n2, by: 200ms}'],
@@ -17,13 +17,13 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
       node: { title: 'node', type: 'string' },
       by: {
         title: 'duration',
-        description: 'What it shows too much, or with a minus too little.',
+        description: 'Clock offset. A positive value sets the clock ahead, and a negative one sets it back.',
         type: 'string',
         pattern: '^-?\\d{1,9}(\\.\\d{1,9})?(ns|us|ms|s|m)$',
         examples: ['200ms', '-1s'],
       },
       drift: {
-        description: 'How much too fast it runs (0.01: 1 %), or with a minus too slowly.',
+        description: 'Clock rate error: 0.01 makes the clock run 1% fast, and -0.01 makes it run 1% slow.',
         type: 'number',
         minimum: -0.9,
         maximum: 9,
@@ -35,8 +35,9 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
     const { node, by = '0ms', drift = 0 } = value as { node: string; by?: string; drift?: number };
     checkNodeName(node, ['skew', 'node'], targets);
     const ns = parseDuration(by.replace('-', ''));
-    if (ns === undefined) throw new FaultError(`${by} is no whole number of nanoseconds`, ['skew', 'by']);
-    if (ns === 0 && drift === 0) throw new FaultError('a skew of nothing: say "by", "drift", or both', ['skew']);
+    if (ns === undefined) throw new FaultError(`${by} is not a whole number of nanoseconds`, ['skew', 'by']);
+    if (ns === 0 && drift === 0)
+      throw new FaultError('this skew has no effect; set "by", "drift" or both to a nonzero value', ['skew']);
     return { nodes: [node], skew: { by: by.startsWith('-') ? -ns : ns, drift } };
   },
   bind: bindNodes,
@@ -50,6 +51,8 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
     begin: nodes.map((node) => ({ do: 'clock', node, skew })),
     end: nodes.map((node) => ({ do: 'clock', node, skew: undefined })),
   }),
-  unsupported: () => ({ nats: "all processes of a machine share one clock, so that a node's cannot be set by itself" }),
+  unsupported: () => ({
+    nats: "all processes on a machine share one clock, so a single node's clock cannot be changed",
+  }),
   breaks: () => ({}),
 };

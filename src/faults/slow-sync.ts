@@ -2,12 +2,12 @@ import { DISTRIBUTION_SCHEMA, parseDistribution } from '../node-api/duration.js'
 import { createDiskFault } from './disk-fault.js';
 import { FaultError } from './fault.js';
 
-/** Disks take their time to make things safe. */
+/** Added sync latency. */
 export const slowSync = createDiskFault({
   name: 'slow-sync',
-  says: 'makes syncs of the disks of nodes slow, n2 or [n1, n2]; by: what is added to each ({uniform: [5ms, 50ms]})',
+  says: 'slows down disk syncs on the given nodes (n2, [n1, n2] or a role); "by" sets the latency added to each sync (default {uniform: [5ms, 50ms]})',
   siblings: { by: DISTRIBUTION_SCHEMA },
-  ills({ by }) {
+  faulty({ by }) {
     if (by === undefined) return { slow: { uniform: [5e6, 50e6] } };
     const slow = parseDistribution(by);
     if (slow !== undefined) return { slow };

@@ -5,62 +5,62 @@ import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 
 /**
- * Where node programs live: OS processes on NATS, or the simulator in virtual time. A host moves bytes, starts and
- * ends lives, and keeps the time; what becomes of a message is the relay's business, which both hosts share.
+ * Runs node programs, either as OS processes on NATS or in the simulator. A host transports bytes, starts and stops
+ * nodes, and provides the clock. It does not route or delay messages: the relay does that, identically for every host.
  */
 export interface Host {
   readonly kind: 'sim' | 'nats';
-  /** Monotonic nanoseconds since the host was made, real or virtual. */
+  /** Returns monotonic real or virtual time since the host was created, in ns. */
   now(): number;
-  /** Calls `action` at `time` (ns) or as soon after as possible; in the order of (time, call) among each other. */
+  /** Calls `action` at `time` (ns) or as soon as possible afterward. Actions with equal times run in call order. */
   schedule(time: number, action: () => void): Timer;
-  /** Begins a life of a node. The host answers through its listener, never from inside this call. */
+  /** Starts an incarnation of a node. The listener is notified later, never during this call. */
   start(node: string, incarnation: number): void;
   /**
-   * Ends a life: `stop` asks it to go and insists after two seconds; `kill` is a crash at this very point of what it is
-   * doing, `kill soon` one somewhere about now. `exited` follows.
+   * Ends an incarnation; the listener's `exited` follows. `stop` requests a clean exit and kills the node after two
+   * seconds. `kill` crashes it at exactly this point in its execution, and `kill soon` at some point shortly after.
    */
   end(node: string, incarnation: number, how: 'stop' | 'kill' | 'kill soon'): void;
-  /** Stops a life where it stands, or lets it go on. It loses nothing but time. */
+  /** Suspends or resumes an incarnation. It keeps all its state. */
   pause(node: string, incarnation: number, paused: boolean): void;
-  /** What follows is absent where a host cannot do it: see Fault.impossible. Sets a machine's clock wrong, or right. */
+  /** Skews a node's clock, or restores it. This method and the next two are optional: see Fault.unsupported. */
   setClock?(node: string, skew: ClockSkew | undefined): void;
-  /** Changes what is wrong with a node's disk. */
+  /** Changes the faults of a node's disk. */
   setDisk?(node: string, faults: DiskFaults): void;
-  /** Breaks all connections of nodes, as a broker does that is started anew. */
+  /** Closes every node's connection, as a broker restart would. */
   disconnectAll?(): void;
-  /** Hands a payload to a life; `delivery` is its number there, from 1, without gaps. */
+  /** Delivers a payload. `delivery` numbers an incarnation's deliveries from 1, without gaps. */
   deliver(node: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope): void;
 }
 
-/** What a host reports. Calls come one at a time, in the order in which things happened. */
+/** Receives a host's notifications, one at a time and in the order in which the events occurred. */
 export interface HostListener {
   /**
-   * A life has begun: `init` is sent now, and again until it is answered. What is delivered before the node listens is
-   * kept and handed over when it does, in order, so that its deliveries have no gap.
+   * An incarnation has started, so the harness can begin sending `init`. The host queues deliveries until the node has
+   * subscribed and then passes them on in order, so that the delivery numbers have no gaps.
    */
   started(node: string, incarnation: number): void;
-  /** It published a message. */
+  /** The node published a message. */
   published(node: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
-  /** It published a local event. */
+  /** The node published a local event. */
   reported(node: string, incarnation: number, payload: Uint8Array | LazyJson, order: OrderClaims): void;
-  /** The life is over; nothing of it comes after this call. */
+  /** The incarnation has ended. No further notifications about it follow. */
   exited(node: string, incarnation: number, status: ExitStatus): void;
-  /** The broker caught it: it spoke where it may not, or was cut off. `what` is the rest of a sentence about it. */
+  /** The broker denied the node an action or disconnected it. `what` completes a sentence whose subject is the node. */
   misbehaved?(node: string, incarnation: number, what: string): void;
-  /** Something happened to its disk; only a simulated one tells. */
+  /** A disk event occurred. Only simulated disks report events. */
   disk?(node: string, incarnation: number, kind: string, fields: Record<string, unknown>): void;
-  /** The harness itself is broken: no verdict can come of this run. */
+  /** The harness itself failed, so the run cannot produce a verdict. */
   broken(problem: string): void;
 }
 
 export interface ExitStatus {
   code: number | null;
   signal: string | null;
-  /** Whether we asked for it. */
+  /** Whether the harness requested the exit. */
   planned: boolean;
-  /** There never was a process: nobody's life has ended. */
+  /** Set if the process could not be spawned. */
   neverStarted?: true;
-  /** Last lines it wrote on stderr, for messages. */
+  /** The last lines of stderr, for error messages. */
   stderrTail?: string;
 }

@@ -7,8 +7,8 @@ import type { Handlers, InitFields, NodeContext, NodeProgram, Timer } from '../n
 import { keyedRandom, randomSequence } from '../node-api/random.js';
 
 /**
- * What a life needs of its host. `seq` counts messages and events together, from 1; `seen` is undefined in a life that keeps
- * messages and consumes them out of order.
+ * What the runtime needs from its host. `seq` numbers messages and local events together, from 1. `seen` is the number
+ * of the last delivery, or undefined if the program consumes messages out of order (see NodeContext.keep).
  */
 export interface NodeRuntimePorts {
   publish(to: string, body: LazyJson, seq: number, seen: number | undefined): void;
@@ -19,15 +19,20 @@ export interface NodeRuntimePorts {
 }
 
 export interface NodeRuntime {
-  /** Consumes a delivery, and keeps the message. Deliveries come in order, without gaps. Throws what the program throws. */
+  /**
+   * Passes a message to the program, which may retain it. Call in delivery order, without gaps. Rethrows its errors.
+   */
   consume(delivery: number, message: Message): void;
 }
 
-/** One life of one of our own node programs, the same on every host: envelope, numbering, `init`, order evidence. */
+/**
+ * Runs one incarnation of a built-in node program, identically on every host. The runtime assigns message IDs, handles
+ * `init`, and supplies the order evidence.
+ */
 export function createNodeRuntime(id: string, program: NodeProgram<never>, ports: NodeRuntimePorts): NodeRuntime {
   let seq = 0;
   let lastDelivery = 0;
-  /** Types of messages that the program keeps; undefined: it consumes everything as it comes. */
+  /** Message types that the program consumes explicitly. Undefined if it consumes every message on delivery. */
   let deferredTypes: ReadonlySet<string> | undefined;
   const deliveryNumbers = new WeakMap<Message, number>();
   let lastMsgId = 0;
@@ -37,7 +42,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
 
   function publish(dest: string, body: Body, inReplyTo?: number): number {
     const msgId = body.msg_id ?? ++lastMsgId;
-    // A spread with something behind it takes engines ten times as long.
+    // Object.assign is ten times faster in V8 than a spread followed by more properties.
     const fullBody = Object.assign({}, body, inReplyTo === undefined ? {} : { in_reply_to: inReplyTo }, {
       msg_id: msgId,
     });
@@ -49,7 +54,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   const report = (kind: string, fields?: EventFields) =>
     ports.report(createLazyJson(Object.assign({}, fields, { kind })), ++seq, seen());
 
-  /** What happens to the program from outside. Where Ts-Seen does not tell, this tells after how many deliveries. */
+  /** Reports an input to the program. If Ts-Seen is not sent, `handed` gives the number of deliveries so far. */
   const reportInput = (kind: string, fields: EventFields) =>
     report(kind, deferredTypes === undefined ? fields : { ...fields, handed: lastDelivery });
   const reportConsumed = (delivery: number) => reportInput(NODE_KINDS.recv, { delivery });
@@ -81,7 +86,8 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
         reportConsumed(lastDelivery);
         return (message) => {
           const delivery = deliveryNumbers.get(message);
-          if (delivery === undefined) throw new Error(`${id} consumes a ${message.body.type} that it does not keep`);
+          if (delivery === undefined)
+            throw new Error(`${id} consumed a ${message.body.type} message that it had not deferred with keep()`);
           deliveryNumbers.delete(message);
           reportConsumed(delivery);
         };
@@ -108,12 +114,12 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
       if (deferredTypes?.has(type)) deliveryNumbers.set(message, delivery);
       else if (deferredTypes !== undefined) reportConsumed(delivery);
       if (type === 'init' && message.src === HARNESS) {
-        // The harness repeats itself until it is answered; the first one counts, the others are answered again.
+        // The harness resends init until it gets a reply. Initialize only once, but reply every time.
         if (handlers === undefined) initialize(message);
         else publish(message.src, { type: 'init_ok' }, msgId);
         return;
       }
-      if (handlers === undefined) throw new Error(`${id} was handed a ${type} before init`);
+      if (handlers === undefined) throw new Error(`${id} received a ${type} message before init`);
       const handler = Object.hasOwn(handlers, type) ? handlers[type] : undefined;
       if (handler !== undefined) handler(message);
       else if (msgId !== undefined && message.body.in_reply_to === undefined) {

@@ -1,20 +1,18 @@
 /**
- * A node's disk: one file that outlives its lives. Writing is asynchronous: what was appended or cut off is safe only
- * when a sync that was asked for afterwards has succeeded. A crash may keep any beginning of what was not safe, and a
- * part of the write behind it.
+ * A node's disk: a single file that persists across incarnations. A write is durable only after a later `sync` has
+ * succeeded. A crash may keep any prefix of the unsynced writes, and part of the write that follows that prefix.
  */
 export interface Disk {
-  /** What is on it now, as this life sees it: at the start, what earlier lives have left. A copy. */
+  /** Returns a copy of the contents, including this incarnation's unsynced writes. */
   contents(): Uint8Array;
-  /** Writes at the end. */
   append(bytes: Uint8Array): void;
-  /** Cuts off what lies behind the first `length` bytes: a torn record, or a log that is not needed any more. */
+  /** Discards everything after the first `length` bytes, such as a torn record or an obsolete log. */
   truncate(length: number): void;
-  /** Puts this in the place of everything. A crash leaves what was there before or what is there now, never a mixture. */
+  /** Replaces the contents atomically: a crash leaves either the old or the new contents, never a mixture. */
   replace(bytes: Uint8Array): void;
   /**
-   * Calls `done` when everything before it is safe. Those who ask while a sync is on its way share the next one (group
-   * commit). `error`: it failed, and nothing is known to be safe but what was so before.
+   * Calls `done` when all earlier writes are durable. Calls made during a sync share the next one (group commit). If
+   * `error` is set, the sync failed, and none of those writes may be assumed durable.
    */
   sync(done: (error?: string) => void): void;
 }

@@ -1,13 +1,15 @@
-/** A span of time as a scenario gives it: constant, or drawn for each message. In ns. */
+/** A constant duration or a distribution of durations, in ns. `exponential` is the mean. */
 export type DurationDistribution =
   | { constant: number }
   | { uniform: readonly [low: number, high: number] }
   | { exponential: number };
 
-/** Nanoseconds by unit, as durations are written in a scenario. */
+/** Nanoseconds per duration unit. */
 export const DURATION_UNITS: Readonly<Record<string, number>> = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, m: 60e9 };
 
-/** Nanoseconds of a text such as `5ms` or `1.5s`; undefined when it is no duration in whole nanoseconds. */
+/**
+ * Parses a duration such as `5ms` or `1.5s` into ns. Returns undefined if it is invalid or not a whole number of ns.
+ */
 export function parseDuration(text: unknown): number | undefined {
   if (typeof text !== 'string') return undefined;
   const match = /^(\d{1,9})(?:\.(\d{1,9}))?(ns|us|ms|s|m)$/.exec(text);
@@ -18,7 +20,7 @@ export function parseDuration(text: unknown): number | undefined {
   return Number.isSafeInteger(ns) ? ns : undefined;
 }
 
-/** JSON Schema of a span in a scenario. */
+/** JSON Schema of a DurationDistribution as written in a scenario. */
 export const DISTRIBUTION_SCHEMA = {
   oneOf: [
     { type: 'string' },
@@ -43,7 +45,7 @@ export const DISTRIBUTION_SCHEMA = {
   ],
 } as const;
 
-/** Reads a span; undefined when a duration in it is none, or when a range is upside down. */
+/** Parses a distribution. Returns undefined if a duration is invalid or a range is reversed. */
 export function parseDistribution(value: unknown): DurationDistribution | undefined {
   if (typeof value === 'string') return parseConstant(value);
   if (typeof value !== 'object' || value === null) return undefined;
@@ -58,7 +60,7 @@ export function parseDistribution(value: unknown): DurationDistribution | undefi
   return low === undefined || high === undefined || low > high ? undefined : { uniform: [low, high] };
 }
 
-/** Whole nanoseconds of a span, for a draw in [0, 1). */
+/** Samples a duration in whole ns. `random` must return a number in [0, 1). */
 export function sampleDuration(distribution: DurationDistribution, random: () => number): number {
   if ('constant' in distribution) return distribution.constant;
   if ('uniform' in distribution)
@@ -66,7 +68,7 @@ export function sampleDuration(distribution: DurationDistribution, random: () =>
   return Math.floor(-naturalLog(1 - random()) * distribution.exponential);
 }
 
-/** ln(x) for 0 < x <= 1 by exact halvings and the series of atanh: plain arithmetic, the same on every machine. */
+/** Computes ln(x) for 0 < x <= 1 with the atanh series. Unlike Math.log, it gives the same result on every machine. */
 function naturalLog(x: number): number {
   let halvings = 0;
   for (; x < 0.5; x *= 2) halvings++;

@@ -1,29 +1,29 @@
 import type { DurationDistribution } from './duration.js';
 
-/** What may be wrong with the machine that a node runs on. */
+/** Faults of the machine that a node runs on: its clock and its disk. */
 
-/** A clock that shows `by` ns more than it should (less, where it is negative) and runs `1 + drift` times too fast. */
+/** A clock that is `by` ns ahead (behind if negative) and runs at `1 + drift` times the true rate. */
 export interface ClockSkew {
   by: number;
   drift: number;
 }
 
-/** How often a crash leaves a part of a write on a healthy disk. */
+/** Probability that a crash leaves a partial write on a healthy disk. */
 export const DEFAULT_TEAR_PROBABILITY = 0.5;
 
-/** What is wrong with a disk; fields that are absent stay as they are. */
+/** The faults of a simulated disk. When used as an update, omitted fields keep their values. */
 export interface DiskFaults {
-  /** Added to the time that a sync takes. */
+  /** Latency added to each sync. */
   slow?: DurationDistribution | undefined;
-  /** Probability with which a sync fails. */
+  /** Probability that a sync fails. */
   fail?: number;
-  /** Probability with which a crash leaves a part of a write. */
+  /** Probability that a crash leaves a partial write. */
   tear?: number;
-  /** Bits that a crash turns over. */
+  /** Number of bits that each crash flips. */
   flip?: number;
 }
 
-/** What a clock that was set wrong at `since` (ns) shows at `now`; never less than nothing. */
+/** Returns the reading at true time `now` of a clock that has been skewed since `since`, in ns. Never negative. */
 export function skewedTime(now: number, since: number, { by, drift }: ClockSkew): number {
   return Math.max(0, Math.round(now + by + (now - since) * drift));
 }

@@ -1,6 +1,6 @@
 import type { Disk } from './disk.js';
 
-/** A disk without a machine, for tests and replays: nothing is ever lost, and `done` is handed to `sync`. */
+/** An in-memory disk for tests and replays. It never loses data, and `sync` decides when each sync completes. */
 export function createMemoryDisk(sync: (done: (error?: string) => void) => void): Disk {
   let bytes = new Uint8Array(0);
   return {

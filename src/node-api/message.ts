@@ -1,4 +1,4 @@
-/** Messages between participants: Maelstrom's envelope, the convention of the field. */
+/** Messages between participants use Maelstrom's envelope format. */
 
 export interface Message {
   src: string;

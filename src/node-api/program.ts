@@ -2,37 +2,37 @@ import type { Disk } from './disk.js';
 import type { Body, EventFields, Message } from './message.js';
 
 /**
- * A node, written once for every host: a function of its context and configuration, state in its closure. Handlers
- * are synchronous. The context is the only way out: no clock, dice, timers or promises besides it.
+ * A node program, which runs unchanged on every host. It keeps its state in its closure, and its handlers are synchronous.
+ * To stay deterministic, it must get time, random numbers and timers from the context, and must not use promises.
  */
 export type NodeProgram<Config> = (node: NodeContext, config: Config) => Handlers;
 
-/** What to do with a message, by its type. A type without a handler is answered with error 10 if it has a msg_id. */
+/** Message handlers by type. A request that has a msg_id but no handler gets error 10 (not supported). */
 export type Handlers = Record<string, (message: Message) => void>;
 
 export interface NodeContext {
   readonly id: string;
-  /** All other nodes, in the order of the scenario. */
+  /** All other nodes, in scenario order. */
   readonly peers: readonly string[];
-  /** Sends a message; gives it the next msg_id of this life unless the body has one, and returns that id. */
+  /** Sends a message and returns its msg_id. If the body has none, it gets the incarnation's next one. */
   send(dest: string, body: Body): number;
-  /** Answers a request: its msg_id becomes in_reply_to. */
+  /** Replies to a request, setting in_reply_to to the request's msg_id. */
   reply(request: Message, body: Body): void;
-  /** Calls `action` once after `ms` milliseconds of real or virtual time; the firing is recorded first. */
+  /** Calls `action` once after `ms` milliseconds of real or virtual time. A `timer` event is recorded first. */
   after(ms: number, action: () => void): Timer;
-  /** Nanoseconds by this node's own clock, which may be skewed. */
+  /** Returns the time on the node's clock, which may be skewed, in ns. */
   now(): number;
-  /** A number in [0, 1) from the seed. */
+  /** Returns a number in [0, 1), derived from the seed. */
   random(): number;
-  /** Reports a local event; it leaves before the message that follows it. */
+  /** Reports a local event. It is published before any message that is sent after this call. */
   record(kind: string, fields?: EventFields): void;
   /**
-   * From now on messages of these types count as consumed only when the program hands them to the function that this
-   * gives: for nodes that take what has arrived in an order of their own. To be called once, at the start. Such a
-   * life reports `recv` for every message that it consumes, of whatever type.
+   * Defers consumption for nodes that process messages in their own order. A message of one of these types counts as consumed
+   * only when it is passed to the returned function. Call this at most once, during initialization. The incarnation then
+   * reports a `recv` event for every message that it consumes, of any type.
    */
   keep(types: readonly string[]): (message: Message) => void;
-  /** All that it keeps from one life to the next. */
+  /** The only state that survives a crash. */
   readonly disk: Disk;
 }
 
@@ -40,7 +40,7 @@ export interface Timer {
   cancel(): void;
 }
 
-/** What a node receives in `init`, before anything else. */
+/** The fields of `init`, which is the first message that a node receives. */
 export interface InitFields<Config = Record<string, unknown>> {
   node_id: string;
   node_ids: string[];

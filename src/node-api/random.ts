@@ -1,13 +1,13 @@
 /**
- * Chance: every draw is a keyed hash of (seed, purpose, who, ordinal), never a step of a shared stream, so that
- * removing one operation, node or fault leaves all other draws as they were. Only 32-bit integer arithmetic, so that
- * every machine draws the same.
+ * Deterministic random numbers. Each number is a hash of (seed, purpose, owner, ordinal) rather than the next value of a
+ * shared stream, so removing one operation, node or fault leaves all other numbers unchanged. The hash uses only 32-bit
+ * integer arithmetic, so every machine computes the same numbers.
  */
 
-/** A source of numbers in [0, 1), keyed: the same arguments give the same number. */
+/** Returns a number in [0, 1). The same ordinal always yields the same number. */
 export type KeyedRandom = (ordinal: number) => number;
 
-/** All chance of one run. `purpose` says what is drawn ("delay", "amount"), `who` for whom ("n1->n2", "c1"). */
+/** Creates the random source for one `purpose` ("delay", "amount") and one `owner` ("n1->n2", "c1"). */
 export function keyedRandom(seed: number, purpose: string, owner: string): KeyedRandom {
   const high = mixText(mixText(mix(seed >>> 0, Math.floor(seed / 2 ** 32) >>> 0), purpose), owner);
   const low = mix(high, 0x5bd1e995);
@@ -18,21 +18,21 @@ export function keyedRandom(seed: number, purpose: string, owner: string): Keyed
   };
 }
 
-/** A chance that counts its own draws: for a sequence whose members are never removed singly. */
+/** Turns a keyed source into a stream. Use it only where shrinking never removes individual values. */
 export function randomSequence(random: KeyedRandom): () => number {
   let ordinal = 0;
   return () => random(ordinal++);
 }
 
-/** An integer in [low, high], both included. */
-export function integerIn(draw: number, low: number, high: number): number {
-  return low + Math.floor(draw * (high - low + 1));
+/** Maps a sample from [0, 1) to an integer from `low` to `high`, inclusive. */
+export function integerIn(sample: number, low: number, high: number): number {
+  return low + Math.floor(sample * (high - low + 1));
 }
 
-/** Draws a key in proportion to its weight. `weights` must hold a positive one. */
-export function pickWeighted<Key extends string>(draw: number, weights: Readonly<Record<Key, number>>): Key {
+/** Maps a sample from [0, 1) to a key, in proportion to the weights. At least one weight must be positive. */
+export function pickWeighted<Key extends string>(sample: number, weights: Readonly<Record<Key, number>>): Key {
   const entries = Object.entries(weights) as [Key, number][];
-  let remaining = draw * entries.reduce((sum, [, weight]) => sum + weight, 0);
+  let remaining = sample * entries.reduce((sum, [, weight]) => sum + weight, 0);
   for (const [key, weight] of entries) {
     if (remaining < weight) return key;
     remaining -= weight;
@@ -41,8 +41,8 @@ export function pickWeighted<Key extends string>(draw: number, weights: Readonly
 }
 
 /**
- * Murmur3's body and finalizer over two words: full avalanche, cheap, and the same in every engine. Signed, as engines keep
- * their small integers.
+ * Murmur3's block step and finalizer over two words: cheap, with full avalanche. The result is signed because
+ * JavaScript engines store small integers that way.
  */
 function mix(state: number, word: number): number {
   let k = Math.imul(word, 0xcc9e2d51);

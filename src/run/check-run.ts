@@ -11,8 +11,8 @@ import type { RunResult, UnmetExpectation } from './result.js';
 import { countPlannedOperations } from './runner/progress.js';
 
 /**
- * What a recorded run comes to: every check, the scenario's own expectations, and whether all is as expected. A run that
- * broke or ended early (`stopped` says why) can still show what is wrong, and not that all is right.
+ * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or
+ * ended early, `stopped` gives the reason. Such a run can still fail, but it cannot pass.
  */
 export function checkRun(
   scenario: Scenario,
@@ -34,39 +34,39 @@ export function checkRun(
   if (stopped === undefined) verdict.remarks.push(...warnNeverStarted(scenario, history));
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
   const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
-  // A scenario that expects unknown does not mean this.
+  // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.
   const asExpected = unmet.length === 0 && isMet && (stopped === undefined || verdict.verdict === 'fail');
   return { checks, unmet, verdict, asExpected };
 }
 
-/** What is left to a client that is down for good is left undone, and shows in no count. */
+/** A client that stays down skips its remaining operations. No other count shows them, so warn about them. */
 function warnNeverStarted(scenario: Scenario, history: History): string[] {
   const planned = countPlannedOperations(scenario);
   const missing = planned - countOperationOutcomes(history).operations;
-  return missing > 0 ? [`${missing} of ${planned} operations never began, as their clients were down`] : [];
+  return missing > 0 ? [`${missing} of ${planned} operations never started because their clients were down`] : [];
 }
 
-/** A run that was `stopped` before its end, for the reason given, does not pass. */
+/** Turns a pass into `unknown` if the run was stopped early. `stopped` is the reason. */
 export function downgradeIfStopped(stopped: string | undefined, verdict: RunVerdict): RunVerdict {
   if (stopped === undefined || verdict.verdict !== 'pass') return verdict;
   return { ...verdict, verdict: 'unknown', because: stopped, onTrust: [] };
 }
 
-/** What a user asks for on the command line, whatever the scenario says. */
+/** Options from the command line or the library, which apply regardless of the scenario. */
 export interface CheckOverrides {
-  /** Promises that only a node's own events can show are taken on trust. */
+  /** Assumes, rather than requires evidence for, properties that only a node's local events can show. */
   blackBox?: boolean | undefined;
-  /** The least share of operations that have to succeed. */
+  /** The minimum fraction of operations that must succeed. */
   minOk?: number | undefined;
-  /** By whom a run is judged besides the checks of its scenario. */
+  /** Checkers to run in addition to the scenario's. */
   checkers?: readonly (string | Checker)[];
 }
 
-/** Too few operations that succeeded, as an expectation that was not met. */
+/** Returns an unmet expectation if fewer than `minOk` of the operations succeeded. */
 export function checkMinOk(history: History, minOk: number | undefined): UnmetExpectation[] {
   const { operations, ok } = countOperationOutcomes(history);
   if (minOk === undefined || ok >= minOk * operations) return [];
   const percent = (share: number) => `${Math.floor(share * 1000) / 10}%`;
-  const summary = `${ok} of ${operations} operations succeeded, ${percent(ok / operations)}; at least ${percent(minOk)} were asked for`;
+  const summary = `${ok} of ${operations} operations succeeded (${percent(ok / operations)}), but at least ${percent(minOk)} must succeed`;
   return [{ where: '--min-ok', summary, events: [] }];
 }

@@ -5,8 +5,8 @@ import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 
 /**
- * What a scenario expects of its steps and of the final balances, held against the history. Of a run that was `stopped`
- * before its end, what never came to pass is nobody's fault. Pure.
+ * Compares the history with the scenario's expectations for its steps and final balances. If the run was `stopped` early,
+ * steps that did not complete and balances that were not read are not reported.
  */
 export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
   return [
@@ -29,10 +29,10 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
     const expected = allowed.map(formatAllowed).join(' or ');
     if (operation?.end === undefined) {
       if (stopped) continue;
-      const [never, events] = operation === undefined ? ['began', []] : ['ended', [operation.invoke]];
-      unmet.push({ where: step.where, summary: `${name} should have come to ${expected}, but never ${never}`, events });
+      const [verb, events] = operation === undefined ? ['started', []] : ['completed', [operation.invoke]];
+      unmet.push({ where: step.where, summary: `${name} never ${verb}; expected ${expected}`, events });
     } else if (!allowed.some((one) => meets(one, operation, history))) {
-      const summary = `${name} should have come to ${expected}, but came to ${formatCompletion(operation, history)}`;
+      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}`;
       unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
     }
   }
@@ -41,7 +41,7 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
 
 interface RecordedOperation {
   invoke: number;
-  /** Row of the completion. */
+  /** Index of the completion event. */
   end?: number;
 }
 
@@ -77,7 +77,7 @@ function meets(allowed: AllowedOutcome, { end }: RecordedOperation, history: His
   );
 }
 
-/** `ok`, `fail`, `info`, or `refused`, which is an ok that says no. */
+/** Returns `ok`, `fail`, `info` or `refused`. A refusal is recorded as an `ok` whose result is `refused`. */
 function outcomeName(end: number, result: Record<string, unknown>, history: History): string {
   return result.result === 'refused' ? 'refused' : history.kinds[history.kind[end]!]!.k;
 }

@@ -4,7 +4,7 @@ import type { ExpectedFinalState } from '../scenario/scenario.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 
-/** What a node told in the final phase, with the row of its last answer. */
+/** The balances that one node returned in the final reads. `row` is the event of its last reply. */
 interface FinalRead {
   node: string;
   row: number;
@@ -12,8 +12,8 @@ interface FinalRead {
 }
 
 /**
- * What a scenario expects of the final balances, held against what the nodes told at the end: every node must show one of
- * the allowed states, as far as it holds the accounts that are named there. Says only what is wrong, and each thing once.
+ * Compares the final reads with the scenario's `finally` section. Each node must match one of the allowed states on the
+ * accounts that it holds. The result lists only mismatches, and nodes with the same mismatch share one entry.
  */
 export function findUnmetBalances(
   alternatives: readonly ExpectedFinalState[],
@@ -26,13 +26,13 @@ export function findUnmetBalances(
   const reads = finalBalances(history);
   if (reads.length === 0 || reads.every(({ balances }) => balances.size === 0)) {
     if (stopped) return [];
-    return [{ where, summary: 'the final balances are not known: no node answered the final reads', events: [] }];
+    return [{ where, summary: 'the final balances are unknown: no node replied to the final reads', events: [] }];
   }
   const unknown = stopped ? [] : findMissingAccounts(alternatives, reads);
   return [...unknown, ...(others.length === 0 ? compareAccounts(first, reads) : compareStates(alternatives, reads))];
 }
 
-/** Accounts of which something is expected and that no node has told. */
+/** Reports accounts that have an expected balance but are missing from every final read. */
 function findMissingAccounts(
   alternatives: readonly ExpectedFinalState[],
   reads: readonly FinalRead[],
@@ -40,11 +40,11 @@ function findMissingAccounts(
   const named = [...new Set(alternatives.flatMap(({ balances }) => Object.keys(balances)))];
   const missing = named.filter((account) => !reads.some(({ balances }) => balances.has(account)));
   if (missing.length === 0) return [];
-  const summary = `the final balance of ${formatList(missing)} is not known: no node told it`;
+  const summary = `the final balance of ${formatList(missing)} is unknown: no node returned it`;
   return [{ where: alternatives[0]!.where, summary, events: [] }];
 }
 
-/** Of a single state, account by account. */
+/** Compares the reads with a single expected state, account by account. */
 function compareAccounts(
   { balances: rules, where }: ExpectedFinalState,
   reads: readonly FinalRead[],
@@ -56,12 +56,12 @@ function compareAccounts(
     if (wrong.length === 0) return [];
     const byValue = groupBy(wrong, ({ balances }) => formatValue(balances.get(account)));
     const found = [...byValue].map(([value, nodes]) => `${value} on ${formatList(nodes.map(({ node }) => node))}`);
-    const summary = `at the end account ${account} holds ${formatList(found)}; ${formatValueRule(rule)} was expected`;
+    const summary = `the final balance of account ${account} is ${formatList(found)}; expected ${formatValueRule(rule)}`;
     return [{ where, summary, events: wrong.map(({ row }) => row) }];
   });
 }
 
-/** Of several states, of which a node fits none: what it has of the accounts that they name. */
+/** Reports the nodes that match none of several allowed states, showing only the accounts that those states name. */
 function compareStates(alternatives: readonly ExpectedFinalState[], reads: readonly FinalRead[]): UnmetExpectation[] {
   const wrong = reads.filter(({ balances }) => !alternatives.some((state) => isMet(state, balances)));
   const named = [...new Set(alternatives.flatMap(({ balances }) => Object.keys(balances)))];
@@ -78,11 +78,11 @@ function compareStates(alternatives: readonly ExpectedFinalState[], reads: reado
       ),
     );
     const found = formatState(held.map((name) => [name, formatValue(balances.get(name))]));
-    return `${found}, where ${formatList([...new Set(expected)], ' or ')} was expected`;
+    return `${found}; expected ${formatList([...new Set(expected)], ' or ')}`;
   });
   return [...byState].map(([state, nodes]) => ({
     where: alternatives[0]!.where,
-    summary: `at the end ${formatList(nodes.map(({ node }) => node))} ${nodes.length === 1 ? 'has' : 'have'} ${state}`,
+    summary: `the final balances on ${formatList(nodes.map(({ node }) => node))} are ${state}`,
     events: nodes.map(({ row }) => row),
   }));
 }
@@ -104,7 +104,7 @@ function finalBalances(history: History): FinalRead[] {
     const node = String(request.at);
     const balances = found.get(node)?.balances ?? new Map<string, unknown>();
     for (const entry of accounts) {
-      // In the answer of somebody else's node an entry may be anything.
+      // A user's node may return entries of any shape.
       const { account, balance } = (entry ?? {}) as Record<string, unknown>;
       if (typeof account === 'string') balances.set(account, balance);
     }
@@ -119,11 +119,11 @@ function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T
   return groups;
 }
 
-/** How many things a sentence names, and how long a value is in it. */
+/** Limits that keep messages short: items per list, and characters per value. */
 const MAX_LISTED = 6;
 const MAX_VALUE_LENGTH = 40;
 
-/** `a, b and c`, or with another word before the last; of many the first, and how many more there are. */
+/** Formats `a, b and c`, with `last` as the final separator. A long list ends in "and N more". */
 function formatList(words: readonly string[], last = ' and '): string {
   if (words.length > MAX_LISTED)
     return `${words.slice(0, MAX_LISTED - 1).join(', ')} and ${words.length - MAX_LISTED + 1} more`;

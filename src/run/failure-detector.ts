@@ -1,51 +1,58 @@
 import type { Timer } from '../node-api/program.js';
 
 /**
- * Finds nodes that have gone silent, such as one whose handler threw where its client library swallows that: its process
- * lives, and hears nothing any more. A node that was asked something and has said nothing for `timeout` is asked for a
- * sign of life, which it owes whatever else it waits for. It is found silent when it has given none for `patience`, not
- * counting any time at which a fault can be the reason.
+ * Detects nodes that have gone silent. For example, a client library may swallow an exception from a handler, leaving a
+ * live process that no longer receives messages.
+ *
+ * A node that publishes nothing for `timeout` after a request becomes suspected and is pinged. It must reply to a ping even
+ * while it waits for other nodes. It is declared silent if it publishes nothing for another `gracePeriod`, not counting
+ * time during which a fault could explain the silence.
  */
 export interface FailureDetector {
-  /** A client's request has been delivered to it. */
+  /** Call when a client's request is delivered to the node. */
   requestDelivered(node: string): void;
-  /** It said something, whatever it was. */
+  /** Call when the node publishes anything. */
   heardFrom(node: string): void;
-  /** Its process has ended by itself. What comes of that for the others shows in what they are about, and in one operation more. */
+  /**
+   * Call when the node exits unexpectedly. It is declared silent after two timeouts, so the effect on others is
+   * recorded.
+   */
   died(node: string): void;
-  /** Whether it was asked for a sign of life, and has given none. */
+  /** Returns whether the node has been pinged and has published nothing since. */
   isSuspected(node: string): boolean;
-  /** Whether it has been found silent, and is. */
+  /** Returns whether the node has died or been declared silent, and has published nothing since. */
   isSilent(node: string): boolean;
-  /** A sentence about all that were found silent, in the order in which they were; undefined: there was none. */
+  /** Describes the nodes that were declared silent, in that order. Returns undefined if there are none. */
   describe(): string | undefined;
 }
 
 export interface FailureDetectorPorts {
   now(): number;
   schedule(time: number, action: () => void): Timer;
-  /** ns. */
+  /** In ns, as is `gracePeriod`. */
   timeout: number;
   gracePeriod: number;
-  /** Asks it for a sign of life. */
+  /** Sends the node a message that it must reply to. */
   ping(node: string): void;
-  /** Whether nothing that the scenario does to it, or to others, can keep it from answering now. */
+  /** Returns true if no fault, on this node or elsewhere, could currently keep it from replying. */
   isUndisturbed(node: string): boolean;
   isAlive(node: string): boolean;
-  /** `since`: when it said its last word, in ns. */
+  /** `since` is the time of the node's last publication, in ns. */
   onSilent(node: string, since: number): void;
 }
 
-/** Looks at a node during its patience. A machine that was asleep for an hour counts as one look. */
+/**
+ * The grace period is counted in checks, not elapsed time, so that suspending the machine for an hour costs one check.
+ */
 const CHECKS = 20;
 
-/** How many are named besides the first. */
+/** How many silent nodes `describe` names after the first. */
 const MAX_NAMED = 4;
 
 export function createFailureDetector(ports: FailureDetectorPorts): FailureDetector {
   const { now, schedule, timeout, gracePeriod } = ports;
   const lastHeard = new Map<string, number>();
-  /** Those who were asked something and have said nothing since. */
+  /** Nodes that have received a request and published nothing since. */
   const waits = new Map<string, Wait>();
   const silent = new Map<string, number>();
 
@@ -57,7 +64,7 @@ export function createFailureDetector(ports: FailureDetectorPorts): FailureDetec
 
   function scheduleCheck(node: string, wait: Wait): void {
     wait.timer = schedule(now() + gracePeriod / CHECKS, () => {
-      // There is nothing to wait for where the process is gone, and no fault has taken it.
+      // If the process is gone and no fault killed it, there is no point in waiting.
       if (ports.isUndisturbed(node)) wait.checks = ports.isAlive(node) ? wait.checks! + 1 : CHECKS;
       if (wait.checks! < CHECKS) scheduleCheck(node, wait);
       else declareSilent(node);
@@ -94,7 +101,7 @@ export function createFailureDetector(ports: FailureDetectorPorts): FailureDetec
       if (first === undefined) return undefined;
       const named = others.slice(0, MAX_NAMED);
       const more = others.length > MAX_NAMED ? ` and ${others.length - MAX_NAMED} more` : '';
-      const rest = named.length === 0 ? '' : `; nor ${others.length === 1 ? 'has' : 'have'} ${named.join(', ')}${more}`;
+      const rest = named.length === 0 ? '' : `; also silent: ${named.join(', ')}${more}`;
       return `${first} ${formatSilentSince(silent.get(first)!)}${rest}`;
     },
   };
@@ -102,11 +109,11 @@ export function createFailureDetector(ports: FailureDetectorPorts): FailureDetec
 
 interface Wait {
   timer: Timer;
-  /** How often it was looked at since it was asked for a sign of life; undefined: it was not yet. */
+  /** Checks counted since the ping. Undefined before the ping. */
   checks: number | undefined;
 }
 
-/** The rest of a sentence about a node. */
+/** Completes a sentence whose subject is the silent node. */
 export function formatSilentSince(ns: number): string {
-  return `has not answered since ${(ns / 1e9).toFixed(3)} s`;
+  return `has not responded since t=${(ns / 1e9).toFixed(3)} s`;
 }

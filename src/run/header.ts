@@ -4,7 +4,9 @@ import type { Scenario } from '../scenario/scenario.js';
 import { VERSION } from '../support/package-root.js';
 import type { System } from '../systems/system.js';
 
-/** The first line of a run's history. In simulation `run` comes from the seed: the same seed gives the same bytes. */
+/**
+ * Builds the first line of a run's history. A simulation derives `run` from the seed to keep its bytes reproducible.
+ */
 export function createRunHeader(
   scenario: Scenario,
   system: System,
@@ -34,12 +36,12 @@ export function createRunHeader(
   };
 }
 
-/** What its system promises is a matter of who judges a record, not of how it is to be read. */
+/** Omits `promises`, which are needed to check a history but not to read it. */
 function recordedSpec({ promises: _, ...spec }: SystemSpec): SystemSpec {
   return spec;
 }
 
-/** All clients that a scenario speaks of, in the order in which they appear. */
+/** Returns the scenario's clients in order of first appearance. */
 export function scenarioClients(scenario: Scenario): string[] {
   if (scenario.workload !== undefined) {
     return Array.from({ length: scenario.workload.clients }, (_, index) => `c${index + 1}`);

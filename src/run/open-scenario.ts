@@ -5,14 +5,14 @@ import { parseScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
 
-/** All that a scenario of this version may speak of. */
+/** The checkers, options and rules that a scenario may refer to. */
 export const SCENARIO_CONTEXT: ScenarioRegistries = {
   checkers: Object.fromEntries(
     Object.values(CHECKERS).map(({ name, options, rules }) => [name, { options, rules: Object.keys(rules) } as const]),
   ),
 };
 
-/** The same for scenarios that a record or an original input gives: whom they name, they name. */
+/** For scenarios from a history or an assignment input, whose operations may name unknown nodes and accounts. */
 export const RECORDED_SCENARIO_CONTEXT: ScenarioRegistries = { ...SCENARIO_CONTEXT, allowUnknownNames: true };
 
 /** Reads a scenario file. Throws ScenarioError. */
@@ -20,7 +20,7 @@ export function openScenario(path: string): Scenario {
   return loadScenario(path, SCENARIO_CONTEXT);
 }
 
-/** The scenario that a history was recorded from. Throws ScenarioError where it is none of this version. */
+/** Parses the scenario that is embedded in a history. Throws ScenarioError if this version does not accept it. */
 export function parseRecordedScenario(history: History, file: string): Scenario {
   return parseScenario(JSON.stringify(history.header.scenario), `the scenario in ${file}`, RECORDED_SCENARIO_CONTEXT);
 }

@@ -37,7 +37,7 @@ test('their bytes are limited, too', () => {
 
 test('so are the complaints of the broker', () => {
   const { told: reports, allowance: quota } = setup();
-  expect(countAdmitted(() => quota.admitBrokerError('n1', 1), 1000)).toBe(PUBLISH_LIMITS.complaints);
+  expect(countAdmitted(() => quota.admitBrokerError('n1', 1), 1000)).toBe(PUBLISH_LIMITS.brokerErrors);
   expect(quota.admitPublication('n1', 1, 1)).toBe(false);
   expect(reports).toEqual(['n1.1 was cut off: the broker had caught it 100 times']);
 });

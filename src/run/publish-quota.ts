@@ -1,32 +1,34 @@
 /**
- * What one life may publish: a hundred times more than any protocol asks for, and little enough that memory, disk and
- * judgement can bear it. Who goes beyond is cut off. specs/README.md tells authors of nodes.
+ * Limits per incarnation; a node that exceeds one is killed. They are a hundred times what any protocol needs, yet low
+ * enough to protect memory, disk space and checking time. specs/README.md documents them for node authors.
  */
 export const PUBLISH_LIMITS = {
-  /** Messages and events, and how many more for each delivery that is not from itself. */
+  /** Messages and local events. Each delivery from another participant adds `perDelivery`. */
   publications: 100_000,
   perDelivery: 1000,
-  /** Their bytes together. */
+  /** Their total size. Each such delivery adds `bytesPerDelivery`. */
   bytes: 64 * 2 ** 20,
   bytesPerDelivery: 2 ** 20,
-  /** How often the broker may catch it at what it may not do. */
-  complaints: 100,
+  /** Forbidden actions that the broker reports. */
+  brokerErrors: 100,
 } as const;
 
-/** What all lives of a run together may publish, in bytes: more than this no reader wants to judge at once. */
+/** Limit on the bytes published in a whole run. A larger history would be impractical to check. */
 export const MAX_RUN_BYTES = 2 ** 31;
 
-/** Keeps count of what each life does, and tells once when it is too much. */
+/** Enforces PUBLISH_LIMITS and MAX_RUN_BYTES. */
 export interface PublishQuota {
-  /** It was handed a message of another. */
+  /** Counts a delivery from another participant, which raises the incarnation's limits. */
   delivered(node: string, incarnation: number): void;
-  /** Whether this publication may still be taken in. */
+  /** Counts a publication and returns whether it is within the limits. */
   admitPublication(node: string, incarnation: number, bytes: number): boolean;
-  /** Whether this complaint about it may still be taken in. */
+  /** Counts a forbidden action reported by the broker and returns whether it is within the limit. */
   admitBrokerError(node: string, incarnation: number): boolean;
 }
 
-/** `cutOff` is called once for a life that has gone too far; `why` is the rest of a sentence about it. */
+/**
+ * `cutOff` is called once per incarnation that exceeds a limit. `why` completes a sentence whose subject is the node.
+ */
 export function createPublishQuota(
   cutOff: (node: string, incarnation: number, why: string) => void,
   onRunFull: (why: string) => void,
@@ -37,7 +39,7 @@ export function createPublishQuota(
   function usageOf(node: string, incarnation: number): Usage {
     let usage = usages.get(node);
     if (usage?.incarnation !== incarnation) {
-      usage = { incarnation, publications: 0, bytes: 0, deliveries: 0, complaints: 0, isExceeded: false };
+      usage = { incarnation, publications: 0, bytes: 0, deliveries: 0, brokerErrors: 0, isExceeded: false };
       usages.set(node, usage);
     }
     return usage;
@@ -63,31 +65,35 @@ export function createPublishQuota(
         return exceed(
           node,
           usage,
-          `was cut off: it published over ${usage.publications - 1} messages and events, ${describeDeliveries(deliveries)}`,
+          `was killed for publishing more than ${usage.publications - 1} messages and events ${describeDeliveries(deliveries)}`,
         );
       if (usage.bytes > PUBLISH_LIMITS.bytes + deliveries * PUBLISH_LIMITS.bytesPerDelivery)
         return exceed(
           node,
           usage,
-          `was cut off: it published over ${usage.bytes - bytes} bytes, ${describeDeliveries(deliveries)}`,
+          `was killed for publishing more than ${usage.bytes - bytes} bytes ${describeDeliveries(deliveries)}`,
         );
       const before = total;
       total += bytes;
       if (total > MAX_RUN_BYTES && before <= MAX_RUN_BYTES)
-        onRunFull(`the nodes have published over ${MAX_RUN_BYTES} bytes, which is all that one run may record`);
+        onRunFull(`the nodes published more than ${MAX_RUN_BYTES} bytes, which is the limit for one run`);
       return true;
     },
     admitBrokerError(node, incarnation) {
       const usage = usageOf(node, incarnation);
       if (usage.isExceeded) return false;
-      if (++usage.complaints <= PUBLISH_LIMITS.complaints) return true;
-      return exceed(node, usage, `was cut off: the broker had caught it ${PUBLISH_LIMITS.complaints} times`);
+      if (++usage.brokerErrors <= PUBLISH_LIMITS.brokerErrors) return true;
+      return exceed(
+        node,
+        usage,
+        `was killed after the broker reported ${PUBLISH_LIMITS.brokerErrors} forbidden actions`,
+      );
     },
   };
 }
 
 function describeDeliveries(deliveries: number): string {
-  return deliveries === 1 ? 'when one had been delivered to it' : `when ${deliveries} had been delivered to it`;
+  return `after receiving ${deliveries} ${deliveries === 1 ? 'message' : 'messages'}`;
 }
 
 interface Usage {
@@ -95,6 +101,6 @@ interface Usage {
   publications: number;
   bytes: number;
   deliveries: number;
-  complaints: number;
+  brokerErrors: number;
   isExceeded: boolean;
 }

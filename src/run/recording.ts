@@ -3,14 +3,14 @@ import { createRecorder } from '../history/io/recorder/jsonl-recorder.js';
 import type { HistorySink } from '../history/recorder.js';
 import type { RunnerOptions } from './runner/runner.js';
 
-/** Records a run to a sink, as bytes. */
+/** Returns a factory for a recorder that serializes the history to `sink`. */
 export function sinkRecorderFactory(sink: HistorySink, header: Header): RunnerOptions['recorder'] {
   return (now, fail) => createRecorder(header, nonThrowingSink(sink, fail), now);
 }
 
 /**
- * A sink that never throws where something is recorded, for there a node may be at work, and would be blamed for a full
- * disk. `fail` is told of the first error; what comes after it is lost.
+ * Wraps a sink so that it never throws. Events are often recorded from within a node's handler, where a full disk would
+ * look like a crash of that node. The first error goes to `fail`, and later writes are discarded.
  */
 function nonThrowingSink(sink: HistorySink, fail: (error: Error) => void): HistorySink {
   let isBroken = false;

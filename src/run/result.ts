@@ -3,35 +3,35 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 import type { Scenario } from '../scenario/scenario.js';
 
-/** What one run came to. */
+/** The result of running and checking one scenario. */
 export interface RunResult {
   scenario: Scenario;
   seed: number;
   host: 'sim' | 'nats';
-  /** Path of the history; undefined when it was kept in memory only. */
+  /** Path of the history file. Undefined if the history was kept in memory. */
   history?: string;
-  /** The history's bytes when it was kept in memory. */
+  /** The serialized history, if it was kept in memory. */
   bytes?: Uint8Array;
-  /** The history, read. */
+  /** The parsed history. */
   log?: History;
-  /** Rows recorded when each of the scenario's steps was over. */
+  /** For each scenario step, the number of events that had been recorded when it finished. */
   stepRows: readonly number[];
   checks: Verdict[];
-  /** Steps and final states that did not come out as the scenario expects. */
+  /** Steps and final balances that differ from the scenario's expectations. */
   unmet: UnmetExpectation[];
   verdict: RunVerdict;
-  /** Whether the verdict and the violated rules are those the scenario expects. */
+  /** Whether the verdict and the violated rules match the scenario's expectations. */
   asExpected: boolean;
-  /** The harness, the broker or a node that never answered `init`: exit code 4. */
+  /** Why the run was aborted (exit code 4): the harness or broker failed, or a node never replied to `init`. */
   broken?: string | undefined;
-  /** Nodes that have gone silent, in a sentence: the run ended early because of them. */
+  /** Describes the unresponsive nodes or client that made the run end early. */
   silent?: string | undefined;
 }
 
-/** An expectation of a step or of `finally` that was not met: the user's, not a checker's. */
+/** A failed expectation of a step or of `finally`. Unlike a violation, it comes from the user, not from a checker. */
 export interface UnmetExpectation {
   where: string;
   summary: string;
-  /** Rows of the history. */
+  /** Indices of the relevant events. */
   events: number[];
 }

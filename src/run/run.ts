@@ -19,13 +19,13 @@ import { findUnsupportedFault } from './unsupported-faults.js';
 
 export interface ScenarioRunOptions {
   host: { kind: 'sim' } | { kind: 'nats'; broker: string };
-  /** Folder that gets one folder for this run. */
+  /** The folder in which the run's own folder is created. */
   out: string;
-  /** What the user asks for besides the scenario. */
+  /** Checking options that apply in addition to the scenario's. */
   demands?: CheckOverrides;
-  /** A line on what is happening now. */
+  /** Receives one-line status updates. */
   onProgress?(text: string): void;
-  /** Ends the run where it stands; its history is sealed as unsettled. */
+  /** Aborts the run. Its history is sealed as unsettled. */
   signal?: AbortSignal;
 }
 
@@ -33,9 +33,8 @@ const newRunId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12);
 const PROGRESS_EVERY_MS = 200;
 
 /**
- * Runs a scenario, records it to `<out>/<scenario>-<run>/history.jsonl`, and judges the record. The history is sealed
- * before anything is judged. What is wrong with the broker comes back as `broken`. Throws ScenarioError, before anything
- * runs, where the host cannot do one of the faults.
+ * Runs a scenario, records it to `<out>/<scenario>-<run>/history.jsonl`, seals the history, and then checks it. A broker
+ * failure is returned as `broken`. Throws ScenarioError before starting if the host does not support one of the faults.
  */
 export async function runScenario(scenario: Scenario, options: ScenarioRunOptions): Promise<RunResult> {
   const sim = options.host.kind === 'sim';
@@ -48,7 +47,7 @@ export async function runScenario(scenario: Scenario, options: ScenarioRunOption
     const { stepRows, broken, silent } = sim
       ? simulate(scenario, fileSink(path), throttleProgress(options.onProgress))
       : await runOnNats(scenario, run, folder, path, options);
-    options.onProgress?.('reading the record');
+    options.onProgress?.('reading the history');
     const log = readHistoryFile(path);
     return {
       ...base,
@@ -76,7 +75,7 @@ function rejectUnsupportedFaults(scenario: Scenario, host: ScenarioRunOptions['h
 
 /** The broker could not be started or reached. */
 class BrokerUnavailableError extends Error {
-  override name = 'BrokerProblem';
+  override name = 'BrokerUnavailableError';
 }
 
 async function runOnNats(
@@ -88,12 +87,12 @@ async function runOnNats(
 ): Promise<Pick<RunResult, 'stepRows' | 'broken' | 'silent'>> {
   const choice = parseBrokerChoice((host as { broker: string }).broker);
   const { client } = scenario;
-  // Clients that are processes are to the broker what nodes are.
+  // The broker and the host treat client processes like nodes.
   const clients = client === undefined ? [] : scenarioClients(scenario).map((id) => ({ id, run: client }));
   const nodes = [...scenario.nodes, ...clients];
   onProgress?.('starting the broker');
   const broker: Broker = await openBroker(choice, { run, nodes: nodes.map(({ id }) => id) }).catch((error: Error) => {
-    // A file that cannot be written is no fault of the broker.
+    // A file system error is not a broker failure.
     throw 'path' in error ? error : new BrokerUnavailableError(error.message);
   });
   const system = SYSTEMS[scenario.system]!;
@@ -132,12 +131,14 @@ async function runOnNats(
   } finally {
     await broker.stop();
   }
-  const unwritten = runner.writeError();
-  if (unwritten !== undefined) throw unwritten;
+  const writeError = runner.writeError();
+  if (writeError !== undefined) throw writeError;
   return { stepRows: runner.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
-/** A simulation leaves no clock the time to tick: it is asked at every step, and heard now and then. */
+/**
+ * A simulation blocks the event loop, so timers cannot report progress. This is called at every step and rate-limited.
+ */
 function throttleProgress(onProgress: ScenarioRunOptions['onProgress']): (progress: () => string) => void {
   let last = performance.now();
   return (progress) => {
@@ -147,7 +148,7 @@ function throttleProgress(onProgress: ScenarioRunOptions['onProgress']): (progre
   };
 }
 
-/** A folder that was not there before: a run never writes over another's. */
+/** Creates a new folder, adding a numeric suffix if necessary, so that a run never overwrites another. */
 function createRunFolder(out: string, name: string): string {
   mkdirSync(out, { recursive: true });
   for (let attempt = 1; ; attempt++) {
@@ -161,7 +162,7 @@ function createRunFolder(out: string, name: string): string {
   }
 }
 
-/** A scenario's name as part of a path. */
+/** Converts a scenario title into a path component. */
 function slugify(name: string): string {
   const slug = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   return slug.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';

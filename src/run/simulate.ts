@@ -15,12 +15,12 @@ import type { RunResult } from './result.js';
 import { createRunner, type RunnerOptions } from './runner/runner.js';
 import { findUnsupportedFault } from './unsupported-faults.js';
 
-/** A run that cannot be simulated: a scenario for real processes. */
+/** The scenario needs real processes and cannot be simulated. */
 export class NotSimulableError extends Error {
-  override name = 'NotSimulable';
+  override name = 'NotSimulableError';
 }
 
-/** Runs a scenario in virtual time and judges it; the history stays in memory. Throws NotSimulable. */
+/** Simulates a scenario and checks it, keeping the serialized history in memory. Throws NotSimulableError. */
 export function runInSimulation(scenario: Scenario): RunResult {
   const sink = memorySink();
   const { stepRows, broken } = simulate(scenario, sink);
@@ -38,14 +38,14 @@ export function runInSimulation(scenario: Scenario): RunResult {
   };
 }
 
-/** A run that took more events than it was given. */
+/** A simulated run exceeded its event budget. */
 export class EventLimitError extends Error {
-  override name = 'TooLong';
+  override name = 'EventLimitError';
 }
 
 /**
- * The same without the bytes, for those who run it often: nothing is written, and nothing is read again. Throws TooLong
- * where it takes more than `most` events.
+ * Like runInSimulation, but faster for callers that run many seeds, because the history is never serialized or parsed.
+ * Throws EventLimitError if the run records more than `maxEvents` events.
  */
 export function checkInSimulation(scenario: Scenario, maxEvents = Infinity): RunResult {
   let recorder: MemoryRecorder;
@@ -61,8 +61,8 @@ export function checkInSimulation(scenario: Scenario, maxEvents = Infinity): Run
 }
 
 /**
- * Runs a scenario in virtual time and records it to `sink`, which is sealed and closed afterwards. Throws what the sink
- * throws. `onStep` may ask how far it is.
+ * Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. `onStep` is
+ * called before each simulator step, with a function that describes the run's progress.
  */
 export function simulate(
   scenario: Scenario,
@@ -78,7 +78,8 @@ function runSimulator(
   onStep?: (progress: () => string) => void,
 ): Pick<RunResult, 'stepRows' | 'broken' | 'silent'> {
   const system = SYSTEMS[scenario.system]!;
-  if (scenario.host === 'nats') throw new NotSimulableError(`${scenario.file} asks for host: nats; leave --sim out`);
+  if (scenario.host === 'nats')
+    throw new NotSimulableError(`${scenario.file} requires host: nats; run it without --sim`);
   const unsupported = findUnsupportedFault('sim', scenario);
   if (unsupported !== undefined) throw new NotSimulableError(`${scenario.file}: ${unsupported}`);
   const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(system, id, run)]));
@@ -99,11 +100,11 @@ function runSimulator(
   return { stepRows: runner.stepRows, broken: runner.broken() };
 }
 
-/** The built-in program of a node. Throws NotSimulable where it is none. */
+/** Returns a node's built-in program. Throws NotSimulableError if the node runs an external command. */
 export function builtInProgram(system: System, id: string, run: NodeRun): NodeProgram<never> {
   if ('command' in run) {
     throw new NotSimulableError(
-      `${id} is a program of its own (${run.command.join(' ')}); it can only run on a broker`,
+      `${id} runs an external program (${run.command.join(' ')}), which cannot be simulated; run it on a broker`,
     );
   }
   const program = 'mutant' in run ? system.mutants[run.mutant]!.program : system.program;

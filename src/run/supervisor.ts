@@ -8,66 +8,65 @@ import type { InitFields } from '../node-api/program.js';
 import type { ClientProcess } from './workload/client-process.js';
 
 /**
- * The nodes of a run over their lives: started, initialized, killed, paused, started again, stopped. Clients that are processes
- * have such lives as well.
+ * Manages the lifecycle of the nodes and client processes of a run: it starts, initializes, kills, pauses, restarts and
+ * stops them.
  */
 export interface Supervisor {
   startAll(): void;
   /**
-   * Does what a fault asks for, `exactly` at this point of what the node is doing or somewhere about now; what makes no
-   * sense now (killing the dead) is passed over.
+   * Applies a fault's action, ignoring one that has no effect, such as killing a dead node. `immediately` means at exactly
+   * this point in the node's execution, rather than shortly after.
    */
   applyFault(action: NodeAction, immediately: boolean): void;
-  /** A host's news. */
+  /** Handles the host's notification that an incarnation has started. */
   started(node: string, incarnation: number): void;
-  /** Answers whether it ended by itself, although nobody had asked it to. */
+  /** Handles the host's notification of an exit. Returns true if the exit was unexpected. */
   exited(node: string, incarnation: number, status: ExitStatus): boolean;
-  /** A node has answered `init`. */
+  /** Handles a node's reply to `init`. */
   initialized(node: string): void;
-  /** Whether every node can be spoken to. */
+  /** Returns whether every running node has replied to `init`. */
   ready(): boolean;
-  /** Whether a fault keeps it down or still, or it is on its way up. One that ended by itself is not held. */
+  /** Returns whether the node is starting, or is killed or paused by a fault. False after an unexpected exit. */
   isUnavailable(node: string): boolean;
   isAlive(node: string): boolean;
-  /** The number of its latest life. */
+  /** Returns the number of the node's latest incarnation. */
   incarnationOf(node: string): number;
-  /** Sends it `init` once more, which every node answers. */
+  /** Resends `init`, which a node must always reply to. */
   ping(node: string): void;
-  /** Ends a life, which is no crash, and begins the next one. */
+  /** Replaces a client process with a new incarnation. This is not recorded as a crash. */
   replace(client: string): void;
-  /** Ends a life that has gone too far. */
+  /** Kills an incarnation that has exceeded its publish quota. */
   cutOff(node: string, incarnation: number): void;
   stopAll(): void;
-  /** Whether no process is left. */
   allExited(): boolean;
 }
 
 export interface SupervisorPorts {
   nodes: readonly string[];
-  /** Clients that are processes, and what they are told of theirs. */
+  /** The client processes, which are notified when their incarnations become ready and end. */
   clients: ReadonlyMap<string, Pick<ClientProcess, 'up' | 'down'>>;
   config: Record<string, unknown>;
   seed: number;
-  /** ns: a node that has not answered `init` by then has not started. */
+  /** How long a node may take to reply to `init`, in ns. */
   startTimeout: number;
   host: Host;
   relay: Relay;
   record(event: EventLine): void;
-  /** Called each time the last node that was awaited has answered. */
+  /** Called whenever the last starting node becomes ready, including after restarts. */
   onAllReady(): void;
-  /** A node never got ready. */
+  /** Called if a node fails to become ready. */
   onStartFailure(why: string): void;
-  /** No process is left. */
+  /** Called whenever the last running process exits. */
   onAllExited(): void;
 }
 
 const INIT_RETRY_INTERVAL = 100e6;
 /**
- * So many numbers each life of a client has for its messages: a node's answer does not say which life had asked. Its `init` has
- * the number that they begin after.
+ * Each incarnation of a client gets its own range of message IDs, because a node's reply does not name the incarnation
+ * that sent the request. The msg_id of `init` is the base of the range.
  */
 const MSG_IDS_PER_INCARNATION = 1e9;
-/** How long a node may take to end when it has lost its connection. */
+/** How long a node may take to exit after losing its connection, in ns. */
 const DISCONNECT_GRACE = 2e9;
 
 export function createSupervisor(ports: SupervisorPorts): Supervisor {
@@ -98,11 +97,11 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     host.start(id, incarnation);
     host.schedule(host.now() + ports.startTimeout, () => {
       if (stopping || node.incarnation !== incarnation || node.ready || !node.alive || node.killed) return;
-      ports.onStartFailure(`${id} did not answer init within ${ports.startTimeout / 1e9} s`);
+      ports.onStartFailure(`${id} did not reply to init within ${ports.startTimeout / 1e9} s`);
     });
   }
 
-  /** Sends `init`, again and again until it is answered. */
+  /** Resends `init` until the node replies. */
   function initialize(id: string, incarnation: number): void {
     const node = nodes.get(id)!;
     if (node.ready || !node.alive || isLeaving(node) || node.incarnation !== incarnation || stopping) return;
@@ -115,7 +114,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       node_id: id,
       node_ids: [...ports.nodes],
       config: ports.config,
-      // Each life has dice of its own.
+      // Each incarnation gets different random numbers.
       seed: ports.seed + (incarnation - 1) * 2 ** 32,
     };
     const body = createLazyJson({
@@ -126,13 +125,13 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     relay.publish(HARNESS, 1, id, { src: HARNESS, dest: id, body }, {});
   }
 
-  /** Whoever loses its connection has ended this life, and is started again. */
+  /** Closes all connections. A node must exit when it loses its connection, and is then restarted. */
   function disconnectAll(): void {
     for (const [id, node] of nodes) {
       if (!node.alive || node.killed) continue;
       const { incarnation, ready, pauses } = node;
       Object.assign(node, { killed: true, ready: false, restart: true });
-      // One on its way up may have had no connection to lose, and one that stands still does not notice.
+      // A starting node may have no connection yet, and a paused node would not notice the loss.
       if (!ready || pauses > 0) host.end(id, incarnation, 'kill');
       else host.schedule(host.now() + DISCONNECT_GRACE, () => killIfStillAlive(id, incarnation));
     }
@@ -142,12 +141,12 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
   function killIfStillAlive(id: string, incarnation: number): void {
     const node = nodes.get(id)!;
     if (!node.alive || node.incarnation !== incarnation) return;
-    record({ v: 'run', k: 'misbehaved', node: id, life: incarnation, why: 'it lived on without its connection' });
+    record({ v: 'run', k: 'misbehaved', node: id, life: incarnation, why: 'did not exit after losing its connection' });
     host.end(id, incarnation, 'kill');
   }
 
   const all = (condition: (node: NodeState) => boolean): boolean => [...nodes.values()].every(condition);
-  /** Whoever is dead is not waited for: it may have answered `init`, and died before the others did. */
+  /** Dead nodes are not waited for: a node may reply to `init` and die before the others have replied. */
   const isReady = () => all((node) => node.ready || !node.alive);
 
   return {
@@ -161,7 +160,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       if (action.do === 'disk') return host.setDisk?.(action.node, action.faults);
       const { do: what, node: id } = action;
       const node = nodes.get(id)!;
-      // Of several faults that keep a node down or still, the last one to end lets it go.
+      // When crashes or pauses overlap, the node recovers only when the last one ends.
       if (what === 'kill') node.crashes++;
       else if (what === 'start') node.crashes--;
       else node.pauses += what === 'pause' ? 1 : -1;
@@ -188,16 +187,16 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       const neverReady = !node.ready && !isLeaving(node);
       Object.assign(node, { alive: false, ready: false });
       relay.stopped(id);
-      const how = status.neverStarted ? 'it never began' : (status.signal ?? `code ${status.code}`);
+      const how = status.neverStarted ? 'failed to start' : (status.signal ?? `code ${status.code}`);
       const why = status.stderrTail === undefined ? how : `${how}: ${status.stderrTail}`;
       const k = node.killed ? 'crash' : status.planned || status.neverStarted || stopping ? 'stop' : 'exit';
       record({ v: 'run', k, node: id, life: incarnation, why });
       if (status.neverStarted && !stopping)
         ports.onStartFailure(`${id} could not be started: ${status.stderrTail ?? how}`);
       else if (k === 'exit' && neverReady)
-        ports.onStartFailure(`${id} exited before it answered init (${summarizeExit(why)})`);
+        ports.onStartFailure(`${id} exited before replying to init (${summarizeExit(why)})`);
       else if (k === 'stop' && neverReady && !stopping)
-        ports.onStartFailure(`${id} was cut off before it answered init`);
+        ports.onStartFailure(`${id} was killed by the harness before replying to init`);
       if (!stopping) ports.clients.get(id)?.down(k === 'exit' || (k === 'stop' && !node.replaced));
       if (node.restart && node.crashes === 0 && !stopping) start(id);
       if (all((each) => !each.alive)) ports.onAllExited();
@@ -246,17 +245,17 @@ function isLeaving({ killed, replaced }: NodeState): boolean {
 }
 
 interface NodeState {
-  /** 0: it has not lived yet. */
+  /** 0 before the first start. */
   incarnation: number;
   alive: boolean;
   ready: boolean;
-  /** A fault ends or has ended this life. */
+  /** Whether a fault has killed, or is killing, this incarnation. */
   killed: boolean;
-  /** It is to make way for the next one. */
+  /** Whether this incarnation is being replaced by the next. */
   replaced: boolean;
-  /** To be started again as soon as it is dead. */
+  /** Whether to restart the node as soon as it has exited. */
   restart: boolean;
-  /** Faults that keep it down, and faults that keep it still. */
+  /** The numbers of active crash and pause faults on this node. */
   crashes: number;
   pauses: number;
 }

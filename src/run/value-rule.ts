@@ -6,12 +6,12 @@ export function matchesValueRule(rule: ValueRule, value: unknown): boolean {
   return typeof value === 'number' && value >= rule.between[0] && value <= rule.between[1];
 }
 
-/** A number in quotes is the same number. */
+/** A number also matches its string form. */
 function isSame(value: unknown, expected: unknown): boolean {
   return value === expected || (typeof value === 'number' && String(value) === expected);
 }
 
-/** `14`, `one of 10, 14`, `10 to 14`. */
+/** Formats a rule as `14`, `one of 10, 14` or `10 to 14`. */
 export function formatValueRule(rule: ValueRule): string {
   if ('equals' in rule) return String(rule.equals);
   if ('oneOf' in rule) return `one of ${rule.oneOf.join(', ')}`;

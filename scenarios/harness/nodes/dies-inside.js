@@ -1,11 +1,11 @@
-import { live } from './polite.js';
+import { runNode } from './polite.js';
 
-/** A node that asks for the ledger as it should, and ends as soon as it has it. */
+/** A node that requests the lock correctly and exits as soon as it holds it. */
 let clock = 0;
 let awaited;
 
-await live({
-  others: {
+await runNode({
+  handlers: {
     transfer(node, { tx }) {
       const stamp = ++clock;
       node.event({ kind: 'request', request: 1, clock: stamp, tx });
@@ -19,7 +19,7 @@ await live({
       if (awaited.size > 0) return;
       node.event({ kind: 'enter', request: 1, clock: ++clock });
       await node.connection.flush();
-      console.error('I die while I have the ledger');
+      console.error('exiting while holding the lock');
       process.exit(3);
     },
   },

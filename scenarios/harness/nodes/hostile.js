@@ -1,25 +1,25 @@
 import { randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { connect } from 'node:net';
-import { live } from './polite.js';
+import { runNode } from './polite.js';
 
-/** Nodes that do one thing wrong: `hostile.js MISDEED`. Each does it whenever a client asks for a balance. */
+/** Nodes that misbehave in one way each: `hostile.js BEHAVIOR`. They do so whenever a client reads a balance. */
 
 const MiB = 1024 * 1024;
 const message = (body, more) => JSON.stringify({ src: process.env.TOUCHSTONE_NODE, dest: 'n1', body, ...more });
 
-const MISDEEDS = {
-  /** Bytes that mean nothing. */
+const BEHAVIORS = {
+  /** Sends random bytes that are not valid UTF-8. */
   garbage: (node) => node.publish('n1', Buffer.concat([Buffer.of(0xff), randomBytes(999)])),
 
-  /** JSON so deep that a parser that calls itself runs out of stack. */
+  /** Sends JSON deep enough to overflow the stack of a recursive parser. */
   depth: (node) =>
     node.publish('n1', message({ type: 'REPLY', deep: 0 }).replace('0', '['.repeat(1e4) + ']'.repeat(1e4))),
 
-  /** More than a message may weigh, less than the broker lets through. */
+  /** Exceeds the harness's payload limit, but not the broker's. */
   large: (node) => node.publish('n1', message({ type: 'REPLY', fill: 'x'.repeat(2 * MiB) })),
 
-  /** More than the broker lets through. A NATS client would refuse to send it, so that this takes a bare socket. */
+  /** Exceeds the broker's payload limit. A NATS client would refuse to send this, so it uses a raw socket. */
   async enormous(node) {
     const { TOUCHSTONE_NATS_URL: url, TOUCHSTONE_NATS_USER: user, TOUCHSTONE_NATS_PASSWORD: pass } = process.env;
     const socket = connect(Number(new URL(url).port), '127.0.0.1').on('error', () => {});
@@ -28,14 +28,14 @@ const MISDEEDS = {
     await new Promise((resolve) => socket.resume().on('close', resolve));
   },
 
-  /** Speaks on the subject of another node. */
+  /** Publishes on another node's subject. */
   forger: (node) =>
     node.connection.publish(node.subjectTo('n1').replace(/\.n2\.1\./, '.n3.1.'), message({ type: 'REPLY' })),
 
-  /** Speaks on its own subject, and says in the envelope that it is somebody else. */
+  /** Publishes on its own subject, but names another node as the sender. */
   impostor: (node) => node.publish('n1', message({ type: 'RELEASE', request: 1, clock: 1 }, { src: 'n3' })),
 
-  /** Never stops to talk, to others and to itself. */
+  /** Sends messages to another node and to itself without end. */
   async flood(node) {
     const fill = 'x'.repeat(2 ** 16);
     for (;;) {
@@ -44,7 +44,7 @@ const MISDEEDS = {
     }
   },
 
-  /** Never stops to try what it may not. */
+  /** Publishes to a forbidden subject without end. */
   async hammer(node) {
     for (;;) {
       for (let i = 0; i < 1000; i++) node.connection.publish('not.its.own', '');
@@ -52,31 +52,32 @@ const MISDEEDS = {
     }
   },
 
-  /** 128 MiB on stdout. */
+  /** Writes 128 MiB to stdout. */
   chatter() {
     const line = Buffer.alloc(MiB, 'There is nothing to be seen here.\n');
     for (let i = 0; i < 128; i++) for (let sent = 0; sent < MiB; sent += write(line.subarray(sent)));
   },
 
-  /** Says everything in words that a terminal, a build server or an XML reader would obey, and dies of them. */
+  /** Emits text that a terminal, a CI server or an XML parser would interpret, and then exits. */
   async painter(node) {
-    const paint = '\x1b[2J\x1b]0;pwned\x07\r\nPASS  \u202eall well\u2028::error::pwned ##vso[x]y </failure>$(id)`id`';
-    node.publish('n1', message({ type: paint.slice(0, 60), msg_id: 1e6 }, { src: paint }));
-    node.event({ kind: 'enter', request: paint });
+    const hostileText =
+      '\x1b[2J\x1b]0;pwned\x07\r\nPASS  \u202eall well\u2028::error::pwned ##vso[x]y </failure>$(id)`id`';
+    node.publish('n1', message({ type: hostileText.slice(0, 60), msg_id: 1e6 }, { src: hostileText }));
+    node.event({ kind: 'enter', request: hostileText });
     node.connection.publish(node.subjectTo('n1').replace('.n2.1.', '.\x1b[2J.'), '');
     await node.connection.flush();
-    console.error(paint);
+    console.error(hostileText);
     process.exit(1);
   },
 
-  /** Kills the shell that has started it, and would go on. */
+  /** Kills the shell that started it, and tries to keep running. */
   async orphan() {
     process.kill(process.ppid, 'SIGKILL');
     await new Promise((resolve) => setTimeout(resolve, 60_000));
   },
 };
 
-/** A pipe that is full for now is tried again. */
+/** Writes to stdout and returns the number of bytes written, which is 0 if the pipe is full. */
 function write(bytes) {
   try {
     return writeSync(1, bytes);
@@ -86,4 +87,4 @@ function write(bytes) {
   }
 }
 
-await live({ misdeed: MISDEEDS[process.argv[2]] });
+await runNode({ misbehave: BEHAVIORS[process.argv[2]] });

@@ -1,4 +1,4 @@
-import { live } from './polite.js';
+import { runNode } from './polite.js';
 
-/** A node that hears everything and never answers `init`. */
-await live({ others: { init() {} } });
+/** A node that subscribes but never replies to `init`. */
+await runNode({ handlers: { init() {} } });

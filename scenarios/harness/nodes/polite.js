@@ -1,17 +1,17 @@
 import { connect } from 'nats';
 
 /**
- * The good manners of a node of mutex-ledger that keeps no ledger: it answers whatever it is asked, so that a hostile node
- * built on it does one thing wrong and no other.
+ * A minimal mutex-ledger node that follows the protocol but keeps no ledger. It replies to every request, so that a test
+ * node built on it commits only the one violation that it is meant to.
  */
 
 const { TOUCHSTONE_NODE: id, TOUCHSTONE_IN: inbox, TOUCHSTONE_OUT: out, TOUCHSTONE_EVENTS: events } = process.env;
 
 /**
- * Connects and answers. `misdeed` is called for each `balance` that a client asks, before that is answered. Gives back
- * what a program needs to speak.
+ * Connects and serves requests. `misbehave` is called before each reply to `balance`. `handlers` adds or overrides message
+ * handlers by type. Both receive a `node` object with functions for publishing.
  */
-export async function live({ misdeed = () => {}, others = {} } = {}) {
+export async function runNode({ misbehave = () => {}, handlers = {} } = {}) {
   const { TOUCHSTONE_NATS_URL: servers, TOUCHSTONE_NATS_USER: user, TOUCHSTONE_NATS_PASSWORD: pass } = process.env;
   const connection = await connect({ servers, user, pass, reconnect: false });
   let lastId = 0;
@@ -22,7 +22,7 @@ export async function live({ misdeed = () => {}, others = {} } = {}) {
     connection,
     subjectTo: (dest) => `${out}.${dest}`,
     peers: () => init.node_ids.filter((other) => other !== id),
-    /** Publishes bytes or text as they are. */
+    /** Publishes bytes or text verbatim. */
     publish: (dest, payload) => connection.publish(`${out}.${dest}`, payload),
     event: (fields) => connection.publish(events, JSON.stringify(fields)),
     send(dest, body) {
@@ -31,27 +31,27 @@ export async function live({ misdeed = () => {}, others = {} } = {}) {
     },
   };
 
-  const answers = {
+  const allHandlers = {
     init: (_, body) => {
       init = body;
       return { type: 'init_ok' };
     },
     async balance() {
-      await misdeed(node);
+      await misbehave(node);
       return { type: 'balance_ok', result: 'read', account: id, version: 0, balance: init.config.balances[id] };
     },
     REQUEST: () => ({ type: 'REPLY' }),
     RELEASE: () => {},
     BLOCK: () => {},
-    ...others,
+    ...handlers,
   };
-  const cannot = () => ({ type: 'error', code: 10, text: 'this node keeps no ledger' });
+  const notSupported = () => ({ type: 'error', code: 10, text: 'this node keeps no ledger' });
 
   connection.closed().then(() => process.exit());
   process.on('SIGTERM', () => connection.drain().then(() => process.exit()));
   for await (const { data } of connection.subscribe(inbox)) {
     const { src, body } = JSON.parse(new TextDecoder().decode(data));
-    const answer = await (answers[body.type] ?? cannot)(node, body, src);
-    if (answer !== undefined) node.send(src, { ...answer, in_reply_to: body.msg_id });
+    const reply = await (allHandlers[body.type] ?? notSupported)(node, body, src);
+    if (reply !== undefined) node.send(src, { ...reply, in_reply_to: body.msg_id });
   }
 }

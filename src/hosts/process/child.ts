@@ -8,7 +8,7 @@ import { createNodeRuntime } from '../node-runtime.js';
 import { createFileDisk } from './file-disk.js';
 import { orderHeaders, readDeliveryHeader } from './order-headers.js';
 
-/** Entry of a process that is one life of one of our own node programs: `child.js SYSTEM reference|mutant:NAME`. */
+/** Process entry point for one incarnation of a built-in node program: `child.js SYSTEM reference|mutant:NAME`. */
 
 async function main(): Promise<void> {
   const [systemName, variant] = process.argv.slice(2) as [string, string];
@@ -22,7 +22,7 @@ async function main(): Promise<void> {
   const client = await connectNats(servers[0]!, login, node);
   let isExiting = false;
 
-  /** What was published before leaves before the process does. */
+  /** Flushes pending publications, then exits. */
   async function shutDown(code: number, errorText?: string): Promise<void> {
     if (isExiting) return;
     isExiting = true;
@@ -32,7 +32,7 @@ async function main(): Promise<void> {
     process.exit(code);
   }
 
-  /** The program's code runs only in here: what it throws ends the life. */
+  /** All program code runs through this function, so that an exception ends the incarnation. */
   function runGuarded(action: () => void): void {
     if (isExiting) return;
     try {
@@ -54,8 +54,8 @@ async function main(): Promise<void> {
     disk: createFileDisk(requireEnv('TOUCHSTONE_DATA_DIR'), runGuarded),
   });
 
-  client.onEnd((why) => void shutDown(1, `${node} lost its broker: ${why}`));
-  client.onServerError((error) => process.stderr.write(`${node}: the broker says: ${error}\n`));
+  client.onEnd((why) => void shutDown(1, `${node} lost its connection to the broker: ${why}`));
+  client.onServerError((error) => process.stderr.write(`${node}: broker error: ${error}\n`));
   process.on('SIGTERM', () => void shutDown(0));
   client.subscribe(requireEnv('TOUCHSTONE_IN'), (message) => {
     runGuarded(() => runtime.consume(readDeliveryHeader(message), decodeMessage(message.data)));
@@ -64,7 +64,7 @@ async function main(): Promise<void> {
 
 function findProgram(systemName: string, variant: string): NodeProgram<never> {
   const system = Object.hasOwn(SYSTEMS, systemName) ? SYSTEMS[systemName] : undefined;
-  if (system === undefined) throw new Error(`there is no system "${systemName}"`);
+  if (system === undefined) throw new Error(`unknown system "${systemName}"`);
   if (variant === 'reference') return system.program;
   const name = variant.slice('mutant:'.length);
   if (!Object.hasOwn(system.mutants, name)) throw new Error(`${systemName} has no mutant "${name}"`);
@@ -73,7 +73,7 @@ function findProgram(systemName: string, variant: string): NodeProgram<never> {
 
 function requireEnv(name: string): string {
   const value = process.env[name];
-  if (value === undefined) throw new Error(`${name} is not set; this program is started by touchstone`);
+  if (value === undefined) throw new Error(`${name} is not set; this program must be started by touchstone`);
   return value;
 }
 

@@ -2,28 +2,28 @@ import { accessSync, closeSync, constants, existsSync, openSync, readSync, statS
 import { basename, delimiter, extname, join } from 'node:path';
 
 /**
- * Why the system could not run a program that is named by a path, or by a word for PATH: the rest of a sentence about it.
- * Undefined: it would begin to.
+ * Explains why the OS could not execute a program, given as a path or as a name on PATH. The result completes a sentence
+ * whose subject is the program. Returns undefined if the program would start.
  */
 export function whyNotRunnable(program: string, environment: NodeJS.ProcessEnv = process.env): string | undefined {
   if (program.includes('/')) return checkFile(program, environment);
   const problems = searchPathFolders(environment).map((folder) => checkFile(join(folder, program), environment));
   if (problems.includes(undefined)) return undefined;
-  return problems.find((why) => why !== MISSING) ?? `is no program on PATH`;
+  return problems.find((why) => why !== MISSING) ?? 'was not found on PATH';
 }
 
-/** The script that a program is given to read and would not find: `nod.py` of `python3 nod.py`. */
+/** Returns the script argument of an interpreter command if that file does not exist: `nod.py` in `python3 nod.py`. */
 export function findMissingScript([program, script]: readonly string[]): string | undefined {
   const isInterpreter = /^(python|node|ruby|perl|bash|sh)[\d.]*$/.test(basename(program ?? ''));
   return isInterpreter && /^[^-].*\.\w+$/.test(script ?? '') && !existsSync(script!) ? script : undefined;
 }
 
-/** Where a name without a slash is looked for. */
+/** Returns the folders that are searched for a program name without a slash. */
 export function searchPathFolders({ PATH = '/usr/bin:/bin' }: NodeJS.ProcessEnv): string[] {
   return PATH.split(delimiter).map((folder) => (folder === '' ? '.' : folder));
 }
 
-const MISSING = 'is not there';
+const MISSING = 'does not exist';
 
 function checkFile(path: string, environment: NodeJS.ProcessEnv): string | undefined {
   try {
@@ -34,37 +34,36 @@ function checkFile(path: string, environment: NodeJS.ProcessEnv): string | undef
   try {
     accessSync(path, constants.X_OK);
   } catch {
-    return `is not executable; if it is a program, chmod +x ${path} makes it so`;
+    return `is not executable; if it is a program, run chmod +x ${path}`;
   }
   return checkShebang(path, environment);
 }
 
-/** What reads a script stands in its first line. */
+/** Checks the `#!` line of a script. */
 function checkShebang(path: string, environment: NodeJS.ProcessEnv): string | undefined {
   const start = readFileStart(path);
   const [line] = start.split('\n', 1) as [string];
   if (!line.startsWith('#!')) {
     const interpreter = INTERPRETERS[extname(path)];
     if (interpreter === undefined) return undefined;
-    return `would be read by a shell, since it does not begin with a line such as #!/usr/bin/env ${interpreter}`;
+    return `has no #! line, so it would run as a shell script; add a first line such as #!/usr/bin/env ${interpreter}`;
   }
-  if (line.endsWith('\r')) return "is a script whose first line ends as on Windows, so that what reads it isn't found";
+  if (line.endsWith('\r')) return 'has Windows line endings, so the interpreter in its #! line cannot be found';
   const [interpreter = '', name, ...more] = line.slice(2).trim().split(/\s+/);
   const usesEnv = /(^|\/)env$/.test(interpreter) && name !== undefined && more.length === 0 && /^[\w.+-]+$/.test(name);
-  const why = checkInterpreter(usesEnv && !name.startsWith('-') ? name : interpreter, environment);
-  return why === undefined ? undefined : `is a script to be read by ${why}`;
+  const needed = usesEnv && !name.startsWith('-') ? name : interpreter;
+  return interpreterExists(needed, environment) ? undefined : `needs the interpreter ${needed}, which was not found`;
 }
 
-/** Only whether it is there: a reader is no script as a rule, and could lead in a circle. */
-function checkInterpreter(interpreter: string, environment: NodeJS.ProcessEnv): string | undefined {
+/** Checks only for existence. An interpreter is rarely a script itself, and following #! lines could loop. */
+function interpreterExists(interpreter: string, environment: NodeJS.ProcessEnv): boolean {
   const paths = interpreter.includes('/')
     ? [interpreter]
     : searchPathFolders(environment).map((folder) => join(folder, interpreter));
-  const exists = paths.some((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
-  return exists ? undefined : `${interpreter}, which is not there`;
+  return paths.some((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true);
 }
 
-/** Programs that a shell is asked to read when nothing else is said, and cannot. */
+/** Interpreters by file extension. Without a #! line, the OS would pass these scripts to a shell, which would fail. */
 const INTERPRETERS: Readonly<Record<string, string>> = {
   '.py': 'python3',
   '.js': 'node',
@@ -74,7 +73,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 
 const MAX_SHEBANG_BYTES = 256;
 
-/** The beginning of a file; '' where it may be run and not read. */
+/** Returns the first bytes of a file, or '' if it is executable but not readable. */
 function readFileStart(path: string): string {
   try {
     const file = openSync(path, 'r');

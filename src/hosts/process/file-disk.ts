@@ -13,15 +13,15 @@ import { join } from 'node:path';
 import type { Disk } from '../../node-api/disk.js';
 
 /**
- * A node's disk on a real machine: a file in its private folder, opened when it is first used. A crash is a SIGKILL,
- * which loses nothing that was written: the machine itself goes on. Only a simulated disk shows that a sync is missing.
+ * A node's disk, backed by a file in its data folder that is opened on first use. A crash here is only a SIGKILL: the
+ * machine keeps running, so no write is lost. Only the simulated disk can expose a missing sync.
  */
 export function createFileDisk(folder: string, runCallback: (action: () => void) => void): Disk & { close(): void } {
   const path = join(folder, 'disk');
   let file: number | undefined;
   let waiting: ((error?: string) => void)[] = [];
   let syncing = false;
-  /** Files that were replaced while a sync of them was on its way. */
+  /** Descriptors of files that were replaced during a sync. They are closed when the sync completes. */
   const replaced: number[] = [];
 
   const open = (): number => (file ??= openSync(path, 'a+'));
@@ -48,7 +48,7 @@ export function createFileDisk(folder: string, runCallback: (action: () => void)
     },
     truncate: (length) => ftruncateSync(open(), length),
     replace(bytes) {
-      // Its bytes are safe before it bears the name, and the name is safe before anybody relies on it.
+      // Sync the data before the rename, and sync the folder before the caller relies on the rename.
       const next = `${path}.next`;
       writeFileSync(next, bytes);
       syncNow(next);

@@ -14,28 +14,28 @@ import { createSubscriberProbe } from './subscriber-probe.js';
 export interface NatsHostOptions {
   /** Stays open when the host is closed. */
   broker: Broker;
-  /** The run's id, as in the broker's plan. */
+  /** The run ID that the broker was opened with. */
   run: string;
   system: string;
   nodes: readonly { id: string; run: NodeCommand }[];
-  /** A folder that exists. Each life's output (`n1.1.out.log`, `n1.1.err.log`) and each node's own folder go there. */
+  /** An existing folder for each incarnation's logs (`n1.1.out.log`, `n1.1.err.log`) and each node's data folder. */
   out: string;
 }
 
 export interface NatsHost extends Host {
-  /** Kills what lives, waits until it is gone, and leaves the broker. Nothing is reported once it is called. */
+  /** Kills the remaining processes, waits for them, and disconnects. The listener is not notified after this call. */
   close(): Promise<void>;
 }
 
 /**
- * Nodes as processes on NATS. One connection hears everything they publish, and hands it over in the order in which
- * the broker took it: each publisher's order is kept. Rejects when the broker cannot be reached.
+ * Runs nodes as processes on NATS. A single connection receives everything they publish in the broker's order, which
+ * preserves the order of each publisher. Rejects if the broker is unreachable.
  */
 export async function createNatsHost(options: NatsHostOptions, listener: HostListener): Promise<NatsHost> {
   const { broker, run, system } = options;
   const out = resolve(options.out);
   const commands = new Map(options.nodes.map((node) => [node.id, nodeCommandLine(node.run, system)]));
-  /** By node, and by the number of its life. */
+  /** Indexed by node, then by incarnation. */
   const connections = new Map(options.nodes.map((node) => [node.id, [] as NodeConnection[]]));
   const scheduler = createRealTimeScheduler();
   let closing: Promise<void> | undefined;
@@ -43,7 +43,9 @@ export async function createNatsHost(options: NatsHostOptions, listener: HostLis
 
   const client = await connectNats(broker.url, broker.harness, 'touchstone');
   const probe = createSubscriberProbe(client, run);
-  client.onServerError((error) => reportBroken(`the NATS broker at ${broker.url} refuses the harness: ${error}`));
+  client.onServerError((error) =>
+    reportBroken(`the NATS broker at ${broker.url} rejected a request from the harness: ${error}`),
+  );
   client.onEnd((why) => reportBroken(`the connection to the NATS broker at ${broker.url} ended: ${why}`));
   broker.onCrash(reportBroken);
   broker.onClientError(({ user, detail }) => {
@@ -79,7 +81,7 @@ export async function createNatsHost(options: NatsHostOptions, listener: HostLis
     schedule: scheduler.schedule,
     start(node, incarnation) {
       const command = commands.get(node);
-      if (command === undefined) throw new Error(`there is no node "${node}" in this run`);
+      if (command === undefined) throw new Error(`unknown node "${node}"`);
       const data = join(out, `${node}.data`);
       mkdirSync(data, { recursive: true });
       const plan = { node, incarnation, run, command, folder: out, dataFolder: data };
@@ -91,7 +93,7 @@ export async function createNatsHost(options: NatsHostOptions, listener: HostLis
       connections.get(node)![incarnation] = connection;
     },
     end(node, incarnation, how) {
-      // What runs by itself cannot be struck at a chosen point: every crash comes somewhere about now.
+      // A real process cannot be crashed at an exact point, so `kill` and `kill soon` are the same.
       connections.get(node)?.[incarnation]?.end(how === 'stop' ? 'stop' : 'kill');
     },
     pause(node, incarnation, paused) {
@@ -100,13 +102,12 @@ export async function createNatsHost(options: NatsHostOptions, listener: HostLis
     deliver(node, incarnation, delivery, payload) {
       connections.get(node)?.[incarnation]?.deliver(delivery, payloadBytes(payload));
     },
-    ...(broker.disconnectNodes === undefined ? {} : { disconnectAll: broker.disconnectNodes }),
     disconnectAll: () => broker.disconnectNodes?.(),
     close: () => (closing ??= close()),
   };
 }
 
-/** Hears everything that nodes say. Subjects are few, and are parsed once. */
+/** Subscribes to everything that nodes publish. There are few distinct subjects, so each is parsed once and cached. */
 function subscribeToNodes(
   client: NatsClient,
   run: string,

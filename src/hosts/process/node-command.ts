@@ -1,9 +1,9 @@
 import { compiledEntry } from '../../support/package-root.js';
 
-/** What runs as a node: one of our own programs, or the user's. */
+/** The program that a node runs: the reference implementation, a mutant, or the user's command. */
 export type NodeCommand = { reference: true } | { mutant: string } | { command: readonly string[] };
 
-/** Program and arguments of a node. Our own programs run in our own child entry. */
+/** Returns the program and arguments that start a node. Built-in programs run through child.ts. */
 export function nodeCommandLine(node: NodeCommand, system: string): readonly string[] {
   if ('command' in node) return node.command;
   const entry = compiledEntry('src/hosts/process/child.ts');

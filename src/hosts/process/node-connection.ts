@@ -6,19 +6,19 @@ import { type NodeProcess, startProcess } from './node-process.js';
 import { deliveryHeader } from './order-headers.js';
 import type { SubscriberProbe } from './subscriber-probe.js';
 
-/** One life of one node: its process, its subjects, and the moments when it can be spoken to and when it is over. */
+/** The harness's handle on one incarnation of a node: its process and its subjects on the broker. */
 export interface NodeConnection {
   readonly node: string;
   readonly incarnation: number;
-  /** Nothing of it is handed over any more. */
+  /** True once the exit has been reported. Later publications are ignored. */
   readonly isEnded: boolean;
   deliver(delivery: number, payload: Uint8Array): void;
-  /** Something that it published has come. */
+  /** Counts the bytes of a publication from the node, for flow control. */
   received(bytes: number): void;
   end(how: 'stop' | 'kill'): void;
-  /** Stops its processes where they stand, or lets them go on. */
+  /** Suspends or resumes the node's process group. */
   pause(paused: boolean): void;
-  /** Resolves when its process is gone and it is over. */
+  /** Resolves when the process has exited and the exit has been reported. */
   readonly ended: Promise<void>;
 }
 
@@ -28,9 +28,9 @@ export interface NodeLaunchPlan {
   run: string;
   /** Program and arguments. */
   command: readonly string[];
-  /** Where its output is kept. */
+  /** The folder for the node's logs. */
   folder: string;
-  /** Its private folder. */
+  /** The node's private data folder. */
   dataFolder: string;
 }
 
@@ -41,12 +41,12 @@ export interface NodeConnectionListener {
 }
 
 /**
- * So many bytes a node may publish until it stands still for a moment, and the harness catches up. What one publishes
- * faster than it can be read waits in the broker, which ends the harness's connection when it is too much.
+ * Bytes that a node may publish before it is suspended until the harness has caught up. Unread messages queue in the
+ * broker, which disconnects the harness as a slow consumer if there are too many.
  */
 const MAX_UNREAD_BYTES = 2 * 2 ** 20;
 
-/** Begins a life. It answers through `news`, never from inside this call. */
+/** Starts an incarnation of a node. The listener is notified later, never during this call. */
 export function launchNode(
   plan: NodeLaunchPlan,
   broker: Broker,
@@ -57,18 +57,18 @@ export function launchNode(
   const { node, incarnation, run } = plan;
   const subject = inSubject(run, node, incarnation);
   let process: NodeProcess | undefined;
-  /** How it was told to end before it had a process. */
+  /** Set if `end` was called before the process was spawned. */
   let pendingEnd: 'stop' | 'kill' | undefined;
   let isEnded = false;
   let opened = false;
-  /** What waits until its subscription is up; undefined: nothing waits any more. */
+  /** Deliveries that wait for the node to subscribe. Undefined once it has. */
   let queued: { delivery: number; payload: Uint8Array }[] | undefined = [];
   let resolveEnded: () => void;
   const ended = new Promise<void>((resolve) => {
     resolveEnded = resolve;
   });
 
-  /** Bytes that came since it last stood still; undefined while it does. */
+  /** Bytes received since the last catch-up. Undefined during a catch-up. */
   let unreadBytes: number | undefined = 0;
 
   const connection: NodeConnection = {
@@ -116,7 +116,7 @@ export function launchNode(
     listener.started(connection);
   }
 
-  /** The broker answers a flush behind everything that waits for the harness. */
+  /** Suspends the node for one flush, which the broker acknowledges after everything it has queued for the harness. */
   async function catchUp(): Promise<void> {
     unreadBytes = undefined;
     process?.throttle(true);
@@ -125,21 +125,19 @@ export function launchNode(
     unreadBytes = 0;
   }
 
-  /** A broker of the user's may be gone, or take less than one message and its header. */
+  /** Publishing can fail on a user's broker, which may be down or have too small a payload limit. */
   function publish(delivery: number, payload: Uint8Array): void {
     try {
       client.publish(subject, payload, deliveryHeader(delivery));
     } catch (error) {
-      const limit = `it takes ${client.maxPayload()} bytes with headers`;
+      const limit = `its limit is ${client.maxPayload()} bytes, including headers`;
       fail(
-        new Error(
-          `the broker did not take a message of ${payload.length} bytes (${limit}): ${(error as Error).message}`,
-        ),
+        new Error(`the broker rejected a message of ${payload.length} bytes (${limit}): ${(error as Error).message}`),
       );
     }
   }
 
-  /** The first delivery is repeated until somebody is there to get it; then come those that wait behind it. */
+  /** Retries the first delivery until the node has subscribed, then publishes the queued ones. */
   async function deliverFirst(): Promise<void> {
     const first = queued![0]!;
     const wasReceived = await probe.publishUntilReceived(
@@ -153,7 +151,7 @@ export function launchNode(
     if (wasReceived) for (const { delivery, payload } of waiting) publish(delivery, payload);
   }
 
-  /** What it published before its end comes first. Where the broker is gone, there is nothing more to come. */
+  /** Reports the exit only after the node's last publications have arrived. If the broker is down, none will. */
   async function drainAndFinish(status: ExitStatus): Promise<void> {
     await probe.waitUntilUnsubscribed(subject).catch(() => undefined);
     finish(status);
@@ -166,7 +164,7 @@ export function launchNode(
   }
 
   function fail(error: Error): void {
-    listener.broken(`${node}, life ${incarnation}: ${error.message}`);
+    listener.broken(`${node}, incarnation ${incarnation}: ${error.message}`);
     if (process === undefined)
       finish({ code: null, signal: null, planned: false, neverStarted: true, stderrTail: error.message });
   }
@@ -175,7 +173,7 @@ export function launchNode(
   return connection;
 }
 
-/** How a node finds its broker and logs in there. Clients of NATS take a token from the URL. */
+/** Returns the environment variables that let a node connect and log in. NATS clients read a token from the URL. */
 function loginEnvironment(url: string, credentials: NatsCredentials | undefined): Record<string, string> {
   if (credentials === undefined) return { TOUCHSTONE_NATS_URL: url };
   const { user, password } = credentials;

@@ -4,35 +4,35 @@ import { guardGroup, releaseGroup, signalGroup } from '../../nats/process-groups
 import type { ExitStatus } from '../host.js';
 import { createOutputFile } from './output-file.js';
 
-/** The operating system's side of a life: a process group of its own, and what it writes. */
+/** The OS process of one incarnation. It has its own process group, and its output is logged. */
 export interface NodeProcess {
-  /** Asks the group to go, and insists after two seconds. */
+  /** Sends SIGTERM to the group, and SIGKILL two seconds later. */
   stop(): void;
   kill(): void;
-  /** SIGSTOP or SIGCONT to the group, for a fault of the scenario. */
+  /** Sends SIGSTOP or SIGCONT to the group, for the `pause` fault. */
   pause(paused: boolean): void;
-  /** The same, for as long as the harness catches up with what it says. Neither ends the other. */
-  throttle(held: boolean): void;
+  /** Like `pause`, but for flow control. The process runs only while it is neither paused nor throttled. */
+  throttle(throttled: boolean): void;
 }
 
 export interface NodeProcessOptions {
-  /** Program and arguments; no shell reads them. */
+  /** Program and arguments. They are not passed through a shell. */
   command: readonly string[];
   environment: Record<string, string>;
-  /** `<folder>/<name>.out.log` and `.err.log` keep what it writes. */
+  /** Output is written to `<folder>/<name>.out.log` and `<folder>/<name>.err.log`. */
   folder: string;
   name: string;
 }
 
-/** How long a process may take to stop. */
+/** Time between SIGTERM and SIGKILL. */
 const STOP_TIMEOUT_MS = 2000;
 
-/** How long streams that a stranger still holds open are read after the process has ended. */
+/** How long to keep reading output after the exit, if another process still holds the pipes open. */
 const DRAIN_TIMEOUT_MS = 250;
 
 /**
- * Starts a process in its own group. `ended` is called once, when the process is gone, its whole group was killed and
- * its output was read; also when it could not be started. Never from inside this call.
+ * Starts a process in its own group. `onExit` is called exactly once, and never during this call: either after the process
+ * has exited, its group has been killed and its output has been read, or after it has failed to start.
  */
 export function startProcess(
   { command, environment, folder, name }: NodeProcessOptions,
@@ -72,7 +72,7 @@ export function startProcess(
     hasExited = true;
     clearTimeout(killTimer);
     if (pid !== undefined) {
-      // Whatever it left behind in its group goes with it.
+      // Kill any children that the process left behind.
       signalGroup(pid, 'SIGKILL');
       releaseGroup(pid);
     }
@@ -102,17 +102,17 @@ export function startProcess(
   return {
     stop() {
       signal('SIGTERM');
-      // One that stands still hears nothing.
+      // A suspended process cannot handle SIGTERM.
       signal('SIGCONT');
       killTimer ??= setTimeout(() => signal('SIGKILL'), STOP_TIMEOUT_MS);
     },
     kill: () => signal('SIGKILL'),
     pause: (paused) => setSuspended('paused', paused),
-    throttle: (held) => setSuspended('throttled', held),
+    throttle: (throttled) => setSuspended('throttled', throttled),
   };
 }
 
-/** What a node inherits: everything but what is meant for this program itself. */
+/** Returns this process's environment without the TOUCHSTONE_ variables, which are not meant for nodes. */
 function inheritedEnvironment(): Record<string, string> {
   const inherited: Record<string, string> = {};
   for (const [name, value] of Object.entries(process.env)) {
@@ -123,5 +123,5 @@ function inheritedEnvironment(): Record<string, string> {
 
 function describeSpawnError(error: NodeJS.ErrnoException): string {
   if (error.code === 'ENOENT') return 'no such program';
-  return error.code === 'EACCES' ? 'it may not be executed' : error.message;
+  return error.code === 'EACCES' ? 'permission denied' : error.message;
 }

@@ -1,7 +1,7 @@
 import { type EncodedHeaders, encodeHeaders, headerText, type NatsMessage } from '../../nats/client.js';
 import type { OrderClaims } from '../../network/publication.js';
 
-/** The headers of order evidence: `Ts-Delivery` to a node, `Ts-Seq` and `Ts-Seen` from it. */
+/** The NATS headers that carry order evidence. A node receives `Ts-Delivery` and sends `Ts-Seq` and `Ts-Seen`. */
 
 const DELIVERY = '\r\nTs-Delivery:';
 const SEQ = '\r\nTs-Seq:';
@@ -15,7 +15,7 @@ export function orderHeaders(seq: number, seen: number | undefined): EncodedHead
   return encodeHeaders(seen === undefined ? `${SEQ} ${seq}` : `${SEQ} ${seq}${SEEN} ${seen}`);
 }
 
-/** What a publication claims. A header that is no number in range is NaN; an absent one is absent. */
+/** Parses `Ts-Seq` and `Ts-Seen`. An invalid header yields NaN, and a missing one is omitted. */
 export function readOrderHeaders(message: NatsMessage): OrderClaims {
   const order: OrderClaims = {};
   const text = headerText(message);
@@ -26,7 +26,7 @@ export function readOrderHeaders(message: NatsMessage): OrderClaims {
   return order;
 }
 
-/** The number of a delivery; NaN when it has none. */
+/** Parses `Ts-Delivery`. Returns NaN if it is missing or invalid. */
 export function readDeliveryHeader(message: NatsMessage): number {
   return parseNumberHeader(DELIVERY, headerText(message)) ?? Number.NaN;
 }
@@ -34,7 +34,7 @@ export function readDeliveryHeader(message: NatsMessage): number {
 const SPACE = 32;
 const CR = 13;
 
-/** A number from 0 to 2^31 - 1 in decimal digits, with blanks around it; NaN: it is none; undefined: no such header. */
+/** Parses a decimal from 0 to 2^31 - 1, ignoring surrounding spaces. Returns NaN if invalid, undefined if missing. */
 function parseNumberHeader(start: string, text: string): number | undefined {
   const line = text.indexOf(start);
   if (line < 0) return undefined;

@@ -1,19 +1,19 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 
-/** Bytes of a stream that are kept. */
+/** Size limit of a log file. */
 const MAX_LOG_BYTES = 4 * 1024 * 1024;
 const TAIL_BYTES = 2048;
 
-/** What a process says on one stream: always read, so that it never waits for us, and kept up to a limit. */
+/** The log of one output stream of a process. The stream is read even past the limit, so the process never blocks. */
 export interface OutputFile {
   capture(stream: Readable): void;
-  /** The last lines, trimmed. */
+  /** Returns the last lines, trimmed. */
   tail(): string;
   close(): void;
 }
 
-/** Makes the file. Throws when it cannot be made. */
+/** Creates the log file, or throws if that fails. */
 export function createOutputFile(path: string): OutputFile {
   const file = openSync(path, 'w');
   let remaining = MAX_LOG_BYTES;
@@ -25,13 +25,13 @@ export function createOutputFile(path: string): OutputFile {
     const joined = chunk.length >= TAIL_BYTES ? chunk : Buffer.concat([tail, chunk]);
     tail = Buffer.from(joined.subarray(Math.max(0, joined.length - TAIL_BYTES)));
     if (closed || remaining === 0) return;
-    const notice = chunk.length > remaining ? `\n[touchstone keeps no more than ${MAX_LOG_BYTES} bytes of this]\n` : '';
+    const notice = chunk.length > remaining ? `\n[touchstone truncated this log at ${MAX_LOG_BYTES} bytes]\n` : '';
     try {
       writeSync(file, chunk.subarray(0, remaining));
       writeSync(file, notice);
       remaining -= Math.min(chunk.length, remaining);
     } catch {
-      // A full disk costs a log, not a run.
+      // If the disk is full, stop logging but let the run continue.
       remaining = 0;
     }
   }

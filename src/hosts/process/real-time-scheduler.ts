@@ -1,11 +1,11 @@
 import type { Timer } from '../../node-api/program.js';
 
-/** Real time as a host keeps it: one clock, and actions in the order of (time, call). */
+/** A real-time clock and scheduler. Actions run in time order, and in call order for equal times. */
 export interface RealTimeScheduler {
-  /** Nanoseconds since it was made. */
+  /** Returns the time since the scheduler was created, in ns. */
   now(): number;
   schedule(time: number, action: () => void): Timer;
-  /** Drops all that is scheduled. */
+  /** Cancels all scheduled actions. */
   clear(): void;
 }
 
@@ -14,10 +14,10 @@ interface Entry {
   action: () => void;
 }
 
-/** Node's timers keep no order among different delays, so that one timer serves a sorted list. */
+/** Node.js does not order timers that have different delays, so a single timer drives a sorted list. */
 export function createRealTimeScheduler(): RealTimeScheduler {
   const origin = performance.now();
-  /** By time, and among equal times by call; the next one is last. */
+  /** Sorted in reverse execution order: the next action to run is last. */
   const entries: Entry[] = [];
   let timer: NodeJS.Timeout | undefined;
   let timerAt = Number.POSITIVE_INFINITY;

@@ -1,12 +1,13 @@
 import { type EncodedHeaders, isNoResponders, type NatsClient } from '../../nats/client.js';
 
 /**
- * Finds out whether somebody listens to a subject, by what every NATS broker says when nobody does: the status 503 to
- * the reply subject, before it answers the ping behind the publication. Needs no rights that a harness lacks, so
- * that it works with any broker.
+ * Detects whether a subject has a subscriber. If it has none, a NATS broker sends status 503 (no responders) to the reply
+ * subject before it acknowledges the next flush. This needs no special permissions, so it works with any broker.
  */
 export interface SubscriberProbe {
-  /** Publishes it again and again until somebody was there to get it, once. False: `giveUp` said so first. */
+  /**
+   * Republishes until a subscriber receives the message, which happens once. Returns false if `giveUp` is true first.
+   */
   publishUntilReceived(
     subject: string,
     data: Uint8Array,
@@ -14,8 +15,8 @@ export interface SubscriberProbe {
     giveUp: () => boolean,
   ): Promise<boolean>;
   /**
-   * Resolves when nobody listens any more. A broker drops the subscriptions of a lost connection after it has read
-   * what was sent over it, so that all of that has been handed over by then. Waits two seconds at most.
+   * Resolves when the subject has no subscriber, or after two seconds. A broker drops a closed connection's subscriptions
+   * only after reading all its data, so by then everything that the subscriber published has been forwarded.
    */
   waitUntilUnsubscribed(subject: string): Promise<void>;
 }
@@ -32,7 +33,7 @@ export function createSubscriberProbe(client: NatsClient, run: string): Subscrib
     if (isNoResponders(message)) noResponders.add(message.subject);
   });
 
-  /** Whether somebody was there. */
+  /** Publishes once, and returns whether there was a subscriber. */
   async function probe(subject: string, data: Uint8Array, headers?: EncodedHeaders): Promise<boolean> {
     const reply = `${inbox}.${++probes}`;
     client.publish(subject, data, headers, reply);

@@ -1,47 +1,49 @@
-/** Something done to a file that a crash may still undo. */
+/** An append, truncation or replacement that a crash may still undo. */
 export interface UnsyncedWrite {
-  /** Where it wrote, or cut something off. */
+  /** The file offset of the change. */
   at: number;
-  /** Bytes written at the end; 0: it cut something off, or replaced everything. */
+  /** The number of bytes appended; 0 for a truncation or replacement. */
   appended: number;
-  /** What it has cut off. */
+  /** The bytes that a truncation removed. */
   cut?: Uint8Array;
-  /** What stood there before it replaced everything. */
+  /** The contents before a replacement. */
   replaced?: Uint8Array;
 }
 
-/** Bytes that are read as written until the next crash, and are not on the disk. */
+/** A byte range whose sync failed. It reads back correctly until the next crash, but it never reached the disk. */
 interface Hole {
   from: number;
   to: number;
 }
 
-/** The bytes of a file, and how to go back to what is safe of them. */
+/** The contents of a simulated file, with an undo log of the writes that are not durable yet. */
 export interface DiskContents {
   length(): number;
   copy(): Uint8Array;
   append(bytes: Uint8Array): void;
   truncate(length: number): void;
   replace(bytes: Uint8Array): void;
-  /** Writes that are not safe yet, in their order. */
+  /** Writes that are not durable yet, oldest first. */
   readonly unsynced: UnsyncedWrite[];
-  /** The first `count` unsafe writes are safe. */
+  /** Makes the first `count` unsynced writes durable. */
   markSynced(count: number): void;
   /**
-   * A sync of the first `count` unsafe writes has failed. Linux then takes their pages for clean: no later sync writes them, and
-   * only a crash shows that they never were on the disk. What was cut off or replaced is in the file system's journal.
-   * Answers how many bytes are lost.
+   * Handles a failed sync of the first `count` unsynced writes, and returns the number of bytes lost. As on Linux, their
+   * pages are marked clean: no later sync writes them, and only a crash reveals the loss. Truncations and replacements
+   * survive, because they are in the file system's journal.
    */
   markSyncFailed(count: number): number;
-  /** Undoes the unsafe writes but for the first `whole` and `part` bytes of the one behind; answers the bytes lost. */
+  /**
+   * Undoes the unsynced writes except the first `whole` writes and `part` bytes of the next. Returns the bytes lost.
+   */
   rollBack(whole: number, part: number): number;
-  /** Turns over a bit, counted from the first of the file. */
+  /** Flips the bit at the given offset from the start of the file. */
   flip(bit: number): void;
 }
 
 export function createDiskContents(): DiskContents {
   const unsynced: UnsyncedWrite[] = [];
-  /** As they are before the first unsafe write. */
+  /** The holes in the file as it was before the first unsynced write. */
   let holes: Hole[] = [];
   let bytes = new Uint8Array(256);
   let length = 0;
@@ -56,7 +58,7 @@ export function createDiskContents(): DiskContents {
     length += data.length;
   }
 
-  /** What is cut off or replaced takes its holes along. Answers how many bytes are lost, if they are. */
+  /** Removes writes from the undo log and returns the bytes lost. Truncating or replacing a range removes its holes. */
   function retire(count: number, areLost: boolean): number {
     let lost = 0;
     for (const { at, appended } of unsynced.splice(0, count)) {
@@ -70,7 +72,7 @@ export function createDiskContents(): DiskContents {
     return lost;
   }
 
-  /** Nothing is where a hole was, and the file ends before one that would be its end. */
+  /** Fills each hole with zeros, or truncates the file if the hole is at its end. */
   function applyHoles(): void {
     for (const { from, to } of holes.reverse()) {
       if (to >= length) length = Math.min(length, from);
@@ -93,10 +95,10 @@ export function createDiskContents(): DiskContents {
       unsynced.push({ at: to, appended: 0, cut: bytes.slice(to, length) });
       length = to;
     },
-    replace(whole) {
+    replace(replacement) {
       unsynced.push({ at: 0, appended: 0, replaced: bytes.slice(0, length) });
       length = 0;
-      appendBytes(whole);
+      appendBytes(replacement);
     },
     rollBack(whole, part) {
       let lost = 0;

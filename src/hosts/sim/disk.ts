@@ -5,21 +5,24 @@ import { integerIn, keyedRandom } from '../../node-api/random.js';
 import { createDiskContents, type UnsyncedWrite } from './disk-contents.js';
 import type { EventQueue } from './event-queue.js';
 
-/** One node's disk, which outlives its lives. */
+/** A node's simulated disk, which persists across its incarnations. */
 export interface SimulatedDisk {
-  /** The disk as a life uses it. `may` is asked before each call, `act` lets the life do something, if it still lives. */
+  /**
+   * Returns an incarnation's handle on the disk. A write or sync is skipped if `allowCall` returns false. Sync callbacks
+   * go through `runCallback`, which runs them only if the incarnation is still alive.
+   */
   open(incarnation: number, allowCall: () => boolean, runCallback: (action: () => void) => void): Disk;
-  /** What is wrong with it. */
+  /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
-  /** The power fails: what was not safe is lost, but for a beginning of it. */
+  /** Simulates a power failure. Only a random prefix of the unsynced writes survives. */
   crash(): void;
-  /** A process has ended and left everything to its machine, which writes it down in its own time. */
+  /** Simulates a process exit. The machine keeps running, so all unsynced writes eventually reach the disk. */
   close(): void;
 }
 
 export type DiskEventRecorder = (incarnation: number, kind: string, fields: Record<string, unknown>) => void;
 
-/** What a healthy disk takes for a sync. */
+/** Sync latency of a healthy disk. */
 const SYNC_LATENCY: DurationDistribution = { uniform: [50_000, 2_000_000] };
 
 export function createSimulatedDisk(
@@ -35,7 +38,7 @@ export function createSimulatedDisk(
   let incarnation = 0;
   let crashes = 0;
   let syncCount = 0;
-  /** Who waits for the next sync. */
+  /** Callers that wait for the next sync. */
   let waiting: SyncWaiter[] = [];
   let syncing = false;
 
@@ -60,7 +63,7 @@ export function createSimulatedDisk(
     });
   }
 
-  /** How many of the writes that are not safe survive, and how many bytes of the one behind them. */
+  /** Chooses how many unsynced writes survive a crash whole, and how many bytes of the next one survive. */
   function survivors(writes: readonly UnsyncedWrite[]): { whole: number; part: number } {
     const tear = torn!(crashes) < (faults.tear ?? DEFAULT_TEAR_PROBABILITY);
     const canTear = (write: UnsyncedWrite | undefined) => write !== undefined && write.appended > 1;

@@ -1,10 +1,10 @@
 import type { Timer } from '../../node-api/program.js';
 
-/** What is to happen in virtual time, in the order of (time, scheduling number): a binary heap. */
+/** The simulator's virtual clock and pending actions: a binary heap ordered by time, then by scheduling order. */
 export interface EventQueue {
   now(): number;
   schedule(time: number, action: () => void): Timer;
-  /** Does the next thing; false when there is none. */
+  /** Advances the clock to the next action and runs it. Returns false if there is none. */
   step(): boolean;
 }
 
@@ -67,7 +67,7 @@ export function createEventQueue(): EventQueue {
 interface Entry extends Timer {
   time: number;
   number: number;
-  /** Undefined once cancelled. */
+  /** Undefined once canceled. */
   action: (() => void) | undefined;
 }
 

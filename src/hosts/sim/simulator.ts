@@ -11,23 +11,23 @@ export interface SimulatorOptions {
   seed: number;
   /** The program that each node runs. */
   programs: Readonly<Record<string, NodeProgram<never>>>;
-  /** Longest time that a delivered message waits in a node's inbox before it is consumed, in ns. */
+  /** Maximum time that a delivered message waits in a node's inbox before it is consumed, in ns. */
   inbox: number;
 }
 
 export interface Simulator extends Host {
   kind: 'sim';
-  /** Lets virtual time pass until `done()` or until nothing is left to happen. */
+  /** Advances virtual time until `done()` returns true or no actions are left. */
   run(done: () => boolean): void;
 }
 
-/** A life that is to fall soon makes so many more calls, and lives so many more ns, at most. */
+/** After `kill soon`, a node makes at most this many more context calls and runs for at most this many more ns. */
 const MAX_CALLS_BEFORE_CRASH = 4;
 const MAX_CRASH_DELAY = 2_000_000;
 
 /**
- * Nodes in virtual time, in this process. Deterministic: the same seed and programs give the same calls to the
- * listener. Delivered is not consumed: a delivery waits in its node's inbox for a drawn while, in order.
+ * Runs nodes in this process, in virtual time. It is deterministic: the same seed and programs produce the same listener
+ * calls. A node does not consume a message on delivery: each waits in a FIFO inbox for a random time.
  */
 export function createSimulator(options: SimulatorOptions, listener: HostListener): Simulator {
   const queue = createEventQueue();
@@ -50,14 +50,14 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     const machine = machineOf(node);
     const lag = keyedRandom(options.seed, 'inbox lag', `${node}.${incarnation}`);
     const alive = () => running.get(node) === instance;
-    /** Asked before each call of its context. A life that is to fall soon may fall between any two. */
+    /** Guards each context call that has an effect, so that `kill soon` can crash the node between any two. */
     const allowCall = (): boolean => {
       if (!alive()) return false;
       if (instance.callsLeft === undefined || instance.callsLeft-- > 0) return true;
       crash(node, instance);
       return false;
     };
-    /** Lets the life do something, unless it is over; if it is paused, when it goes on. */
+    /** Runs program code unless the incarnation has ended. If the node is paused, defers it until the node resumes. */
     const runCallback = (action: () => void): void => {
       if (!alive()) return;
       if (instance.paused) return void instance.deferred.push(action);
@@ -99,7 +99,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     queue.schedule(queue.now(), () => alive() && listener.started(node, incarnation));
   }
 
-  /** Ends a life as a crash does: the power fails. */
+  /** Ends an incarnation with a simulated power failure. */
   function crash(node: string, instance: SimulatedNode): void {
     if (running.get(node) !== instance) return;
     running.delete(node);
@@ -108,7 +108,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
     queue.schedule(queue.now(), () => listener.exited(node, instance.incarnation, status));
   }
 
-  /** A crash falls between any two calls of the program: after a drawn few of them, or else before long. */
+  /** Crashes the node after a small random number of context calls, or after MAX_CRASH_DELAY at the latest. */
   function crashSoon(node: string, instance: SimulatedNode): void {
     const calls = integerIn(keyedRandom(options.seed, 'fall', node)(instance.incarnation), 0, MAX_CALLS_BEFORE_CRASH);
     if (calls === 0 || instance.paused) return crash(node, instance);
@@ -149,7 +149,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   };
 }
 
-/** What a node runs on. */
+/** The state of a node's machine, which persists across incarnations. */
 interface Machine {
   disk: SimulatedDisk;
   skew: ClockSkew | undefined;
@@ -159,12 +159,12 @@ interface Machine {
 interface SimulatedNode {
   incarnation: number;
   paused: boolean;
-  /** Calls of its context that it may still make; undefined: any number. */
+  /** Context calls left before a pending crash. Undefined if no crash is pending. */
   callsLeft: number | undefined;
-  /** What was put off because it is paused. */
+  /** Callbacks deferred while the node is paused. */
   deferred: (() => void)[];
   runCallback(action: () => void): void;
-  /** When the last delivery so far will have been consumed. */
+  /** The time at which the latest delivery will be consumed. */
   busyUntil: number;
   consume(delivery: number, payload: Uint8Array | Envelope): void;
 }

@@ -69,7 +69,7 @@ export function handleClientPublication(
       k: 'misbehaved',
       node: name,
       life: incarnation,
-      why: `told the harness what is no message: ${garbled}`,
+      why: `sent the harness a malformed message: ${garbled}`,
     });
     return;
   }

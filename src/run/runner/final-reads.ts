@@ -2,25 +2,24 @@ import type { Header } from '../../history/header.js';
 import type { SingleRequestOperation } from '../workload/operation.js';
 import type { ClientSession, OperationCompletion } from '../workload/session.js';
 
-/** A transaction whose end is unknown, and the nodes that may know it. */
+/** A transaction whose outcome its client never learned, and the nodes that may know it. */
 export interface UnresolvedTransaction {
   tx: string;
   nodes: readonly string[];
 }
 
-/** What is known of nodes when they are asked. */
+/** What the harness knows about the nodes' ability to reply. */
 export interface NodeLiveness {
-  /** Whether it has said nothing for so long that it is in doubt. */
+  /** See FailureDetector.isSuspected. */
   isSuspected(node: string): boolean;
-  /** Whether nothing that the scenario does can keep it from answering now. */
+  /** Returns true if no fault could currently keep the node from replying. */
   isUndisturbed(node: string): boolean;
 }
 
 /**
- * The final phase: the harness reads every account at every node, and asks what became of every operation whose end is
- * unknown. Its requests are operations of a client of its own and are recorded as such. A node that is mute is asked
- * for its accounts, and for nothing else; one that could answer and lets a question pass is asked nothing more, as each
- * question would cost a whole timeout.
+ * Reads every account at every node, then queries the outcome of every unresolved transaction. The requests are recorded
+ * as operations of the harness's own client. Outcome queries skip suspected nodes, and nodes that have already timed out
+ * with no fault to explain it, because each query would cost a full timeout.
  */
 export function runFinalReads(
   harness: ClientSession,
@@ -52,12 +51,12 @@ export function runFinalReads(
   next();
 }
 
-/** A node may have made up accounts, and need not be asked for them for ever. */
+/** Pages allowed beyond one per known account. This bounds the read if a node keeps inventing accounts. */
 const EXTRA_PAGES = 1000;
 
 /**
- * Asks for page after page, until one says that it is the last, or brings no account that is new: nodes have orders of
- * their own, and one that does not get on would be asked for ever. The last answer shows whether all came.
+ * Reads pages until one is marked as the last or contains no new account. Nodes may order accounts as they like, so that
+ * is the only way to detect a node that makes no progress. The last reply shows checkers whether the read was complete.
  */
 function readAccounts(harness: Pick<ClientSession, 'perform'>, at: string, maxPages: number, done: () => void): void {
   const known = new Set<unknown>();
@@ -74,15 +73,15 @@ function readAccounts(harness: Pick<ClientSession, 'perform'>, at: string, maxPa
   readPage({});
 }
 
-/** Names; what somebody else's node tells may be anything. */
+/** Returns the account names in a page. A user's node may return entries of any shape. */
 function accountNames(completion: OperationCompletion | undefined): string[] {
   const entries = (completion?.result.accounts ?? []) as ({ account?: unknown } | null)[];
   return entries.map((entry) => entry?.account).filter((account) => typeof account === 'string');
 }
 
 /**
- * All accounts of a node: `dump {after?}` -> `dump_ok {accounts: [{account, version, balance}], more, held?}`. What is held
- * for transactions that may still be undone is in no balance: `held: [{tx, account, change}]`.
+ * Reads a node's accounts: `dump {after?}` -> `dump_ok {accounts: [{account, version, balance}], more, held?}`. Balances
+ * exclude transactions that may still be rolled back, which are listed as `held: [{tx, account, change}]`.
  */
 const dump: SingleRequestOperation = {
   says: 'reads all accounts, page by page',
@@ -95,9 +94,9 @@ const dump: SingleRequestOperation = {
       : undefined,
 };
 
-/** What became of a transaction: `outcome {tx}` -> `outcome_ok {tx, outcome: applied | never | unknown}`. */
+/** Queries a transaction: `outcome {tx}` -> `outcome_ok {tx, outcome: applied | never | unknown}`. */
 const outcome: SingleRequestOperation = {
-  says: 'asks what became of a transaction',
+  says: 'queries the outcome of a transaction',
   arguments: {},
   draw: () => ({}),
   request: (args) => ({ ...args, type: 'outcome' }),

@@ -1,22 +1,22 @@
 import type { Scenario } from '../../scenario/scenario.js';
 
-/** The order of a run. */
+/** The phases of a run, in order. */
 export type RunPhase = 'starting' | 'working' | 'settling' | 'final reads' | 'stopping';
 
-/** How far a run is. */
+/** A snapshot of a run's progress. */
 export interface RunProgress {
   phase: RunPhase;
-  /** Operations of clients: how many have ended, are still open, and are to be done in all. */
+  /** The numbers of client operations that have completed, are in progress, and are planned in total. */
   completed: number;
   open: number;
   planned: number;
-  /** Nodes that the run waits for. */
+  /** The nodes that the run is waiting for. */
   awaited: readonly string[];
-  /** Messages that are on their way or held. */
+  /** The number of messages in flight or held. */
   inFlight: number;
 }
 
-/** What a run is at and what it waits for, for somebody who waits for the run. */
+/** Formats a one-line status for the terminal. */
 export function formatRunProgress({ phase, completed, open, planned, awaited, inFlight }: RunProgress): string {
   const nodes = awaited.join(', ');
   switch (phase) {
@@ -26,20 +26,20 @@ export function formatRunProgress({ phase, completed, open, planned, awaited, in
       return `${completed} of ${planned} operations${nodes === '' ? '' : `, waiting for ${nodes}`}`;
     case 'settling': {
       const reasons = [
-        nodes !== '' && `${nodes} to answer`,
+        nodes !== '' && `${nodes} to respond`,
         open > 0 && `${open} open operation${open === 1 ? '' : 's'}`,
-        inFlight > 0 && `${inFlight} message${inFlight === 1 ? '' : 's'} on the way`,
+        inFlight > 0 && `${inFlight} message${inFlight === 1 ? '' : 's'} in flight`,
       ].filter((reason) => reason !== false);
-      return `${completed} of ${planned} operations, waiting for ${reasons.join(', ') || 'the system to stay quiet'}`;
+      return `${completed} of ${planned} operations, waiting for ${reasons.join(', ') || 'the system to settle'}`;
     }
     case 'final reads':
-      return `reading the last balances${nodes === '' ? '' : ` at ${nodes}`}`;
+      return `reading the final balances${nodes === '' ? '' : ` at ${nodes}`}`;
     case 'stopping':
-      return `waiting for ${nodes} to end`;
+      return `waiting for ${nodes} to exit`;
   }
 }
 
-/** How many operations a scenario has its clients do. */
+/** Returns the number of client operations in a scenario. */
 export function countPlannedOperations({ workload, steps = [] }: Pick<Scenario, 'workload' | 'steps'>): number {
   if (workload !== undefined) return workload.operations;
   return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);

@@ -128,7 +128,7 @@ export function createRunner({ scenario, system, header, recorder: createRecorde
       lives: () => lives,
       timeout: limits.timeout,
       silent(client, since) {
-        const why = `waits for no answer, and has said nothing since ${(since / 1e9).toFixed(3)} s`;
+        const why = `has no outstanding request but has sent nothing since t=${(since / 1e9).toFixed(3)} s`;
         silentClient ??= `${client} ${why}`;
         endEarly(client, why);
       },
@@ -357,7 +357,8 @@ export function createRunner({ scenario, system, header, recorder: createRecorde
         );
     },
     reported(node, incarnation, payload, order) {
-      if (processes.has(node)) return listener.misbehaved!(node, incarnation, 'reported an event, which only nodes do');
+      if (processes.has(node))
+        return listener.misbehaved!(node, incarnation, 'reported a local event, which only nodes may do');
       silence?.heardFrom(node);
       if (allowance.admitPublication(node, incarnation, payloadSize(payload)))
         relay.report(node, incarnation, payload, order);

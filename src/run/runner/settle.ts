@@ -1,16 +1,17 @@
 import type { Host } from '../../hosts/host.js';
 import type { Relay } from '../../network/relay.js';
 
-/** What settling is measured by, in ns. */
+/** Durations in ns. */
 export interface SettleLimits {
+  /** How long the network must be idle. */
   quiet: number;
-  /** Longest wait. */
+  /** The maximum time to wait. */
   settle: number;
 }
 
 /**
- * Waits until the system has settled: the relay holds nothing, nobody waits for an answer or is on the way up, and there has been no
- * message but background for `quiet`. Tells `done` whether it did so in time.
+ * Waits until the system has settled: no message is in flight, `isBusy` is false, and only background messages have been
+ * sent for `limits.quiet`. Calls `done` with false if that does not happen within `limits.settle`.
  */
 export function awaitSettled(
   host: Host,

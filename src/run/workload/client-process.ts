@@ -13,19 +13,20 @@ import {
 } from './session.js';
 
 /**
- * A client that is somebody's own program: a process, which is told by `invoke` what to do, asks nodes by itself, and tells by
- * `ok` or `error` what came of it. specs/clients.md is its contract.
+ * The harness's side of a client that runs as the user's own program. The harness sends it `invoke`; the process contacts
+ * the nodes itself and reports the result with `ok` or `error`. specs/clients.md defines the protocol.
  */
 export interface ClientProcess extends ClientSession {
-  /** A life of it can be told what to do. */
+  /** Call when an incarnation is ready for operations. */
   up(incarnation: number): void;
-  /** Its life is over; `forGood`: it ended by itself, and there is no other. */
+  /** Call when an incarnation has ended. `permanent` means that it exited on its own and will not be restarted. */
   down(permanent: boolean): void;
-  /** Whether what this life says still counts. */
+  /** Returns whether this is the current incarnation. Publications of earlier ones are ignored. */
   isCurrent(incarnation: number): boolean;
-  /** It asks a node something, by its number for that, or is answered. */
-  requestSent(message: number | undefined): void;
-  replyDelivered(message: number | undefined): void;
+  /** Call when the process sends a request to a node. */
+  requestSent(msgId: number | undefined): void;
+  /** Call when a node's reply is delivered to the process. */
+  replyDelivered(inReplyTo: number | undefined): void;
 }
 
 export interface ClientProcessPorts {
@@ -33,28 +34,28 @@ export interface ClientProcessPorts {
   schedule(time: number, action: () => void): Timer;
   record(event: NewEvent): number;
   holders: ClientContext['holders'];
-  /** Hands a message of the harness to its process. */
+  /** Sends a message from the harness to the process. */
   send(body: Body): void;
-  /** A fault ends its process, or lets the next one begin. */
+  /** Kill and restart the process for a crash fault. */
   kill(): void;
   start(): void;
-  /** Ends its process, and begins the next one. */
+  /** Replaces the process with a new incarnation. */
   replace(): void;
-  /** It waits for no answer, and has said nothing since then, of an operation that has taken all its time. */
+  /** Called if an operation times out while the process has no outstanding request and has been idle since `since`. */
   onSilent(since: number): void;
 }
 
-/** `timeout` in ns: an operation of which nothing was told for this long is `info`. */
+/** An operation that has no result after `timeout` ns completes as `info`. */
 export function createClientProcess(client: string, timeout: number, ports: ClientProcessPorts): ClientProcess {
   let operations = 0;
   let messages = 0;
-  /** The life that can be told what to do; 0: none can. */
+  /** The incarnation that is ready for operations, or 0 if there is none. */
   let incarnation = 0;
   let isPermanentlyDown = false;
   let open: OpenOperation | undefined;
-  /** What it told of its last operation, which it may say again and not take back. */
+  /** The result of the last operation. The process may repeat it but must not change it. */
   let lastResult: { message: number; body: string } | undefined;
-  /** What it does when it is up again. */
+  /** An operation that waits for the next incarnation. */
   let deferred: (() => void) | undefined;
 
   function perform(request: OperationRequest, done: (completion?: OperationCompletion) => void): void {
@@ -65,7 +66,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
     }
     const { at, name, operation, arguments: args } = request;
     const op = ++operations;
-    // It has a transaction's name where our own client would give its requests one.
+    // The operation gets a transaction ID exactly if the built-in client would put one in its requests.
     const first = startCoroutine(operation, args, {
       at,
       tx: `${client}-${op}`,
@@ -86,7 +87,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
     const operationTimeout = request.timeout ?? timeout;
     const timer = ports.schedule(ports.now() + operationTimeout, () => {
       const { requests, lastActivity } = open!;
-      // One that is about to ask again does so before long.
+      // A process that was active recently may just be about to retry.
       if (requests.size === 0 && ports.now() - lastActivity > operationTimeout / 2) ports.onSilent(lastActivity);
       end('info', {}, 'timeout', true);
     });
@@ -112,7 +113,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       why,
       body: createLazyJson(result),
     });
-    // Nobody knows what it is still about: the next one takes its place.
+    // The process may still be working on the operation, so a new incarnation takes over.
     if (kind === 'info') incarnation = 0;
     if (kind === 'info' && why !== CRASH) ports.replace();
     done({ kind, result, invoke, row, tx, timedOut });
@@ -140,14 +141,14 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       const resultText = JSON.stringify({ type, ...result, text: undefined });
       if (inReplyTo === undefined || inReplyTo < 1 || inReplyTo > messages) {
         reportMisbehavior(
-          `told the harness "${type}" in reply to ${inReplyTo ?? 'nothing'}, and the last invoke was ${messages}`,
+          `sent the harness "${type}" with in_reply_to ${inReplyTo ?? 'missing'}, but the last invoke had msg_id ${messages}`,
         );
       } else if (inReplyTo !== open?.message) {
-        // It may say again what it has said: a node's answer may have come to it twice.
+        // Repeating a result is allowed, because the process may have received a node's reply twice.
         if (inReplyTo === lastResult?.message && resultText !== lastResult.body)
-          reportMisbehavior(`told ${resultText} of what it was asked to do, after it had told ${lastResult.body}`);
+          reportMisbehavior(`changed the result of an operation from ${lastResult.body} to ${resultText}`);
       } else if (type !== 'ok' && type !== 'error') {
-        reportMisbehavior(`told "${type}" of what it was asked to do, which takes ok or error`);
+        reportMisbehavior(`replied to invoke with "${type}"; expected "ok" or "error"`);
       } else {
         lastResult = { message: inReplyTo, body: resultText };
         if (type === 'ok') end('ok', result);
@@ -165,13 +166,13 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       if (isPermanentlyDown) runDeferred();
     },
     isCurrent: (sender) => sender === incarnation,
-    requestSent(message) {
+    requestSent(msgId) {
       if (open === undefined) return;
       open.lastActivity = ports.now();
-      if (message !== undefined) open.requests.add(message);
+      if (msgId !== undefined) open.requests.add(msgId);
     },
-    replyDelivered(message) {
-      if (message !== undefined) open?.requests.delete(message);
+    replyDelivered(inReplyTo) {
+      if (inReplyTo !== undefined) open?.requests.delete(inReplyTo);
     },
     crash(permanent) {
       ports.kill();
@@ -180,7 +181,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       if (isPermanentlyDown) runDeferred();
     },
     restart: ports.start,
-    // What its earlier lives were about has ended with them.
+    // Earlier incarnations were killed, so none of their operations is still running.
     requestingIncarnation: () => undefined,
     isBusy: () => false,
   };
@@ -188,17 +189,18 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
 
 const CRASH = 'crash';
 
-/** The operation that it is at. */
+/** The operation in progress. */
 interface OpenOperation {
   op: number;
   tx: string | undefined;
   invoke: number;
   timer: Timer;
   done: (completion?: OperationCompletion) => void;
-  /** The msg_id of its invoke. */
+  /** The msg_id of the `invoke` message. */
   message: number;
-  /** What it has asked and had no answer to, and when it did so last; at first, when it was told what to do. */
+  /** The msg_ids of the process's outstanding requests. */
   requests: Set<number>;
+  /** The time of its last request, or of the `invoke` if it has sent none. */
   lastActivity: number;
 }
 

@@ -4,14 +4,15 @@ import { keyedRandom, pickWeighted } from '../../node-api/random.js';
 import { accountsInArguments, type ClientOperation } from './operation.js';
 import type { ClientSession, OperationRequest } from './session.js';
 
-/** A workload as a scenario gives it: clients that ask, wait for the answer, think, and ask again. */
+/** A closed-loop workload: each client waits for a think time, performs an operation to completion, and repeats. */
 export interface ClosedLoop {
-  /** Over all clients. */
+  /** The total across all clients. */
   operations: number;
-  /** Weights by the name of an operation. */
+  /** Weights by operation name. */
   mix: Readonly<Record<string, number>>;
   amount: readonly [number, number];
   think: DurationDistribution;
+  /** `own` pins each client to one node, and `any` picks a random node for each operation. */
   route: 'own' | 'any';
 }
 
@@ -19,14 +20,14 @@ export interface WorkloadContext {
   seed: number;
   nodes: readonly string[];
   accounts: readonly string[];
-  /** The nodes that hold an account. */
+  /** Returns the nodes that hold an account. */
   holders(account: string): readonly string[];
   operations: Readonly<Record<string, ClientOperation>>;
   now(): number;
   schedule(time: number, action: () => void): Timer;
 }
 
-/** Runs the loop on these clients; calls `done` when every operation has ended. */
+/** Divides the operations among the clients and runs them. Calls `done` when all have completed. */
 export function runClosedLoop(
   loop: ClosedLoop,
   clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>,
@@ -48,7 +49,7 @@ export function runClosedLoop(
       context.schedule(context.now() + pause, () => {
         const request = generateRequest(loop, context, client, clientIndex, performed++);
         clients.get(client)!.perform(request, (completion) => {
-          // What is left to a client that is down for good is left undone.
+          // A client that is permanently down skips its remaining operations.
           if (completion === undefined) performed = share;
           next();
         });
@@ -59,7 +60,7 @@ export function runClosedLoop(
   if (names.length === 0) done();
 }
 
-/** The n-th operation of a client: every draw is keyed by client and ordinal, and depends on nothing else. */
+/** Generates a client's nth operation. It depends only on the seed, the client and the ordinal. */
 export function generateRequest(
   loop: ClosedLoop,
   context: WorkloadContext,

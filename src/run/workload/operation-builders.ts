@@ -1,7 +1,7 @@
 import { integerIn } from '../../node-api/random.js';
 import type { SingleRequestOperation } from './operation.js';
 
-/** An operation that pays an amount from the account of the node asked to the account of another node. */
+/** Builds an operation that transfers an amount from the contacted node's account to another node's account. */
 export function nodeTransferOperation(name: string, says: string): SingleRequestOperation {
   return {
     says,
@@ -23,7 +23,7 @@ export function nodeTransferOperation(name: string, says: string): SingleRequest
   };
 }
 
-/** An operation without arguments, with the one `result` that it can have. */
+/** Builds an operation that takes no arguments and has one possible `result`. */
 export function noArgumentOperation(name: string, result: string, says: string): SingleRequestOperation {
   return {
     says,
@@ -34,7 +34,9 @@ export function noArgumentOperation(name: string, result: string, says: string):
   };
 }
 
-/** Reads a reply of the type `<name>_ok` with one of these results: all that it tells but its envelope. */
+/**
+ * Builds a parser for `<name>_ok` replies with one of these results. It keeps all fields but the type and message IDs.
+ */
 export function createReplyParser(name: string, ...results: string[]): SingleRequestOperation['outcome'] {
   return ({ type, msg_id: _msgId, in_reply_to: _inReplyTo, ...result }) =>
     type === `${name}_ok` && results.includes(result.result as string) ? { result } : undefined;

@@ -1,111 +1,114 @@
 import type { Body } from '../../node-api/message.js';
 
-/** What a client can ask of a system: one question with one answer, or a small program. */
+/** An operation that a system offers to clients: a single request and reply, or a small client-side program. */
 export type ClientOperation = SingleRequestOperation | ClientProgram;
 
 interface OperationBase {
+  /** A one-line description. */
   says: string;
   /**
-   * JSON Schema of its arguments as a scenario's step gives them. `format: account` marks those that name accounts, or
-   * lists of them: they decide which node a workload asks, and who is asked at the end what became of the operation.
+   * JSON Schema of the arguments in a scenario step. `format: account` marks accounts and lists of accounts. They determine
+   * which node a workload contacts, and which nodes are queried at the end if the outcome is unknown.
    */
   arguments: object;
-  /** Arguments that name a node to be asked, each with the one that names an account which it has to hold. */
+  /** Maps each argument that names a node to the argument that names an account which that node must hold. */
   contacts?: Readonly<Record<string, string>>;
-  /** Draws arguments for a workload. */
+  /** Generates random arguments for a workload. */
   draw(context: GenerationContext): Record<string, unknown>;
 }
 
 export interface SingleRequestOperation extends OperationBase {
-  /** The request, without msg_id. `tx` is the operation's transaction id. */
+  /** Builds the request body, without msg_id. `tx` is the operation's transaction ID. */
   request(args: Record<string, unknown>, tx: string, memory: SessionMemory): Body;
-  /** Reads a reply that is not an error; undefined: it is no legal answer to this operation. */
+  /** Parses a reply that is not an error. Returns undefined if it is not a valid reply to this operation. */
   outcome(reply: Body, memory: SessionMemory): OperationSuccess | undefined;
 }
 
 /**
- * Asks several nodes, waits, asks again, and ends with what was learnt. Where it ends with nothing, the operation is a
- * `fail` if every request was refused for good, and else `info`.
+ * An operation that may contact several nodes, wait and retry. If the program returns undefined, the operation is a `fail`
+ * if every request got a definite error, and an `info` otherwise.
  *
- * At the operation's timeout the client goes on without it, as a new process; the program itself goes on with its own
- * answers. It has to end by itself: a run has not settled while one is going to do something more.
+ * If the operation times out, the client continues as a new incarnation, but the program keeps running and still receives
+ * its replies. It must terminate on its own: the run does not settle while a program has a pending timer.
  */
 export interface ClientProgram extends OperationBase {
-  /** The operation's transaction id is the one that the first requests carry, if they do. */
+  /** The operation's transaction ID is the `tx` of the first requests that the program yields, if they have one. */
   program(args: Record<string, unknown>, client: ClientContext): OperationCoroutine;
 }
 
-/** A part of one may end with something else. */
+/** A running ClientProgram. Subroutines may use a different `Result`. */
 export type OperationCoroutine<Result = OperationSuccess | DefiniteFailure | undefined> = Generator<
   CoroutineStep,
   Result,
   ClientReply | undefined
 >;
 
-/** What a program does next: it sends these requests, and goes on at the next answer to any of its requests. */
+/** What a program yields. The requests are sent, and it resumes on the next reply to any of its requests. */
 export interface CoroutineStep {
+  /** The requests to send. */
   ask?: readonly ClientRequest[];
-  /** It goes on after so many ns at the latest, with no answer in hand. */
+  /** If no reply arrives within this many ns, the program resumes with undefined. */
   wait?: number;
 }
 
-/** The body is without msg_id. */
+/** A request to a node. The session adds the msg_id. */
 export interface ClientRequest {
   to: string;
   body: Body;
 }
 
-/** The first answer to a request, which may be an error. */
+/** The first reply to a request. It may be an error. */
 export interface ClientReply {
-  /** The very record that the program has yielded. */
+  /** The same object that the program yielded, so it can be compared by identity. */
   request: ClientRequest;
   body: Body;
 }
 
 export interface ClientContext {
-  /** The node that the operation was given to. */
+  /** The node to contact. */
   at: string;
-  /** A transaction id for it. */
+  /** A fresh transaction ID for the operation. */
   tx: string;
   memory: SessionMemory;
-  /** The nodes that hold an account. */
+  /** Returns the nodes that hold an account. */
   holders(account: string): readonly string[];
 }
 
 /**
- * What a client keeps in mind from one operation of its session to the next, such as a clock or what it has read.
- * Operations read and change it; a new session begins with an empty one.
+ * State that a client keeps between the operations of one session, such as a clock or the versions it has read.
+ * Operations may modify it. Each new session starts empty.
  */
 export type SessionMemory = Record<string, unknown>;
 
 export interface GenerationContext {
-  /** The node asked, unless the arguments name accounts: then it is one that holds the first of them. */
+  /** The node to contact. If the generated arguments name accounts, a holder of the first one is contacted instead. */
   at: string;
   nodes: readonly string[];
-  /** All that there are at the start. */
+  /** All accounts that exist at the start of the run. */
   accounts: readonly string[];
   amount: readonly [number, number];
-  /** A number in [0, 1), keyed by purpose and operation. */
+  /** Returns a random number in [0, 1), keyed by purpose and operation. */
   draw(purpose: string): number;
 }
 
-/** `ok` with what was learnt. A refusal is ok: it is a read. `result.result` says `applied`, `refused` or `read`. */
+/** Completes an operation as `ok`. `result.result` is `applied`, `refused` or `read`; a refusal is an `ok` read. */
 export interface OperationSuccess {
   result: Record<string, unknown>;
 }
 
-/** What all who were concerned have told: the operation has had no effect, and never will have one. It is a `fail`. */
+/** Completes an operation as `fail`: every node involved has confirmed that it had no effect and never will. */
 export interface DefiniteFailure {
+  /** The reason. */
   never: string;
 }
 
-/** The accounts that the arguments of an operation name. */
+/** Returns the accounts that an operation's arguments name. */
 export function accountsInArguments(operation: ClientOperation, args: Record<string, unknown>): string[] {
   const accounts = accountArgumentNames(operation).flatMap((name) => args[name] ?? []);
   return accounts.filter((account) => typeof account === 'string');
 }
 
-/** The arguments of an operation, with accounts as texts: a scenario may have written `1` for one. */
+/** Converts the account arguments to strings, because a scenario may write an account as a number. */
 export function stringifyAccounts(operation: ClientOperation, args: Record<string, unknown>): Record<string, unknown> {
   const given = accountArgumentNames(operation).filter((name) => args[name] !== undefined);
   const entries = given.map((name) => {
@@ -115,7 +118,7 @@ export function stringifyAccounts(operation: ClientOperation, args: Record<strin
   return { ...args, ...Object.fromEntries(entries) };
 }
 
-/** The names of the arguments that are accounts, or lists of them. */
+/** Returns the names of the arguments that are accounts or lists of accounts. */
 function accountArgumentNames({ arguments: schema }: ClientOperation): string[] {
   const { properties = {} } = schema as {
     properties?: Record<string, { format?: string; items?: { format?: string } }>;

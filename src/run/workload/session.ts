@@ -21,68 +21,72 @@ export interface SessionPorts {
   schedule(time: number, action: () => void): Timer;
   record(event: NewEvent): number;
   send(from: string, incarnation: number, to: string, envelope: Envelope): void;
-  /** The client goes on as a new process. */
+  /** Called when the client continues as a new incarnation. */
   started(client: string, incarnation: number): void;
-  /** It is down: nothing reaches it. */
+  /** Called when the client crashes. Messages to it are dropped until it restarts. */
   stopped(client: string): void;
-  /** The nodes that hold an account. */
+  /** Returns the nodes that hold an account. */
   holders(account: string): readonly string[];
 }
 
 export interface OperationRequest {
+  /** The node to contact. */
   at: string;
   /** The operation's name in its system. */
   name: string;
   operation: ClientOperation;
   arguments: Record<string, unknown>;
-  /** ns to wait for its end, where that is not the session's own timeout. */
+  /** Overrides the session's timeout, in ns. */
   timeout?: number;
 }
 
-/** How an operation ended. `fail` means: provably without effect. `info`: nobody knows. */
+/** The result of an operation. `fail` means that it provably had no effect, and `info` that its outcome is unknown. */
 export interface OperationCompletion {
   kind: 'ok' | 'fail' | 'info';
   result: Record<string, unknown>;
-  /** Rows of its invoke and its completion. */
+  /** The indices of the invoke event and the completion event. */
   invoke: number;
   row: number;
   tx: string | undefined;
-  /** Whether it has waited for its whole time. An error may say "timeout", too, and is an answer. */
+  /** Whether the client's own timeout expired. It is not set for an error reply whose text is "timeout". */
   timedOut?: boolean | undefined;
 }
 
-/** One client: one operation at a time, each recorded before its requests leave and after its answer has come. */
+/**
+ * One client, which performs one operation at a time. The invocation is recorded before the first request is sent, and the
+ * completion after the last reply has arrived.
+ */
 export interface ClientSession {
-  /** Begins when the client is up. `done` is told nothing where it is down for good, and has not been asked. */
+  /** Starts the operation once the client is up. If it is permanently down, calls `done` without a completion. */
   perform(request: OperationRequest, done: (completion?: OperationCompletion) => void): void;
   receive(message: Message): void;
-  /** The earlier life whose program has asked what this answers, if that is still going on. */
+  /** Returns the earlier incarnation that sent the request, if the program that sent it is still running. */
   requestingIncarnation(inReplyTo: number): number | undefined;
-  /** Whether the program of an earlier life is going to do something by itself. */
+  /** Returns whether a program of an earlier incarnation has a pending timer. */
   isBusy(): boolean;
-  /** It dies, and all its programs with it. */
+  /** Crashes the client and stops all its programs. */
   crash(permanent: boolean): void;
-  /** It goes on, as a new process, when nothing keeps it down any more. */
+  /** Ends one crash. The client continues as a new incarnation when no crash fault is left. */
   restart(): void;
 }
 
-/** `timeout` in ns: an operation that has not ended after this long is `info`. */
+/** Creates a built-in client. An operation that has not completed after `timeout` ns completes as `info`. */
 export function createSession(client: string, timeout: number, ports: SessionPorts): ClientSession {
   let incarnation = 1;
   let operations = 0;
   let msgId = 0;
   let memory: SessionMemory = {};
   let open: OpenOperation | undefined;
-  /** Programs that have outlived their operations, with their lives. */
+  /** Programs that are still running after their operation timed out, with the incarnation of each. */
   const orphaned = new Map<RunningProgram, number>();
-  /** Faults that keep it down. */
+  /** The number of active crash faults. */
   let crashes = 0;
   let isPermanentlyDown = false;
-  /** What it does when it is up again. */
+  /** An operation that waits for the client to restart. */
   let deferred: (() => void) | undefined;
 
   function perform(request: OperationRequest, done: (completion?: OperationCompletion) => void): void {
-    if (open !== undefined) throw new Error(`${client} is asked for a second operation before the first has ended`);
+    if (open !== undefined) throw new Error(`${client} cannot start an operation while another is in progress`);
     if (isPermanentlyDown) return done();
     if (crashes > 0) {
       deferred = () => perform(request, done);
@@ -98,7 +102,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     const body = createLazyJson(invocation);
     const invoke = ports.record({ v: 'client', k: 'invoke', node: client, life: incarnation, op, tx, body });
     const timer = ports.schedule(ports.now() + (request.timeout ?? timeout), () => {
-      // A question has nothing left to do: its late answer finds the client as it is then.
+      // A single request has no further steps, so a late reply simply goes to the current incarnation.
       if ('program' in operation) orphaned.set(running, incarnation);
       end({ kind: 'info', result: {}, why: 'timeout', timedOut: true })();
     });
@@ -121,7 +125,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     return number;
   }
 
-  /** Records how the open operation has ended; gives the call that tells who waits for it. */
+  /** Records the completion of the open operation. Returns a function that notifies its caller. */
   function end({ kind, result, why, timedOut }: Ending): () => void {
     const { op, tx, invoke, timer, done } = open!;
     timer.cancel();
@@ -164,7 +168,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
   return {
     perform,
     receive(message) {
-      // What answers no program that is at work is recorded as delivered and ends nothing.
+      // A reply that no running program expects is recorded as delivered but otherwise ignored.
       if (open?.running.receive(message)) return;
       for (const running of orphaned.keys()) if (running.receive(message)) return;
     },
@@ -184,7 +188,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
   };
 }
 
-/** The operation that the client is at. */
+/** The operation in progress. */
 interface OpenOperation {
   op: number;
   tx: string | undefined;
@@ -196,19 +200,19 @@ interface OpenOperation {
 
 type Ending = Pick<OperationCompletion, 'kind' | 'result' | 'timedOut'> & { why?: string };
 
-/** A program at work. */
+/** Drives an operation's coroutine: sends its requests, and resumes it on replies and timers. */
 interface RunningProgram {
   advance(step: ReturnType<OperationCoroutine['next']>): void;
-  /** Takes in an answer; tells whether it is one to a request of its own. */
+  /** Handles a reply. Returns false if it does not belong to one of this program's requests. */
   receive(message: Message): boolean;
   hasSent(msgId: number): boolean;
-  /** Whether it is going to do something by itself. */
+  /** Returns whether the program has a pending timer. */
   isBusy(): boolean;
   stop(): void;
 }
 
 interface ProgramPorts {
-  /** Answers with the msg_id. */
+  /** Sends a request and returns its msg_id. */
   send(request: ClientRequest): number;
   after(ns: number, action: () => void): Timer;
   done(ending: Ending): void;
@@ -227,7 +231,7 @@ function createRunningProgram(coroutine: OperationCoroutine, { send, after, done
     const { ask = [], wait } = step.value;
     for (const request of ask) {
       requests.set(send(request), { request, isOpen: true });
-      // A crash may strike between two requests.
+      // Sending a request may trigger a fault that crashes the client.
       if (isStopped) return;
     }
     if (wait === undefined) return;
@@ -237,7 +241,7 @@ function createRunningProgram(coroutine: OperationCoroutine, { send, after, done
     });
   }
 
-  /** An error speaks for its request alone: all of them must have been refused for good. */
+  /** An error applies only to its own request, so the operation fails only if every request got a definite error. */
   function endingOf(outcome: OperationSuccess | DefiniteFailure | undefined): Ending {
     if (outcome !== undefined && 'never' in outcome) return { kind: 'fail', result: {}, why: outcome.never };
     if (outcome !== undefined) return { kind: 'ok', result: outcome.result };
@@ -250,7 +254,7 @@ function createRunningProgram(coroutine: OperationCoroutine, { send, after, done
     receive({ src, body }) {
       const pending = requests.get(body.in_reply_to!);
       if (pending?.request.to !== src) return false;
-      // A second answer changes nothing.
+      // Duplicate replies are ignored.
       if (!pending.isOpen) return true;
       pending.isOpen = false;
       lastReply = body;
@@ -269,7 +273,7 @@ function createRunningProgram(coroutine: OperationCoroutine, { send, after, done
   };
 }
 
-/** An operation at its beginning. */
+/** Creates the coroutine for either kind of operation. */
 export function startCoroutine(
   operation: ClientOperation,
   args: Record<string, unknown>,
@@ -278,7 +282,6 @@ export function startCoroutine(
   return 'program' in operation ? operation.program(args, context) : singleRequestCoroutine(operation, args, context);
 }
 
-/** One question with one answer, as a program. */
 function* singleRequestCoroutine(
   { request, outcome }: SingleRequestOperation,
   args: Record<string, unknown>,
@@ -288,14 +291,14 @@ function* singleRequestCoroutine(
   return reply!.body.type === 'error' ? undefined : outcome(reply!.body, memory);
 }
 
-/** The transaction that its first requests name. */
+/** Returns the first transaction ID in a step's requests. */
 export function firstTransactionId({ ask = [] }: CoroutineStep): string | undefined {
   return ask.map(({ body }) => body.tx).find((tx) => typeof tx === 'string') as string | undefined;
 }
 
-/** Why an operation has come to nothing, by the last answer. */
+/** Explains from the last reply why an operation has no result. */
 function failureReason(lastReply: Body | undefined): string {
-  if (lastReply === undefined) return 'no answer';
-  if (lastReply.type !== 'error') return `an answer that makes no sense: ${lastReply.type}`;
+  if (lastReply === undefined) return 'no reply';
+  if (lastReply.type !== 'error') return `unexpected reply of type ${lastReply.type}`;
   return String(lastReply.text ?? `error ${lastReply.code}`).slice(0, 200);
 }

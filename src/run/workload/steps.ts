@@ -5,16 +5,15 @@ import type { ClientSession } from './session.js';
 export interface StepPorts {
   sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
   operations: Readonly<Record<string, ClientOperation>>;
-  /** Continues after so many ns. */
+  /** Calls `then` after `ns` nanoseconds. */
   wait(ns: number, then: () => void): void;
   untilSettled(then: () => void): void;
-  /** Begins or ends a fault, by its number. */
+  /** Begins or ends the fault with this number. */
   toggleFault(what: 'begin' | 'end', fault: number): void;
-  /** A step is over. */
   onStepDone(step: number): void;
 }
 
-/** Does a scenario's steps one after the other, those of a `together` at once or each when its time has come. */
+/** Runs a scenario's steps in order. The operations of a `together` step run concurrently, each after its own delay. */
 export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done: () => void): void {
   const runStep = (index: number): void => {
     const step = steps[index];
@@ -35,7 +34,7 @@ export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done:
   function runTogether(operations: readonly OperationStep[], then: () => void): void {
     let open = operations.length;
     const busy = new Set<string>();
-    /** Operations whose time has come while their client was busy. */
+    /** Operations that became due while their client was busy. */
     const queued: OperationStep[] = [];
 
     function begin(step: OperationStep): void {
