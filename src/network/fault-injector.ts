@@ -1,5 +1,4 @@
 import type {
-  FaultDecision,
   FaultGenerator,
   FaultTargets,
   MessageInfo,
@@ -11,6 +10,7 @@ import { FAULTS } from '../faults/registry.js';
 import type { EventLine } from '../history/event.js';
 import type { Timer } from '../node-api/program.js';
 import { type KeyedRandom, keyedRandom } from '../node-api/random.js';
+import type { AttributedDecision } from './message-outcome.js';
 import type { RoleTracker } from './roles.js';
 
 export interface FaultInjectorPorts {
@@ -19,50 +19,47 @@ export interface FaultInjectorPorts {
   record(event: EventLine): void;
   targets: FaultTargets;
   roles: RoleTracker;
-  /** A fault has ended: what it held may go on. */
+  /** Called when a fault ends, so that the messages it held can be released. */
   onFaultEnd(): void;
-  /** `exactly`: at this very point of what a node is doing, not somewhere about now. `forGood`: until all faults heal. */
+  /** See RelayOptions.applyFault. */
   apply(action: NodeAction, immediately: boolean, permanent: boolean): void;
 }
 
-/** A decision and the fault it comes from. */
-export type AttributedDecision = FaultDecision & { why: string };
-
 export interface FaultInjector {
-  /** Begins the scenario's faults: their times count from now. */
+  /** Schedules the timed faults. Their start times are relative to this call. */
   start(): void;
-  /** Ends all faults for good. */
+  /** Ends all faults and prevents new ones. */
   heal(): void;
-  /** Begins or ends a fault that waits for a step of the scenario. */
+  /** Begins or ends a fault that is controlled by scenario steps. */
   step(what: 'begin' | 'end', number: number): void;
-  /** Whether a fault is in force now; one that only brings forth others is none. */
+  /** Returns whether any fault is active, not counting those that only generate other faults. */
   isAnyActive(): boolean;
-  /** What the faults make of a message that is being sent; may begin those that waited for it. */
+  /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
   onSend(message: MessageInfo): AttributedDecision[];
-  /** What the faults that last make of a message that is about to arrive. */
+  /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
   onArrival(message: MessageInfo): AttributedDecision[];
-  /** A node has reported something: may begin faults that waited for it. */
+  /** Begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
 }
 
-/** A fault of the scenario, or one that another has brought forth. */
+/** A fault from the scenario, or a generated one. */
 interface KeyedFault extends PlannedFault {
-  /** Keys its draws. */
+  /** Seeds the fault's random choices. */
   key: string;
 }
 
-/** The scenario's faults over time: which are in force now, and what they do to a message. */
+/** Begins and ends a scenario's faults as their triggers fire, and applies the active ones to messages. */
 export function createFaultInjector(
   planned: readonly PlannedFault[],
   seed: number,
   ports: FaultInjectorPorts,
 ): FaultInjector {
   const plans: KeyedFault[] = planned.map((plan) => ({ ...plan, key: String(plan.number) }));
-  /** With their options as they were cast. */
+  /** The active faults, with their options as bound when they began. */
   const active = new Map<KeyedFault, unknown>();
   const matchCounts = new Map<KeyedFault, number>();
   const startCounts = new Map<KeyedFault, number>();
-  /** Those whose time has come, and that wait until somebody bears the role. */
+  /** Faults that are due but wait for a node to hold their role. */
   const awaitingRole = new Set<KeyedFault>();
   const randoms = new Map<string, KeyedRandom>();
   const nodes = new Set(ports.targets.nodes);
@@ -92,11 +89,11 @@ export function createFaultInjector(
   }
 
   function recordMissed(plan: KeyedFault): void {
-    const why = 'nobody bears the role';
+    const why = 'no node holds the role';
     ports.record({ v: 'fault', k: 'missed', fault: plan.number, why, body: describe(plan, plan.options) });
   }
 
-  /** Waits for the nth fault that the plan brings forth since it began for the `count`th time. */
+  /** Schedules the `nth` generated fault of the `count`th activation of `parent`. */
   function scheduleGenerated(parent: KeyedFault, generator: FaultGenerator<unknown>, count: number, nth: number): void {
     const random = (purpose: string) => randomFor(parent, purpose, `${count}`)(nth);
     ports.schedule(ports.now() + Math.max(1, generator.interval(parent.options, random)), () => {
@@ -121,10 +118,10 @@ export function createFaultInjector(
     ports.onFaultEnd();
   }
 
-  function randomFor(plan: KeyedFault, purpose: string, who: string): KeyedRandom {
-    const key = `${plan.key} ${purpose} ${who}`;
+  function randomFor(plan: KeyedFault, purpose: string, owner: string): KeyedRandom {
+    const key = `${plan.key} ${purpose} ${owner}`;
     let cached = randoms.get(key);
-    if (cached === undefined) randoms.set(key, (cached = keyedRandom(seed, `fault ${plan.key} ${purpose}`, who)));
+    if (cached === undefined) randoms.set(key, (cached = keyedRandom(seed, `fault ${plan.key} ${purpose}`, owner)));
     return cached;
   }
 
@@ -135,7 +132,10 @@ export function createFaultInjector(
     return decision === undefined ? [] : [{ ...decision, why: plan.fault }];
   }
 
-  /** A partition says itself whom it concerns; all others leave clients alone unless they name them, or a message of theirs. */
+  /**
+   * A lasting fault, such as a partition, selects its own links. Other faults affect a client's messages only if the
+   * pattern names that client or the message type.
+   */
   function appliesTo(plan: KeyedFault, pattern: MessagePattern | undefined, message: MessageInfo): boolean {
     if (!matchesPattern(pattern, message)) return false;
     if (isLasting(plan)) return true;
@@ -154,7 +154,7 @@ export function createFaultInjector(
     return decisions;
   }
 
-  /** Whether this message is the one, or one of those, that an aimed fault waits for. */
+  /** Returns whether the message fires the fault's `when` trigger, and counts the match. */
   function isTriggeredBy(plan: KeyedFault, message: MessageInfo): boolean {
     if (isHealed || !('when' in plan.trigger) || 'event' in plan.trigger.when) return false;
     return appliesTo(plan, plan.trigger.when, message) && countMatch(plan, plan.trigger.when);
@@ -172,7 +172,7 @@ export function createFaultInjector(
       for (const plan of plans) {
         const { trigger } = plan;
         if (!('at' in trigger)) continue;
-        // What begins at once must begin before the first request leaves.
+        // A fault at time 0 must be active before the first request is sent.
         if (trigger.at === 0) begin(plan, false);
         else ports.schedule(startTime + trigger.at, () => begin(plan, false));
       }

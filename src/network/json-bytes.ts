@@ -1,9 +1,9 @@
-/** Strict JSON tokens on raw bytes: each function takes the place where a token starts and returns where it ends. */
+/** Strict scanners for JSON tokens in raw bytes. Each takes the offset of a token and returns the offset after it. */
 
-/** What a malformed token is answered with. */
+/** Returned instead of an offset if the token is malformed. */
 export const MALFORMED = -1;
 
-/** Next byte that is no JSON white space. */
+/** Returns the offset of the next byte that is not JSON whitespace. */
 export function skipWhitespace(b: Uint8Array, at: number): number {
   let p = at;
   for (; p < b.length; p++) {
@@ -13,7 +13,7 @@ export function skipWhitespace(b: Uint8Array, at: number): number {
   return p;
 }
 
-/** `at` is the opening quote. The bytes must be known to be UTF-8. */
+/** `at` must be the opening quote. The caller must have checked that the bytes are valid UTF-8. */
 export function endOfString(b: Uint8Array, at: number): number {
   for (let p = at + 1; p < b.length; p++) {
     const c = b[p]!;
@@ -28,7 +28,7 @@ export function endOfString(b: Uint8Array, at: number): number {
   return MALFORMED;
 }
 
-/** `at` is a digit or a minus. */
+/** `at` must be a digit or a minus sign. */
 export function endOfNumber(b: Uint8Array, at: number): number {
   let p = b[at] === 0x2d ? at + 1 : at;
   if (b[p] === 0x30) p++;
@@ -41,7 +41,7 @@ export function endOfNumber(b: Uint8Array, at: number): number {
   return p;
 }
 
-/** The integer between two places, NaN where the text is none or is beyond 2^53 - 1. */
+/** Parses the bytes in [from, to). Returns NaN if they are not an integer or its magnitude exceeds 2^53 - 1. */
 export function parseSafeInteger(b: Uint8Array, from: number, to: number): number {
   const negative = b[from] === 0x2d;
   let value = 0;
@@ -54,13 +54,13 @@ export function parseSafeInteger(b: Uint8Array, from: number, to: number): numbe
   return negative ? 0 - value : value;
 }
 
-/** `at` is the first letter of true, false or null. */
+/** `at` must be the first letter of true, false or null. */
 export function endOfLiteral(b: Uint8Array, at: number): number {
   for (const word of LITERALS) if (bytesMatchAt(b, at, word)) return at + word.length;
   return MALFORMED;
 }
 
-/** Whether these bytes stand at a place. */
+/** Returns whether `word` occurs at offset `at`. */
 export function bytesMatchAt(b: Uint8Array, at: number, word: Uint8Array): boolean {
   for (let i = 0; i < word.length; i++) if (b[at + i] !== word[i]) return false;
   return true;

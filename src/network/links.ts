@@ -1,54 +1,58 @@
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Packet {
   from: string;
   fromIncarnation: number;
   fromSeq: number;
   to: string;
   type: string;
-  /** The message that it says it answers. */
+  /** The body's `in_reply_to`. */
   inReplyTo: number | undefined;
-  /** Nobody waits until it has arrived. */
+  /** Background messages, such as heartbeats, do not keep the system from settling. */
   isBackground: boolean;
-  /** Ordinal on its link, from 1. */
+  /** Position on its link, from 1. The router assigns it. */
   nth: number;
+  /** 0 for the original, and 1 or more for duplicates. */
   copy: number;
-  /** When it may arrive, in ns. */
+  /** Earliest arrival time, in ns. */
   due: number;
+  /** Whether the packet is exempt from its link's FIFO order. */
   overtakes: boolean;
   payload: Uint8Array | Envelope;
 }
 
+export type GateDecision = 'pass' | 'hold' | 'drop';
+
 export interface LinkPorts {
   now(): number;
   schedule(time: number, action: () => void): Timer;
-  /** Asked when a parcel is due: it goes on, waits until `resume`, or is gone. */
-  gate(packet: Packet): 'go' | 'wait' | 'gone';
+  /** Called when a packet is due. A held packet is offered again on `resume`. */
+  gate(packet: Packet): GateDecision;
   arrive(packet: Packet): void;
 }
 
 export interface Links {
-  /** A new link. */
+  /** Creates a link. */
   open(): LinkQueue;
   send(packet: Packet, link: LinkQueue): void;
-  /** Asks the gate again for everything that waits. */
+  /** Offers all held packets to the gate again. */
   resume(): void;
-  /** Parcels that have not arrived, without the background. */
+  /** Returns the number of packets in flight, excluding background messages. */
   count(): number;
 }
 
 /**
- * Links between participants. A link is a FIFO queue: what is delayed or held keeps back what was sent after it. A
- * parcel that overtakes travels on its own, past the queue.
+ * The links between participants. Each is a FIFO queue, so a delayed or held packet blocks those sent after it. A packet
+ * marked `overtakes` bypasses the queue.
  */
 export function createLinks(ports: LinkPorts): Links {
   const queues: LinkQueue[] = [];
   const unordered = new Set<Packet>();
   let inFlight = 0;
 
-  /** May be called again from inside `arrive`: the queue has moved on before a parcel is handed over. */
+  /** Hands over all packets that are due. `arrive` may reenter, so the queue advances before each call. */
   function pump(queue: LinkQueue): void {
     while (queue.next < queue.packets.length) {
       const head = queue.packets[queue.next]!;
@@ -60,24 +64,24 @@ export function createLinks(ports: LinkPorts): Links {
         return;
       }
       const decision = ports.gate(head);
-      if (decision === 'wait') return;
+      if (decision === 'hold') return;
       queue.next++;
       if (queue.next === queue.packets.length) {
         queue.packets = [];
         queue.next = 0;
       } else if (queue.next === COMPACT_THRESHOLD) queue.next -= queue.packets.splice(0, COMPACT_THRESHOLD).length;
       if (!head.isBackground) inFlight--;
-      if (decision === 'go') ports.arrive(head);
+      if (decision === 'pass') ports.arrive(head);
     }
   }
 
   function tryUnordered(packet: Packet): void {
     if (!unordered.has(packet)) return;
     const decision = ports.gate(packet);
-    if (decision === 'wait') return;
+    if (decision === 'hold') return;
     unordered.delete(packet);
     if (!packet.isBackground) inFlight--;
-    if (decision === 'go') ports.arrive(packet);
+    if (decision === 'pass') ports.arrive(packet);
   }
 
   return {
@@ -104,13 +108,13 @@ export function createLinks(ports: LinkPorts): Links {
   };
 }
 
-/** So many that have left are forgotten together. */
+/** Packets that have left a queue are removed from its array in batches of this size. */
 const COMPACT_THRESHOLD = 1024;
 
-/** What is on its way on one link. */
+/** The packets in flight on one link. */
 export interface LinkQueue {
   packets: Packet[];
-  /** Everything before it has left. */
+  /** Index of the head of the queue. Earlier packets have already left. */
   next: number;
   timer: Timer | undefined;
 }

@@ -1,6 +1,9 @@
-import type { AttributedDecision } from './fault-injector.js';
+import type { FaultDecision } from '../faults/fault.js';
 
-/** What becomes of a message in the end; `dropped` and `held` say why. */
+/** A fault's decision. `why` is the name of the fault. */
+export type AttributedDecision = FaultDecision & { why: string };
+
+/** The combined effect of all faults on one message. `dropped` and `held` name the responsible fault. */
 export interface MessageOutcome {
   dropped: string | undefined;
   held: string | undefined;
@@ -9,7 +12,7 @@ export interface MessageOutcome {
   overtake: boolean;
 }
 
-/** Drop beats hold, hold beats delay, delays and copies add up. */
+/** Combines decisions: drop overrides hold, hold overrides delay, and delays and copies add up. */
 export function combineDecisions(decisions: readonly AttributedDecision[]): MessageOutcome {
   const outcome: MessageOutcome = { dropped: undefined, held: undefined, delay: 0, copies: 0, overtake: false };
   for (const { why, drop, hold, delay = 0, copies = 0, overtake = false } of decisions) {

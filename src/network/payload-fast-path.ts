@@ -1,16 +1,19 @@
 import { type LazyJson, lazyJsonFields } from '../history/json/lazy-json.js';
 import { emptyPayloadInfo, NUMERIC_FIELDS, type PayloadInfo } from './payload.js';
 
-/** A text so short is short however it is spelt, and nothing so light is too heavy. */
+/** Values within these bounds stay within the limits of `scanPayload` even if every character needs a JSON escape. */
 const MAX_SHORT_STRING = 20;
 const MAX_SMALL_SIZE = 100_000;
 
-/** What `readPayload` would find in the bytes of this, but for the body; undefined where only the bytes can tell. */
+/**
+ * Returns what `scanPayload` would find, except for `body`, without serializing the value. Returns undefined if the value
+ * is large or unusual, in which case the caller must scan its bytes.
+ */
 export function scanFields(lazy: LazyJson, shape: 'message' | 'event'): PayloadInfo | undefined {
   if (lazy.estimatedSize < 0 || lazy.estimatedSize > MAX_SMALL_SIZE) return undefined;
   const fields = lazyJsonFields(lazy);
   const info = emptyPayloadInfo();
-  // Engines find what is there in one pass much faster than seven names that may not be.
+  // One pass over the existing keys is much faster than looking up seven keys that may be absent.
   for (const key in fields) {
     const value = fields[key];
     switch (key) {

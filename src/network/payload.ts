@@ -9,15 +9,15 @@ import {
   skipWhitespace,
 } from './json-bytes.js';
 
-/** The most a message may weigh, in bytes; the broker lets more through, so that the relay sees and names the sender. */
+/** Maximum payload size in bytes. The broker's limit is higher, so that the relay can identify an offending sender. */
 export const MAX_PAYLOAD = 1024 * 1024;
 export const MAX_DEPTH = 64;
 
-/** What a payload says of itself, found in one bounded pass. Everything in it is its sender's claim. */
+/** The fields that the relay extracts from a payload. All of them are the sender's unverified claims. */
 export interface PayloadInfo {
-  /** Set when the payload is no message or event at all: why. The other fields are then empty. */
+  /** Why the payload is not a valid message or local event. If set, the other fields are empty. */
   malformed: string | undefined;
-  /** The object to keep: a message's body, or the whole of an event. Never holds a raw line break. */
+  /** The JSON to record: a message's body or an entire local event. It never contains a raw line break. */
   body: Uint8Array;
   src: string | undefined;
   dest: string | undefined;
@@ -28,14 +28,13 @@ export interface PayloadInfo {
   inReplyTo: number | undefined;
   clock: number | undefined;
   delivery: number | undefined;
-  /** What is wrong with a payload that can be used all the same. */
+  /** Describes a defect that does not prevent the payload from being used. */
   problem: string | undefined;
 }
 
 /**
- * Checks that a payload is one JSON object (UTF-8, at most MAX_PAYLOAD bytes and MAX_DEPTH deep) and lifts the claims
- * out of it. In a `message` they stand in its `body`, in an `event` at the top. Of equal keys the last one counts, as
- * in JSON.parse.
+ * Checks in one pass that a payload is a single JSON object (UTF-8, within MAX_PAYLOAD and MAX_DEPTH), and extracts its
+ * fields: from `body` for a message, and from the top level for an event. As in JSON.parse, the last duplicate key wins.
  */
 export function scanPayload(payload: Uint8Array, shape: 'message' | 'event'): PayloadInfo {
   if (payload.length > MAX_PAYLOAD) return malformed(`${payload.length} bytes; the limit is ${MAX_PAYLOAD}`);
@@ -47,7 +46,7 @@ export function scanPayload(payload: Uint8Array, shape: 'message' | 'event'): Pa
   let key = '';
   let inBody = false;
   let bodyFrom = -1;
-  // What may come next; END: a comma, or the end of the array or object.
+  // The token that may come next. END is a comma or a closing bracket.
   const VALUE = 0;
   const KEY = 1;
   const END = 2;
@@ -56,7 +55,7 @@ export function scanPayload(payload: Uint8Array, shape: 'message' | 'event'): Pa
   if (b[p] !== 0x7b /* { */) return malformed('not a JSON object');
   const start = p;
 
-  // No recursion, and no closures: this is the hottest place of a run.
+  // This is the hottest loop of a run, so it avoids recursion and closures.
   for (;;) {
     p = skipWhitespace(b, p);
     const c = b[p]!;
@@ -90,7 +89,7 @@ export function scanPayload(payload: Uint8Array, shape: 'message' | 'event'): Pa
       else if (key !== '') extractField(info, key, b, p, end);
       key = '';
       if (isNumber && Number.isNaN(parseSafeInteger(b, p, end))) {
-        info.problem ??= `${b.toString('latin1', p, Math.min(end, p + 32))} is no integer below 2^53`;
+        info.problem ??= `${b.toString('latin1', p, Math.min(end, p + 32))} is not an integer below 2^53`;
       }
       p = end;
       expected = END;
@@ -162,7 +161,7 @@ function malformed(why: string): PayloadInfo {
   return { ...emptyPayloadInfo(), malformed: why };
 }
 
-/** The name of a key that may matter, '' for all others. */
+/** Returns the key's name if it is one of the candidates, and otherwise ''. */
 function keyAt(candidates: readonly Key[], b: Uint8Array, from: number, to: number): string {
   for (const key of candidates) if (key.bytes.length === to - from && bytesMatchAt(b, from, key.bytes)) return key.name;
   if (to - from > MAX_STRING_BYTES || !hasEscape(b, from, to)) return '';
@@ -175,7 +174,7 @@ function hasEscape(b: Uint8Array, from: number, to: number): boolean {
   return false;
 }
 
-/** Lifts one value, where it is of the kind that the field needs; `from === to` stands for an object or array. */
+/** Stores a value in `info` if it has the right type for its key. `from === to` denotes an object or array. */
 function extractField(info: PayloadInfo, key: string, b: Buffer, from: number, to: number): void {
   switch (key) {
     case 'src':
@@ -185,17 +184,17 @@ function extractField(info: PayloadInfo, key: string, b: Buffer, from: number, t
     case 'tx':
       info[key] = undefined;
       if (b[from] !== 0x22 /* " */ || from === to || to - from > MAX_STRING_BYTES)
-        info.problem ??= `${key} is no short text`;
+        info.problem ??= `${key} is not a string of at most ${MAX_STRING_BYTES - 2} bytes`;
       else info[key] = decodeString(b, from, to);
       return;
   }
   const field = NUMERIC_FIELDS[key as keyof typeof NUMERIC_FIELDS];
   const value = from === to ? Number.NaN : parseSafeInteger(b, from, to);
   info[field] = value >= 0 ? value : undefined;
-  if (info[field] === undefined) info.problem ??= `${key} is no integer from 0 to 2^53`;
+  if (info[field] === undefined) info.problem ??= `${key} is not an integer from 0 to 2^53`;
 }
 
-/** The text of a JSON string with its quotes. The same few texts come again and again, and are made once. */
+/** Decodes a quoted JSON string. The same few strings recur constantly, so they are cached. */
 function decodeString(b: Buffer, from: number, to: number): string {
   const length = to - from;
   const slot = (length * 37 + b[from + 1]! * 7 + b[from + (length >> 1)]! * 3 + b[to - 2]!) & (CACHE_SIZE - 1);
@@ -215,7 +214,7 @@ function clearBodyFields(info: PayloadInfo): void {
   info.msgId = info.inReplyTo = info.clock = undefined;
 }
 
-/** White space between tokens may break the line that the recorder writes; in strings it cannot occur raw. */
+/** Keeps a body on one line of the history. Valid JSON has raw line breaks only between tokens, so this is lossless. */
 function removeLineBreaks(body: Uint8Array): Uint8Array {
   if (body.indexOf(0x0a) < 0 && body.indexOf(0x0d) < 0) return body;
   return body.map((c) => (c === 0x0a || c === 0x0d ? 0x20 : c));

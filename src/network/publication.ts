@@ -1,13 +1,13 @@
 import type { NewEvent } from '../history/event.js';
 import type { PayloadInfo } from './payload.js';
 
-/** The optional headers `Ts-Seq` and `Ts-Seen` of a publication; NaN: there was one, but no number in range. */
+/** The optional `Ts-Seq` and `Ts-Seen` headers of a publication. NaN means that the header is present but invalid. */
 export interface OrderClaims {
   seq?: number;
   seen?: number | undefined;
 }
 
-/** `Ts-Seq` as it is recorded: only where it differs from the number of arrival. */
+/** Returns the `Ts-Seq` value to record. It is recorded only if it differs from the publication's arrival number. */
 export function claimedSeqOf({ seq }: OrderClaims, arrival: number): number | undefined {
   return seq === undefined || Number.isNaN(seq) || seq === arrival ? undefined : seq;
 }
@@ -16,27 +16,30 @@ export function seenOf({ seen }: OrderClaims): number | undefined {
   return seen === undefined || Number.isNaN(seen) ? undefined : seen;
 }
 
-/** What is wrong with a payload that can be used all the same; undefined where nothing is. */
+/**
+ * Describes a defect that does not prevent a publication from being used, if there is one. Defects of the envelope and
+ * headers must start with "its ", because the protocol checker uses that to distinguish them from defects of the body.
+ */
 export function findPublicationProblem(
   info: PayloadInfo,
   order: OrderClaims,
   from?: string,
   to?: string,
 ): string | undefined {
-  if (info.src !== undefined && info.src !== from) return `its src says ${JSON.stringify(info.src)}`;
-  if (info.dest !== undefined && info.dest !== to) return `its dest says ${JSON.stringify(info.dest)}`;
-  if (Number.isNaN(order.seq)) return 'its Ts-Seq is no number in range';
-  if (Number.isNaN(order.seen)) return 'its Ts-Seen is no number in range';
+  if (info.src !== undefined && info.src !== from) return `its src field is ${JSON.stringify(info.src)}`;
+  if (info.dest !== undefined && info.dest !== to) return `its dest field is ${JSON.stringify(info.dest)}`;
+  if (Number.isNaN(order.seq)) return 'its Ts-Seq header is not an integer from 0 to 2^31 - 1';
+  if (Number.isNaN(order.seen)) return 'its Ts-Seen header is not an integer from 0 to 2^31 - 1';
   return info.problem;
 }
 
-/** The row of a payload that is no message or event at all. */
+/** Builds the history event for a payload that is not a valid message or local event. */
 export function malformedPayloadEvent(info: PayloadInfo, payload: Uint8Array): NewEvent {
   const prefix = Buffer.from(payload.subarray(0, MAX_RECORDED_BYTES));
   return { v: 'relay', k: 'garbled', why: info.malformed, raw: prefix.toString('base64') };
 }
 
-/** The payload with the envelope that its subject gives it: the subject wins over what the envelope says. */
+/** Wraps a body in an envelope with the true sender and receiver. The subject overrides what the sender claimed. */
 export function readdress(from: string, to: string, body: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`{"src":"${from}","dest":"${to}","body":`), body, Buffer.from('}')]);
 }

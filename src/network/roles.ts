@@ -1,36 +1,39 @@
 import type { ScopedRole } from '../history/groups.js';
 
-/** Who bears which role now, by what the nodes report: see SystemSpec. */
+/** Tracks which nodes hold each role, based on their local events. See SystemSpec. */
 export interface RoleTracker {
-  /** A node has reported something; called before anybody acts on it. Whether it has come to a role within its group by that. */
+  /** Call before faults see a local event. Returns whether the node gained a role that is scoped to its cluster. */
   beforeEvent(node: string, kind: string): boolean;
-  /** The same report, after everybody has acted on it. */
+  /**
+   * Call after faults have seen the event. A role is lost only now, so that the event can trigger a fault on its
+   * holder.
+   */
   afterEvent(node: string, kind: string): void;
-  /** A life has ended, and its roles with it. */
+  /** Removes all roles of a node whose incarnation has ended. */
   nodeStopped(node: string): void;
-  /** The node that came to the role last, of those that still bear it. */
+  /** Returns the current holder that gained the role most recently. */
   holder(role: string): string | undefined;
 }
 
 export function createRoleTracker(named: Readonly<Record<string, ScopedRole>>): RoleTracker {
-  const roles = Object.entries(named).map(([name, role]) => ({ name, ...role, bearers: new Set<string>() }));
+  const roles = Object.entries(named).map(([name, role]) => ({ name, ...role, holders: new Set<string>() }));
   return {
     beforeEvent(node, kind) {
       let gainedClusterRole = false;
-      for (const { gained, among, bearers } of roles) {
+      for (const { gained, among, holders } of roles) {
         if (gained !== kind || among?.includes(node) === false) continue;
-        bearers.delete(node);
-        bearers.add(node);
+        holders.delete(node);
+        holders.add(node);
         gainedClusterRole ||= among !== undefined;
       }
       return gainedClusterRole;
     },
     afterEvent(node, kind) {
-      for (const { lost, bearers } of roles) if (lost === kind) bearers.delete(node);
+      for (const { lost, holders } of roles) if (lost === kind) holders.delete(node);
     },
     nodeStopped(node) {
-      for (const { bearers } of roles) bearers.delete(node);
+      for (const { holders } of roles) holders.delete(node);
     },
-    holder: (role) => [...(roles.find(({ name }) => name === role)?.bearers ?? [])].pop(),
+    holder: (role) => [...(roles.find(({ name }) => name === role)?.holders ?? [])].pop(),
   };
 }

@@ -1,0 +1,37 @@
+import { type DurationDistribution, sampleDuration } from '../node-api/duration.js';
+import { keyedRandom } from '../node-api/random.js';
+import type { MessageOutcome } from './message-outcome.js';
+
+/** A scenario's `network` section: how the links between nodes behave when no fault is active. */
+export interface BaselineNetwork {
+  delay: DurationDistribution;
+  order: 'fifo' | 'any';
+  /** The probability that a message is lost. */
+  loss: number;
+  /** The probability that a message is duplicated. */
+  duplicate: number;
+}
+
+/** Adds a link's baseline delay, reordering, loss and duplication to the outcome of its `nth` message. */
+export type LinkConditions = (outcome: MessageOutcome, nth: number) => void;
+
+/** Returns the conditions on the link between two nodes, or undefined if the network is ideal. */
+export function createLinkConditions(
+  { delay, order, loss, duplicate }: BaselineNetwork,
+  seed: number,
+  from: string,
+  to: string,
+): LinkConditions | undefined {
+  if ('constant' in delay && delay.constant === 0 && order === 'fifo' && loss === 0 && duplicate === 0)
+    return undefined;
+  const randomFor = (purpose: string) => keyedRandom(seed, `network ${purpose}`, `${from}->${to}`);
+  const delayRandom = randomFor('delay');
+  const lossRandom = randomFor('loss');
+  const duplicateRandom = randomFor('duplicate');
+  return (outcome, nth) => {
+    outcome.delay += sampleDuration(delay, () => delayRandom(nth));
+    if (order === 'any') outcome.overtake = true;
+    if (loss > 0 && lossRandom(nth) < loss) outcome.dropped ??= 'loss';
+    if (duplicate > 0 && duplicateRandom(nth) < duplicate) outcome.copies++;
+  };
+}

@@ -1,0 +1,95 @@
+import { HARNESS } from '../history/event.js';
+import type { Timer } from '../node-api/program.js';
+import type { FaultInjector } from './fault-injector.js';
+import { type BaselineNetwork, createLinkConditions, type LinkConditions } from './link-conditions.js';
+import { createLinks, type GateDecision, type LinkQueue, type Packet } from './links.js';
+import { type AttributedDecision, combineDecisions } from './message-outcome.js';
+import type { Receivers } from './receivers.js';
+
+/**
+ * The relay's second stage. It puts each packet on its link and applies the baseline network conditions and the faults.
+ * Messages to and from the harness are exempt from both.
+ */
+export interface PacketRouter {
+  route(packet: Packet): void;
+  /** Releases the held packets that no fault blocks any longer. */
+  resume(): void;
+  /** Returns the number of packets on the links, excluding background messages. */
+  inFlight(): number;
+  /** Returns the latest arrival time of any packet so far, in ns. */
+  latestDue(): number;
+}
+
+export interface PacketRouterOptions {
+  seed: number;
+  nodes: readonly string[];
+  participants: readonly string[];
+  network: BaselineNetwork;
+  /** Undefined if the scenario has no faults, which saves two calls per message. */
+  injector: Pick<FaultInjector, 'onSend' | 'onArrival'> | undefined;
+  receivers: Receivers;
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+}
+
+interface Link {
+  queue: LinkQueue;
+  /** The number of messages sent on the link. */
+  sent: number;
+  /** Undefined if the link is ideal, as all links of clients are. */
+  conditions: LinkConditions | undefined;
+}
+
+const NO_DECISIONS: readonly AttributedDecision[] = [];
+
+export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
+  const { injector, receivers, now, schedule } = options;
+  const nodes = new Set(options.nodes);
+  const links = createLinks({ now, schedule, gate, arrive: receivers.arrive });
+  /** Indexed by sender, then by receiver. */
+  const linkTable = new Map(options.participants.map((id) => [id, new Map<string, Link>()]));
+  let latestDue = 0;
+
+  function linkBetween(from: string, to: string): Link {
+    const outgoing = linkTable.get(from)!;
+    let link = outgoing.get(to);
+    if (link === undefined) {
+      const isBetweenNodes = nodes.has(from) && nodes.has(to);
+      const conditions = isBetweenNodes ? createLinkConditions(options.network, options.seed, from, to) : undefined;
+      link = { queue: links.open(), sent: 0, conditions };
+      outgoing.set(to, link);
+    }
+    return link;
+  }
+
+  function route(packet: Packet): void {
+    const { from, to } = packet;
+    if (!linkTable.has(to)) return receivers.recordDrop(packet, 'nobody');
+    const link = linkBetween(from, to);
+    packet.nth = ++link.sent;
+    if (from === HARNESS || to === HARNESS) return links.send(packet, link.queue);
+
+    const outcome = combineDecisions(injector === undefined ? NO_DECISIONS : injector.onSend(packet));
+    link.conditions?.(outcome, packet.nth);
+    if (outcome.dropped !== undefined) return receivers.recordDrop(packet, outcome.dropped);
+    if (outcome.held !== undefined) receivers.recordHold(packet, outcome.held);
+    packet.due += outcome.delay;
+    packet.overtakes = outcome.overtake;
+    latestDue = Math.max(latestDue, packet.due);
+    links.send(packet, link.queue);
+    for (let copy = 1; copy <= outcome.copies; copy++) links.send({ ...packet, copy }, link.queue);
+  }
+
+  /** Consults the faults again on arrival, because a partition also affects the packets that are already in flight. */
+  function gate(packet: Packet): GateDecision {
+    if (injector === undefined || packet.from === HARNESS || packet.to === HARNESS) return 'pass';
+    const outcome = combineDecisions(injector.onArrival(packet));
+    if (outcome.dropped !== undefined) {
+      receivers.recordDrop(packet, outcome.dropped);
+      return 'drop';
+    }
+    return outcome.held === undefined ? 'pass' : 'hold';
+  }
+
+  return { route, resume: links.resume, inFlight: links.count, latestDue: () => latestDue };
+}
