@@ -5,6 +5,7 @@ import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { branchBank } from '../../../src/systems/branch-bank/system.js';
+import { checkBranchOutput, checkBranchOutputByChecker } from '../../support/systems/branch-bank-output.js';
 
 const GOLDEN = join(PACKAGE_ROOT, 'specs/branch-bank/golden');
 
@@ -124,24 +125,6 @@ describe('rejects an output with', () => {
   });
 });
 
-/** Checks an output against an input. Returns the verdict and all violations. */
-function checkOutput(input: unknown[], output: unknown[]) {
-  const { verdict, violations } = checkOutputByChecker(input, output);
-  return { verdict, violations };
-}
-
-/** Like `checkOutput`, but also returns each checker's verdict. */
-function checkOutputByChecker(input: unknown[], output: unknown[]) {
-  const lines = branchBank.readOutput!({ file: 'input.json', text: JSON.stringify(input) }, [
-    { file: 'output.json', text: JSON.stringify(output) },
-  ]);
-  const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');
-  const checks = runCheckers(history, history.header.checks);
-  const violations = checks.flatMap((c) => c.violations.map(({ rule, summary }) => `${c.checker}/${rule}: ${summary}`));
-  const byChecker = Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
-  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, byChecker, violations };
-}
-
 describe('a clock output with two branches', () => {
   const branches = [1, 2].map((id) => ({ id, type: 'branch', balance: 10 }));
   const request = (id: number, name: string, money: number) => ({ 'customer-request-id': id, interface: name, money });
@@ -167,7 +150,7 @@ describe('a clock output with two branches', () => {
       branch(1, fromCustomer, sends(3)),
       branch(2, fromBranch(4)),
     ];
-    expect(checkOutput(deposit, output)).toEqual({ verdict: 'pass', violations: [] });
+    expect(checkBranchOutput(deposit, output)).toEqual({ verdict: 'pass', violations: [] });
   });
 
   test.each([
@@ -196,13 +179,13 @@ describe('a clock output with two branches', () => {
       'an event of branch-2 has clock 4.5: expected a nonnegative integer',
     ],
   ])('fails if %s', (_what, first, second, summary) => {
-    const result = checkOutput(deposit, [customerEvents, branch(1, ...first), branch(2, ...second)]);
+    const result = checkBranchOutput(deposit, [customerEvents, branch(1, ...first), branch(2, ...second)]);
     expect(result.verdict).toBe('fail');
     expect(result.violations).toContain(`protocol/misprint: ${summary}.`);
   });
 
   test('fails if a deposit is not propagated', () => {
-    const { verdict, violations } = checkOutput(deposit, [customerEvents, branch(1, fromCustomer), branch(2)]);
+    const { verdict, violations } = checkBranchOutput(deposit, [customerEvents, branch(1, fromCustomer), branch(2)]);
     expect({ verdict, rules: violations.map((line) => line.split(':')[0]) }).toEqual({
       verdict: 'fail',
       rules: ['exactly-once/everywhere'],
@@ -231,7 +214,7 @@ describe('a clock output with two branches', () => {
         event(1, 4, 'propogate_withdraw', 'event_recv from branch 1'),
       ),
     ];
-    expect(checkOutput(input, output)).toEqual({
+    expect(checkBranchOutput(input, output)).toEqual({
       verdict: 'fail',
       violations: [
         'protocol/misprint: branch-1 propagates a withdrawal of 20 (request 1), but according to its earlier events its balance was at most 10.',
@@ -243,7 +226,7 @@ describe('a clock output with two branches', () => {
 describe('which checks an input exercises', () => {
   const branches = [1, 2].map((id) => ({ id, type: 'branch', balance: 400 }));
   const checkSession = (...events: [name: string, money: number, reply: number | string][]) =>
-    checkOutputByChecker(
+    checkBranchOutputByChecker(
       [
         { id: 1, type: 'customer', events: events.map(([name, money]) => ({ interface: name, money, branch: 1 })) },
         ...branches,
@@ -280,7 +263,7 @@ describe('which checks an input exercises', () => {
       interface: 'query',
       comment,
     });
-    const { verdict, byChecker } = checkOutputByChecker(
+    const { verdict, byChecker } = checkBranchOutputByChecker(
       [{ id: 1, type: 'customer', 'customer-requests': requests }, ...branches],
       [
         { id: 1, type: 'customer', events: [1, 2].map((id) => event(id, id, 'event_sent from customer 1')) },
@@ -310,10 +293,12 @@ describe('impossible replies', () => {
 
   test('rejects a failed deposit and a customer without replies', () => {
     const input = [{ id: 1, type: 'customer', events: [{ id: 1, interface: 'deposit', money: 5 }] }, ...branches];
-    expect(checkOutput(input, [{ id: 1, recv: [{ interface: 'deposit', result: 'fail' }] }]).violations).toContain(
+    expect(
+      checkBranchOutput(input, [{ id: 1, recv: [{ interface: 'deposit', result: 'fail' }] }]).violations,
+    ).toContain(
       "protocol/misprint: customer-1's deposit (event 1) is listed as failed, but a deposit always succeeds.",
     );
-    expect(checkOutput(input, [{ id: 1, recv: [] }]).violations).toContain(
+    expect(checkBranchOutput(input, [{ id: 1, recv: [] }]).violations).toContain(
       'protocol/misprint: the output has 0 replies for the 1 event of customer-1.',
     );
   });
@@ -321,7 +306,7 @@ describe('impossible replies', () => {
   test("rejects a refusal of a withdrawal that the customer's own writes cover", () => {
     const events = [event('deposit', 10, 3), event('withdraw', 15, 1)];
     const output = [reply('deposit', 3, { result: 'success' }), reply('withdraw', 1, { result: 'fail' })];
-    const { verdict, violations } = checkOutput([{ id: 1, type: 'customer', events }, ...branches], output);
+    const { verdict, violations } = checkBranchOutput([{ id: 1, type: 'customer', events }, ...branches], output);
     expect(verdict).toBe('fail');
     expect(violations[0]).toMatch('read-your-writes/stale-refusal: ');
   });
@@ -332,77 +317,4 @@ test('an unusable output is an error with file and line', () => {
     'output.json:1: the events of the branches are missing',
   );
   expect(() => checkGolden(1, () => '')).toThrow('output.json:1: the output is empty');
-});
-
-describe('the 2021 format, which lists the stages of each request', () => {
-  const input = JSON.stringify([
-    { id: 1, type: 'customer', events: [{ id: 1, interface: 'deposit', money: 50 }] },
-    { id: 2, type: 'customer', events: [{ id: 2, interface: 'withdraw', money: 500 }] },
-    ...[1, 2, 3].map((id) => ({ id, type: 'branch', balance: 100 })),
-  ]);
-  const event = (id: number, name: string, clock: number) => ({ id, name, clock });
-  const lists = () => [
-    {
-      pid: 1,
-      data: [
-        event(1, 'deposit_request', 2),
-        event(1, 'deposit_execute', 3),
-        event(1, 'deposit_propagate_response', 6),
-        event(1, 'deposit_propagate_response', 7),
-        event(1, 'deposit_response', 8),
-      ],
-    },
-    {
-      pid: 2,
-      data: [
-        event(2, 'withdraw_request', 2),
-        event(2, 'withdraw_execute', 3),
-        event(2, 'withdraw_response', 4),
-        event(1, 'deposit_propagate_request', 5),
-        event(1, 'deposit_propagate_execute', 6),
-      ],
-    },
-    { pid: 3, data: [event(1, 'deposit_propagate_request', 4), event(1, 'deposit_propagate_execute', 5)] },
-  ];
-
-  function check2021(change: (output: ReturnType<typeof lists>) => unknown[] = (output) => output) {
-    return checkOutput(JSON.parse(input), change(lists()));
-  }
-
-  test('accepts a correct output and checks the lists by event ID', () => {
-    expect(check2021()).toEqual({ verdict: 'pass', violations: [] });
-    const byEvent = { eventid: 1, data: lists().flatMap(({ data }) => data.filter(({ id }) => id === 1)) };
-    const other = { eventid: 2, data: lists()[1]!.data.slice(0, 3) };
-    expect(check2021((output) => [...output, byEvent, other])).toEqual({ verdict: 'pass', violations: [] });
-    expect(check2021((output) => [...output, byEvent, { ...other, data: other.data.slice(1) }]).violations).toEqual([
-      'protocol/misprint: the lists by event ID are missing an entry for event 2 with clock 2.',
-    ]);
-  });
-
-  test('rejects a receive clock that is too low, a missing propagation and a wrong name', () => {
-    const early = check2021((output) => {
-      output[2]!.data[0]!.clock = 3;
-      return output;
-    });
-    expect(early.violations).toEqual([
-      'lamport-clock/receive: branch-3 consumed a message with clock 3 and then reported clock 3. Expected more than 3.',
-    ]);
-    const response = check2021((output) => {
-      output[0]!.data[3]!.clock = 6;
-      output[0]!.data[2]!.clock = 5;
-      return output;
-    });
-    expect(response.violations.map((line) => line.split(':')[0])).toEqual([
-      'lamport-clock/receive',
-      'lamport-clock/receive',
-    ]);
-    expect(check2021((output) => output.slice(0, 2)).violations).toEqual([
-      'protocol/misprint: the output has no events for branch-3.',
-      'protocol/misprint: branch-1 receives a message for event 1 that no branch sent to it.',
-    ]);
-    expect(
-      check2021((output) => [{ pid: 3, data: [event(1, 'withdraw_propagate_request', 4)] }, ...output.slice(0, 2)])
-        .violations[0],
-    ).toBe('protocol/misprint: branch-3 lists event 1 as "withdraw", but the input has "deposit".');
-  });
 });

@@ -58,7 +58,7 @@ export function createBranchPrinter(config: BranchConfig, nodes: readonly string
         if (balance === undefined) return [];
         return [`Branch ${assignment.branches[index] ?? index + 1}: ${formatMinorUnits(balance, config.decimals)}`];
       }),
-    print: (what) => formatPhase(Number(what.replace('phase ', ''))),
+    print: (target) => formatPhase(Number(target.replace('phase ', ''))),
   };
 }
 

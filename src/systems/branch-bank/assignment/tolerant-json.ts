@@ -130,8 +130,8 @@ export function parseTolerantJson({ file, text }: AssignmentFile): TolerantValue
   }
   const unclosed = open.at(-1);
   if (unclosed !== undefined) {
-    const what = unclosed.kind === 'array' ? '"["' : '"{"';
-    throw new AssignmentInputError(file, unclosed.line, `the ${what} on this line is never closed`);
+    const bracket = unclosed.kind === 'array' ? '"["' : '"{"';
+    throw new AssignmentInputError(file, unclosed.line, `the ${bracket} on this line is never closed`);
   }
   return values;
 }

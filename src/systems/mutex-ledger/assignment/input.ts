@@ -10,7 +10,7 @@ const MAX_CLIENTS = 100;
 const GRAMMAR = [
   'transfer FROM TO AMOUNT',
   'balance CLIENT',
-  ...LEDGER_PRINT_TARGETS.map((what) => `print ${what} [CLIENT]`),
+  ...LEDGER_PRINT_TARGETS.map((target) => `print ${target} [CLIENT]`),
   'wait SECONDS',
   'clients COUNT',
   'initial balance AMOUNT',
@@ -95,17 +95,17 @@ function parseCommand(line: Line, count: number): AssignmentCommand {
       };
     }
     case 'balance': {
-      const [who] = requireArgs(line, args, 1, 'balance CLIENT');
-      return { do: { at: parseClient(line, who!, count), operation: 'balance', arguments: {} }, line: lineNumber };
+      const [client] = requireArgs(line, args, 1, 'balance CLIENT');
+      return { do: { at: parseClient(line, client!, count), operation: 'balance', arguments: {} }, line: lineNumber };
     }
     case 'print': {
       const last = args.at(-1) ?? '';
       const node = /^\d+$/.test(last) ? parseClient(line, last, count) : undefined;
-      const what = (node === undefined ? args : args.slice(0, -1)).join(' ');
-      if (!(LEDGER_PRINT_TARGETS as readonly string[]).includes(what)) {
-        throw inputError(line, `cannot print "${what}": expected one of ${LEDGER_PRINT_TARGETS.join(', ')}`);
+      const target = (node === undefined ? args : args.slice(0, -1)).join(' ');
+      if (!(LEDGER_PRINT_TARGETS as readonly string[]).includes(target)) {
+        throw inputError(line, `cannot print "${target}": expected one of ${LEDGER_PRINT_TARGETS.join(', ')}`);
       }
-      return { print: what, ...(node === undefined ? {} : { node }), line: lineNumber };
+      return { print: target, ...(node === undefined ? {} : { node }), line: lineNumber };
     }
     case 'wait': {
       const [seconds] = requireArgs(line, args, 1, 'wait SECONDS');

@@ -85,8 +85,8 @@ export function createMessageLog(nodes: readonly string[]): MessageLog {
   };
 }
 
-function formatLine(event: string, clock: number, what: string): string {
-  return `[Event - ${event}] - [Clock - ${clock}] - [${what}]`;
+function formatLine(event: string, clock: number, detail: string): string {
+  return `[Event - ${event}] - [Clock - ${clock}] - [${detail}]`;
 }
 
 function messageKey(node: string, incarnation: number, seq: number): string {

@@ -102,12 +102,12 @@ function groupResponses(
   const requireCount = <T extends LedgerOutputEntry>(
     found: T[],
     kind: ScriptRequest['kind'],
-    what: string,
+    label: string,
   ): T[] | undefined => {
     const expected = count(kind);
     if (found.length === expected) return found;
     return void reportFormatError(
-      `wrong number of ${what}: the output has ${found.length}, but the script requires ${expected}`,
+      `wrong number of ${label}: the output has ${found.length}, but the script requires ${expected}`,
       found.at(-1)?.line,
     );
   };

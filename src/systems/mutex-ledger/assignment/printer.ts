@@ -98,11 +98,11 @@ export function createLedgerPrinter(config: LedgerConfig, nodes: readonly string
       return formatReply(operation, reply.result);
     },
     finalOutput: (finalBalances) => [formatChain(chainOf(undefined)), ...finalTable(finalBalances)],
-    print(what, node) {
-      if (what !== 'message log' && hasChanged && chainOf(undefined).length === 0)
-        return [`The ${what} is not known: no node has reported a block.`];
-      if (what === 'blockchain') return [formatChain(chainOf(node))];
-      if (what === 'balance table') return ['Balance Table', formatChainBalances(chainOf(node))];
+    print(target, node) {
+      if (target !== 'message log' && hasChanged && chainOf(undefined).length === 0)
+        return [`The ${target} is not known: no node has reported a block.`];
+      if (target === 'blockchain') return [formatChain(chainOf(node))];
+      if (target === 'balance table') return ['Balance Table', formatChainBalances(chainOf(node))];
       return (node === undefined ? nodes : [node]).flatMap((each) => [
         `Client ${clientNumber(each)}`,
         ...log.lines(each),

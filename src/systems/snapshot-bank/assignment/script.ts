@@ -167,6 +167,6 @@ function parseInteger(text: string, fail: Fail): number {
   return fail(`"${text}" is not a valid integer`);
 }
 
-function requireAtLeast(min: number, what: string, value: number, fail: Fail): number {
-  return value < min ? fail(`${what} must be at least ${min}, found ${value}`) : value;
+function requireAtLeast(min: number, label: string, value: number, fail: Fail): number {
+  return value < min ? fail(`${label} must be at least ${min}, found ${value}`) : value;
 }

@@ -97,21 +97,21 @@ function readStages(
         clock < 0 ||
         inputRequest === undefined
       ) {
-        const what =
+        const missing =
           name === null
             ? 'a name such as deposit_execute'
             : inputRequest === undefined
               ? 'the id of an event in the input'
               : 'a nonnegative integer clock';
-        reportUnreadable(`an event of ${outputBranchName(branch)} lacks ${what}`, entry.line);
+        reportUnreadable(`an event of ${outputBranchName(branch)} lacks ${missing}`, entry.line);
         return [];
       }
       const [, interface_, propagated, stage] = name;
       const belongsToOrigin = stage === 'response' || propagated === undefined;
       if (belongsToOrigin && branch !== inputRequest.branch) {
-        const what = `${outputBranchName(branch)} lists ${name[0]} of event ${request}`;
+        const observed = `${outputBranchName(branch)} lists ${name[0]} of event ${request}`;
         reportUnreadable(
-          `${what}, but only ${outputBranchName(inputRequest.branch)}, which received the customer's request, can have that stage`,
+          `${observed}, but only ${outputBranchName(inputRequest.branch)}, which received the customer's request, can have that stage`,
           entry.line,
         );
         return [];
@@ -162,17 +162,17 @@ function checkStages(
       [`${name}_response`, 1, (entry) => !entry.isPropagated && entry.stage === 'response'],
     ];
     let last = -1;
-    for (const [what, count, matches] of expected) {
+    for (const [stageName, count, matches] of expected) {
       const found = atOrigin.filter(matches);
       if (found.length !== count) {
         reportError(
-          `${outputBranchName(branch)} lists ${what} of event ${request} ${found.length} times: expected ${count}`,
+          `${outputBranchName(branch)} lists ${stageName} of event ${request} ${found.length} times: expected ${count}`,
           found[0]?.line,
         );
       }
       const positions = found.map((entry) => atOrigin.indexOf(entry));
       if (positions.some((position) => position < last))
-        reportError(`${outputBranchName(branch)} lists ${what} of event ${request} too early`, found[0]!.line);
+        reportError(`${outputBranchName(branch)} lists ${stageName} of event ${request} too early`, found[0]!.line);
       last = Math.max(last, ...positions);
     }
   }
@@ -194,9 +194,9 @@ function checkListsByEvent(
       count(`event ${lookupNumber(list, 'eventid')} with clock ${lookupNumber(entry, 'clock')}`, -1);
     }
   }
-  for (const [what, difference] of differences) {
-    if (difference > 0) reportError(`the lists by event ID are missing an entry for ${what}`);
-    if (difference < 0) reportError(`the lists by event ID have an entry for ${what} that no process lists`);
+  for (const [entry, difference] of differences) {
+    if (difference > 0) reportError(`the lists by event ID are missing an entry for ${entry}`);
+    if (difference < 0) reportError(`the lists by event ID have an entry for ${entry} that no process lists`);
   }
 }
 
@@ -268,18 +268,21 @@ function interleaveStages(
   }
 
   function emitRequest(name: string, request: number, clock: number): void {
-    const { customer, branch, interface: what, change } = requests.get(request)!;
+    const { customer, branch, interface: operation, change } = requests.get(request)!;
     const client = outputCustomerName(customer);
     const before = pendingRequests.get(client);
     if (before !== undefined) emitReply(client, before);
     pendingRequests.set(client, request);
     history.invoke(client, {
-      do: what,
+      do: operation,
       at: outputBranchName(branch),
       ...(change !== 0 && { amount: Math.abs(change), change, tx: branchRequestTx(request) }),
     });
-    const sent = history.send(client, outputBranchName(branch), { type: what, body: { tx: branchRequestTx(request) } });
-    history.receive(sent, name, { kind: 'receive', clock, body: { request, interface: what } });
+    const sent = history.send(client, outputBranchName(branch), {
+      type: operation,
+      body: { tx: branchRequestTx(request) },
+    });
+    history.receive(sent, name, { kind: 'receive', clock, body: { request, interface: operation } });
   }
 
   function emitReceipt(name: string, key: string, request: number, clock: number, line: number): void {

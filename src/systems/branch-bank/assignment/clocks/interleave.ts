@@ -88,9 +88,9 @@ export function interleaveEventLists(
   function reportMissingReceipts(key: string, count: number): void {
     const [request, from, to] = key.split(' ');
     if (count === 0 || from!.startsWith('customer')) return;
-    const what = `the propagation of request ${request} from ${outputBranchName(Number(from))}`;
+    const propagation = `the propagation of request ${request} from ${outputBranchName(Number(from))}`;
     reportError(
-      `${outputBranchName(Number(to))} does not list a receipt of ${what}${count > 1 ? ` (${count} missing)` : ''}`,
+      `${outputBranchName(Number(to))} does not list a receipt of ${propagation}${count > 1 ? ` (${count} missing)` : ''}`,
     );
   }
 

@@ -1,0 +1,22 @@
+import { runCheckers } from '../../../checkers/core/run-checkers.js';
+import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
+import { parseHistory } from '../../../src/history/io/read.js';
+import { branchBank } from '../../../src/systems/branch-bank/system.js';
+
+/** Checks an output against an input. Returns the verdict and all violations. */
+export function checkBranchOutput(input: unknown[], output: unknown[]) {
+  const { verdict, violations } = checkBranchOutputByChecker(input, output);
+  return { verdict, violations };
+}
+
+/** Like `checkBranchOutput`, but also returns each checker's verdict. */
+export function checkBranchOutputByChecker(input: unknown[], output: unknown[]) {
+  const lines = branchBank.readOutput!({ file: 'input.json', text: JSON.stringify(input) }, [
+    { file: 'output.json', text: JSON.stringify(output) },
+  ]);
+  const history = parseHistory(Buffer.from(lines.join('\n')), 'output.json');
+  const checks = runCheckers(history, history.header.checks);
+  const violations = checks.flatMap((c) => c.violations.map(({ rule, summary }) => `${c.checker}/${rule}: ${summary}`));
+  const byChecker = Object.fromEntries(checks.map(({ checker, verdict }) => [checker, verdict]));
+  return { verdict: computeRunVerdict(checks, history.header.checks, history).verdict, byChecker, violations };
+}
