@@ -23,6 +23,11 @@ const QUIET_LEDGER = `
 scenario: a ledger
 system: mutex-ledger
 workload: {clients: 2, operations: 6}`;
+const DELAYED_READS = `
+scenario: reads under a fault that lasts for the whole run
+system: mutex-ledger
+workload: {clients: 2, operations: 6, mix: {balance: 1}}
+faults: [{at: 0ms, delay: 1ms}]`;
 const SNAPSHOTS = `
 scenario: snapshots
 system: snapshot-bank
@@ -133,7 +138,7 @@ test('expects nothing from replica-agreement when each cluster has one node', ()
 });
 
 test('counts an unanswered operation as undetectable if it overlaps a fault', () => {
-  const history = simulate(LEDGER.replace('transfer: 3, balance: 1', 'balance: 1'));
+  const history = simulate(DELAYED_READS);
   const { tried, unseen } = runMutationsOn(history, ['progress']);
   expect(unseen['operation-unanswered']).toBeGreaterThan(0);
   expect(tried.map(({ mutation }) => mutation)).not.toContain('operation-unanswered');
