@@ -60,13 +60,16 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
   });
 
   test.each<[ReshardingBug, RegExp]>([
-    ['lost', /transfer last \(a pays b 1\) (was debited at n\d and never credited in g\d|had never been credited)/],
-    ['doubled', /transfer last (was|\(a pays b 1\) had been) credited twice/],
+    [
+      'lost',
+      /n\d debited transfer last \(amount 1, account a → b\).*no node in g\d credited it|transfer last \(amount 1, account a → b\) was never credited/,
+    ],
+    ['doubled', /transfer last (\(amount 1, account a → b\) )?was credited twice/],
     [
       'misrouted',
-      /transfer last \(a pays b 1\) (was credited to c|had never been credited; account c holds 1 too much)/,
+      /credited transfer last \(amount 1, account a → b\) to account c|transfer last \(amount 1, account a → b\) was never credited\. Account c holds 1 too much/,
     ],
-    ['stale copy', /at the end n\d still tells of account a, which g\d holds/],
+    ['stale copy', /the final read of n\d still lists account a, which g\d owns/],
   ])('reports the bug "%s" with a specific message', (bug, pattern) => {
     // The other transfers use a different amount from the buggy one, and never empty an account.
     const two = transfer(fc.constant(true), 1).map((action) => ({ ...action, amount: 2 }));
