@@ -6,7 +6,7 @@ import { type HandWrittenEvent, historyFromEvents } from './io/hand-written.js';
 
 type Bound = 'must' | 'may';
 
-/** The obvious twin: for each own event, anew, all deliveries that its receiver had consumed before it. */
+/** A naive reference: for each own event, recomputes all deliveries that its process had consumed by then. */
 function naiveConsumed(history: History, bound: Bound): Map<number, number[]> {
   const { process, position, processes, ref, seen, seq, kind, length } = history;
   const deliver = history.kindOf('relay', 'deliver');
@@ -40,7 +40,7 @@ function naiveConsumed(history: History, bound: Bound): Map<number, number[]> {
   return before;
 }
 
-/** The same, read off the list. */
+/** Returns the same map as `naiveConsumed`, from the result of `computeConsumption`. */
 function actualConsumed(history: History, bound: Bound): Map<number, number[]> {
   const { at, delivery, count } = computeConsumption(history, bound);
   const before = new Map<number, number[]>();
@@ -55,7 +55,7 @@ function actualConsumed(history: History, bound: Bound): Map<number, number[]> {
   return before;
 }
 
-test.each(['must', 'may'] as const)('%s: the same as what is found anew for each event', (bound) => {
+test.each(['must', 'may'] as const)('the %s bound matches a naive computation for each event', (bound) => {
   fc.assert(
     fc.property(randomHistories, (history) =>
       expect(actualConsumed(history, bound)).toEqual(naiveConsumed(history, bound)),
@@ -64,7 +64,7 @@ test.each(['must', 'may'] as const)('%s: the same as what is found anew for each
   );
 });
 
-test('a process is exact where both bounds are the same', () => {
+test('marks a process as exact if and only if both bounds agree', () => {
   const counts = [0, 0];
   fc.assert(
     fc.property(randomHistories, (history) => {
@@ -81,7 +81,7 @@ test('a process is exact where both bounds are the same', () => {
   expect(counts.every((n) => n > 50)).toBe(true);
 });
 
-test('a node that tells what it had seen with some publications only is not exact', () => {
+test('a node is not exact if an event without seen leaves a delivery undetermined', () => {
   const history = (events: HandWrittenEvent[]) =>
     computeConsumption(
       historyFromEvents({ nodes: ['n1', 'n2'] }, [
@@ -97,7 +97,7 @@ test('a node that tells what it had seen with some publications only is not exac
   expect([...history([withSeen, enter]).exact]).toEqual([1, 1]);
 });
 
-test("a client that was started is somebody's program: what it had heard when it asked is known if it says so", () => {
+test('an external client is treated like a node: a delivery counts as consumed only if it reports seen', () => {
   const consumptionOf = (request: HandWrittenEvent, ...started: HandWrittenEvent[]) =>
     computeConsumption(
       historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, [

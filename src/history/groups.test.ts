@@ -11,7 +11,7 @@ function parseHeaderWith(header: Partial<Header>): Header {
   return historyFromEvents({ format: 2, nodes: ['n1', 'n2', 'n3'], groups: TWO_GROUPS, ...header }, []).header;
 }
 
-test('an account is held by the group that names it, or a range that it is in', () => {
+test('finds the cluster that lists an account by name or in a range', () => {
   const holders = holdersOf(parseHeaderWith({}));
   const groupsOf = (...names: string[]) => names.map((name) => holders.names[holders.ofAccount(name)]);
   expect(groupsOf('1', '3000', 'fees', '3001', 'item9', '7777777777777777')).toEqual([
@@ -26,7 +26,7 @@ test('an account is held by the group that names it, or a range that it is in', 
   expect(['n2', 'n3', 'n4'].map((node) => holders.ofNode(node))).toEqual([0, 1, -1]);
 });
 
-test('without groups all nodes hold all accounts, or each its own where money travels', () => {
+test('without groups, all nodes hold all accounts, or each holds its own if the spec has transit', () => {
   const { spec } = minimalHeader();
   const transit = { message: 'PAY', debit: 'debit', credit: 'credit' };
   const all = holdersOf({ nodes: ['n1', 'n2'], spec });
@@ -35,7 +35,7 @@ test('without groups all nodes hold all accounts, or each its own where money tr
   expect([own.ofAccount('n2'), own.ofNode('n2'), own.ofAccount('x')]).toEqual([1, 1, -1]);
 });
 
-test('each group has bearers of a role of its own', () => {
+test('creates one role per cluster', () => {
   const leader = { gained: 'leads', lost: 'resigns' };
   const spec = { ...minimalHeader().spec, roles: { leader } };
   expect(rolesOf({ spec })).toEqual({ leader });
@@ -46,35 +46,35 @@ test('each group has bearers of a role of its own', () => {
 });
 
 test.each([
-  ['format 1 with groups', { format: 1 as const }, /format 1 with groups/],
-  ['format 2 without groups', { groups: undefined }, /format 2 without groups/],
-  ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /the node n4 is in no group/],
+  ['format 1 with groups', { format: 1 as const }, /a format 1 history must not have "groups"/],
+  ['format 2 without groups', { groups: undefined }, /a format 2 history must have "groups"/],
+  ['a node in no group', { nodes: ['n1', 'n2', 'n3', 'n4'] }, /node n4 is not in any group/],
   [
     'a node in two groups',
     { groups: { ...TWO_GROUPS, g3: { nodes: ['n1'], accounts: [] } } },
-    /the node n1 is in g1 and in g3/,
+    /node n1 is in groups g1 and g3/,
   ],
-  ['a node that there is not', { nodes: ['n1', 'n2'] }, /a group has n3, which is no node/],
-  ['an account in no group', { accounts: { 6001: 10 } }, /the account 6001 is held by no group/],
+  ['an undeclared node in a group', { nodes: ['n1', 'n2'] }, /a group lists n3, which is not in "nodes"/],
+  ['an account in no group', { accounts: { 6001: 10 } }, /account 6001 is not in any group/],
   [
-    'a name in two groups',
+    'an account in two groups',
     { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['fees'] } } },
-    /the account fees is held twice, by g1 and by g2/,
+    /account fees is listed twice, in g1 and g2/,
   ],
   [
-    'a name in a range',
+    "an account that is also in another group's range",
     { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['17'] } } },
-    /the account 17 is held twice, by g1 and by g2/,
+    /account 17 is listed twice, in g1 and g2/,
   ],
   [
-    'ranges that overlap',
+    'overlapping ranges',
     { groups: { ...TWO_GROUPS, g2: { nodes: ['n3'], accounts: ['2999..4000'] } } },
-    /the account 2999 is held twice, by g1 and by g2/,
+    /account 2999 is listed twice, in g1 and g2/,
   ],
-  ['a range among the accounts', { accounts: { '1..6': 10 } }, /"accounts" names each by itself/],
+  ['a range in "accounts"', { accounts: { '1..6': 10 } }, /"accounts" must list each account separately/],
   ...['3-4', '3...4', '4..3'].map((range): [string, Partial<Header>, RegExp] => [
-    `the range ${range}`,
+    `the malformed range ${range}`,
     { accounts: { 3: 10 }, groups: { g1: { nodes: ['n1', 'n2', 'n3'], accounts: ['1..2', range] } } },
-    new RegExp(`the account 3 is held by no group, and "${range}" is neither an account nor a range`),
+    new RegExp(`account 3 is not in any group, and "${range}" is neither an account nor a range`),
   ]),
-])('refused: %s', (_, header, message) => expect(() => parseHeaderWith(header)).toThrow(message));
+])('rejects %s', (_, header, message) => expect(() => parseHeaderWith(header)).toThrow(message));

@@ -7,7 +7,7 @@ import { type HandWrittenEvent, historyFromEvents } from './io/hand-written.js';
 
 type Bound = 'must' | 'may';
 
-/** The vector of every own event, as `process/position: vector`, read off after the step to its row. */
+/** Returns the vector clock of every own event, keyed by `process/position`. */
 function vectors(history: History, bound: Bound): Record<string, number[]> {
   const order = createHappensBefore(history, bound);
   const all: Record<string, number[]> = {};
@@ -19,9 +19,9 @@ function vectors(history: History, bound: Bound): Record<string, number[]> {
   return all;
 }
 
-describe('three nodes, of which the first tells what it has seen and the others nothing', () => {
+describe('three nodes, where only n1 reports seen', () => {
   const events: HandWrittenEvent[] = [
-    { v: 'relay', k: 'send', node: 'n2', to: 'n1', type: 'ASK', msgId: 1 },
+    { v: 'relay', k: 'send', node: 'n2', to: 'n1', type: 'REQUEST', msgId: 1 },
     { v: 'relay', k: 'deliver', node: 'n1', from: 'n2', fromSeq: 1 },
     { v: 'relay', k: 'send', node: 'n1', to: 'n3', type: 'A', msgId: 1, seen: 0 },
     { v: 'relay', k: 'send', node: 'n1', to: 'n3', type: 'B', msgId: 2, seen: 1 },
@@ -32,11 +32,11 @@ describe('three nodes, of which the first tells what it has seen and the others 
   ];
   const history = historyFromEvents({ nodes: ['n1', 'n2', 'n3'] }, events);
 
-  test('processes are numbered as they appear', () => {
+  test('numbers processes in order of first appearance', () => {
     expect(history.processes.map((p) => p.participant)).toEqual(['n2', 'n1', 'n3']);
   });
 
-  test('must: n3 knows only what it answered', () => {
+  test('under must, n3 depends only on the request that it replied to', () => {
     expect(vectors(history, 'must')).toEqual({
       '0/0': [1, 0, 0],
       '1/0': [0, 1, 0],
@@ -46,7 +46,7 @@ describe('three nodes, of which the first tells what it has seen and the others 
     });
   });
 
-  test('may: n3 knows all that was delivered to it', () => {
+  test('under may, n3 depends on every message delivered to it', () => {
     expect(vectors(history, 'may')).toEqual({
       '0/0': [1, 0, 0],
       '1/0': [0, 1, 0],
@@ -56,7 +56,7 @@ describe('three nodes, of which the first tells what it has seen and the others 
     });
   });
 
-  test('knows: an own event knows itself and what is before it', () => {
+  test('knows is true for an event itself and for its causal past', () => {
     const order = createHappensBefore(history, 'must');
     expect(order.knows(1, 1, 0)).toBe(false);
     expect([...order.vector(1)]).toEqual([0, 0, 0]);
@@ -67,7 +67,7 @@ describe('three nodes, of which the first tells what it has seen and the others 
   });
 });
 
-test('recv: a delivery is consumed at its recv, in any order', () => {
+test('consumes each delivery at its recv event, in any order', () => {
   const history = historyFromEvents({ nodes: ['n1', 'n2'] }, [
     { v: 'relay', k: 'send', node: 'n1', to: 'n2', type: 'A' },
     { v: 'relay', k: 'send', node: 'n1', to: 'n2', type: 'B' },
@@ -82,7 +82,7 @@ test('recv: a delivery is consumed at its recv, in any order', () => {
   expect(vectors(history, 'may')).toEqual(expected);
 });
 
-/** The obvious twin: the graph of what happened directly before what, and its closure. */
+/** A naive reference: builds the graph of direct predecessors and takes its transitive closure. */
 function naiveVectors(history: History, bound: Bound): Record<string, number[]> {
   const { process, position, processes, ref, seen, seq, kind, length } = history;
   const rows = Array.from({ length }, (_, row) => row);
@@ -126,14 +126,14 @@ function naiveVectors(history: History, bound: Bound): Record<string, number[]> 
   return all;
 }
 
-test.each(['must', 'may'] as const)('%s: the same as the closure of the graph', (bound) => {
+test.each(['must', 'may'] as const)('the %s bound matches the transitive closure of the graph', (bound) => {
   fc.assert(
     fc.property(randomHistories, (history) => expect(vectors(history, bound)).toEqual(naiveVectors(history, bound))),
     { seed: 1, numRuns: 600 },
   );
 });
 
-test('what must be ordered may be ordered', () => {
+test('the must order is contained in the may order', () => {
   fc.assert(
     fc.property(randomHistories, (history) => {
       const may = vectors(history, 'may');
@@ -145,7 +145,7 @@ test('what must be ordered may be ordered', () => {
   );
 });
 
-test.each(['must', 'may'] as const)('%s: of nodes as much is known where clients are not watched', (bound) => {
+test.each(['must', 'may'] as const)('under %s, not tracking clients loses no order between nodes', (bound) => {
   fc.assert(
     fc.property(randomHistories, (history) => {
       const order = createHappensBefore(history, bound, undefined, ({ role }) => role === 'node');

@@ -22,8 +22,9 @@ test.each([
   ['', undefined],
   ['---', undefined],
   ['x'.repeat(10_000), undefined],
-])('nearest to %p is %p', (word, expected) => {
+])('for %p, suggests %p', (word, expected) => {
   expect(didYouMean(word, CANDIDATES)).toBe(expected);
 });
 
-test('of two equally near words it is the first', () => expect(didYouMean('bat', ['bar', 'cat', 'bar'])).toBe('bar'));
+test('prefers the first of two equally close candidates', () =>
+  expect(didYouMean('bat', ['bar', 'cat', 'bar'])).toBe('bar'));

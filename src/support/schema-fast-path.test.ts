@@ -45,23 +45,23 @@ const { schema } = fc.letrec<{ schema: object; branches: object[] }>((tie) => ({
       { requiredKeys: [] },
     ),
     fc.record({ allOf: tie('branches'), anyOf: tie('branches'), oneOf: tie('branches') }, { requiredKeys: [] }),
-    // biome-ignore lint/suspicious/noThenProperty: a word of JSON Schema
+    // biome-ignore lint/suspicious/noThenProperty: `then` is a JSON Schema keyword.
     fc.record({ if: tie('schema'), then: tie('schema'), else: tie('schema') }, { requiredKeys: ['if'] }),
     fc.record({ not: tie('schema') }),
     fc.constant({ $ref: '#/$defs/part' }),
   ),
 }));
 
-test('says yes exactly where a whole validator does', () => {
+test('agrees with Ajv on supported schemas', () => {
   const counts = { yes: 0, no: 0 };
   fc.assert(
     fc.property(schema, schema, fc.array(value, { minLength: 5, maxLength: 10 }), (outer, part, values) => {
-      // What refers to itself at once has no meaning.
+      // Remove self-references, which would recurse forever.
       const inner = JSON.parse(JSON.stringify(part).replaceAll('"$ref":"#/$defs/part"', '"type":"string"'));
       const whole = { ...outer, $defs: { part: inner } };
       const validate = new Ajv({ strict: false, meta: false, validateSchema: false }).compile(whole);
       for (const instance of values) {
-        // Whether two lists or maps are the same is left to a whole validator.
+        // The fast path leaves deep equality to Ajv, so it may return false here.
         const needsDeepEquality =
           JSON.stringify(whole).includes('"uniqueItems":true') && /[[{].*[[{]/.test(JSON.stringify(instance));
         const isAccepted = isCertainlyValid(instance, whole);
@@ -74,7 +74,7 @@ test('says yes exactly where a whole validator does', () => {
   expect(Math.min(counts.yes, counts.no)).toBeGreaterThan(150);
 });
 
-test('does not say yes to what it does not understand', () => {
+test('returns false for unsupported or invalid schemas', () => {
   expect([
     isCertainlyValid('x', { maxLength: 1 }),
     isCertainlyValid('x', { type: 'text' }),

@@ -34,17 +34,17 @@ test.each([
   ['dbcop', 'h.txt', '---\n\n // a comment\n[x==?]'],
   ['dbcop', 'h.json', '[[{"events":[],"committed":true}]]'],
   ['dbcop', 'h.json', '{"params":{"id":0},"info":"x","data":[]}'],
-])('%s shows in %s: %s', (format, name, text) => {
+])('detects the format %s in %s: %s', (format, name, text) => {
   expect(detectLogFormat(createLogSource(Buffer.from(text), name))).toBe(format);
 });
 
-test.each(['hello', '{"a":1}', '[1,2]', '<xml/>'])('%s shows nothing', (text) => {
+test.each(['hello', '{"a":1}', '[1,2]', '<xml/>'])('detects no format in %s', (text) => {
   expect(() => detectLogFormat(createLogSource(Buffer.from(text), 'h.txt'))).toThrow(
-    `h.txt: its beginning does not show what kind of log it is; say --format ${Object.keys(LOG_FORMATS).join(', ')}`,
+    `h.txt: cannot detect the log format; pass --format with one of: ${Object.keys(LOG_FORMATS).join(', ')}`,
   );
 });
 
-test('files of every format, packed or not', () => {
+test('reads plain and gzipped files of every format', () => {
   const logs: Record<string, string> = {
     touchstone: `${JSON.stringify({ ...minimalHeader(), clients: ['c1'] })}\n{"v":"client","k":"invoke","node":"c1"}`,
     edn: EDN,
@@ -67,55 +67,55 @@ test('files of every format, packed or not', () => {
   }
 });
 
-test('a packed log that was cut off is none, wherever the cut is', () => {
+test('rejects a truncated gzip log, even if it ends between operations', () => {
   const [begin, whole] = [EDN, `${EDN}\n${EDN.replace(':ok', ':info')}`].map((text) => gzipSync(text, { level: 0 }));
   expect(createLogSource(begin!, 'h.edn.gz').size).toBe(EDN.length);
-  // The first operation is there as a whole.
+  // Truncate right after the first complete operation.
   const cut = whole!.subarray(0, whole!.indexOf(EDN) + EDN.length);
-  expect(() => createLogSource(cut, 'h.edn.gz')).toThrow('h.edn.gz: its gzip data stop short');
+  expect(() => createLogSource(cut, 'h.edn.gz')).toThrow('h.edn.gz: the gzip data is truncated');
 });
 
-test('what is no text of a log', () => {
-  expect(() => readLog(join(folder, 'none.edn'))).toThrow('none.edn: there is no such file; name');
-  expect(() => readLog(folder)).toThrow('this is a folder');
+test('rejects a missing file, a directory, invalid UTF-8 and a NUL byte', () => {
+  expect(() => readLog(join(folder, 'none.edn'))).toThrow('none.edn: no such file; pass');
+  expect(() => readLog(folder)).toThrow('this is a directory');
   expect(() => createLogSource(Buffer.from([91, 10, 255, 10]), 'h.edn')).toThrow(
-    'h.edn:2: this is neither UTF-8 nor UTF-16',
+    'h.edn:2: the text is not valid UTF-8 or UTF-16',
   );
   const zero = join(folder, 'zero.edn');
   writeFileSync(zero, '{:type :ok\n\0}');
-  expect(() => readLog(zero)).toThrow('zero.edn:2:1: there is a byte 0; logs are text');
+  expect(() => readLog(zero)).toThrow('zero.edn:2:1: unexpected NUL byte; a log must be a text file');
 });
 
 test.each([
-  ['empty.edn', '', 'empty.edn: it is empty; a log has at least one operation'],
-  ['empty.json', '\ufeff \n', 'empty.json: it is empty'],
-  ['empty', '', 'empty: it is empty'],
+  ['empty.edn', '', 'empty.edn: the file is empty; a log must have at least one operation'],
+  ['empty.json', '\ufeff \n', 'empty.json: the file is empty'],
+  ['empty', '', 'empty: the file is empty'],
   [
     'h.edn.zst',
     [0x28, 0xb5, 0x2f, 0xfd, 0],
-    'h.edn.zst: this is packed by zstd; unpack it first; only gzip is unpacked here',
+    'h.edn.zst: the file is compressed with zstd; decompress it first (only gzip is decompressed automatically)',
   ],
-  ['test.jepsen', 'JEPSEN\0\0', "test.jepsen: this is Jepsen's own binary file; take the history.edn"],
-])('%s is no log', (name, bytes, message) => {
+  ['test.jepsen', 'JEPSEN\0\0', "test.jepsen: the file is in Jepsen's binary format; use the history.edn"],
+])('explains why %s is not a log', (name, bytes, message) => {
   const path = join(folder, name);
   writeFileSync(path, typeof bytes === 'string' ? bytes : Uint8Array.from(bytes));
   expect(() => readLog(path)).toThrow(message);
   if (typeof bytes !== 'string') expect(() => readLog(path, 'edn')).toThrow(message);
 });
 
-test('another format than the one that was asked for', () => {
+test('suggests the detected format if the requested one fails', () => {
   const [log, none] = [join(folder, 'asked.log'), join(folder, 'none.log')];
   writeFileSync(log, EDN);
   writeFileSync(none, 'hello');
   const hint = 'expected r(key,value,session,transaction) or w(...)';
-  const problem = 'this is no operation: it begins with neither r( nor w(';
+  const problem = 'invalid operation: it does not start with r( or w(';
   expect(() => readLog(log, 'plume')).toThrow(
-    new HistoryError(log, 1, problem, `${hint}; its beginning looks like --format edn`, 1),
+    new HistoryError(log, 1, problem, `${hint}; the file looks like --format edn`, 1),
   );
   expect(() => readLog(none, 'plume')).toThrow(new HistoryError(none, 1, problem, hint, 1));
 });
 
-test('a byte order mark says nothing', () => {
+test('ignores a byte order mark', () => {
   const file = join(folder, 'mark.txt');
   writeFileSync(file, `\ufeff${EDN}`);
   expect(readLog(file).length).toBe(1);
@@ -124,9 +124,9 @@ test('a byte order mark says nothing', () => {
 test.each([
   ['text', '0\t:invoke\t:write\t12\n0\t:ok\t:write\t12\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t1'],
   ['awdit', 'w 7 12\n---\nr 7 1'],
-])('a number that may have been cut off is no evidence: %s', (format, log) => {
+])('rejects a final number that may be truncated in the %s format', (format, log) => {
   const read = (text: string) => LOG_FORMATS[format]!.read(createLogSource(Buffer.from(text), 'h.txt'), {});
-  expect(() => read(log)).toThrow('the last line does not end, and 1 may be the beginning of a longer number');
+  expect(() => read(log)).toThrow('the last line has no newline, so 1 may be a truncated number');
   expect(read(`${log}\n`).length).toBeGreaterThan(0);
   expect(read(`${log}2`).length).toBeGreaterThan(0);
 });

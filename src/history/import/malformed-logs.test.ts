@@ -4,7 +4,10 @@ import { transactionsOf } from '../transactions/from-history.js';
 import { LOG_FORMATS } from './formats.js';
 import { createLogSource } from './source.js';
 
-/** Whatever stands in a log: it is read, or refused with its line, and nothing else happens. */
+/**
+ * Valid logs to corrupt. Any input must either be read or be rejected with a valid location, and never crash the
+ * importer.
+ */
 const SAMPLES: Record<string, string> = {
   edn: `[{:process 0, :type :invoke, :f :txn, :value [[:append :x 1] [:r "y" nil]], :index 0, :time 10} ; one
 #jepsen.history.Op{:process 1, :type :invoke, :f :txn, :value ([:append :x 2N] [:r \\a nil]), :index 1, :n #{1 {:a "}"}}}
@@ -77,7 +80,7 @@ const cases = [
   ['dbcop', DBCOP_TEXT] as const,
 ];
 
-test.each(cases)('%s, damaged at random', (format, sample) => {
+test.each(cases)('a randomly corrupted %s log is read or rejected with its location', (format, sample) => {
   let read = 0;
   fc.assert(
     fc.property(fc.array(edit, { maxLength: 3 }), (edits) => {
@@ -112,11 +115,11 @@ test.each([
   ['json', `[${'{"a":'.repeat(50_000)}`],
   ['dbcop', `[${'[['.repeat(50_000)}`],
   ['plume', `w(${'9'.repeat(100_000)},1,1,1)`],
-])('%s that goes on and on: %#', (format, text) => {
+])('rejects extremely long or deeply nested %s input (%#)', (format, text) => {
   expect(() => LOG_FORMATS[format]!.read(createLogSource(Buffer.from(text), 'log'), {})).toThrow(HistoryError);
 });
 
-test('ten thousand operations that never end, and as many lives of one process', () => {
+test('handles 10,000 open operations and 10,000 incarnations of one process', () => {
   const open = Array.from(
     { length: 10_000 },
     (_, p) => `{:process ${p} :type :invoke :f :txn :value [[:append 1 ${p}]]}`,

@@ -4,11 +4,11 @@ import type { History } from '../history.js';
 import { LOG_FORMATS } from './formats.js';
 import { createLogSource } from './source.js';
 
-/** One plan of sessions, written as Plume, AWDIT and dbcop write it, is one history. */
+// The same sessions must import identically from the Plume, AWDIT and dbcop formats.
 interface Operation {
   isWrite: boolean;
   key: bigint;
-  /** 0n: what the key held at the start. */
+  /** 0n is the initial value. */
   value: bigint;
 }
 interface Transaction {
@@ -34,7 +34,7 @@ const sessions = (isCommitted: fc.Arbitrary<boolean>): fc.Arbitrary<Sessions> =>
     )
     .map(withUniqueWrites);
 
-/** The same with every written value new to its key, and never 0. */
+/** Adjusts the written values so that they are unique per key and never 0. */
 function withUniqueWrites(plan: Sessions): Sessions {
   const written = new Set<string>();
   return plan.map((session) =>
@@ -109,10 +109,10 @@ const asDbcopText = (plan: Sessions) =>
     )
     .join('\n---\n');
 
-/** As the text of dbcop names variables: all of them are texts. */
+/** Quotes the keys, because every variable in dbcop's text format is a string. */
 const withQuotedKeys = (lines: string[]) => lines.map((line) => line.replaceAll(/([rw]) (\d+) /g, '$1 "$2" '));
 
-test('committed transactions, in all of them', () => {
+test('imports committed transactions identically from all formats', () => {
   fc.assert(
     fc.property(sessions(fc.constant(true)), (plan) => {
       const plume = formatImportedTransactions(read('plume', asPlume(plan)));
@@ -125,7 +125,7 @@ test('committed transactions, in all of them', () => {
   );
 });
 
-test("aborted ones, in all of dbcop's", () => {
+test('imports aborted transactions identically from all dbcop formats', () => {
   fc.assert(
     fc.property(sessions(fc.boolean()), (plan) => {
       const expected = formatImportedTransactions(read('dbcop', asDbcop(plan, taggedEvent, 'committed')));

@@ -6,8 +6,8 @@ const level = 'serializable';
 
 test.each<[string, Certificate]>([
   ['order', { kind: 'order', level, transactions: [1, 0], made: [[3, 2]] }],
-  ['begins and commits', { kind: 'begin-commit-order', level, points: [0, 1] }],
-  ['order of commits', { kind: 'commit-order', level, transactions: [] }],
+  ['begin-commit-order', { kind: 'begin-commit-order', level, points: [0, 1] }],
+  ['commit-order', { kind: 'commit-order', level, transactions: [] }],
   [
     'cycle',
     {
@@ -23,16 +23,16 @@ test.each<[string, Certificate]>([
   ['pair', { kind: 'pair', level, anomaly: 'G1a', operations: [1, 0] }],
   ['exhausted', { kind: 'exhausted', level, transactions: [0] }],
   ['none', { kind: 'none', level, why: 'nothing was found' }],
-])('a certificate: %s', (_, certificate) => {
+])('parses a certificate of kind %s', (_, certificate) => {
   expect(parseCertificate(file(certificate))).toEqual({ touchstone: 'certificate', certificate });
 });
 
 test.each([
-  ['', 'it is not one JSON document'],
-  ['null', 'it has no "touchstone": "certificate" and no "certificate"'],
-  ['{"touchstone":"history"}', 'it has no "touchstone": "certificate" and no "certificate"'],
-  [file(null), 'certificate must be object (specs/certificate.schema.json)'],
-  [file({ kind: 'vow', level }), 'there is no certificate of the kind "vow"'],
+  ['', 'the file is not valid JSON'],
+  ['null', 'the file must have "touchstone": "certificate" and a "certificate" key'],
+  ['{"touchstone":"history"}', 'the file must have "touchstone": "certificate" and a "certificate" key'],
+  [file(null), 'certificate must be object (see specs/certificate.schema.json)'],
+  [file({ kind: 'vow', level }), 'unknown certificate kind "vow"'],
   [file({ kind: 'order', level }), `certificate must have required property 'transactions'`],
   [file({ kind: 'order', level: 3, transactions: [] }), 'certificate.level must be string'],
   [file({ kind: 'order', level, transactions: ['0'] }), 'certificate.transactions.0 must be integer'],
@@ -57,6 +57,6 @@ test.each([
     JSON.stringify({ touchstone: 'certificate', verdict: 'maybe', certificate: { kind: 'none', level, why: '' } }),
     'verdict must be equal to one of the allowed values: pass, fail, unknown',
   ],
-])('no certificate: %s', (text, why) => {
-  expect(() => parseCertificate(text)).toThrow(why);
+])('rejects %s', (text, message) => {
+  expect(() => parseCertificate(text)).toThrow(message);
 });

@@ -1,6 +1,6 @@
 import { historyFromEvents } from './hand-written.js';
 
-test('a hand-written history may be short: what can be numbered is numbered', () => {
+test('fills in the counters and header fields that a hand-written history omits', () => {
   const history = historyFromEvents({}, [
     { v: 'client', k: 'invoke', node: 'c1', tx: 'c1-1', body: '{"operation":"balance"}' },
     { v: 'relay', k: 'send', node: 'c1', to: 'n1', type: 'balance', msgId: 1 },

@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const header = { ...minimalHeader(), sealed: true, nodes: ['n1', 'n2'], clients: ['c1'] };
 
-/** `rounds` of a request and what follows: seven events each. */
+/** Returns `rounds` client operations with their messages, seven events each. */
 function sampleEvents(rounds: number): EventLine[] {
   const events: EventLine[] = [];
   for (let n = 1; n <= rounds; n++) {
@@ -30,14 +30,14 @@ function sampleEvents(rounds: number): EventLine[] {
         life: 1,
         seq: n,
         to: 'n2',
-        type: 'ASK',
+        type: 'REQUEST',
         msgId: n,
         clock: n,
         body: '{"é":[]}',
       },
       { v: 'relay', k: 'hold', node: 'n2', life: 1, from: 'n1', fromLife: 1, fromSeq: n, why: 'a "wall"' },
       { v: 'relay', k: 'deliver', node: 'n2', life: 1, delivery: n, from: 'n1', fromLife: 1, fromSeq: n },
-      { v: 'relay', k: 'send', node: 'n2', life: 1, seq: 2 * n - 1, to: 'n1', type: 'TELL', inReplyTo: n, seen: n },
+      { v: 'relay', k: 'send', node: 'n2', life: 1, seq: 2 * n - 1, to: 'n1', type: 'REPLY', inReplyTo: n, seen: n },
       { v: 'node', k: 'enter', node: 'n2', life: 1, seq: 2 * n, seen: n, body: '{"kind":"enter"}' },
       { v: 'client', k: 'ok', node: 'c1', life: 1, tx: `c1-${n}`, op: n },
     );
@@ -54,7 +54,7 @@ function record(events: readonly EventLine[]): Buffer {
   return Buffer.from(sink.bytes());
 }
 
-/** The same events as another program might write them: other order of keys, spaces, and its own checkpoints. */
+/** Rewrites a history as another program might: with a different key order, extra spaces, and its own checkpoint. */
 function reformat(bytes: Buffer): Buffer {
   const [first, ...rest] = bytes.toString().trim().split('\n');
   const lines = rest
@@ -72,7 +72,7 @@ function reformat(bytes: Buffer): Buffer {
   return Buffer.from(`${block}${seal},"crc32":"${crc}"}\n`);
 }
 
-/** All that a history says, as plain values. */
+/** Returns everything in a history as plain values, for comparison. */
 function contents(history: History): Record<string, unknown> {
   const rows = Array.from({ length: history.length }, (_, row) => row);
   const columns = Object.entries(history).filter(([, value]) => ArrayBuffer.isView(value));
@@ -90,7 +90,7 @@ function contents(history: History): Record<string, unknown> {
   };
 }
 
-/** The message of the HistoryError that reading gives; fails when it gives anything else. */
+/** Returns the message of the HistoryError that `read` throws. Fails on any other outcome. */
 function errorOf(read: () => unknown): string {
   try {
     read();
@@ -98,10 +98,10 @@ function errorOf(read: () => unknown): string {
     if (error instanceof HistoryError) return error.message;
     throw error;
   }
-  throw new Error('it was read');
+  throw new Error('expected a HistoryError, but the history was read');
 }
 
-test('what was recorded is read, and the references are found', () => {
+test('reads recorded events and resolves their references', () => {
   const history = parseHistory(record(sampleEvents(2)), 'h');
   expect([history.ending, history.length]).toEqual(['sealed', 14]);
   expect([...history.time]).toEqual(Array.from({ length: 14 }, (_, n) => (n + 1) * 5e9));
@@ -127,9 +127,9 @@ test('what was recorded is read, and the references are found', () => {
   expect(history.why(9)).toBe('a "wall"');
 });
 
-test('file, gzip, memory, pieces: all the same history', () => {
+test('reads the same history from memory, a streamed file and gzip', () => {
   const events = sampleEvents(700);
-  // Larger than a piece, with a body that is larger than a chunk of the store.
+  // Make the file larger than one read chunk, with a body that is larger than one chunk of the text store.
   const big: EventLine = { v: 'relay', k: 'send', node: 'c1', life: 1, seq: 1, to: 'n1', type: 'BIG' };
   events.push({ ...big, body: `{"x":"${'y'.repeat(5_000_000)}"}`, why: 'large' }, { ...big, seq: 2, body: '{}' });
   const bytes = record(events);
@@ -144,7 +144,7 @@ test('file, gzip, memory, pieces: all the same history', () => {
   expect(JSON.stringify(contents(parseHistory(gzipSync(bytes), 'h'))) === expected).toBe(true);
 });
 
-test('a file torn right behind a checkpoint', () => {
+test('reads a file that is truncated right after a checkpoint', () => {
   const bytes = record(sampleEvents(400));
   const cutPoints = [...bytes.toString('latin1').matchAll(/\n\{"checkpoint":[^\n]*\n/g)].map(
     (m) => m.index + m[0].length,
@@ -161,7 +161,7 @@ test('a file torn right behind a checkpoint', () => {
   ]);
 });
 
-test('a checkpoint with nothing before it ends no reading', () => {
+test('reports an error for a checkpoint without a header, instead of hanging', () => {
   const text = '\n{"checkpoint":';
   const path = join(folder, 'nothing-before');
   writeFileSync(path, text);
@@ -170,7 +170,7 @@ test('a checkpoint with nothing before it ends no reading', () => {
   expect(errorOf(() => readHistoryFile(path))).toBe(message);
 });
 
-test('a line means the same, whoever spelt it', () => {
+test('reads the same events regardless of key order and spacing', () => {
   const bytes = record(sampleEvents(50));
   const expected = contents(parseHistory(bytes, 'h'));
   expect(contents(parseHistory(reformat(bytes), 'h'))).toEqual(expected);
@@ -179,7 +179,7 @@ test('a line means the same, whoever spelt it', () => {
   expect([ending, { ...expected, ...rest }]).toEqual(['unsealed', expected]);
 });
 
-test('hostile strings in every claim come back as they were, and break nothing', () => {
+test('round-trips strings with special characters in every claim', () => {
   const specialString = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 20 }),
     fc.constantFrom(
@@ -240,7 +240,7 @@ test('hostile strings in every claim come back as they were, and break nothing',
   );
 });
 
-test('torn anywhere, a history is read up to the tear, and is never whole', () => {
+test('reads a history truncated at any byte up to that point, and marks it as torn', () => {
   const bytes = record(sampleEvents(2));
   const whole = contents(parseHistory(bytes, 'h')) as { kind: number[] };
   const firstLine = bytes.indexOf(10) + 1;
@@ -257,7 +257,7 @@ test('torn anywhere, a history is read up to the tear, and is never whole', () =
   }
 });
 
-test('torn behind a checkpoint: what is before it stands', () => {
+test('keeps the complete lines after the last checkpoint of a truncated history', () => {
   const bytes = record(sampleEvents(300));
   const cut = bytes.subarray(0, bytes.length - 1000);
   const history = parseHistory(cut, 'h');
@@ -265,7 +265,7 @@ test('torn behind a checkpoint: what is before it stands', () => {
   expect(history.length).toBeGreaterThan(2000);
 });
 
-test('every changed byte is found, with the lines of its block', () => {
+test('detects any changed byte and reports the lines of its block', () => {
   const bytes = record(sampleEvents(1));
   const lines = bytes.toString().split('\n').length - 1;
   for (const flip of [1, 0x80]) {
@@ -273,24 +273,24 @@ test('every changed byte is found, with the lines of its block', () => {
       bytes[at]! ^= flip;
       const message = errorOf(() => parseHistory(bytes, 'h'));
       bytes[at]! ^= flip;
-      // A changed newline makes one line of two, or two of one.
+      // A changed byte can merge two lines or split one.
       const range = `(${lines}|${lines - 1}|${lines + 1})`;
-      const expected = expect.stringMatching(new RegExp(`^h:1-${range}: lines 1 to \\1 are damaged`));
+      const expected = expect.stringMatching(new RegExp(`^h:1-${range}: lines 1 to \\1 are corrupt`));
       expect({ at, message }).toEqual({ at, message: expected });
     }
   }
 });
 
-test('a changed byte in a later block names that block only', () => {
+test('reports only the block that contains the changed byte', () => {
   const bytes = record(sampleEvents(400));
   const text = bytes.toString();
   const second = text.indexOf('"i":1500,');
   bytes[second + 60]! ^= 1;
-  const hint = 'these lines are not what the recorder wrote; take another copy of the file';
-  expect(errorOf(() => parseHistory(bytes, 'h'))).toBe(`h:1003-2003: lines 1003 to 2003 are damaged; ${hint}`);
+  const hint = 'they differ from what was recorded, so get an intact copy of the file';
+  expect(errorOf(() => parseHistory(bytes, 'h'))).toBe(`h:1003-2003: lines 1003 to 2003 are corrupt; ${hint}`);
 });
 
-test('lines that were lost, doubled or moved with their checkpoint are found', () => {
+test('detects a missing, duplicated or reordered block', () => {
   const lines = record(sampleEvents(600))
     .toString()
     .split(/(?<=\n)/);
@@ -305,7 +305,7 @@ test('lines that were lost, doubled or moved with their checkpoint are found', (
   ]);
 });
 
-test('what editors do to a file does no harm, in one piece and in many', () => {
+test('tolerates byte order marks and Windows line endings, in memory and when streaming', () => {
   const bytes = record(sampleEvents(300));
   const text = bytes.toString();
   const expected = contents(parseHistory(bytes, 'h'));
@@ -324,78 +324,79 @@ test('what editors do to a file does no harm, in one piece and in many', () => {
   }
 });
 
-test('a history written by hand may begin with a byte order mark', () => {
+test('accepts a byte order mark in a hand-written history', () => {
   const text = `\ufeff${JSON.stringify({ ...header, sealed: false })}\r\n\r\n`;
   expect(parseHistory(Buffer.from(text), 'h').length).toBe(0);
 });
 
-test('something after the seal', () => {
+test('rejects data after the seal', () => {
   const bytes = Buffer.concat([record(sampleEvents(1)), Buffer.from('x')]);
   expect(errorOf(() => parseHistory(bytes, 'h'))).toBe(
-    'h:10: there is something after the seal; the seal is the last line of a history',
+    'h:10: unexpected data after the seal; the seal must be the last line of a history',
   );
 });
 
 test.each([
-  ['', 'h:1: this is no history; its first line should be a header that begins with {"touchstone":"history"'],
-  ['\0\0\0', 'h:1: this is no history; its first line should be a header that begins with {"touchstone":"history"'],
+  ['', 'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"'],
+  ['\0\0\0', 'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"'],
   [
     'scenario: x\n',
-    'h:1: this is no history; its first line should be a header that begins with {"touchstone":"history"',
+    'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"',
   ],
-  ['{"a":1}\n', 'h:1: this is no history; its first line should be a header that begins with {"touchstone":"history"'],
-  ['{"a":\n', 'h:1: this is not JSON: the line ends; expected a JSON value'],
+  [
+    '{"a":1}\n',
+    'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"',
+  ],
+  ['{"a":\n', 'h:1: invalid JSON: unexpected end of line; expected a JSON value'],
   [
     '{"touchstone":"history","format":3,"tool":"9.1"}\n',
-    'h:1: this is a history of format 3, written by version 9.1; this version reads formats 1 and 2; read it with that one',
+    'h:1: the history has format 3 and was written by version 9.1; this version reads only formats 1 and 2, so use the version that wrote it',
   ],
   [
     '{"touchstone":"history","format":1}\n',
-    "h:1: the header is not right: it must have required property 'tool', and 'run', 'sealed', 'host', 'system', 'spec', 'config', 'accounts', 'nodes', 'clients', 'seed', 'checks', 'conditions', 'scenario', 'identities'; specs/history.schema.json says what a header holds",
+    "h:1: invalid header: it must have required property 'tool' (also missing: 'run', 'sealed', 'host', 'system', 'spec', 'config', 'accounts', 'nodes', 'clients', 'seed', 'checks', 'conditions', 'scenario', 'identities'); see specs/history.schema.json for the header format",
   ],
-])('no history: %j', (text, message) => {
+])('rejects the header %j', (text, message) => {
   expect(errorOf(() => parseHistory(Buffer.from(text), 'h'))).toBe(message);
   const path = join(folder, 'none');
   writeFileSync(path, text);
   expect(errorOf(() => readHistoryFile(path))).toBe(path + message.slice(1));
 });
 
-test('a header whose values make no sense', () => {
+test('rejects a header with invalid values', () => {
   const read = (change: object) =>
     errorOf(() => parseHistory(Buffer.from(JSON.stringify({ ...header, ...change })), 'h'));
-  const hint = 'specs/history.schema.json says what a header holds';
+  const hint = 'see specs/history.schema.json for the header format';
   expect(read({ nodes: ['N1'] })).toBe(
-    `h:1: the header is not right: "nodes.0" must match pattern "^[a-z][a-z0-9-]{0,31}$"; ${hint}`,
+    `h:1: invalid header: "nodes.0" must match pattern "^[a-z][a-z0-9-]{0,31}$"; ${hint}`,
   );
-  expect(read({ accounts: { a: 1.5 } })).toBe(`h:1: the header is not right: "accounts.a" must be integer; ${hint}`);
+  expect(read({ accounts: { a: 1.5 } })).toBe(`h:1: invalid header: "accounts.a" must be integer; ${hint}`);
   expect(read({ host: 'x' })).toBe(
-    `h:1: the header is not right: "host" must be equal to one of the allowed values: sim, nats, import; ${hint}`,
+    `h:1: invalid header: "host" must be equal to one of the allowed values: sim, nats, import; ${hint}`,
   );
-  expect(read({ clients: ['n1'] })).toBe(
-    'h:1: the header names n1 twice; nodes and clients all have names of their own',
-  );
+  expect(read({ clients: ['n1'] })).toBe('h:1: the header lists n1 twice; node and client names must be unique');
   const nested = `{"touchstone":"history","x":${'['.repeat(100_000)}`;
   expect(errorOf(() => parseHistory(Buffer.from(nested), 'h'))).toBe(
-    'h:1: nested deeper than 128; that is more than an event may be',
+    'h:1: JSON is nested too deeply; the limit is 128 levels',
   );
 });
 
-test('a header is data: it changes no prototype', () => {
+test('a __proto__ key in the header does not pollute prototypes', () => {
   const text = `{"__proto__":{"polluted":1},${JSON.stringify({ ...header, sealed: false }).slice(1)}`;
   const history = parseHistory(Buffer.from(text), 'h');
   expect(({} as { polluted?: number }).polluted).toBe(undefined);
   expect(history.length).toBe(0);
 });
 
-test('damaged and cut gzip', () => {
+test('reads truncated gzip as a torn history and rejects corrupt gzip', () => {
   const compressed = gzipSync(record(sampleEvents(300)));
   expect(parseHistory(compressed.subarray(0, compressed.length >> 1), 'h').ending).toBe('torn');
   compressed[compressed.length >> 1]! ^= 255;
-  expect(errorOf(() => parseHistory(compressed, 'h'))).toMatch(/^h(: its gzip data are damaged|:\d+-\d+: lines)/);
+  expect(errorOf(() => parseHistory(compressed, 'h'))).toMatch(/^h(: the gzip data is corrupt|:\d+-\d+: lines)/);
 });
 
-test('a file that is not there, a folder', () => {
-  const hint = 'name the history.jsonl of a run, or one written by hand';
-  expect(errorOf(() => readHistoryFile(join(folder, 'no')))).toBe(`${folder}/no: there is no such file; ${hint}`);
-  expect(errorOf(() => readHistoryFile(folder))).toBe(`${folder}: this is a folder; ${hint}`);
+test('rejects a missing file and a directory', () => {
+  const hint = 'pass the history.jsonl of a run, or a hand-written history';
+  expect(errorOf(() => readHistoryFile(join(folder, 'no')))).toBe(`${folder}/no: no such file; ${hint}`);
+  expect(errorOf(() => readHistoryFile(folder))).toBe(`${folder}: this is a directory; ${hint}`);
 });

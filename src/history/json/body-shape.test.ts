@@ -36,7 +36,7 @@ const { schema } = fc.letrec<{ schema: object; part: object | boolean }>((tie) =
   ),
 }));
 
-test('says yes exactly where a whole validator does, however the text is spaced', () => {
+test('agrees with Ajv on supported schemas, with or without whitespace', () => {
   const counts = { yes: 0, no: 0 };
   fc.assert(
     fc.property(schema, fc.array(value, { minLength: 10, maxLength: 20 }), (testSchema, values) => {
@@ -56,21 +56,21 @@ test('says yes exactly where a whole validator does, however the text is spaced'
 const manyKeys = Array.from({ length: 33 }, (_, k) => `k${k}`);
 
 test.each<[string, object, string]>([
-  ['a keyword that it does not know', { not: { const: 1 } }, '1'],
-  ['a list of schemas for a list', { items: [{ const: 1 }] }, '[2]'],
-  ['a length that takes counting', { minLength: 2 }, '"👋"'],
-  ['both a list of choices and a single one', { enum: [1], const: 2 }, '2'],
+  ['an unsupported keyword', { not: { const: 1 } }, '1'],
+  ['a tuple schema', { items: [{ const: 1 }] }, '[2]'],
+  ['a minLength that requires counting characters', { minLength: 2 }, '"👋"'],
+  ['both enum and const', { enum: [1], const: 2 }, '2'],
   [
-    'more keys than it can count',
+    'more required keys than the bit set holds',
     { required: manyKeys },
     JSON.stringify(Object.fromEntries(manyKeys.slice(1).map((k) => [k, 0]))),
   ],
-  ['a key with an escape', { properties: { a: { const: 1 } } }, '{"\\u0061":2}'],
-  ['a text with an escape', { pattern: '^.{2}$' }, '"\\n"'],
-  ['a key whose second value is wrong', { properties: { a: { const: 1 } } }, '{"a":1,"a":2}'],
-  ['a fraction, wherever it stands', {}, '{"a":[{"b":0.5}]}'],
-  ['a number that is not safe', { type: 'integer' }, '9007199254740992'],
-  ['the same below zero', {}, '-9007199254740992'],
-])('never says yes to %s', (_, testSchema, text) => {
+  ['an escaped key', { properties: { a: { const: 1 } } }, '{"\\u0061":2}'],
+  ['an escaped string under a pattern', { pattern: '^.{2}$' }, '"\\n"'],
+  ['a duplicate key whose second value is invalid', { properties: { a: { const: 1 } } }, '{"a":1,"a":2}'],
+  ['a nested fraction', {}, '{"a":[{"b":0.5}]}'],
+  ['an unsafe integer', { type: 'integer' }, '9007199254740992'],
+  ['a negative unsafe integer', {}, '-9007199254740992'],
+])('does not match with %s', (_, testSchema, text) => {
   expect(accepts(testSchema, text)).toBe(false);
 });

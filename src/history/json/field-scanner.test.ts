@@ -4,7 +4,7 @@ import { createNameInterner } from './interner.js';
 
 const KEYS = ['a', 'at', 'ä', 'seen'];
 
-test('fields are found in any object, and are what JSON.parse makes of them', () => {
+test('finds the same field values as JSON.parse in any object', () => {
   const key = fc.oneof(fc.constantFrom(...KEYS, 'a"', '\\'), fc.string({ maxLength: 3 }));
   const value = fc.oneof(
     fc.integer(),
@@ -28,7 +28,7 @@ test('fields are found in any object, and are what JSON.parse makes of them', ()
   );
 });
 
-test('a name has one number, however it is spelt', () => {
+test('the name interner gives a name the same ID with or without escapes', () => {
   const escaped = (name: string) =>
     `"${name.replace(/./gs, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`;
   const texts = ['', 'n1', 'n10', 'Zoë', 'a"b', '\\', '\n', '\ud800', '\ufffd', '😀'];
@@ -43,7 +43,7 @@ test('a name has one number, however it is spelt', () => {
   expect(names.at(Buffer.from('[1]'), 1)).toBe(-1);
 });
 
-test('four digits are read at once, and nothing else is taken for them', () => {
+test('parseFourDigits parses every four-digit number and rejects other bytes', () => {
   const read = (bytes: Buffer) => parseFourDigits(bytes.readInt32LE());
   const all = Array.from({ length: 10_000 }, (_, number) => number);
   expect(all.map((number) => read(Buffer.from(String(number).padStart(4, '0'))))).toEqual(all);

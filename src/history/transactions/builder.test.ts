@@ -5,10 +5,10 @@ import type { LogScalar } from './tokens.js';
 
 const ORDERING = { hasRealTime: true, enforcesSessionOrder: false };
 
-/** One micro-operation as a test gives it and as it should come back. */
+/** A micro-operation as the tests write it. */
 type Micro = [kind: 'r' | 'w', key: LogScalar, value: unknown, replaced?: unknown];
 
-test('columns of a list-append history', () => {
+test('builds the columns of a list-append history', () => {
   const builder = createTransactionsBuilder('append', ORDERING);
   builder.begin(0, TX_OUTCOME.ok, 0, 2);
   builder.write('x', 1);
@@ -44,7 +44,7 @@ test('columns of a list-append history', () => {
   expect([keyName(0), keyName(1), valueName(0), valueName(1)]).toEqual(['x', 'y', '1', '2']);
 });
 
-test('what is spelt alike but is not the same', () => {
+test('distinguishes keys that look alike but have different types', () => {
   const builder = createTransactionsBuilder('register', ORDERING);
   const keys: LogScalar[] = [5, '5', true, 'true', 2n ** 60n, '1152921504606846976', -5, 1.5, 'a b', 'ab'];
   builder.begin(0, TX_OUTCOME.ok, 0, 1);
@@ -66,7 +66,7 @@ test('what is spelt alike but is not the same', () => {
   expect(builder.duplicate()).toBeUndefined();
 });
 
-test('a value that is written twice', () => {
+test('reports the first value that is written twice', () => {
   const builder = createTransactionsBuilder('register', ORDERING);
   for (const [t, value] of [7, 8, 7, 8].entries()) {
     builder.begin(0, TX_OUTCOME.fail, 2 * t, 2 * t + 1);
@@ -76,14 +76,14 @@ test('a value that is written twice', () => {
   expect(builder.duplicate()).toEqual({ key: 'x', value: '7', first: 0, second: 2 });
 });
 
-test('misuse is told', () => {
+test('throws on incorrect use', () => {
   const append = createTransactionsBuilder('append', ORDERING);
   append.begin(0, TX_OUTCOME.ok, 0, 5);
-  expect(() => append.begin(0, TX_OUTCOME.ok, 1, 4)).toThrow('in the order of completion');
-  expect(() => append.read('x', 1)).toThrow('read by readList');
+  expect(() => append.begin(0, TX_OUTCOME.ok, 1, 4)).toThrow('in completion order');
+  expect(() => append.read('x', 1)).toThrow('use readList');
   const register = createTransactionsBuilder('register', ORDERING);
   expect(() => register.readList('x', [])).toThrow('no lists');
-  expect(() => register.write('x', undefined)).toThrow('a write has a value');
+  expect(() => register.write('x', undefined)).toThrow('a write must have a value');
 });
 
 const scalar = fc.oneof(
@@ -96,7 +96,7 @@ const scalar = fc.oneof(
 );
 const runOptions = { seed: 7, numRuns: 200 };
 
-test.each(['register', 'versioned', 'append'] as const)('%s: what goes in comes out, as of a twin of Maps', (model) => {
+test.each(['register', 'versioned', 'append'] as const)('the %s model matches a naive implementation', (model) => {
   const value = fc.option(scalar, { nil: null });
   const reads =
     model === 'append'
@@ -134,7 +134,7 @@ test.each(['register', 'versioned', 'append'] as const)('%s: what goes in comes 
   );
 });
 
-test('a hundred thousand keys and values keep their numbers', () => {
+test('keeps the IDs of 100,000 keys and values stable', () => {
   const builder = createTransactionsBuilder('register', ORDERING);
   const n = 100_000;
   builder.begin(0, TX_OUTCOME.ok, 0, 1);
@@ -147,7 +147,7 @@ test('a hundred thousand keys and values keep their numbers', () => {
   expect([mirrored(key), mirrored(version), version[n]]).toEqual([true, true, n - 1]);
 });
 
-/** The transaction's operations as lists of numbers. */
+/** Returns the micro-operations of a transaction as lists of IDs. */
 function read(log: Transactions, t: number): unknown[] {
   const operations: unknown[] = [];
   for (let op = log.first[t]!; op < log.first[t + 1]!; op++) {
@@ -157,7 +157,7 @@ function read(log: Transactions, t: number): unknown[] {
   return operations;
 }
 
-/** Numbers keys and versions in the order of their appearance, by Maps of strings. */
+/** A naive reference that uses Maps of strings to number keys and versions in order of first appearance. */
 function createNaiveModel() {
   const keys = new Map<string, number>();
   const versions = new Map<string, number>();

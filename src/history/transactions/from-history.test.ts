@@ -2,17 +2,17 @@ import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../io/h
 import { transactionsOf } from './from-history.js';
 import { INITIAL_VERSION, type Transactions, UNKNOWN_VERSION } from './model.js';
 
-/** Transactions of histories of our own, read back as words: "0 ok 0..1: w x 1, r y nothing". */
+/** Formats each transaction as one line, such as "0 ok 0..1: w x 1, r y initial". */
 function formatLog(log: Transactions): string[] {
   const value = (version: number) =>
-    version === INITIAL_VERSION ? 'nothing' : version === UNKNOWN_VERSION ? 'unknown' : log.valueName(version);
+    version === INITIAL_VERSION ? 'initial' : version === UNKNOWN_VERSION ? 'unknown' : log.valueName(version);
   return Array.from({ length: log.count }, (_, t) => {
     const operations: string[] = [];
     for (let op = log.first[t]!; op < log.first[t + 1]!; op++) {
       const isWrite = log.micro[op] === 1;
       const key = log.keyName(log.key[op]!);
       const list = log.list && !isWrite ? [...log.lists!.subarray(log.list[op]!, log.list[op + 1]!)].map(value) : [];
-      const before = log.replaced && isWrite ? ` for ${value(log.replaced[op]!)}` : '';
+      const before = log.replaced && isWrite ? ` replaces ${value(log.replaced[op]!)}` : '';
       operations.push(
         `${isWrite ? 'w' : 'r'} ${key} ${list.length > 0 ? `[${list}]` : value(log.version[op]!)}${before}`,
       );
@@ -46,7 +46,7 @@ function read(lines: readonly Line[], spec = {}): string[] {
 const txn = (...ops: unknown[]) => ({ do: 'txn', ops });
 const ops = (...list: unknown[]) => ({ ops: list });
 
-test('list-append: what ok tells, and what the others asked for', () => {
+test('takes list-append results from the ok, and from the invoke for other outcomes', () => {
   expect(
     read([
       ['c1', 'invoke', txn(['append', 'x', 1], ['r', 'y', null])],
@@ -61,15 +61,15 @@ test('list-append: what ok tells, and what the others asked for', () => {
     ]),
   ).toEqual([
     'append',
-    '0 ok 0..2: w x 1, r y nothing',
+    '0 ok 0..2: w x 1, r y initial',
     '1 info 1..3: w y 2, r x unknown',
-    '0 ok 4..5: r x [1,7], r y nothing',
+    '0 ok 4..5: r x [1,7], r y initial',
     '0 fail 7..8: w x 4',
     '2 info 6..-1: w x 3',
   ]);
 });
 
-test('registers and versions', () => {
+test('detects the register and versioned models', () => {
   expect(
     read([
       ['c1', 'invoke', txn(['r', 1, null], ['w', 1, 'a'])],
@@ -77,7 +77,7 @@ test('registers and versions', () => {
       ['c1', 'invoke', txn(['r', 1, null])],
       ['c1', 'ok', ops(['r', 1, 'a'])],
     ]),
-  ).toEqual(['register', '0 ok 0..1: r 1 nothing, w 1 a', '0 ok 2..3: r 1 a']);
+  ).toEqual(['register', '0 ok 0..1: r 1 initial, w 1 a', '0 ok 2..3: r 1 a']);
   expect(
     read([
       ['c1', 'invoke', txn(['r', 'x', null])],
@@ -91,14 +91,14 @@ test('registers and versions', () => {
     ]),
   ).toEqual([
     'versioned',
-    '0 ok 0..1: r x nothing',
-    '0 ok 2..3: w x 1 for nothing',
-    '0 info 4..5: w x 2 for unknown',
-    '1 ok 6..7: w x 3 for 2',
+    '0 ok 0..1: r x initial',
+    '0 ok 2..3: w x 1 replaces initial',
+    '0 info 4..5: w x 2 replaces unknown',
+    '1 ok 6..7: w x 3 replaces 2',
   ]);
 });
 
-describe('where no write was answered, reads may tell versions', () => {
+describe('without an acknowledged write, reads may return values or versions', () => {
   const withRead = (
     value: unknown,
     earlierLines: Line[] = [
@@ -111,22 +111,22 @@ describe('where no write was answered, reads may tell versions', () => {
     ['c2', 'ok', ops(['r', 'x', value], ['r', 'y', null])],
   ];
 
-  test('0 is the start, or a value that somebody wanted to write', () => {
-    expect(read(withRead(0))).toEqual(['register', '0 info 0..1: w x 1', '1 ok 2..3: r x nothing, r y nothing']);
-    expect(read(withRead(0, []))).toEqual(['register', '0 ok 0..1: r x nothing, r y nothing']);
-    expect(read(withRead(0, [['c1', 'invoke', txn(['w', 'x', 0])]]))[1]).toBe('0 ok 1..2: r x 0, r y nothing');
+  test('treats 0 as the initial value unless a transaction tried to write it', () => {
+    expect(read(withRead(0))).toEqual(['register', '0 info 0..1: w x 1', '1 ok 2..3: r x initial, r y initial']);
+    expect(read(withRead(0, []))).toEqual(['register', '0 ok 0..1: r x initial, r y initial']);
+    expect(read(withRead(0, [['c1', 'invoke', txn(['w', 'x', 0])]]))[1]).toBe('0 ok 1..2: r x 0, r y initial');
   });
 
-  test('what nobody wanted to write may be one or the other', () => {
-    expect(read(withRead(1))[2]).toBe('1 ok 2..3: r x 1, r y nothing');
-    expect(read(withRead('a'))[2]).toBe('1 ok 2..3: r x a, r y nothing');
+  test('reports an unwritten number as ambiguous', () => {
+    expect(read(withRead(1))[2]).toBe('1 ok 2..3: r x 1, r y initial');
+    expect(read(withRead('a'))[2]).toBe('1 ok 2..3: r x a, r y initial');
     expect(transactionsOf(history(withRead(2)))).toEqual({
-      unsupported: 'no write was answered, so that nobody can say whether reads tell values or versions',
+      unsupported: 'no write was acknowledged, so it is unknown whether reads return values or versions',
     });
   });
 });
 
-test('however the JSON is spelt', () => {
+test('handles whitespace, escapes, extra fields and large numbers in the JSON', () => {
   const spaced = '{ "n": {"ops": [[]]}, "do" : "txn", "ops" : [ [ "append" , "\\u0078" , -9007199254740993 ] ] }';
   expect(
     read([
@@ -138,7 +138,7 @@ test('however the JSON is spelt', () => {
   ).toEqual([
     'append',
     '0 ok 0..1: w x -9007199254740993',
-    '0 ok 2..3: r x [-9007199254740993,1.5,9007199254740993.0,-3,"a\\"b"], r true nothing',
+    '0 ok 2..3: r x [-9007199254740993,1.5,9007199254740993.0,-3,"a\\"b"], r true initial',
   ]);
 });
 
@@ -150,38 +150,38 @@ test.each<[string, Line[], string]>([
       ['c1', 'fail'],
       ['c1', 'invoke', txn(['append', 'x', 1])],
     ],
-    '1 is written to x twice (events 0 and 2), so that nobody can say which write a read found',
+    'value 1 is written to key x twice (events 0 and 2), so a read cannot identify its write',
   ],
   [
-    'two models',
+    'a mix of two models',
     [
       ['c1', 'invoke', txn(['append', 'x', 1], ['w', 'x', 2])],
       ['c1', 'fail'],
     ],
-    'a micro-operation is "w", where others are of the kind append (event 0)',
+    'a "w" micro-operation is not allowed in a log of append transactions (event 0)',
   ],
   [
-    'a register that holds a list',
+    'a register read that returns an object',
     [
       ['c1', 'invoke', txn(['w', 'x', 1], ['r', 'x', null])],
       ['c1', 'ok', ops(['w', 'x', 1], ['r', 'x', { a: 1 }])],
     ],
-    'a value is no string, number or boolean (event 1)',
+    'a value is not a string, number or boolean (event 1)',
   ],
   [
-    'what is no micro-operation',
+    'an unknown micro-operation',
     [['c1', 'invoke', txn(['cas', 'x', 1, 2])]],
-    'a micro-operation is none of "append", "r" and "w" (event 0)',
+    'a micro-operation must start with "append", "r" or "w" (event 0)',
   ],
-])('%s is no history to judge', (_, lines, unsupported) => {
+])('reports %s as unsupported', (_, lines, unsupported) => {
   expect(transactionsOf(history(lines))).toEqual({ unsupported });
 });
 
-describe('banks under chain', () => {
+describe('banks with the chain observation model', () => {
   const leg = (account: string, previous: number, version: number) => ({ account, previous, version, balance: 7 });
   const transfer = (from: string, to: string, tx: string) => ({ do: 'transfer', at: from, to, amount: 1, tx });
 
-  test('legs, reads, refusals, dumps, and what never came back', () => {
+  test('converts transfers, reads, refusals, final reads and incomplete operations', () => {
     expect(
       read([
         ['c1', 'invoke', transfer('a', 'b', 'c1-1'), 'c1-1'],
@@ -208,16 +208,16 @@ describe('banks under chain', () => {
       ]),
     ).toEqual([
       'versioned',
-      '0 ok 0..1: r a nothing, w a 1 for nothing, r b nothing, w b 1 for nothing',
+      '0 ok 0..1: r a initial, w a 1 replaces initial, r b initial, w b 1 replaces initial',
       '0 ok 2..3: r a 1',
-      '1 ok 4..5: r a nothing',
-      '0 fail 6..7: r b unknown, w b unknown for unknown, r c unknown, w c unknown for unknown',
+      '1 ok 4..5: r a initial',
+      '0 fail 6..7: r b unknown, w b unknown replaces unknown, r c unknown, w c unknown replaces unknown',
       '2 ok 9..10: r a 1, r b 2',
-      '0 info 8..-1: r a unknown, w a unknown for unknown, r b unknown, w b 2 for unknown',
+      '0 info 8..-1: r a unknown, w a unknown replaces unknown, r b unknown, w b 2 replaces unknown',
     ]);
   });
 
-  test('however a result is spelt, and whatever nonsense it holds', () => {
+  test('handles any key order and skips malformed entries in a result', () => {
     const result = (text: string) =>
       read([
         ['c1', 'invoke', { do: 'balance', at: 'a' }],
@@ -233,10 +233,14 @@ describe('banks under chain', () => {
         '{"account":"a","version":1.5}',
         '{}',
       ].map(result),
-    ).toEqual(['0 ok 0..1: r a 3', '0 ok 0..1: r a nothing, w a 0 for nothing', ...new Array(5).fill('0 ok 0..1: ')]);
+    ).toEqual([
+      '0 ok 0..1: r a 3',
+      '0 ok 0..1: r a initial, w a 0 replaces initial',
+      ...new Array(5).fill('0 ok 0..1: '),
+    ]);
   });
 
-  test('a transfer that is asked for until it answers is one transaction', () => {
+  test('merges the retries of a transfer into one transaction', () => {
     const applied = { result: 'applied', tx: 'c1-1', legs: [leg('a', 0, 1)] };
     expect(
       read([
@@ -247,16 +251,16 @@ describe('banks under chain', () => {
         ['c1', 'invoke', transfer('a', 'b', 'c1-1'), 'c1-1'],
         ['c1', 'ok', applied],
       ]),
-    ).toEqual(['versioned', '0 ok 0..3: r a nothing, w a 1 for nothing']);
+    ).toEqual(['versioned', '0 ok 0..3: r a initial, w a 1 replaces initial']);
   });
 
   test.each([
-    [{ observation: 'balance-only' }, 'test does not tell versions of accounts: its observation model is balance-only'],
+    [{ observation: 'balance-only' }, 'test does not report account versions (its observation model is balance-only)'],
     [
       { transit: { message: 'MONEY', debit: 'debit', credit: 'credit' } },
-      'test moves money in messages: accounts change while no operation is at work on them',
+      'test moves money in messages, so accounts change outside of client operations',
     ],
-  ])('%j is not supported', (spec, unsupported) => {
+  ])('reports a spec with %j as unsupported', (spec, unsupported) => {
     expect(transactionsOf(history([['c1', 'invoke', { do: 'balance', at: 'a' }]], spec))).toEqual({ unsupported });
   });
 });

@@ -9,28 +9,28 @@ const ok = (value: string, process: number) => `{:process ${process} :type :ok :
 function preloaded(...values: string[]) {
   const text = values.map(ok).join('\n');
   const log = transactionsOf(readJepsen(createLogSource(Buffer.from(text), 'log.edn'), false, { preloaded: false }));
-  const start = assumePreloaded(log as Transactions);
-  return start && { ...start, found: [...start.log.version] };
+  const result = assumePreloaded(log as Transactions);
+  return result && { ...result, found: [...result.log.version] };
 }
 
 test.each([
-  ['a register, before and after it was written', ['[:r :x 700] [:w :x 1]', '[:r :x 1]'], ':x = 700', [-1, 1, 1]],
-  ['a list that goes on', ['[:r :x [7 8]] [:append :x 1]', '[:r :x [7 8 1]]'], ':x = [7 8]', [-1, 2, 2]],
-])('%s', (_, values, example, found) => {
+  ['a register that is later overwritten', ['[:r :x 700] [:w :x 1]', '[:r :x 1]'], ':x = 700', [-1, 1, 1]],
+  ['a list that is later appended to', ['[:r :x [7 8]] [:append :x 1]', '[:r :x [7 8 1]]'], ':x = [7 8]', [-1, 2, 2]],
+])('infers the initial value of %s', (_, values, example, found) => {
   expect(preloaded(...values)).toMatchObject({ example, found });
 });
 
 test.each([
-  ['nothing that nobody wrote', ['[:w :x 1]', '[:r :x 1]']],
-  ['a register that held two things', ['[:r :x 700]', '[:r :x 800]']],
-  ['a register that held something, and nothing', ['[:r :x 700]', '[:r :x nil]']],
-  ['a list that began in two ways', ['[:r :x [7 8]] [:append :y 1]', '[:r :x [7]]']],
-  ['a list with something strange behind what was appended', ['[:append :x 1]', '[:r :x [1 7]]']],
-])('not: %s', (_, values) => {
+  ['every value read was written', ['[:w :x 1]', '[:r :x 1]']],
+  ['a register has two unwritten values', ['[:r :x 700]', '[:r :x 800]']],
+  ['a register is read as both an unwritten value and nil', ['[:r :x 700]', '[:r :x nil]']],
+  ['a list has two different unwritten prefixes', ['[:r :x [7 8]] [:append :y 1]', '[:r :x [7]]']],
+  ['an unwritten element follows an appended one', ['[:append :x 1]', '[:r :x [1 7]]']],
+])('infers nothing if %s', (_, values) => {
   expect(preloaded(...values)).toBeUndefined();
 });
 
-test('of several keys, those that may have held something', () => {
-  const start = preloaded('[:r :x 700] [:r :y 1]', '[:r :y 2] [:r :z 3]');
-  expect(start).toMatchObject({ example: ':x = 700', found: [-1, 1, 2, -1] });
+test('infers initial values only for the keys whose reads agree', () => {
+  const result = preloaded('[:r :x 700] [:r :y 1]', '[:r :y 2] [:r :z 3]');
+  expect(result).toMatchObject({ example: ':x = 700', found: [-1, 1, 2, -1] });
 });

@@ -9,9 +9,9 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { findCertificateFlaw } from '../../../src/verify/verify.js';
 
 /**
- * What users stored opens, and comes to what it came to. `stored/` holds histories and a certificate that version 0.1.0
- * wrote before there were groups, with the verdicts that it gave: `verdicts.json` has, by check, one word or the rules
- * that were violated. None of it is to be made anew.
+ * Files that users saved with an old release must still open and get the same verdicts. This folder holds histories and a
+ * certificate that version 0.1.0 wrote, before clusters existed. `verdicts.json` has that version's result for each
+ * checker: the verdict, or the violated rules. Never regenerate or edit these files.
  */
 const FOLDER = join(PACKAGE_ROOT, 'src/history/testdata/format-1');
 
@@ -23,7 +23,7 @@ interface StoredResult {
 
 const stored: Record<string, StoredResult> = JSON.parse(readFileSync(join(FOLDER, 'verdicts.json'), 'utf8'));
 
-test.each(Object.entries(stored))('%s', (name, expected) => {
+test.each(Object.entries(stored))('the stored history %s gets its original verdicts', (name, expected) => {
   const history = readHistoryFile(join(FOLDER, `${name}.jsonl.gz`));
   const verdicts = runCheckers(history, history.header.checks).map(({ checker, verdict, violations }) => {
     const rules = new Set(violations.map(({ rule }) => `${checker}/${rule}`));
@@ -33,7 +33,7 @@ test.each(Object.entries(stored))('%s', (name, expected) => {
   expect({ events, ending, verdicts: Object.fromEntries(verdicts) }).toEqual(expected);
 });
 
-test('a certificate holds', () => {
+test('the stored certificate still verifies', () => {
   const transactions = transactionsOf(readHistoryFile(join(FOLDER, 'contention.jsonl.gz')));
   const { certificate, verdict } = parseCertificate(readFileSync(join(FOLDER, 'contention.certificate.json'), 'utf8'));
   if ('unsupported' in transactions) throw new Error(transactions.unsupported);

@@ -9,7 +9,7 @@ import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 
 const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/history.schema.json'), 'utf8'));
-const validate = new Ajv({ allErrors: true, allowUnionTypes: true }).compile(schema);
+const validate = new Ajv({ allErrors: true, strictTypes: false }).compile(schema);
 const event = schema.$defs.event;
 
 test('every line that the recorder writes is valid', () => {
@@ -52,7 +52,7 @@ test('every line that the recorder writes is valid', () => {
     expect({ line, ok: validate(JSON.parse(line)), errors: validate.errors }).toEqual({ line, ok: true, errors: null });
 });
 
-test('the schema has the keys that the reader knows, and the vantages and kinds of the vocabulary', () => {
+test('the schema has the same event keys, sources and kinds as the code', () => {
   expect(Object.keys(event.properties).sort()).toEqual([...EVENT_KEYS].sort());
   expect([...event.properties.v.enum].sort()).toEqual([...Object.keys(EVENT_KINDS), 'node'].sort());
   const exampleKinds: Record<string, Set<string>> = {};
@@ -62,14 +62,14 @@ test('the schema has the keys that the reader knows, and the vantages and kinds 
   }
 });
 
-test('the examples are valid, and a line that is none of the three is not', () => {
+test('accepts its own examples and rejects lines that are not a header, event or checkpoint', () => {
   for (const example of event.examples) expect(validate(example)).toBe(true);
   expect(validate({ v: 'relay', k: 'send', node: 'n1', to: 'n2' })).toBe(false);
   expect(validate({ v: 'run', k: 'done', t: 1.5 })).toBe(false);
   expect(validate({ checkpoint: 1, events: 2 })).toBe(false);
 });
 
-test('what the schema lets a hand-written event leave out, the reader fills in', () => {
+test('the reader fills in every field that the schema lets a hand-written event omit', () => {
   const minimal: EventLine[] = [
     { v: 'client', k: 'invoke', node: 'c1' },
     { v: 'relay', k: 'send', node: 'n1', to: 'n2', type: 'A' },
@@ -78,4 +78,22 @@ test('what the schema lets a hand-written event leave out, the reader fills in',
   ];
   for (const each of minimal) expect(validate(each)).toBe(true);
   expect(historyFromEvents({}, minimal).length).toBe(4);
+});
+
+test('every key has a description, which the reference manual uses', () => {
+  interface Schema {
+    description?: string;
+    properties?: Record<string, Schema>;
+    items?: Schema;
+    additionalProperties?: Schema;
+  }
+  const findUndescribed = ({ properties = {}, items, additionalProperties }: Schema, path: string): string[] => [
+    ...Object.entries(properties).flatMap(([key, child]) => [
+      ...(child.description ? [] : [`${path}.${key}`]),
+      ...findUndescribed(child, `${path}.${key}`),
+    ]),
+    ...[items, additionalProperties].flatMap((child) => (child ? findUndescribed(child, path) : [])),
+  ];
+  const definitions = Object.entries<Schema>(schema.$defs);
+  expect(definitions.flatMap(([name, definition]) => findUndescribed(definition, name))).toEqual([]);
 });

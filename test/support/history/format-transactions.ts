@@ -2,12 +2,12 @@ import type { History } from '../../../src/history/history.js';
 import { transactionsOf } from '../../../src/history/transactions/from-history.js';
 import { INITIAL_VERSION, UNKNOWN_VERSION } from '../../../src/history/transactions/model.js';
 
-/** Fixture: a history's transactions in words, a line each: `p0 ok 0..1: w x 1, r y [2,3]`. */
+/** Returns the model, followed by one line per transaction, such as `p0 ok 0..1: w x 1, r y [2,3]`. */
 export function formatImportedTransactions(history: History): string[] {
   const log = transactionsOf(history);
   if ('unsupported' in log) throw new Error(log.unsupported);
   const value = (version: number) =>
-    version === INITIAL_VERSION ? 'nothing' : version === UNKNOWN_VERSION ? 'unknown' : log.valueName(version);
+    version === INITIAL_VERSION ? 'initial' : version === UNKNOWN_VERSION ? 'unknown' : log.valueName(version);
   const lines = Array.from({ length: log.count }, (_, t) => {
     const operations: string[] = [];
     for (let op = log.first[t]!; op < log.first[t + 1]!; op++) {

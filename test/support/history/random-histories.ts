@@ -2,7 +2,10 @@ import fc from 'fast-check';
 import type { History } from '../../../src/history/history.js';
 import { type HandWrittenEvent, historyFromEvents } from '../../../src/history/io/hand-written.js';
 
-/** A random history of four participants; what each of them tells about its consuming is drawn, too. */
+/**
+ * Generates histories of three nodes and one client. Each node gets a random kind of order evidence (`seen`, `recv`,
+ * ...).
+ */
 export const randomHistories = fc
   .record({
     evidence: fc.array(fc.constantFrom('seen', 'recv', 'both', 'sometimes', 'none'), { minLength: 3, maxLength: 3 }),
@@ -21,7 +24,7 @@ function build(evidence: string[], steps: [number, number, number, number][]): H
   for (const [action, actor, other, choice] of steps) {
     const mode = actor === 3 ? 'none' : evidence[actor]!;
     const reportsSeen = mode === 'seen' || mode === 'both' || (mode === 'sometimes' && choice % 2 === 0);
-    // Now and then a claim is beyond what was delivered.
+    // Sometimes `seen` exceeds the number of deliveries.
     const base = {
       node: PARTICIPANTS[actor]!,
       life: life[actor]!,
@@ -44,7 +47,7 @@ function build(evidence: string[], steps: [number, number, number, number][]): H
       });
       sent.push({ from: actor, fromLife: life[actor]!, fromSeq, to, msgId: fromSeq });
     } else if (action < 7 && sent.length > 0) {
-      // Any message, sometimes twice, in any order.
+      // Deliver any sent message, in any order and possibly more than once.
       const { from, fromLife, fromSeq, to, msgId } = sent[choice % sent.length]!;
       events.push({
         v: 'relay',

@@ -3,7 +3,7 @@ import { createTokenTable, formatToken } from '../../transactions/tokens.js';
 import { createEdnLexer } from './lexer.js';
 import { readEdnValue } from './values.js';
 
-/** Each line holds spellings of one thing, as Clojure's `=` has it; things of different lines are different. */
+/** The notations in each row are equal under Clojure's `=`. Values in different rows are not equal. */
 const EQUAL_VALUES = [
   ['5', '+5', '5N', '0x5', '0X05', '8r5', '2r101', '05', '10/2', '#_ 7 5', '^:a 5', '^{:a [1]} 5', ';c\n5'],
   ['0', '-0', '+0', '00', '0N', '0x0', '0/7'],
@@ -77,23 +77,23 @@ function tokensOf(texts: readonly string[], isJson = false) {
   return { tokens, values };
 }
 
-test.each(EQUAL_VALUES)('equal things are one: %s', (...notations) => {
+test.each(EQUAL_VALUES)('gives equal values the same token: %s', (...notations) => {
   expect(new Set(tokensOf(notations).values).size).toBe(1);
 });
 
-test('and different things are not', () => {
+test('gives different values different tokens', () => {
   const { values, tokens } = tokensOf(EQUAL_VALUES.map(([first]) => first!));
   const names = values.map((value) => formatToken(tokens, value));
   expect(new Set(values).size).toBe(EQUAL_VALUES.length);
-  // Nor do they look alike, but for a symbol and a string.
+  // They are also formatted differently, except for the symbol a and the string "a".
   expect(new Set(names).size).toBe(EQUAL_VALUES.length - 1);
 });
 
-test('nil is nothing', () => {
+test('reads nil as NaN', () => {
   expect(tokensOf(['nil', '#_1 nil', '^:a nil']).values).toEqual([Number.NaN, Number.NaN, Number.NaN]);
 });
 
-test('JSON has one kind of number, and objects without an order', () => {
+test('in JSON, 1 equals 1.0 and the order of keys is ignored', () => {
   const { values } = tokensOf(
     ['1', '1.0', '10e-1', '"1"', '[1.0]', '[1]', '{"a":1,"b":2}', '{ "b": 2.0, "a": 1 }', 'true'],
     true,
@@ -101,33 +101,33 @@ test('JSON has one kind of number, and objects without an order', () => {
   expect(values.map((value) => values.indexOf(value))).toEqual([0, 0, 0, 3, 4, 4, 6, 6, 8]);
 });
 
-test.each(['#', '#{1}', '#x 1', '^1', '\\a', ':a', '(1)', 'nil'])('JSON has no %s', (text) => {
-  expect(() => tokensOf([text], true)).toThrow('found ');
+test.each(['#', '#{1}', '#x 1', '^1', '\\a', ':a', '(1)', 'nil'])('rejects the EDN syntax %s in JSON', (text) => {
+  expect(() => tokensOf([text], true)).toThrow('unexpected ');
 });
 
 test.each([
-  ['1/0', 'found "1/0"'],
-  ['5x', 'found "5x"'],
-  ['2r12', 'found "2r12"'],
-  ['08', 'found "08"'],
-  ['1.2.3', 'found "1.2.3"'],
-  ['\\bogus', 'found "\\\\bogus"'],
-  ['"\\q"', 'there is a string with an escape that nobody knows'],
-  ['9'.repeat(2001), 'there is a number of 2001 digits'],
-  [`:${'k'.repeat(2 ** 20)}`, 'there is a key or a value of 1048577 bytes'],
-  [`[${'1 '.repeat(2 ** 20)}]`, 'there is a key or a value of 2097154 bytes'],
-  [`${'['.repeat(200)}1${']'.repeat(200)}`, 'a value is nested deeper than 100'],
-  [`${'#a '.repeat(200)}1`, 'a value is nested deeper than 100'],
-  [`${'^'.repeat(200)}1`, 'too many #_ or ^ in a row'],
-  [']', 'found "]"'],
-  ['', 'the log ends in the middle of something'],
-  ['{:a}', 'found "}"'],
-  ['#:a [1]', 'found "[1]"'],
-])('%.20j is refused', (text, problem) => {
+  ['1/0', 'unexpected "1/0"'],
+  ['5x', 'unexpected "5x"'],
+  ['2r12', 'unexpected "2r12"'],
+  ['08', 'unexpected "08"'],
+  ['1.2.3', 'unexpected "1.2.3"'],
+  ['\\bogus', 'unexpected "\\\\bogus"'],
+  ['"\\q"', 'string has an invalid escape'],
+  ['9'.repeat(2001), 'number is too long (2001 digits)'],
+  [`:${'k'.repeat(2 ** 20)}`, 'key or value is too large (1048577 bytes)'],
+  [`[${'1 '.repeat(2 ** 20)}]`, 'key or value is too large (2097154 bytes)'],
+  [`${'['.repeat(200)}1${']'.repeat(200)}`, 'value is nested more than 100 levels deep'],
+  [`${'#a '.repeat(200)}1`, 'value is nested more than 100 levels deep'],
+  [`${'^'.repeat(200)}1`, 'too many nested #_ or ^ prefixes'],
+  [']', 'unexpected "]"'],
+  ['', 'unexpected end of the log'],
+  ['{:a}', 'unexpected "}"'],
+  ['#:a [1]', 'unexpected "[1]"'],
+])('rejects %.20j', (text, problem) => {
   expect(() => tokensOf([text])).toThrow(problem);
 });
 
-/** A value, and two spellings of it that differ in whatever may. */
+/** Two different notations of the same value. */
 type Pair = readonly [string, string];
 const integer = fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }).chain((n) => {
   const size = n < 0n ? -n : n;
@@ -168,7 +168,7 @@ const valuePair = fc.letrec<{ any: Pair }>((tie) => {
   };
 });
 
-test('spelt otherwise it is the same, and its own name spells it again', () => {
+test('two notations of a value get the same token, and the formatted token parses back to it', () => {
   fc.assert(
     fc.property(valuePair.any!, ([one, other]) => {
       const { values, tokens } = tokensOf([one, other]);

@@ -44,7 +44,11 @@ const MAX_DEPTH = MAX_DISCARD_DEPTH;
 /** Reads a value and returns its canonical text. */
 function canonicalize(lexer: EdnLexer, expected: string, depth: number): string {
   if (depth > MAX_DEPTH)
-    throw new LogFormatError(lexer.at, 'value is nested too deeply', `the limit is ${MAX_DEPTH} levels`);
+    throw new LogFormatError(
+      lexer.at,
+      `value is nested more than ${MAX_DEPTH} levels deep`,
+      'use a simpler key or value',
+    );
   const c = peekKeepingTag(lexer);
   if (c === 35 && !lexer.isJson) {
     const next = lexer.bytes[lexer.at + 1];

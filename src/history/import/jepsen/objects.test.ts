@@ -3,7 +3,7 @@ import { formatToken } from '../../transactions/tokens.js';
 import { detectLogFormat, LOG_FORMATS } from '../formats.js';
 import { createLogSource } from '../source.js';
 
-/** What was made of a log's operations: object, what was done, values, and whether it ended. */
+/** Imports a log and returns each operation as [key, operation, value, new value?, 'open'?]. */
 function readObjectOperations(text: string, name = 'log.edn'): unknown[] {
   const source = createLogSource(Buffer.from(text), name);
   const log = objectLogOf(LOG_FORMATS[detectLogFormat(source)]!.read(source, {}))!;
@@ -21,7 +21,7 @@ function readObjectOperations(text: string, name = 'log.edn'): unknown[] {
 const operation = (process: number, f: string, argument: string, type: string, result: string) =>
   `{:process ${process}, :type :invoke, :f :${f}, :value ${argument}}\n{:process ${process}, :type :${type}, :f :${f}, :value ${result}}`;
 
-test('a register: what failed has not happened, and nil tells nothing', () => {
+test('ignores failed register operations and reads of nil', () => {
   const lines = [
     operation(0, 'read', 'nil', 'ok', 'nil'),
     operation(0, 'write', '5', 'ok', '5'),
@@ -38,7 +38,7 @@ test('a register: what failed has not happened, and nil tells nothing', () => {
   ]);
 });
 
-test('registers of jepsen.independent, in either notation', () => {
+test('reads jepsen.independent registers in EDN and JSON', () => {
   const edn = [
     operation(0, 'write', '[:a 5]', 'ok', '[:a 5]'),
     operation(0, 'cas', '[:b [5 6]]', 'ok', '[:b [5 6]]'),
@@ -55,7 +55,7 @@ test('registers of jepsen.independent, in either notation', () => {
   ]);
 });
 
-test('locks and queues, with or without values', () => {
+test('reads lock operations without values and queue operations with values', () => {
   expect(readObjectOperations(operation(0, 'acquire', 'nil', 'ok', 'nil'))).toEqual([[null, 'acquire', null]]);
   expect(
     readObjectOperations(
@@ -67,7 +67,7 @@ test('locks and queues, with or without values', () => {
   ]);
 });
 
-test('what Jepsen writes on the screen says exactly what was found', () => {
+test("keeps nil reads and failed cas operations in Jepsen's console output", () => {
   const lines = ['0\t:invoke\t:read\tnil', '0  :ok  :read  nil', '1 :invoke :cas [1 2]', '1 :fail :cas [1 2]'];
   expect(readObjectOperations(lines.map((line) => `INFO  jepsen.util - ${line}`).join('\n'), 'etcd.log')).toEqual([
     [null, 'read', null],
@@ -76,13 +76,7 @@ test('what Jepsen writes on the screen says exactly what was found', () => {
 });
 
 test.each([
-  [
-    '{:process 0, :type :invoke, :f :add, :value 1}',
-    '1:45: this is the workload of a set or a counter, which is not judged',
-  ],
-  ['0\t:invoke\t:write\t1\nhello', '2:1: this line is no operation; expected a process, :invoke, :ok, :fail or :info'],
-  [
-    operation(0, 'write', '5', 'ok', '5') + operation(0, 'cas', '5', 'ok', '5'),
-    'the value expected and the one to put in its place',
-  ],
-])('%j is no log of objects', (text, message) => expect(() => readObjectOperations(text)).toThrow(message));
+  ['{:process 0, :type :invoke, :f :add, :value 1}', '1:45: unsupported workload: a counter (or a set without reads)'],
+  ['0\t:invoke\t:write\t1\nhello', '2:1: invalid operation; expected a process, a type (:invoke, :ok, :fail or :info)'],
+  [operation(0, 'write', '5', 'ok', '5') + operation(0, 'cas', '5', 'ok', '5'), 'an [old new] pair for :cas'],
+])('rejects %j', (text, message) => expect(() => readObjectOperations(text)).toThrow(message));

@@ -22,14 +22,14 @@ const APPENDS = `
 `;
 const APPENDS_EXPECTED = [
   'append',
-  'p0 ok 0..2: w :x 1, r :y nothing',
+  'p0 ok 0..2: w :x 1, r :y initial',
   'p1 info 1..3: r :x unknown, w :x 2',
-  'p0 ok 4..5: r :x [1,2], r :y nothing',
+  'p0 ok 4..5: r :x [1,2], r :y initial',
   'p1.2 fail 6..8: w :y 3',
   'p0 info 7..-1: w :y 4',
 ];
 
-test('list-append, one map a line', () => {
+test('reads a list-append log with one map per line', () => {
   const history = edn(APPENDS);
   expect(formatImportedTransactions(history)).toEqual(APPENDS_EXPECTED);
   expect(history.bodyText(5)).toBe(
@@ -48,17 +48,20 @@ test('list-append, one map a line', () => {
 });
 
 test.each([
-  ['a vector', `[${APPENDS}]`],
-  ['a list', `(${APPENDS})`],
-  ['records', `[${APPENDS.replaceAll('\n{', '\n#jepsen.history.Op{').trim().replace(/^\{/, '#jepsen.history.Op{')}]`],
+  ['in a vector', `[${APPENDS}]`],
+  ['in a list', `(${APPENDS})`],
+  [
+    'as records',
+    `[${APPENDS.replaceAll('\n{', '\n#jepsen.history.Op{').trim().replace(/^\{/, '#jepsen.history.Op{')}]`,
+  ],
   ['on one line', APPENDS.replaceAll('\n', ' ')],
-  ['comments', `; a log\n#_ {:process 9 :type :ok} ${APPENDS} ; the end`],
-  ['other keys', APPENDS.replaceAll(':index', ':op-index 1.5 :node "n1", :clock #inst "2020-01-01" :index')],
-])('the same as %s', (_, text) => {
+  ['with comments', `; a log\n#_ {:process 9 :type :ok} ${APPENDS} ; the end`],
+  ['with extra keys', APPENDS.replaceAll(':index', ':op-index 1.5 :node "n1", :clock #inst "2020-01-01" :index')],
+])('reads the same operations %s', (_, text) => {
   expect(formatImportedTransactions(edn(text))).toEqual(APPENDS_EXPECTED);
 });
 
-test('the same as JSON: a list, or one map a line, compact or not', () => {
+test('reads the same operations from a JSON array or from JSON Lines', () => {
   const maps = APPENDS.trim()
     .split('\n')
     .map((line) => ednToJs(line, false));
@@ -70,7 +73,7 @@ test('the same as JSON: a list, or one map a line, compact or not', () => {
   expect(formatImportedTransactions(json(maps.map((map) => JSON.stringify(map)).join('\n')))).toEqual(names);
 });
 
-test('registers, with numbers as they are', () => {
+test('reads register values beyond 2^53 exactly', () => {
   const text = `
 {:type :invoke, :f :read, :value [[:r 0 nil] [:r 1 nil]], :process 3}
 {:type :invoke, :f :write, :value [[:w 0 9007199254740993]], :process 4}
@@ -78,12 +81,12 @@ test('registers, with numbers as they are', () => {
 {:type :ok, :f :write, :value [[:w 0 9007199254740993]], :process 4}`;
   expect(formatImportedTransactions(edn(text))).toEqual([
     'register',
-    'p3 ok 0..2: r 0 9007199254740993, r 1 nothing',
+    'p3 ok 0..2: r 0 9007199254740993, r 1 initial',
     'p4 ok 1..3: w 0 9007199254740993',
   ]);
 });
 
-test('tags are part of keys, values and elements, wherever they stand', () => {
+test('treats tags as part of keys, values and list elements', () => {
   const lines = (written: string, returned: string, found: string) => [
     `{:process 0 :type :invoke :f :txn :value [[:w ${written}] [:r #k 1 nil]]}`,
     `{:process 0 :type :ok :f :txn :value [[:w ${returned}] [:r #k 1N ${found}]]}`,
@@ -103,14 +106,14 @@ test('tags are part of keys, values and elements, wherever they stand', () => {
   ]);
 });
 
-test('without processes, functions, times: one client after the other', () => {
+test('treats a log without :process, :f and :time as one client', () => {
   const text = `
 {:index 2 :type :invoke, :value [[:append 255 8] [:r 253 nil]]}
 {:index 3 :type :ok,     :value [[:append 255 8] [:r 253 [1 3 4]]]}`;
   expect(formatImportedTransactions(edn(text))).toEqual(['append', 'p ok 0..1: w 255 8, r 253 [1,3,4]']);
 });
 
-test('processes whose numbers are strings', () => {
+test('accepts process numbers written as strings', () => {
   const map = (type: string, value: unknown) => JSON.stringify({ process: '12', type, f: 'txn', value });
   expect(formatImportedTransactions(json(`${map('invoke', [['w', 'x', 1]])}\n${map('ok', [['w', 'x', 1]])}`))).toEqual([
     'register',
@@ -118,7 +121,7 @@ test('processes whose numbers are strings', () => {
   ]);
 });
 
-test('completions alone: a process does one after the other, and more is not known', () => {
+test('reads a log without invokes, which has session order but no real-time order', () => {
   const text = `
 {:process :nemesis :type :info :f :kill}
 {:process 0 :type :ok :f :txn :value [[:append :x 1]]}
@@ -136,7 +139,7 @@ test('completions alone: a process does one after the other, and more is not kno
     'p0.2 ok 8..9: r :x [1,2,3]',
   ]);
   expect(transactionsOf(history)).toMatchObject({ hasRealTime: false });
-  expect(importWarningsOf(history)[0]).toMatch(/^it has no :invoke, so that real time is unknown/);
+  expect(importWarningsOf(history)[0]).toMatch(/^the log has no :invoke operations, so real-time order is unknown/);
   expect(formatImportedTransactions(edn('{:process 0 :type :ok :f :txn :value [[:w :x 1] [:r :x 1]]}'))).toEqual([
     'register',
     'p0 ok 0..1: w :x 1, r :x 1',
@@ -148,119 +151,123 @@ const ok = (value: string, process = 0) => `{:process ${process} :type :ok :f :t
 
 test.each([
   [
-    'two invokes of a process',
+    'two open operations in one process',
     [invoke('[[:w 1 1]]'), invoke('[[:w 1 2]]')],
-    '2:1: process 0 invokes while its operation of line 1 is open; a process does one thing at a time',
+    '2:1: process 0 invokes an operation while its operation on line 1 is still open; a process can have only one open operation',
   ],
   [
-    'a first completion without an invoke, where others have one',
+    'a leading completion in a log that has invokes',
     [ok('[[:w 1 1]]', 7), invoke('[[:w 1 2]]')],
-    '1:1: process 7 completes what it never invoked; every completion follows its :invoke',
+    '1:1: process 7 completes an operation that it never invoked; either every completion must follow its :invoke',
   ],
   [
     'a completion without an invoke',
     [invoke('[[:w 1 1]]'), ok('[[:w 1 1]]', 7)],
-    '2:1: process 7 completes what it never invoked; every completion follows its :invoke',
+    '2:1: process 7 completes an operation that it never invoked; either every completion must follow its :invoke',
   ],
   [
-    'another function',
+    'a completion with a different :f',
     [invoke('[[:w 1 1]]'), '{:process 0 :type :ok :f :read :value [[:w 1 1]]}'],
-    '2:1: process 0 invoked :txn and completes :read; both have the same :f',
+    '2:1: process 0 invoked :txn but completes :read; a completion must have the same :f as its invoke',
   ],
   [
-    'another micro-operation',
+    'a completion with a different micro-operation',
     [invoke('[[:w 1 1]]'), ok('[[:r 1 1]]')],
-    '2:39: this completion has another function here: [:r 1 1]]}; a completion holds the micro-operations of its invoke, with its reads filled in',
+    '2:39: completion has a different function than its invoke: [:r 1 1]]}; a completion must repeat the micro-operations of its invoke, with the reads filled in',
   ],
   [
-    'another key',
+    'a completion with a different key',
     [invoke('[[:w 1 1]]'), ok('[[:w 2 1]]')],
-    '2:39: this completion has another key than 1 here: [:w 2 1]]}; a completion holds the micro-operations of its invoke, with its reads filled in',
+    '2:39: completion has a different key than its invoke (1): [:w 2 1]]}; a completion must repeat the micro-operations of its invoke, with the reads filled in',
   ],
   [
-    'another value',
+    'a completion with a different written value',
     [invoke('[[:w 1 1]]'), ok('[[:w 1 2]]')],
-    '2:44: this completion writes another value than 1:  2]]}; a completion holds the micro-operations of its invoke, with its reads filled in',
+    '2:44: completion writes a different value than its invoke (1):  2]]}; a completion must repeat the micro-operations of its invoke, with the reads filled in',
   ],
   [
-    'fewer micro-operations',
+    'a completion with fewer micro-operations',
     [invoke('[[:w 1 1] [:w 2 1]]'), ok('[[:w 1 1]]')],
-    '2:38: this completion has fewer micro-operations: [[:w 1 1]]}; a completion holds the micro-operations of its invoke, with its reads filled in',
+    '2:38: completion has fewer micro-operations than its invoke: [[:w 1 1]]}; a completion must repeat the micro-operations of its invoke, with the reads filled in',
   ],
   [
-    'more micro-operations',
+    'a completion with more micro-operations',
     [invoke('[[:w 1 1]]'), ok('[[:w 1 1] [:w 2 1]]')],
-    '2:48: this completion has more micro-operations: [:w 2 1]]}; a completion holds the micro-operations of its invoke, with its reads filled in',
+    '2:48: completion has more micro-operations than its invoke: [:w 2 1]]}; a completion must repeat the micro-operations of its invoke, with the reads filled in',
   ],
   [
     'an ok without a value',
     [invoke('[[:w 1 1]]'), ok('nil')],
-    '2:1: an ok operation of process 0 has no :value; expected the micro-operations with what was read',
+    '2:1: the :ok of process 0 has no :value; expected the micro-operations, with the results of the reads',
   ],
   [
     'a value written twice',
     [invoke('[[:w 1 1]]'), invoke('[[:w 1 1]]', 1), ok('[[:w 1 1]]', 1)],
-    '2:1: value 1 is written to key 1 again, after line 1; no value is written to a key twice, or nobody can say which write a read found',
+    '2:1: value 1 is written to key 1 twice (first on line 1); values must be unique per key, so that each read identifies one write',
   ],
   [
-    'a value written twice by one',
+    'a value written twice by one transaction',
     [invoke('[[:append 1 1] [:append 1 1]]')],
-    '1:1: value 1 is written to key 1 again, after line 1; no value is written to a key twice, or nobody can say which write a read found',
+    '1:1: value 1 is written to key 1 twice (first on line 1); values must be unique per key, so that each read identifies one write',
   ],
   [
-    'two kinds',
+    'a mix of lists and registers',
     [invoke('[[:append 1 1]]'), invoke('[[:w 1 1]]', 1)],
-    '2:46: a micro-operation on a register in a log of lists; a log is of one kind',
+    '2:46: register operation in a log of lists; a log cannot mix lists and registers',
   ],
   [
-    'a list cut off',
+    'a truncated operation',
     ['[', invoke('[[:append 1 1]]'), '{:process 0 :type :ok :f :txn :val'],
-    '3:1: the log ends in the middle of this operation; it seems to have been cut off; take a whole copy, or take this operation away',
+    '3:1: the log ends in the middle of this operation; the file looks truncated, so get a complete copy or delete this operation',
   ],
   [
-    'a vector cut off',
+    'an unclosed vector',
     ['[', invoke('[[:append 1 1]]')],
-    '2:58: the log ends in the middle of something; it seems to have been cut off; take a whole copy',
+    '2:58: unexpected end of the log; the file looks truncated, so get a complete copy',
   ],
   [
-    'something behind',
+    'data after the vector',
     [`[${invoke('[[:append 1 1]]')}]`, '17'],
-    '2:1: found "17"; expected the end of the log, after the list of its operations',
+    '2:1: unexpected "17"; expected the end of the log after the list of operations',
   ],
-  ['no type', ['{:process 0 :f :txn}'], '1:1: an operation has no :type; expected :invoke, :ok, :fail or :info'],
-  ['another type', ['{:process 0 :type :okay}'], '1:19: found ":okay}"; expected one of :invoke, :ok, :fail, :info'],
+  ['a missing :type', ['{:process 0 :f :txn}'], '1:1: operation has no :type; expected :invoke, :ok, :fail or :info'],
   [
-    'an index that steps back',
+    'an unknown :type',
+    ['{:process 0 :type :okay}'],
+    '1:19: unexpected ":okay}"; expected one of :invoke, :ok, :fail, :info',
+  ],
+  [
+    'a decreasing :index',
     ['{:index 2 :type :invoke :process 0 :value [[:w 1 1]]}', '{:index 1 :type :ok :process 0 :value [[:w 1 1]]}'],
-    '2:1: :index is 1, after 2; operations stand in the order in which they happened',
+    '2:1: :index decreases from 2 to 1; operations must be listed in the order in which they happened',
   ],
   [
-    'nobody',
+    'a log with only nemesis operations',
     ['{:process :nemesis :type :info :f :start}'],
-    '1:1: no client does anything in it; expected operations of a :process that is no nemesis',
+    '1:1: the log has no client operations; expected operations from a :process other than the nemesis',
   ],
-  ['nothing', [''], '1:1: no client does anything in it; expected operations of a :process that is no nemesis'],
   [
-    'another workload',
+    'an empty log',
+    [''],
+    '1:1: the log has no client operations; expected operations from a :process other than the nemesis',
+  ],
+  [
+    'an unsupported workload',
     ['{:process 0 :type :invoke :f :add :value 5}'],
-    '1:42: this is the workload of a set or a counter, which is not judged; specs/logs.md says what is',
+    '1:42: unsupported workload: a counter (or a set without reads); see specs/logs.md for the supported workloads',
   ],
+  ['a write of nil', [invoke('[[:w 1 nil]]')], '1:49: unexpected "nil]]}"; expected a non-nil value to write'],
   [
-    'a write of nil',
-    [invoke('[[:w 1 nil]]')],
-    '1:49: found "nil]]}"; expected the value that is written, which is not nil',
-  ],
-  [
-    'a list that is no list',
+    'a list read that returns a scalar',
     [invoke('[[:append 1 1] [:r 1 nil]]'), ok('[[:append 1 1] [:r 1 5]]')],
-    '2:59: found "5]]}"; expected the list that was read, or nil',
+    '2:59: unexpected "5]]}"; expected the list that was read, or nil',
   ],
-  ['a bracket too many', [invoke('[[:append 1 1]]]')], '1:57: found "]}"; expected a key or }'],
-])('%s: no verdict, but the line and the reason', (_, lines, message) => {
+  ['an extra closing bracket', [invoke('[[:append 1 1]]]')], '1:57: unexpected "]}"; expected a key or }'],
+])('rejects %s with its location and the reason', (_, lines, message) => {
   expect(() => edn(lines.join('\n'))).toThrow(`log.edn:${message}`);
 });
 
-describe('bank', () => {
+describe('the bank workload', () => {
   const BANK = `
 {:type :invoke, :f :transfer, :process 0, :time 1, :index 0, :value {:from 1, :to 0, :amount 5}}
 {:type :invoke, :f :read, :process 1, :time 2, :index 1}
@@ -283,7 +290,7 @@ describe('bank', () => {
         ),
     ],
     ['EDN with a list of balances', () => edn(BANK.replace('{0 97, 1 -3}', '[97 -3]'))],
-  ])('%s', (_, read) => {
+  ])('reads %s', (_, read) => {
     const history = read();
     expect(Array.from({ length: history.length }, (_, row) => history.body(row))).toEqual([
       { do: 'transfer', from: 1, to: 0, amount: 5 },
@@ -300,15 +307,15 @@ describe('bank', () => {
   });
 
   test.each([
-    ['{:type :ok, :f :read, :process 1}', '2:1: an ok read has no :value; expected the balances'],
-    ['{:type :ok, :f :read, :process 1, :value 5}', '2:42: found "5}"; expected a map of balances'],
-    ['{:type :ok, :f :read, :process 1, :value {0 1.5}}', '2:45: found "1.5}}"; expected a balance'],
+    ['{:type :ok, :f :read, :process 1}', '2:1: the :ok of a read has no :value; expected the balances'],
+    ['{:type :ok, :f :read, :process 1, :value 5}', '2:42: unexpected "5}"; expected a map of balances'],
+    ['{:type :ok, :f :read, :process 1, :value {0 1.5}}', '2:45: unexpected "1.5}}"; expected a balance'],
     [
       '{:type :ok, :f :read, :process 1, :value {0 9007199254740993}}',
-      '2:45: found "9007199254740993}}"; expected a balance',
+      '2:45: unexpected "9007199254740993}}"; expected a balance',
     ],
-    ['{:type :invoke, :f :transfer, :process 2}', '2:1: a transfer does not say who pays whom; expected :value {:from'],
-  ])('%s: no verdict, but the line and the reason', (line, message) => {
+    ['{:type :invoke, :f :transfer, :process 2}', '2:1: the :value of a transfer is not a map; expected :value {:from'],
+  ])('rejects %s with its location and the reason', (line, message) => {
     const text = `{:type :invoke, :f :read, :process 1}\n${line}\n{:type :invoke, :f :transfer, :process 3, :value {:from 1, :to 2, :amount 1}}`;
     expect(() => edn(text)).toThrow(`log.edn:${message}`);
   });

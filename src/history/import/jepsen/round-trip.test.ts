@@ -5,7 +5,7 @@ import { parseHistory } from '../../io/read.js';
 import { createLogSource } from '../source.js';
 import { readJepsen } from './read.js';
 
-/** One history of transactions, written in every notation, is one history. */
+// The same transactions must import identically from every notation.
 type Scalar = number | string | boolean;
 type Value = Scalar | null | Scalar[];
 type Micro = [kind: 'r' | 'w' | 'append', key: Scalar, value: Value];
@@ -21,7 +21,7 @@ const text = fc.string({
 });
 const scalar: fc.Arbitrary<Scalar> = fc.oneof(fc.integer({ min: -2, max: 9 }), fc.maxSafeInteger(), text, fc.boolean());
 
-/** Who does what next, and with what: enough to tell a history by. */
+/** A random plan: at each step, a process invokes a transaction or completes its open one. */
 const steps = fc.array(
   fc.record({
     process: fc.nat(3),
@@ -47,7 +47,7 @@ function eventsOf(plan: Steps, isAppend: boolean): Event[] {
     }
     const result = micro.map(({ isWrite, key, found }): Micro => {
       if (isWrite) return [isAppend ? 'append' : 'w', key, value++];
-      // A 0 that nobody writes may be taken for the start.
+      // Avoid reading 0, because an unwritten 0 may be treated as the initial value.
       return ['r', key, isAppend ? found : found[0] || null];
     });
     events.push({
@@ -84,11 +84,11 @@ function asTouchstone(events: readonly Event[]): string {
 test.each([
   ['lists', true],
   ['registers', false],
-])('%s', (_, isAppend) => {
+])('imports %s identically from EDN, JSON and the Touchstone format', (_, isAppend) => {
   fc.assert(
     fc.property(steps, (plan) => {
       const events = eventsOf(plan, isAppend);
-      // Where no write is answered, reads of our own might tell versions.
+      // Without an acknowledged write, the Touchstone format cannot distinguish values from versions.
       fc.pre(events.some(({ type, value }) => type === 'ok' && value.some(([kind]) => kind !== 'r')));
       const expected = formatImportedTransactions(parseHistory(Buffer.from(asTouchstone(events)), 'own'));
       fc.pre(expected[0] === (isAppend ? 'append' : 'register'));

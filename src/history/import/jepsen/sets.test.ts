@@ -16,7 +16,7 @@ const verdictOf = (...lines: string[]) => {
   return [verdict, ...violations.map(({ rule }) => rule)];
 };
 
-test('each element is written once, and a read of the set is one of all that were asked for', () => {
+test('models an add as a write, and a read as reading every element invoked so far', () => {
   const lines = [
     ...completed(0, 'read', '[]'),
     ...completed(0, 'add', ':a'),
@@ -29,27 +29,31 @@ test('each element is written once, and a read of the set is one of all that wer
     'register',
     'p0 ok 0..1: ',
     'p0 ok 2..3: w :a :a',
-    'p0 ok 5..6: r :a :a, r 2 nothing',
+    'p0 ok 5..6: r :a :a, r 2 initial',
     'p1 info 4..7: w 2 2',
     'p0 ok 8..9: r :a :a, r 2 2',
   ]);
 });
 
 test.each([
-  ['all that was added is there', [...completed(0, 'add', '1'), ...completed(1, 'read', '[1]')], ['pass']],
+  ['passes if every added element is read', [...completed(0, 'add', '1'), ...completed(1, 'read', '[1]')], ['pass']],
   [
-    'one is lost',
+    'fails if an added element is lost',
     [...completed(0, 'add', '1'), ...completed(0, 'add', '2'), ...completed(1, 'read', '[2]')],
     ['fail', 'G-single-realtime'],
   ],
-  ['one was never added', [...completed(0, 'add', '1'), ...completed(1, 'read', '[1 7]')], ['fail', 'thin-air']],
   [
-    'one failed and is there',
+    'fails if an element was never added',
+    [...completed(0, 'add', '1'), ...completed(1, 'read', '[1 7]')],
+    ['fail', 'thin-air'],
+  ],
+  [
+    'fails if the element of a failed add is read',
     [op(0, 'invoke', 'add', '1'), op(0, 'fail', 'add', '1'), ...completed(1, 'read', '[1]')],
     ['fail', 'G1a'],
   ],
   [
-    'two are seen in two orders',
+    'fails if two adds are observed in opposite orders',
     [
       ...[
         op(0, 'invoke', 'add', '1'),
@@ -65,6 +69,8 @@ test.each([
   expect(verdictOf(...lines)).toEqual(verdict);
 });
 
-test('a counter is none', () => {
-  expect(() => read(...completed(0, 'add', '1'), ...completed(0, 'read', '1'))).toThrow(/a set or a counter/);
+test('rejects a counter workload', () => {
+  expect(() => read(...completed(0, 'add', '1'), ...completed(0, 'read', '1'))).toThrow(
+    /unsupported workload: a counter/,
+  );
 });

@@ -1,18 +1,18 @@
 import * as keys from './keys.js';
 
-test('the constants are the places of the keys in the list', () => {
+test('each key constant equals the index of its key in EVENT_KEYS', () => {
   const { EVENT_KEYS } = keys;
   const constants = Object.entries(keys).flatMap(([name, value]) => (typeof value === 'number' ? [[name, value]] : []));
   const expected = EVENT_KEYS.map((key, at) => [key.replace(/[A-Z]/g, (c) => `_${c}`).toUpperCase(), at]);
   const others = [
-    ['FIRST_NAME', EVENT_KEYS.indexOf('v')],
-    ['KEY_REACH', 13],
+    ['FIRST_NAME_KEY', EVENT_KEYS.indexOf('v')],
+    ['KEY_LOOKAHEAD', 13],
   ];
   const sorted = (list: unknown[][]) => list.map((pair) => pair.join()).sort();
   expect(sorted(constants)).toEqual(sorted([...expected.filter(([name]) => name !== 'COPY'), ...others]));
 });
 
-test('keyAt knows every key, and nothing that is only like one', () => {
+test('matchEventKey recognizes every key and rejects near misses', () => {
   const at = (text: string) => {
     const bytes = Buffer.from(text.padEnd(40));
     return keys.matchEventKey(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0);

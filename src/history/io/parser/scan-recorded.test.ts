@@ -5,7 +5,7 @@ import { HistoryError } from '../errors.js';
 import { minimalHeader } from '../hand-written.js';
 import { parseHistory } from '../read.js';
 
-// Sealed histories as another program may write them: their lines come by the fast scanner, and must not mislead it.
+// Other programs may write sealed histories too. Their lines reach the fast scanner and must not be misparsed by it.
 
 const header = JSON.stringify({ ...minimalHeader(), sealed: true, nodes: ['n1', 'n2'] });
 
@@ -27,35 +27,35 @@ function read(lines: readonly string[], events?: number): History | string {
 }
 
 const doneLine = (i: number, more = '') => `{"i":${i},"t":0,"v":"run","k":"done"${more}}`;
-const corrupt = 'are damaged; these lines are not what the recorder wrote; take another copy of the file';
+const corrupt = 'are corrupt; they differ from what was recorded, so get an intact copy of the file';
 
 test.each([
-  [[doneLine(0, ',"i":0')], 'h:2: "i" stands there twice; an event has every key at most once'],
+  [[doneLine(0, ',"i":0')], 'h:2: duplicate key "i"; each key may appear only once in an event'],
   [
     [doneLine(0), doneLine(1), doneLine(2, ',"k":"done"')],
-    'h:4: "k" stands there twice; an event has every key at most once',
+    'h:4: duplicate key "k"; each key may appear only once in an event',
   ],
   [
     [doneLine(0, ',"why":"x"'), doneLine(1, ',"why":"x","why":"x"')],
-    'h:3: "why" stands there twice; an event has every key at most once',
+    'h:3: duplicate key "why"; each key may appear only once in an event',
   ],
   [
     [doneLine(0, ',"body":{}'), doneLine(1, ',"body":{},"seq":1.5')],
     'h:3: "seq" is 1.5; expected an integer from 0 to 2^53 - 1',
   ],
-  [[doneLine(0, ',"node"="n1"')], 'h:2: this is not JSON: "=\\"n1\\"}"; expected a colon'],
-  [[doneLine(0), `${doneLine(1)},`], 'h:3: this is not JSON: ","; expected the end of the line'],
-  [[doneLine(1)], 'h:2: "i" is 1; expected 0: they count from 0 without gaps'],
+  [[doneLine(0, ',"node"="n1"')], 'h:2: invalid JSON: unexpected "=\\"n1\\"}"; expected a colon'],
+  [[doneLine(0), `${doneLine(1)},`], 'h:3: invalid JSON: unexpected ","; expected the end of the line'],
+  [[doneLine(1)], 'h:2: "i" is 1; expected 0, because events are numbered from 0 without gaps'],
   [[doneLine(0, ',"why":"\xff"')], `h:1-3: lines 1 to 3 ${corrupt}`],
-])('%j', (lines, message) => {
+])('rejects the sealed lines %j', (lines, message) => {
   expect(read(lines)).toBe(message);
 });
 
-test('a checkpoint that counts other than what stands there', () => {
+test('rejects a checkpoint with the wrong event count', () => {
   expect(read([doneLine(0)], 2)).toBe(`h:1-3: lines 1 to 3 ${corrupt}`);
 });
 
-test('keys that are only like a known one, spaces, escapes and other ends of a line', () => {
+test('handles similar key names, spaces, escapes and other line endings', () => {
   const lines = [
     doneLine(0, ',"deliverx":[],"claimedSex":{},"inReplyTx":1.5,"nod":1,"nodes":1'),
     doneLine(1, ' '),
@@ -71,7 +71,7 @@ test('keys that are only like a known one, spaces, escapes and other ends of a l
   expect([...history.claimedSeq, ...history.seq]).toEqual(Array(16).fill(-1));
 });
 
-test('many names that begin alike', () => {
+test('distinguishes many names with a common prefix', () => {
   const types = Array.from({ length: 600 }, (_, n) => `type${n % 200}${n % 2 === 0 ? '' : 'and-so-on'}`);
   const lines = types.map(
     (type, n) =>

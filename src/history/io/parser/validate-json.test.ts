@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { validateJsonValue } from './validate-json.js';
 
-/** Whether JSON.parse takes it. */
-function accepted(text: string): boolean {
+function isAcceptedByJsonParse(text: string): boolean {
   try {
     JSON.parse(text);
     return true;
@@ -11,7 +10,7 @@ function accepted(text: string): boolean {
   }
 }
 
-function skips(text: string): boolean {
+function isValid(text: string): boolean {
   const bytes = Buffer.from(`${text}\n`);
   try {
     return validateJsonValue(bytes, 0) === bytes.length - 1;
@@ -22,37 +21,37 @@ function skips(text: string): boolean {
 
 const CHARACTERS = [...'{}[]",:\\0123456789.eE+- abtnu'];
 
-test('objects full of plain members, changed in one place, are passed over exactly where JSON.parse accepts them', () => {
+test('agrees with JSON.parse on objects with one changed character', () => {
   const member = fc.tuple(
     fc.constantFrom('"a"', '"n10"', '"é"', '"a\\"b"', '""'),
     fc.constantFrom('0', '7', '12', '123456', '-3', '1.5', '"x"', '[1]', '{"b":2,"c":3}', 'true'),
   );
-  let refused = 0;
+  let rejected = 0;
   fc.assert(
     fc.property(
       fc.array(member),
       fc.nat(),
       fc.constantFrom('', ...CHARACTERS),
       fc.boolean(),
-      (members, at, by, adds) => {
+      (members, at, character, isInsertion) => {
         const text = `{${members.map(([key, value]) => `${key}:${value}`).join(',')}}`;
-        const place = at % text.length;
-        const changed = text.slice(0, place) + by + text.slice(adds ? place : place + 1);
-        expect(skips(text)).toBe(true);
-        expect(skips(changed.trim())).toBe(accepted(changed.trim()));
-        refused += Number(!accepted(changed.trim()));
+        const index = at % text.length;
+        const changed = text.slice(0, index) + character + text.slice(isInsertion ? index : index + 1);
+        expect(isValid(text)).toBe(true);
+        expect(isValid(changed.trim())).toBe(isAcceptedByJsonParse(changed.trim()));
+        rejected += Number(!isAcceptedByJsonParse(changed.trim()));
       },
     ),
     { seed: 1, numRuns: 2000 },
   );
-  expect(refused > 500 && refused < 1900).toBe(true);
+  expect(rejected > 500 && rejected < 1900).toBe(true);
 });
 
-test('a space may stand between any two tokens, whatever stands between the others', () => {
+test('accepts a space or a tab between any two tokens', () => {
   const tokens =
     '{ "a" : 1 , "b" : { "n1" : 3 , "n2" : 30 , "n3" : [ 1 , { } , [ ] , "x" ] } , "c" : 2 , "d" : null }'.split(' ');
   const texts = tokens
     .slice(1)
     .flatMap((_, k) => [' ', '\t'].map((space) => tokens.toSpliced(k + 1, 0, space).join('')));
-  expect(texts.filter((text) => !skips(text))).toEqual([]);
+  expect(texts.filter((text) => !isValid(text))).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { memorySink } from './sinks.js';
 
 const header = { touchstone: 'history', format: 1, run: 'r' } as unknown as Header;
 
-/** The history of `events`, event n at n microseconds. */
+/** Records the events, with event n at n microseconds, and returns the file's text. */
 function record(events: EventLine[], flushAfter?: number): string {
   const sink = memorySink();
   let clock = 0;
@@ -37,7 +37,7 @@ const send: EventLine = {
   body: Buffer.from('{"type":"é"}'),
 };
 
-test('a line has its keys in one order, the body verbatim, and claims that cannot break out', () => {
+test('writes keys in a fixed order, the body verbatim, and claims escaped', () => {
   expect(record([send]).split('\n')[1]).toBe(
     '{"i":0,"t":0,"v":"relay","k":"send","node":"n1","life":1,"seq":1,"to":"n2","type":"REQ\\"\\n\u2028\\ud800",' +
       '"msgId":7,"inReplyTo":-1,"clock":9007199254740991,"tx":"c1-4","claimedSeq":2147483647,"seen":0,' +
@@ -45,7 +45,7 @@ test('a line has its keys in one order, the body verbatim, and claims that canno
   );
 });
 
-test('integers of every length are spelt as JSON spells them', () => {
+test('writes integers of every length as valid JSON', () => {
   const numbers = [0, 9, 10, 99, 2 ** 31 - 1, 2 ** 31, 1e9, 5_000_000_001, 1e15, 2 ** 53 - 1];
   const lines = record(numbers.map((msgId) => ({ v: 'relay', k: 'send', msgId }))).split('\n');
   expect(lines.slice(1, -2).map((line) => JSON.parse(line).msgId)).toEqual(numbers);
@@ -53,7 +53,7 @@ test('integers of every length are spelt as JSON spells them', () => {
   expect(below.slice(1, -2).map((line) => JSON.parse(line).clock)).toEqual(numbers.map((n) => (n === 0 ? 0 : -n)));
 });
 
-test('checkpoints come every 1,000 events and prove what is before them', () => {
+test('writes a checkpoint with correct checksums every 1,000 events', () => {
   const text = record(Array.from({ length: 2500 }, (_, n) => ({ v: 'run', k: 'start', why: `${n}` })));
   const lines = text.split(/(?<=\n)/);
   const at = lines.flatMap((line, n) => (line.startsWith('{"checkpoint"') ? [n] : []));
@@ -74,12 +74,12 @@ test('checkpoints come every 1,000 events and prove what is before them', () => 
   }
 });
 
-test('the same events give the same bytes, flushed or not', () => {
+test('produces the same bytes whether or not it is flushed', () => {
   const events = [send, { ...send, seq: 2 }, { ...send, seq: 3 }];
   expect(record(events, 1)).toBe(record(events));
 });
 
-test('a block of large lines is closed before it has 1,000 events', () => {
+test('writes a checkpoint early if the lines are large', () => {
   const large = { ...send, body: `{"x":"${'y'.repeat(2 ** 20)}"}` };
   const lines = record([large, large, large, large, large]).split('\n');
   expect(lines.map((line) => line.startsWith('{"checkpoint"'))).toEqual(
@@ -87,16 +87,16 @@ test('a block of large lines is closed before it has 1,000 events', () => {
   );
 });
 
-test('an event that no line can hold is refused and leaves no trace', () => {
+test('rejects an invalid event without writing any part of it', () => {
   const sink = memorySink();
   const recorder = createRecorder(header, sink, () => 5.75);
   const bad: [Partial<EventLine>, string][] = [
-    [{ seq: 1.5 }, 'seq of an event is 1.5; expected an integer from 0 to 2^53 - 1'],
-    [{ life: -1 }, 'life of an event is -1; expected an integer from 0 to 2^53 - 1'],
-    [{ delivery: 2 ** 53 }, 'delivery of an event is 9007199254740992; expected an integer from 0 to 2^53 - 1'],
-    [{ body: '{"a":\n1}' }, 'the body of an event is not one JSON object on one line'],
-    [{ body: Buffer.from('{"a":\n1}') }, 'the body of an event is not one JSON object on one line'],
-    [{ body: '[]' }, 'the body of an event is not one JSON object on one line'],
+    [{ seq: 1.5 }, 'event field seq is 1.5; expected an integer from 0 to 2^53 - 1'],
+    [{ life: -1 }, 'event field life is -1; expected an integer from 0 to 2^53 - 1'],
+    [{ delivery: 2 ** 53 }, 'event field delivery is 9007199254740992; expected an integer from 0 to 2^53 - 1'],
+    [{ body: '{"a":\n1}' }, 'an event body must be one JSON object on a single line'],
+    [{ body: Buffer.from('{"a":\n1}') }, 'an event body must be one JSON object on a single line'],
+    [{ body: '[]' }, 'an event body must be one JSON object on a single line'],
   ];
   for (const [fields, message] of bad) {
     expect(() => recorder.record({ v: 'relay', k: 'send', ...fields })).toThrow(new RangeError(message));
@@ -107,11 +107,11 @@ test('an event that no line can hold is refused and leaves no trace', () => {
   const lines = Buffer.from(sink.bytes()).toString().split('\n');
   expect(lines[1]).toBe('{"i":0,"t":5,"v":"run","k":"done"}');
   expect(JSON.parse(lines[2]!)).toMatchObject({ seal: true, settled: false });
-  expect(() => recorder.record({ v: 'run', k: 'done' })).toThrow('this history is sealed');
-  expect(() => recorder.seal({ settled: true })).toThrow('this history is sealed already');
+  expect(() => recorder.record({ v: 'run', k: 'done' })).toThrow('the history is sealed');
+  expect(() => recorder.seal({ settled: true })).toThrow('the history is already sealed');
 });
 
-test('time never steps back', () => {
+test('keeps time monotonic if the clock goes backward', () => {
   const times = [5, 3, 9];
   const sink = memorySink();
   const recorder = createRecorder(header, sink, () => times.shift()!);

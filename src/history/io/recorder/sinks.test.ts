@@ -7,7 +7,7 @@ import { fileSink, memorySink } from './sinks.js';
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-sinks-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test.each([false, true])('a file holds what was written, gzip: %s', (gzip) => {
+test.each([false, true])('a file sink writes the same bytes as a memory sink (gzip: %s)', (gzip) => {
   const path = join(folder, `file-${gzip}`);
   const sink = fileSink(path, { gzip });
   const memory = memorySink();
@@ -22,7 +22,7 @@ test.each([false, true])('a file holds what was written, gzip: %s', (gzip) => {
   expect(Buffer.compare(gzip ? gunzipSync(bytes) : bytes, memory.bytes())).toBe(0);
 });
 
-test('a sink keeps no reference to a chunk', () => {
+test('a memory sink copies each chunk', () => {
   const sink = memorySink();
   const chunk = Buffer.from('abc');
   sink.write(chunk);
@@ -31,10 +31,10 @@ test('a sink keeps no reference to a chunk', () => {
   expect(Buffer.from(sink.bytes()).toString()).toBe('abcxxx');
 });
 
-test('a history is never overwritten', () => {
+test('a file sink refuses to overwrite an existing file', () => {
   const path = join(folder, 'twice');
   fileSink(path).close();
   expect(() => fileSink(path)).toThrow(
-    `${path}: cannot create this history: it exists already; a history is never overwritten; name a file that does not exist`,
+    `${path}: the file already exists; choose a new file name, because a history is never overwritten`,
   );
 });
