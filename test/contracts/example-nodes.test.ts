@@ -33,7 +33,7 @@ const EXAMPLES: Example[] = [
     line: "snapshot['channels'][src].append(body)",
     buggyLine: 'pass',
     message:
-      /snapshot-consistency\/channel: n1 recorded the channel from n2 for snapshot s1 without transfer master-2 /,
+      /snapshot-consistency\/channel: n1's recording of the channel from n2 for snapshot s1 is missing transfer master-2 /,
   },
   {
     system: 'snapshot-bank',
@@ -43,7 +43,7 @@ const EXAMPLES: Example[] = [
     line: 'if (balance < transfer.amount)',
     buggyLine: 'if (balance < 0)',
     message:
-      /money-conservation\/overdraft: transfer c1-4 \(n1 pays n2 11\) was carried out, although n1 held only 10\b/,
+      /money-conservation\/overdraft: transfer c1-4 \(amount 11, account n1 → n2\) was applied, but account n1 held only 10\b/,
   },
   {
     system: 'branch-bank',
@@ -52,7 +52,8 @@ const EXAMPLES: Example[] = [
     scenario: 'read-waits',
     line: 'if self.has_applied(**entry[1])',
     buggyLine: "if entry[1]['type'] == 'query' or self.has_applied(**entry[1])",
-    message: /read-your-writes\/stale-read: c1 read 100 at n2 without its own deposit c1-1 of 40, made at n1\b/,
+    message:
+      /read-your-writes\/stale-read: c1 read balance 100 at n2\. That state is missing c1's own deposit c1-1 \(amount 40\), which n1\b/,
   },
   {
     system: 'branch-bank',
@@ -62,7 +63,7 @@ const EXAMPLES: Example[] = [
     line: 'balance += change;',
     buggyLine: 'balance = Math.max(balance + change, 0);',
     message:
-      /money-conservation\/balance: n\d says that account \w+ holds 0 after c\d's withdraw c\d-1 of \d+; its writes make that -80\b/,
+      /money-conservation\/balance: n\d reported balance 0 for account \w+ after c\d's withdraw c\d-1 \(amount \d+\)\. Expected -80\b/,
   },
   {
     system: 'paxos-bank',
@@ -71,7 +72,7 @@ const EXAMPLES: Example[] = [
     scenario: 'opposite-payments',
     line: 'decision=type[4:].lower()',
     buggyLine: "decision='abort'",
-    message: /atomic-commit\/split: n\d carried out c\d-\d, and n\d gave it up: half of it is done/,
+    message: /atomic-commit\/split: n\d applied c\d-\d, but n\d aborted it\. Only half of the transaction took effect/,
   },
   {
     system: 'paxos-bank',
@@ -80,7 +81,8 @@ const EXAMPLES: Example[] = [
     scenario: 'one-node',
     line: 'wouldOverdraw(transfer) ?',
     buggyLine: 'wouldOverdraw(transfer) && transfer.clusters ?',
-    message: /money-conservation\/overdraft: transfer c1-4 \(1 pays 5 3\) was carried out, although 1 held only 1\b/,
+    message:
+      /money-conservation\/overdraft: transfer c1-4 \(amount 3, account 1 → 5\) was applied, but account 1 held only 1\b/,
   },
   {
     system: 'shard-bank',
@@ -89,7 +91,8 @@ const EXAMPLES: Example[] = [
     scenario: 'two-nodes',
     line: 'if (wouldOverdraw(transfer))',
     buggyLine: 'if (wouldOverdraw(transfer) && changed.length === 2)',
-    message: /money-conservation\/overdraft: transfer c1-3 \(1 pays 11 5\) was carried out, although 1 held only 4\b/,
+    message:
+      /money-conservation\/overdraft: transfer c1-3 \(amount 5, account 1 → 11\) was applied, but account 1 held only 4\b/,
   },
   {
     system: 'shard-bank',
@@ -97,7 +100,8 @@ const EXAMPLES: Example[] = [
     scenario: 'one-node',
     line: 'elif self.would_overdraw(transfer):',
     buggyLine: 'elif False:',
-    message: /money-conservation\/overdraft: transfer c1-4 \(1 pays 5 3\) was carried out, although 1 held only 1\b/,
+    message:
+      /money-conservation\/overdraft: transfer c1-4 \(amount 3, account 1 → 5\) was applied, but account 1 held only 1\b/,
   },
   {
     system: 'mutex-ledger',
@@ -105,7 +109,7 @@ const EXAMPLES: Example[] = [
     scenario: 'who-comes-first',
     line: ':{block[field]},',
     buggyLine: ':{block[field]}',
-    message: /hash-chain\/hash: block 1 of n1 \(c1-1\) is not what its hash was made of/,
+    message: /hash-chain\/hash: the hash of n1's block 1 \(c1-1\) does not match its contents/,
   },
   {
     system: 'mutex-ledger',
@@ -115,7 +119,7 @@ const EXAMPLES: Example[] = [
     line: '[block.to, block.amount],',
     buggyLine: '[block.to, block.amount - 1],',
     message:
-      /money-conservation\/balance: n\d says that account n\d holds \d+ at version \d+.*; its transfers make that \d+/,
+      /money-conservation\/balance: n\d returned balance \d+ for account n\d at version \d+.*\. Expected \d+, based on the reported transfers/,
   },
   {
     system: 'mutex-ledger',
@@ -123,7 +127,7 @@ const EXAMPLES: Example[] = [
     scenario: 'who-comes-first',
     line: 'max(n.clock, received) + 1',
     buggyLine: 'n.clock + 1',
-    message: /lamport-clock\/receive: n\d took in a message of clock \d+ and then claimed clock \d+/,
+    message: /lamport-clock\/receive: n\d consumed a message with clock \d+ and then reported clock \d+/,
   },
 ];
 
@@ -195,7 +199,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
       const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
       expect(await runConform(system, node, first)).toEqual({
         code: 0,
-        message: expect.stringContaining('All holds.'),
+        message: expect.stringContaining('All scenarios passed.'),
       });
     });
 

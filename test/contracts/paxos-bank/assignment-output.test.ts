@@ -79,17 +79,17 @@ test.each<[string, (output: string) => string, string]>([
   [
     'a transfer that was applied twice',
     (output) => output.replace('Node 2: 11=5, 12=9', 'Node 2: 11=5, 12=12'),
-    'n2 says that 12 holds 12, and it held 9: as if the payment (11, 12, 3) had been carried out twice',
+    'a read of account 12 at n2 returned 12, but the balance was 9. The read is consistent with a transfer (amount 3, account 11 → 12) being applied twice',
   ],
   [
     'a credit that never arrived',
     (output) => output.replace('Node 5: 4000=12', 'Node 5: (No modified items)'),
-    'n5 says that 4000 holds 10, and it held 12: as if the payment (11, 4000, 2) had never reached it',
+    'a read of account 4000 at n5 returned 10, but the balance was 12. The read appears to miss a transfer (amount 2, account 11 → 4000)',
   ],
   [
     'a refusal despite sufficient funds',
     (output) => output.replace('✅ 12→13: 4', '❌ 12→13: 4 - Insufficient balance'),
-    'the payment (12, 13, 4) was refused, although 12 held 13 by then',
+    'a transfer (amount 4, account 12 → 13) was refused, but the balance of account 12 was 13 at that point',
   ],
   [
     'a transfer shown as applied without a quorum',
@@ -239,7 +239,9 @@ test('lists the possible balances when an eventual read returns an impossible on
   const { verdict, because } = checkAssignmentOutput('paxos-bank', input, '5->6: 4 ok\nBalance(6) = 18\n');
   expect([verdict, because]).toEqual([
     'fail',
-    expect.stringContaining('6 is read as 18, which it never held: it held 10 or 14'),
+    expect.stringContaining(
+      'a read of account 6 returned 18, but the account never had that balance. Its balance was 10 or 14',
+    ),
   ]);
 });
 

@@ -119,5 +119,5 @@ config: {items: 2, heartbeatMs: 1000, patienceMs: 10000}
 steps:
   - {client: c1, do: {transfer: {from: 1, to: 2, amount: 1}}}`;
   expect(simulate(text).verdict.verdict).toBe('pass');
-  expect(() => simulate(`${text}\nlimits: {settle: 40s}`)).toThrow('may be silent for 40000 ms');
+  expect(() => simulate(`${text}\nlimits: {settle: 40s}`)).toThrow('can stay idle for 40000 ms');
 });

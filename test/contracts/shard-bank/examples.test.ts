@@ -46,7 +46,7 @@ testWithPython('catches a client that commits with only one vote', async () => {
   const scenario = open('scenarios/shard-bank/reference-two-nodes.yaml');
   const { verdict } = await runScenario(withClientCommand(scenario, [PYTHON, copy]), brokerOptions());
   expect(verdict.because).toMatch(
-    /^atomic-commit\/phases: c1 told n\d to commit c1-3 before both groups had voted for it/,
+    /^atomic-commit\/phases: c1 sent n\d a commit for c1-3 before both clusters had voted for it/,
   );
 });
 

@@ -50,7 +50,7 @@ function crossClusterScenario(extraArguments: object, faults: object[] = []) {
 
 test("requires `via` to be a node of the receiver's cluster", () => {
   expect(() => crossClusterScenario({ via: 'n2' })).toThrow(
-    /n2 does not hold the account 11.*expected n4, n5 or n6, or no "via"/s,
+    /n2 does not hold account 11.*expected n4, n5 or n6, or no "via"/s,
   );
   expect(checkInSimulation(crossClusterScenario({ via: 'n5' })).verdict.verdict).toBe('pass');
 });
@@ -66,6 +66,6 @@ test('reports the in-doubt transfer and the unstarted operations of a client tha
   const { verdict, checks } = checkInSimulation(
     crossClusterScenario({}, [{ when: { message: '2PC-PREPARED', nth: 2 }, crash: 'c1' }]),
   );
-  expect(verdict.remarks).toContain('1 of 3 operations never began, as their clients were down');
+  expect(verdict.remarks).toContain('1 of 3 operations never started because their clients were down');
   expect(explainUnknown(checks.find(({ checker }) => checker === 'atomic-commit')!)).toContain('c1-1 is in doubt');
 });
