@@ -76,8 +76,8 @@ export interface CycleEdge {
   /**
    * In the `register` model, where the log does not show the version order: a path of lemmas that forces it.
    *
-   * - ww with `shownBy`: the path leads from `from` to the transaction that read the version of `to`. If `to` had written
-   *   first, that read would have returned the version of `from`.
+   * - ww with `shownBy`: the path leads from `from` to the transaction that read the version of `to`. If `to` had
+   *   written first, that read would have returned the version of `from`.
    * - ww without `shownBy`: the path leads from `from` to `to`.
    * - rw: the path leads from the writer of the version that `from` read to `to`, so that writer came first.
    */

@@ -22,13 +22,13 @@ export interface Consumption {
 /**
  * Computes when each delivery was consumed, under the `must` or the `may` bound. Runs in O(events).
  *
- * - A built-in client, or the harness, consumes a delivery by its next own event. This is exact. A client with a `start`
- *   event is an external process and is treated like a node.
+ * - A built-in client, or the harness, consumes a delivery by its next own event. This is exact. A client with a
+ *   `start` event is an external process and is treated like a node.
  * - If a send or local event has `seen`, all deliveries up to that number were consumed before it. This is exact.
- * - An incarnation that reports `recv` consumes each delivery at its `recv`, or as `seen` indicates. This is exact unless
- *   it omits some `recv` events.
- * - Otherwise the order is unknown. Under `may`, everything delivered before the event counts as consumed. Under `must`,
- *   only the request that the event replies to does (the `ref` of the send).
+ * - An incarnation that reports `recv` consumes each delivery at its `recv`, or as `seen` indicates. This is exact
+ *   unless it omits some `recv` events.
+ * - Otherwise the order is unknown. Under `may`, everything delivered before the event counts as consumed. Under
+ *   `must`, only the request that the event replies to does (the `ref` of the send).
  *
  * If a request was duplicated, a reply is attributed to the first copy. A node's own evidence is trusted as far as the
  * deliveries allow: a `seen` beyond the last delivery is clamped to the last delivery.

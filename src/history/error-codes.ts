@@ -1,6 +1,6 @@
 /**
- * The codes of error replies, `{"type":"error","code","text"}`. They are the same as Maelstrom's. A `definite` error means
- * that the request had and will have no effect, so the operation ends in `fail`. Any other error makes it `info`.
+ * The codes of error replies, `{"type":"error","code","text"}`. They are the same as Maelstrom's. A `definite` error
+ * means that the request had and will have no effect, so the operation ends in `fail`. Any other error makes it `info`.
  */
 export const ERROR_CODES = {
   timeout: { code: 0, definite: false },

@@ -3,8 +3,8 @@ import type { LazyJson } from './json/lazy-json.js';
 /**
  * The events of a history: every line after the header, except checkpoints.
  *
- * A line is one flat JSON object with the field names below. The recorder sets all fields except `body` and those marked
- * as claims. `body` is the payload, verbatim. A claim is copied from the payload and may be wrong.
+ * A line is one flat JSON object with the field names below. The recorder sets all fields except `body` and those
+ * marked as claims. `body` is the payload, verbatim. A claim is copied from the payload and may be wrong.
  */
 
 /** The source of an event. It is derived from the NATS subject, never from a payload. */
@@ -60,8 +60,8 @@ export interface EventLine {
   /** The node or client that the event belongs to, such as the sender or the receiver. Absent for run-wide events. */
   node?: string;
   /**
-   * The incarnation of `node`, counting from 1. A client starts a new incarnation after each `info`. The old incarnation
-   * starts no more operations, but its last operation may still send and receive messages.
+   * The incarnation of `node`, counting from 1. A client starts a new incarnation after each `info`. The old
+   * incarnation starts no more operations, but its last operation may still send and receive messages.
    */
   life?: number;
   /** For `send`, `garbled` and local events: their order of arrival in this incarnation, from 1 and without gaps. */

@@ -11,8 +11,9 @@ export interface AccountHolders {
 }
 
 /**
- * Returns the clusters from the header's `groups`. Without `groups`, all nodes form one cluster that holds every account.
- * The exception is a system with `transit`: there each node is its own cluster and holds the account with its name.
+ * Returns the clusters from the header's `groups`. Without `groups`, all nodes form one cluster that holds every
+ * account. The exception is a system with `transit`: there each node is its own cluster and holds the account with its
+ * name.
  */
 export function holdersOf({ groups, nodes, spec }: Pick<Header, 'groups' | 'nodes' | 'spec'>): AccountHolders {
   if (groups !== undefined) {

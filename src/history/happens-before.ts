@@ -3,15 +3,16 @@ import type { History, Process } from './history.js';
 import { createVectorStore } from './vector-store.js';
 
 /**
- * The happens-before relation (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). It is
- * computed with vector clocks (Fidge 1988, Mattern 1989) in one forward pass, in O(events x tracked processes) time.
+ * The happens-before relation (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). It
+ * is computed with vector clocks (Fidge 1988, Mattern 1989) in one forward pass, in O(events x tracked processes) time.
  */
 export interface HappensBefore {
   /** Processes all events up to and including `row`. Calls must be in ascending order. */
   step(row: number): void;
   /**
    * Returns the vector clock of the latest own event of `process`. Each entry is the number of a tracked process's own
-   * events that happened before that event or are that event. It is all zeros before the first. `step` updates it in place.
+   * events that happened before that event or are that event. It is all zeros before the first. `step` updates it in
+   * place.
    */
   vector(process: number): Int32Array;
   /**

@@ -24,8 +24,8 @@ export interface Header {
   /** The initial balance of every account, in minor units. */
   accounts: Record<string, number>;
   /**
-   * The clusters, by name. If absent, every node holds all accounts, or only the account with its own name if the spec has
-   * `transit`.
+   * The clusters, by name. If absent, every node holds all accounts, or only the account with its own name if the spec
+   * has `transit`.
    */
   groups?: Record<string, Group>;
   nodes: string[];
@@ -85,7 +85,9 @@ export interface SystemSpec {
   tolerates: Conditions;
   /** The names of the checkers that run by default. */
   checks: string[];
-  /** The properties that the system guarantees. Recorded histories omit them; they are looked up by the system's name. */
+  /**
+   * The properties that the system guarantees. Recorded histories omit them; they are looked up by the system's name.
+   */
   promises?: PromiseSpec[];
   lamportClock?: LamportClockSpec;
   mutualExclusion?: MutualExclusionSpec;
@@ -174,8 +176,8 @@ export interface MutualExclusionSpec {
   /** The messages that request, grant and release the critical section. */
   messages: { request: string; reply: string; release: string };
   /**
-   * The `messages` and local `events` that a node may emit only inside the critical section. `answers` lists the replies
-   * to client requests that each require their own critical section.
+   * The `messages` and local `events` that a node may emit only inside the critical section. `answers` lists the
+   * replies to client requests that each require their own critical section.
    */
   guards?: { messages: string[]; events: string[]; answers?: string[] };
 }
@@ -192,8 +194,8 @@ export interface HashChainSpec {
 }
 
 /**
- * Paxos, by which each cluster agrees on a sequence of values. A ballot is `[number, node]`, ordered by number and then by
- * node. An instance is identified by `{number, phase}`: its slot, and its phase if the slot has several instances.
+ * Paxos, by which each cluster agrees on a sequence of values. A ballot is `[number, node]`, ordered by number and then
+ * by node. An instance is identified by `{number, phase}`: its slot, and its phase if the slot has several instances.
  */
 export interface ConsensusSpec {
   messages: {
@@ -205,8 +207,8 @@ export interface ConsensusSpec {
     /** An acceptor promises a ballot: `{ballot, accepted: [{number, phase, ballot, value}, ...]}`. */
     promise: string;
     /**
-     * A leader proposes values: `{ballot, entries: [{number, phase, value}, ...]}`. A value is `{tx, ...}`, or null for a
-     * no-op.
+     * A leader proposes values: `{ballot, entries: [{number, phase, value}, ...]}`. A value is `{tx, ...}`, or null for
+     * a no-op.
      */
     propose: string[];
     /**
@@ -234,8 +236,8 @@ export interface ConsensusSpec {
 }
 
 /**
- * The messages of two-phase commit between clusters. Each has `{tx}` or `{command: {tx}}`. Nodes report the effects with
- * the local events in `postings`.
+ * The messages of two-phase commit between clusters. Each has `{tx}` or `{command: {tx}}`. Nodes report the effects
+ * with the local events in `postings`.
  */
 export interface AtomicCommitSpec {
   /** The coordinator asks the participant to prepare its part of the transaction. */
@@ -264,8 +266,8 @@ export interface TransitSpec {
 }
 
 /**
- * The local events by which a node reports changes to its replica of an account. In a transfer between clusters, the money
- * is in flight from the `post` in one cluster until the `post` in the other.
+ * The local events by which a node reports changes to its replica of an account. In a transfer between clusters, the
+ * money is in flight from the `post` in one cluster until the `post` in the other.
  */
 export interface PostingSpec {
   /** A committed change: `{tx, account, change, version, balance}`, with the resulting version and balance. */
@@ -278,7 +280,9 @@ export interface PostingSpec {
   move?: string;
 }
 
-/** Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run. */
+/**
+ * Distributed snapshots (Chandy and Lamport 1985). The field `snapshot` names a snapshot and is unique within a run.
+ */
 export interface SnapshotSpec {
   /** The client request that makes its receiver start a snapshot: `{snapshot}`. */
   begin: string;
@@ -314,13 +318,15 @@ export interface SnapshotScriptSpec {
 }
 
 /**
- * Writes that several nodes accept and forward to each other. A write is identified by `(by, seq)`: the node that accepted
- * it and its sequence number there, without gaps. A set of writes has two fields. `seen: {<node>: <highest seq>, ...}`
- * includes all writes up to each number, and the optional `also: [[<node>, <seq>], ...]` lists those after a gap.
+ * Writes that several nodes accept and forward to each other. A write is identified by `(by, seq)`: the node that
+ * accepted it and its sequence number there, without gaps. A set of writes has two fields.
+ * `seen: {<node>: <highest seq>, ...}` includes all writes up to each number, and the optional
+ * `also: [[<node>, <seq>], ...]` lists those after a gap.
  *
- * A write returns `{result: 'applied', tx, account, write: [by, seq], balance, seen, also?}`, which is the state right
- * after the write. Other operations return `{result: 'read' | 'refused', account, balance, seen, also?}`. An entry in the
- * final read may have `seen` and `also` in addition to `version`, which is the number of writes that it reflects.
+ * A write returns `{result: 'applied', tx, account, write: [by, seq], balance, seen,
+ * also?}`, which is the state right after the write. Other operations return `{result: 'read' | 'refused', account,
+ * balance, seen, also?}`. An entry in the final read may have `seen` and `also` in addition to `version`, which is the
+ * number of writes that it reflects.
  */
 export interface WriteSetSpec {
   /** Local event: the node applied a write, its own or another node's: `{by, seq, tx, account, change, balance}`. */
@@ -346,8 +352,8 @@ export interface DeliverySpec {
   /** Local event: a message reached the application. If absent, that happens when the node consumes the message. */
   deliver?: string;
   /**
-   * The fields that identify a message across retransmissions. Both the message body and the `deliver` event have them. If
-   * absent, every send is a separate message.
+   * The fields that identify a message across retransmissions. Both the message body and the `deliver` event have them.
+   * If absent, every send is a separate message.
    */
   id?: string[];
 }

@@ -55,12 +55,13 @@ export interface History {
   readonly process: Int32Array;
   /**
    * The event's position in the program order of its process, counting from 0. Only a process's *own events* have one:
-   * `invoke`, `ok`, `fail`, `info`, `send`, `garbled` and local events. Happens-before is defined on (process, position).
+   * `invoke`, `ok`, `fail`, `info`, `send`, `garbled` and local events. Happens-before is defined on (process,
+   * position).
    */
   readonly position: Int32Array;
   /**
-   * The event's counter: `seq` for `send`, `garbled` and local events, `delivery` for `deliver`, `op` for client events,
-   * and `fault` for fault events.
+   * The event's counter: `seq` for `send`, `garbled` and local events, `delivery` for `deliver`, `op` for client
+   * events, and `fault` for fault events.
    */
   readonly seq: Int32Array;
   /** The `Ts-Seen` header of a send or local event: the node had consumed all deliveries up to this number. */
@@ -102,7 +103,9 @@ export interface History {
   participantOf(name: string): number;
   /** Returns the transaction ID for a key from the `tx` column, or '' for -1. */
   txName(key: number): string;
-  /** True if bodies are already objects, as after a simulation. `body` is then cheap, and `bodyBytes` must serialize. */
+  /**
+   * True if bodies are already objects, as after a simulation. `body` is then cheap, and `bodyBytes` must serialize.
+   */
   readonly isParsed?: boolean;
   /**
    * Returns a buffer that contains the event's body in UTF-8, possibly among other data. Use it with `bodyStart` and

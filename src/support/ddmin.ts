@@ -1,7 +1,8 @@
 /**
- * Minimizes a failing input with the complement-testing part of ddmin (Zeller and Hildebrandt, "Simplifying and Isolating
- * Failure-Inducing Input", 2002). It tries to delete chunks of half the list, then a quarter, and so on down to
- * `minChunkSize`, until no chunk can be deleted. `fails` returns whether the remaining items still reproduce the failure.
+ * Minimizes a failing input with the complement-testing part of ddmin (Zeller and Hildebrandt, "Simplifying and
+ * Isolating Failure-Inducing Input", 2002). It tries to delete chunks of half the list, then a quarter, and so on down
+ * to `minChunkSize`, until no chunk can be deleted. `fails` returns whether the remaining items still reproduce the
+ * failure.
  */
 export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boolean, minChunkSize = 1): Item[] {
   let kept = [...items];

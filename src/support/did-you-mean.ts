@@ -1,7 +1,7 @@
 /**
- * Returns the candidate that the user most likely meant, or undefined if none is close. Case, `-`, `_` and spaces are ignored.
- * A candidate is close if `word` is a prefix of it, or if their edit distance is at most a third of the word's length.
- * Names that differ only in their digits are not typos, so n9 does not suggest n1.
+ * Returns the candidate that the user most likely meant, or undefined if none is close. Case, `-`, `_` and spaces are
+ * ignored. A candidate is close if `word` is a prefix of it, or if their edit distance is at most a third of the word's
+ * length. Names that differ only in their digits are not typos, so n9 does not suggest n1.
  */
 export function didYouMean(word: string, candidates: readonly string[]): string | undefined {
   const given = normalize(word);

@@ -23,8 +23,8 @@ export function decodePlainText(bytes: Uint8Array): string {
 }
 
 /**
- * Decodes UTF-8 or UTF-16 (which `>` produces on Windows), with or without byte order marks, and normalizes line endings.
- * Throws NotTextError for other encodings, because they cannot be identified reliably.
+ * Decodes UTF-8 or UTF-16 (which `>` produces on Windows), with or without byte order marks, and normalizes line
+ * endings. Throws NotTextError for other encodings, because they cannot be identified reliably.
  */
 export function decodeText(bytes: Uint8Array): string {
   const binary = detectBinary(bytes);
@@ -74,8 +74,8 @@ const UNICODE_SPACE = /(?! )\p{Zs}/gu;
 const FENCE = /^\s*```+\s*[\w.+-]*\s*$/;
 
 /**
- * Removes what terminals, chat tools, web pages and editors add to text: colors, invisible characters, and Markdown code
- * fences together with the text outside them. Unicode spaces become ASCII spaces. Line numbers are preserved.
+ * Removes what terminals, chat tools, web pages and editors add to text: colors, invisible characters, and Markdown
+ * code fences together with the text outside them. Unicode spaces become ASCII spaces. Line numbers are preserved.
  */
 export function stripFormatting(text: string): string {
   return stripCodeFences(text.replace(INVISIBLE, '').replace(UNICODE_SPACE, ' '));

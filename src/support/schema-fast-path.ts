@@ -15,8 +15,8 @@ export function createAjv(options: Options): Ajv {
 type Schema = Readonly<Record<string, unknown>>;
 
 /**
- * A fast path for schema validation. True means that the value is valid. False is inconclusive, and the caller must then
- * use Ajv. This avoids compiling an Ajv validator, which takes longer than most commands do.
+ * A fast path for schema validation. True means that the value is valid. False is inconclusive, and the caller must
+ * then use Ajv. This avoids compiling an Ajv validator, which takes longer than most commands do.
  */
 export function isCertainlyValid(value: unknown, schema: Schema, root: Schema = schema): boolean {
   try {

@@ -20,8 +20,8 @@ export function isDbcopText(head: string): boolean {
 
 /**
  * Reads dbcop's text format. Transactions are written as `[x:=1 y==2 z==?]`, in session order, and a trailing `!` marks
- * an aborted one. Lines of dashes separate sessions, and `//` starts a comment. A read of `?` returns the initial value,
- * as does a read of 0 if no transaction writes 0 to that variable. Throws HistoryError.
+ * an aborted one. Lines of dashes separate sessions, and `//` starts a comment. A read of `?` returns the initial
+ * value, as does a read of 0 if no transaction writes 0 to that variable. Throws HistoryError.
  */
 export function readDbcopText(source: LogSource): History {
   const log = createSessionLog();

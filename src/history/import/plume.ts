@@ -15,9 +15,9 @@ import {
 import { type LogSource, lineNumberAt, toHistoryError } from './source.js';
 
 /**
- * Reads the text format of Plume, PolySI and AWDIT. Each line is `r(key,value,session,transaction)` or `w(...)` with integer
- * fields, in session order. A read of 0 returns the initial value. If the first transaction of a session writes only
- * zeros, it only sets the initial state and is dropped. Transaction -1 holds aborted writes. Throws HistoryError.
+ * Reads the text format of Plume, PolySI and AWDIT. Each line is `r(key,value,session,transaction)` or `w(...)` with
+ * integer fields, in session order. A read of 0 returns the initial value. If the first transaction of a session writes
+ * only zeros, it only sets the initial state and is dropped. Transaction -1 holds aborted writes. Throws HistoryError.
  */
 export function readPlume(source: LogSource): History {
   try {

@@ -8,8 +8,8 @@ export interface ScannedInteger {
 }
 
 /**
- * Scans the integer at `at` without losing precision, and returns its number of digits. That is 0 if there is no integer.
- * If it exceeds MAX_NUMBER_DIGITS, `scanned.token` is not valid.
+ * Scans the integer at `at` without losing precision, and returns its number of digits. That is 0 if there is no
+ * integer. If it exceeds MAX_NUMBER_DIGITS, `scanned.token` is not valid.
  */
 export function scanIntegerToken(bytes: Buffer, at: number, tokens: TokenTable, scanned: ScannedInteger): number {
   const isNegative = bytes[at] === 45;

@@ -1,6 +1,7 @@
 /**
- * A checkpoint is a checksum of the lines before it. It detects accidental corruption, such as a changed byte, a lost page
- * or truncation. It does not detect tampering, because an attacker who can edit the file can recompute the checkpoints.
+ * A checkpoint is a checksum of the lines before it. It detects accidental corruption, such as a changed byte, a lost
+ * page or truncation. It does not detect tampering, because an attacker who can edit the file can recompute the
+ * checkpoints.
  */
 
 /** The recorder writes a checkpoint after at most this many events. */
@@ -29,8 +30,9 @@ export function formatCheckpointPrefix({ number, events, sha256, settled }: Hist
 }
 
 /**
- * Formats the end of a checkpoint line. The CRC-32 (as in zlib) covers all bytes from the end of the previous checkpoint,
- * or from the start of the file, up to this suffix. It therefore also protects the checkpoint's other fields.
+ * Formats the end of a checkpoint line. The CRC-32 (as in zlib) covers all bytes from the end of the previous
+ * checkpoint, or from the start of the file, up to this suffix. It therefore also protects the checkpoint's other
+ * fields.
  */
 export function formatCrcSuffix(crc32: number): string {
   return `,"crc32":"${crc32.toString(16).padStart(8, '0')}"}\n`;

@@ -336,17 +336,14 @@ test('rejects data after the seal', () => {
   );
 });
 
+const NOT_A_HISTORY =
+  'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"';
+
 test.each([
-  ['', 'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"'],
-  ['\0\0\0', 'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"'],
-  [
-    'scenario: x\n',
-    'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"',
-  ],
-  [
-    '{"a":1}\n',
-    'h:1: not a Touchstone history; the first line must be a header that starts with {"touchstone":"history"',
-  ],
+  ['', NOT_A_HISTORY],
+  ['\0\0\0', NOT_A_HISTORY],
+  ['scenario: x\n', NOT_A_HISTORY],
+  ['{"a":1}\n', NOT_A_HISTORY],
   ['{"a":\n', 'h:1: invalid JSON: unexpected end of line; expected a JSON value'],
   [
     '{"touchstone":"history","format":3,"tool":"9.1"}\n',

@@ -12,8 +12,9 @@ const CHUNK_BYTES = 4 * 2 ** 20;
 const HEAD_BYTES = 2 ** 16;
 
 /**
- * Parses a history from plain or gzipped bytes. The history refers to `bytes`, so do not modify them while it is in use.
- * `name` is the file name for error messages. A truncated history is accepted. Invalid input always throws HistoryError.
+ * Parses a history from plain or gzipped bytes. The history refers to `bytes`, so do not modify them while it is in
+ * use. `name` is the file name for error messages. A truncated history is accepted. Invalid input always throws
+ * HistoryError.
  */
 export function parseHistory(bytes: Uint8Array, name: string): History {
   const plain = normalizeBytes(isGzip(bytes) ? gunzipHistory(bytes, name) : bytes, name);

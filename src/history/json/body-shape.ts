@@ -9,9 +9,9 @@ import {
 } from './field-scanner.js';
 
 /**
- * A JSON Schema compiled for a fast check of unparsed bodies. Parsing every body would take longer than all other checks
- * together. A match proves that the body satisfies the schema and that all its numbers are safe integers. A mismatch proves
- * nothing, because a shape supports only part of JSON Schema.
+ * A JSON Schema compiled for a fast check of unparsed bodies. Parsing every body would take longer than all other
+ * checks together. A match proves that the body satisfies the schema and that all its numbers are safe integers. A
+ * mismatch proves nothing, because a shape supports only part of JSON Schema.
  */
 export interface BodyShape {
   /** A bit set of the allowed TYPES. */

@@ -1,8 +1,9 @@
 import type { History } from '../history.js';
 
 /**
- * Extracts fields from JSON bytes without parsing them, for checkers that need a few fields from millions of bodies. The
- * input must be valid JSON, which the history parser guarantees. For untrusted input, use io/parser/validate-json.ts.
+ * Extracts fields from JSON bytes without parsing them, for checkers that need a few fields from millions of bodies.
+ * The input must be valid JSON, which the history parser guarantees. For untrusted input, use
+ * io/parser/validate-json.ts.
  */
 
 const QUOTE = 34;
@@ -45,8 +46,8 @@ export function encodeKeys(...keys: readonly string[]): readonly Uint8Array[] {
 }
 
 /**
- * Scans the object at `from` and sets `offsets[n]` to the offset of the value of `names[n]`, or to -1 if it is absent. A key
- * that is written with escapes is not found.
+ * Scans the object at `from` and sets `offsets[n]` to the offset of the value of `names[n]`, or to -1 if it is absent.
+ * A key that is written with escapes is not found.
  */
 export function findFields(bytes: Uint8Array, from: number, names: readonly Uint8Array[], offsets: Int32Array): void {
   for (let n = 0; n < offsets.length; n++) offsets[n] = -1;

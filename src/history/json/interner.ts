@@ -44,8 +44,8 @@ export function internText(interner: Interner, text: string): number {
 }
 
 /**
- * Returns the ID of the JSON string at `from`, including its quotes. Escapes are canonicalized first. `skip` finds the end of
- * a string that has escapes; for untrusted input, it must throw if the string is invalid.
+ * Returns the ID of the JSON string at `from`, including its quotes. Escapes are canonicalized first. `skip` finds the
+ * end of a string that has escapes; for untrusted input, it must throw if the string is invalid.
  */
 export function internJsonString(interner: Interner, bytes: Uint8Array, from: number, skip = skipJsonString): number {
   let p = from + 1;

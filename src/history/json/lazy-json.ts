@@ -1,6 +1,6 @@
 /**
- * An immutable JSON object from an in-process program. It is serialized only when its text is needed, and code in the same
- * process can read its fields without parsing.
+ * An immutable JSON object from an in-process program. It is serialized only when its text is needed, and code in the
+ * same process can read its fields without parsing.
  */
 export interface LazyJson {
   /** At least one of `text` and `fields` is set. `lazyJsonText` and `lazyJsonFields` compute the other on demand. */

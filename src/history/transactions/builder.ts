@@ -19,8 +19,8 @@ import { internKey, internVersion } from './version-table.js';
  */
 export interface TransactionsBuilder {
   /**
-   * Begins a transaction, given its session (numbered from 0), its TX_OUTCOME, and the event indexes of its invoke and its
-   * completion (-1 if it has none). Transactions must be added in completion order, with the incomplete ones last.
+   * Begins a transaction, given its session (numbered from 0), its TX_OUTCOME, and the event indexes of its invoke and
+   * its completion (-1 if it has none). Transactions must be added in completion order, with the incomplete ones last.
    */
   begin(session: number, outcome: number, invoked: number, completed: number): void;
   /** Adds a read. In the `append` model, use this only for a read with an unknown result. */

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Transactions } from './model.js';
 
 /**
- * Returns a SHA-256 of the transactions: their sessions, timing, operations and outcomes. It does not depend on the file
- * format or on compression.
+ * Returns a SHA-256 of the transactions: their sessions, timing, operations and outcomes. It does not depend on the
+ * file format or on compression.
  */
 export function digestTransactions(log: Transactions): string {
   const hash = createHash('sha256').update(log.model);

@@ -10,8 +10,8 @@ import {
 } from './version-table.js';
 
 /**
- * `Transactions` under construction, as growable columns. This low-level interface is for importers that add millions of
- * operations. `createTransactionsBuilder` is a more convenient wrapper.
+ * `Transactions` under construction, as growable columns. This low-level interface is for importers that add millions
+ * of operations. `createTransactionsBuilder` is a more convenient wrapper.
  */
 export interface TransactionsDraft {
   readonly model: Transactions['model'];

@@ -10,8 +10,8 @@ const cache = new WeakMap<History, Transactions | UnsupportedTransactions>();
  *
  * - An imported log, whose importer has called `setTransactions`.
  * - Operations `{"do":"txn","ops":[...]}` with the micro-operations `["append", key, value]`, `["r", key, null]` and
- *   `["w", key, value]`. The `ok` is `{"ops":[...]}` with the reads filled in: a list for lists (null means empty), and a
- *   value or null for registers. If writes report versions, the `ok` has `["w", key, version, replaced]` and
+ *   `["w", key, value]`. The `ok` is `{"ops":[...]}` with the reads filled in: a list for lists (null means empty), and
+ *   a value or null for registers. If writes report versions, the `ok` has `["w", key, version, replaced]` and
  *   `["r", key, version]`, where version 0 or null is the initial state.
  * - The operations of a bank with the `chain` observation model.
  */

@@ -2,8 +2,8 @@ import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './mode
 
 /**
  * Treats reads of 0 as reads of the initial value, for keys that no transaction writes 0 to. Modifies `log` and returns
- * whether anything changed. With `unless-nil-is-read`, it does nothing if a read returned nil, because such a log already
- * uses nil for the initial value.
+ * whether anything changed. With `unless-nil-is-read`, it does nothing if a read returned nil, because such a log
+ * already uses nil for the initial value.
  */
 export function treatZerosAsInitial(log: Transactions, mode: 'always' | 'unless-nil-is-read'): boolean {
   const { micro, version, valueName, model } = log;

@@ -3,8 +3,9 @@ import { internVersion } from './version-table.js';
 
 /**
  * The hot loop for list-append logs. It appends the elements from `at` on to the current list read, as long as they are
- * integers from 0 to 2^53 - 1 separated by spaces or commas. Returns the offset of the `]` or of the first other element.
- * Most reads of a key share a prefix with its longest earlier read, so each version is predicted from that list.
+ * integers from 0 to 2^53 - 1 separated by spaces or commas. Returns the offset of the `]` or of the first other
+ * element. Most reads of a key share a prefix with its longest earlier read, so each version is predicted from that
+ * list.
  */
 export function addIntegerElements(draft: TransactionsDraft, bytes: Uint8Array, at: number): number {
   const { versions } = draft;

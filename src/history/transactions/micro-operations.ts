@@ -66,8 +66,8 @@ export function detectTxnModel(cursor: JsonCursor): TransactionsDraft['model'] |
 }
 
 /**
- * Adds the micro-operations at the cursor to the draft. Without `hasResults` they come from an invoke, so the results of
- * reads and the versions of versioned writes are unknown. Throws InvalidTransactionError.
+ * Adds the micro-operations at the cursor to the draft. Without `hasResults` they come from an invoke, so the results
+ * of reads and the versions of versioned writes are unknown. Throws InvalidTransactionError.
  */
 export function addTxnOps(draft: TransactionsDraft, cursor: JsonCursor, hasResults: boolean): void {
   if (consumeJsonByte(cursor, CLOSE)) return;

@@ -1,9 +1,10 @@
 /**
- * Client transactions as typed columns. This is the input of the isolation checkers, whatever the log format. Transactions
- * are numbered in completion order. The micro-operations of a transaction are contiguous and in program order.
+ * Client transactions as typed columns. This is the input of the isolation checkers, whatever the log format.
+ * Transactions are numbered in completion order. The micro-operations of a transaction are contiguous and in program
+ * order.
  *
- * Each (key, value) pair is a version with a dense ID that is unique across all keys. Two micro-operations therefore refer
- * to the same version exactly if their IDs are equal, and an array indexed by version can hold its writer.
+ * Each (key, value) pair is a version with a dense ID that is unique across all keys. Two micro-operations therefore
+ * refer to the same version exactly if their IDs are equal, and an array indexed by version can hold its writer.
  */
 export interface Transactions {
   /**
@@ -24,7 +25,9 @@ export interface Transactions {
    */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
-  /** By transaction: its dense session number. A session is one client incarnation, so its transactions never overlap. */
+  /**
+   * By transaction: its dense session number. A session is one client incarnation, so its transactions never overlap.
+   */
   readonly session: Int32Array;
   /** The number of sessions. */
   readonly sessions: number;

@@ -2,8 +2,9 @@ import { MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from './mode
 import { computeTransactionStructure } from './structure.js';
 
 /**
- * In the `versioned` model, fills in the versions of unacknowledged writes where only one answer is possible: the key has
- * exactly one observed version without a known writer, and exactly one unacknowledged write that could have created it.
+ * In the `versioned` model, fills in the versions of unacknowledged writes where only one answer is possible: the key
+ * has exactly one observed version without a known writer, and exactly one unacknowledged write that could have created
+ * it.
  */
 export function inferSoleWriters(log: Transactions): void {
   const { micro, key, keys, keyOf, outcome, version, versions, replaced } = log;

@@ -13,9 +13,9 @@ interface ObservationFilter {
 }
 
 /**
- * Extracts some transactions into a separate log, in which each value is its version ID in the original. Reads of versions
- * that other transactions wrote become unknown, and writes of unknown versions are dropped. Each version with an unknown
- * writer gets an `info` transaction of its own.
+ * Extracts some transactions into a separate log, in which each value is its version ID in the original. Reads of
+ * versions that other transactions wrote become unknown, and writes of unknown versions are dropped. Each version with
+ * an unknown writer gets an `info` transaction of its own.
  *
  * Any valid order of the full log, restricted to the members, is valid for the sub-log. So if the sub-log violates an
  * isolation level, the full log does too.

@@ -2,8 +2,8 @@ import { createInterner, type Interner, internBytes, internedText, internText } 
 
 /**
  * Encodes a key or value from a log as one number. A safe integer is its own token. Any other value (a string, keyword,
- * large integer, fraction or boolean) is the interned ID of its canonical text, plus 0.5. Equal tokens mean equal values.
- * The canonical text of a string includes its JSON quotes, so "5" differs from 5.
+ * large integer, fraction or boolean) is the interned ID of its canonical text, plus 0.5. Equal tokens mean equal
+ * values. The canonical text of a string includes its JSON quotes, so "5" differs from 5.
  */
 export type ValueToken = number;
 

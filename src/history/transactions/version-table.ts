@@ -1,8 +1,8 @@
 import { createTokenTable, formatToken, hashToken, type TokenTable, type ValueToken } from './tokens.js';
 
 /**
- * Assigns dense IDs to keys and to versions, which are (key, value) pairs. The hash tables use open addressing and hold only
- * IDs. Entries are compared through the typed columns.
+ * Assigns dense IDs to keys and to versions, which are (key, value) pairs. The hash tables use open addressing and hold
+ * only IDs. Entries are compared through the typed columns.
  */
 export interface VersionTable {
   readonly tokens: TokenTable;
@@ -16,8 +16,8 @@ export interface VersionTable {
   /** The hash table of version IDs. */
   table: Int32Array;
   /**
-   * A direct lookup for small integer values. Each key has a row, and `pool[rowAt[key] + value]` is the version ID plus 1
-   * for values below `rowLength[key]`. Most logs count the values of a key up from 1, so they need no hashing.
+   * A direct lookup for small integer values. Each key has a row, and `pool[rowAt[key] + value]` is the version ID plus
+   * 1 for values below `rowLength[key]`. Most logs count the values of a key up from 1, so they need no hashing.
    */
   pool: Int32Array;
   pooled: number;

@@ -9,8 +9,8 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { findCertificateFlaw } from '../../../src/verify/verify.js';
 
 /**
- * Files that users saved with an old release must still open and get the same verdicts. This folder holds histories and a
- * certificate that version 0.1.0 wrote, before clusters existed. `verdicts.json` has that version's result for each
+ * Files that users saved with an old release must still open and get the same verdicts. This folder holds histories and
+ * a certificate that version 0.1.0 wrote, before clusters existed. `verdicts.json` has that version's result for each
  * checker: the verdict, or the violated rules. Never regenerate or edit these files.
  */
 const FOLDER = join(PACKAGE_ROOT, 'src/history/testdata/format-1');

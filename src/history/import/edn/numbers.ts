@@ -1,8 +1,8 @@
 /**
  * Returns the canonical form of an EDN number, or undefined if `word` is not a number. Two numbers have the same form
  * exactly if Clojure's `=` considers them equal, so 1, 1.0 and 1M all differ. An integer in any notation (`+5`, `5N`,
- * `0x5`, `8r5`, `05`) becomes a bigint. Other numbers become text: a ratio in lowest terms (`1/2`), a double (`1.0`) or an
- * exact decimal (`1.5M`).
+ * `0x5`, `8r5`, `05`) becomes a bigint. Other numbers become text: a ratio in lowest terms (`1/2`), a double (`1.0`) or
+ * an exact decimal (`1.5M`).
  */
 export function canonicalEdnNumber(word: string): bigint | string | undefined {
   const integer = INTEGER.exec(word);

@@ -15,8 +15,8 @@ import {
 const MAX_DEPTH = 20;
 
 /**
- * Converts an EDN or JSON form to a JavaScript value for display. Keywords become strings, and forms without a JavaScript
- * equivalent are kept as text. Throws LogFormatError.
+ * Converts an EDN or JSON form to a JavaScript value for display. Keywords become strings, and forms without a
+ * JavaScript equivalent are kept as text. Throws LogFormatError.
  */
 export function ednToJs(text: string, isJson: boolean): unknown {
   const bytes = Buffer.from(`${text}\0`);

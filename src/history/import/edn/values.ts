@@ -18,8 +18,8 @@ import {
 
 /**
  * Reads any form as a key or a value and returns its token, or NaN for nil. Two values have the same token exactly if
- * Clojure's `=` considers them equal: lists equal vectors, sets and maps are unordered, tags matter, and metadata does not.
- * Throws LogFormatError, which mentions `expected`, if there is no value at the cursor.
+ * Clojure's `=` considers them equal: lists equal vectors, sets and maps are unordered, tags matter, and metadata does
+ * not. Throws LogFormatError, which mentions `expected`, if there is no value at the cursor.
  */
 export function readEdnValue(lexer: EdnLexer, expected: string): ValueToken {
   if (peekKeepingTag(lexer) === 35 && !lexer.isJson) return readCompound(lexer, expected);

@@ -57,8 +57,8 @@ export interface InvokePresence {
 
 /**
  * Reads the client operations whose invoke satisfies `isIncluded`, and calls `onEnd` as each one completes. Operations
- * that never complete are passed to `onEnd` last. Every process except the nemesis is a client. A process that continues
- * after an `info` starts a new incarnation. Throws LogFormatError if the log is inconsistent.
+ * that never complete are passed to `onEnd` last. Every process except the nemesis is a client. A process that
+ * continues after an `info` starts a new incarnation. Throws LogFormatError if the log is inconsistent.
  */
 export function readClientOperations(
   source: LogSource,

@@ -44,8 +44,8 @@ function matchFunction(lexer: EdnLexer): number {
 
 /**
  * Adds the micro-operations of a transaction such as `[[:append 3 1] [:r 4 nil]]` to the draft. `request` is positioned
- * at the value of the invoke. `result` is positioned at the value of the `ok`, which must be the same with the reads filled
- * in. Without `result`, the reads are unknown. Throws LogFormatError.
+ * at the value of the invoke. `result` is positioned at the value of the `ok`, which must be the same with the reads
+ * filled in. Without `result`, the reads are unknown. Throws LogFormatError.
  */
 export function addJepsenMicroOps(draft: TransactionsDraft, request: EdnLexer, result: EdnLexer | undefined): void {
   const start = result?.at ?? 0;

@@ -51,8 +51,9 @@ export interface ObjectSemantics {
 }
 
 /**
- * Reads a log of registers, string maps, locks or queues. Its operations look like `:write 5`, `:cas [5 6]`, `:acquire`,
- * `:enqueue 5`, or `:put` with a `:key`. With `jepsen.independent`, each value is a [key value] pair. Throws LogFormatError.
+ * Reads a log of registers, string maps, locks or queues. Its operations look like `:write 5`, `:cas [5 6]`,
+ * `:acquire`, `:enqueue 5`, or `:put` with a `:key`. With `jepsen.independent`, each value is a [key value] pair.
+ * Throws LogFormatError.
  */
 export function readJepsenObjects(
   source: LogSource,

@@ -17,9 +17,9 @@ import { readJepsenTransactions, unsupportedOperationError } from './transaction
  * Reads a history from Jepsen, Elle or Maelstrom, in EDN or JSON. It is a sequence of operation maps such as
  * `{:process 0, :type :invoke, :f :txn, :value [...], :index 0, :time 0}`, optionally enclosed in a vector or list.
  *
- * The supported workloads are transactions on lists (`:append`, `:r`) or registers (`:w`, `:r`), bank, set, and operations
- * on single objects. Nemesis operations are ignored. Client operations from other workloads are skipped with a warning.
- * Throws HistoryError.
+ * The supported workloads are transactions on lists (`:append`, `:r`) or registers (`:w`, `:r`), bank, set, and
+ * operations on single objects. Nemesis operations are ignored. Client operations from other workloads are skipped with
+ * a warning. Throws HistoryError.
  */
 export function readJepsen(source: LogSource, isJson: boolean, options: ImportOptions = {}, isExact = false): History {
   try {

@@ -40,11 +40,12 @@ export function looksLikeSet(lexer: EdnLexer): boolean {
 }
 
 /**
- * Reads a log of the set workload, where `:add 5` adds an element and `:read` returns all of them. Each element is modeled
- * as a register that is written once. A `:read` reads the registers of all elements whose `:add` was invoked so far.
- * Throws LogFormatError.
+ * Reads a log of the set workload, where `:add 5` adds an element and `:read` returns all of them. Each element is
+ * modeled as a register that is written once. A `:read` reads the registers of all elements whose `:add` was invoked so
+ * far. Throws LogFormatError.
  *
- * For example, `:add 1`, `:add 2`, `:read #{1}` becomes `w 1`, `w 2`, and a transaction `r 1, r 2` whose `r 2` is stale.
+ * For example, `:add 1`, `:add 2`, `:read #{1}` becomes `w 1`, `w 2`, and a transaction `r 1, r 2` whose `r 2` is
+ * stale.
  */
 export function readJepsenSet(source: LogSource, isJson: boolean): History {
   const draft = createTransactionsDraft('register');

@@ -45,9 +45,9 @@ export function trackMessageId(index: ReplyIndex, process: number, to: number, m
 }
 
 /**
- * Returns the index of the send from `sender` with this msgId that was delivered to `process` before `row`, or -1. If one
- * incarnation sent several, the first one delivered wins. If several incarnations of the sender used the msgId, the match
- * is ambiguous and the result is -1.
+ * Returns the index of the send from `sender` with this msgId that was delivered to `process` before `row`, or -1. If
+ * one incarnation sent several, the first one delivered wins. If several incarnations of the sender used the msgId, the
+ * match is ambiguous and the result is -1.
  */
 export function findRequest(
   index: ReplyIndex,

@@ -14,8 +14,8 @@ import { createReplyIndex, type ReplyIndex } from './reply-index.js';
 import type { TextStore } from './text-store.js';
 
 /**
- * The state of a history that is being built. It is a plain record, not a closure, for speed: V8 specializes closures for
- * the first history that is read, which makes the second one slow.
+ * The state of a history that is being built. It is a plain record, not a closure, for speed: V8 specializes closures
+ * for the first history that is read, which makes the second one slow.
  */
 export interface ColumnBuilder {
   readonly header: Header;

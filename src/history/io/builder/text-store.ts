@@ -1,8 +1,8 @@
 import { sliceText } from '../../json/field-scanner.js';
 
 /**
- * Holds the unparsed bytes of bodies and `why` fields. If the whole file is in memory, the store only records ranges of it.
- * Otherwise it copies the bytes into its own chunks as the file is streamed.
+ * Holds the unparsed bytes of bodies and `why` fields. If the whole file is in memory, the store only records ranges of
+ * it. Otherwise it copies the bytes into its own chunks as the file is streamed.
  */
 export interface TextStore {
   /** Stores `bytes[from, to)` as the body of event `row`, and returns its offset in the current chunk. */

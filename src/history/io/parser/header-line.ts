@@ -11,8 +11,8 @@ import { describeSchemaError } from '../schema-error.js';
 import { validateJsonValue } from './validate-json.js';
 
 /**
- * Parses the header line at [from, to), including its newline, and validates it against specs/history.schema.json. Throws
- * LineError if it is invalid or has a newer format.
+ * Parses the header line at [from, to), including its newline, and validates it against specs/history.schema.json.
+ * Throws LineError if it is invalid or has a newer format.
  */
 export function parseHeader(bytes: Uint8Array, from: number, to: number): Header {
   if (bytes[from] !== 123) throw notAHistoryError();

@@ -63,9 +63,9 @@ export const KEY_LENGTHS = Uint8Array.from(EVENT_KEYS, (key) => key.length + 3);
 export const KEY_LOOKAHEAD = 13;
 
 /**
- * Returns the ID of the key if `"key":` is at `p` without spaces, or -1. It compares four bytes at a time. The three bytes
- * after the opening quote identify every key, except those that start with `from`. `view` must have KEY_LOOKAHEAD bytes
- * from `p` on.
+ * Returns the ID of the key if `"key":` is at `p` without spaces, or -1. It compares four bytes at a time. The three
+ * bytes after the opening quote identify every key, except those that start with `from`. `view` must have KEY_LOOKAHEAD
+ * bytes from `p` on.
  */
 export function matchEventKey(view: DataView, p: number): number {
   const first = view.getUint32(p + 1, true);

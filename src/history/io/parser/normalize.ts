@@ -1,7 +1,7 @@
 /**
  * Creates a function that removes what editors add to a file: a byte order mark and Windows line endings. This restores
- * the bytes that the checksums cover. Call it on each chunk in order. It edits [from, to) in place and returns the new end.
- * JSON strings cannot contain a raw carriage return, so it is safe to remove all of them.
+ * the bytes that the checksums cover. Call it on each chunk in order. It edits [from, to) in place and returns the new
+ * end. JSON strings cannot contain a raw carriage return, so it is safe to remove all of them.
  */
 export function createNormalizer(): (bytes: Buffer, from: number, to: number) => number {
   let isFirst = true;

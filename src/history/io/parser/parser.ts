@@ -14,16 +14,17 @@ import { scanRecordedLine } from './scan-recorded.js';
 /** A streaming parser for a history. */
 export interface HistoryParser {
   /**
-   * Parses as much of [from, to) as possible and returns the offset where it stopped. The caller must pass the rest again,
-   * followed by more data. `bytes[to]` must be a newline, as a sentinel. `isLast` marks the end of the input.
+   * Parses as much of [from, to) as possible and returns the offset where it stopped. The caller must pass the rest
+   * again, followed by more data. `bytes[to]` must be a newline, as a sentinel. `isLast` marks the end of the input.
    */
   parse(bytes: Buffer, from: number, to: number, isLast: boolean): number;
   finish(): History;
 }
 
 /**
- * Creates a parser for an input of `size` bytes. Pass `wholeFile` if the input stays in memory. A sealed history is parsed
- * block by block, and a block's contents count only after its checksum matches. An unsealed one is parsed line by line.
+ * Creates a parser for an input of `size` bytes. Pass `wholeFile` if the input stays in memory. A sealed history is
+ * parsed block by block, and a block's contents count only after its checksum matches. An unsealed one is parsed line
+ * by line.
  */
 export function createHistoryParser(name: string, size: number, wholeFile?: Uint8Array): HistoryParser {
   const texts = createTextStore(wholeFile);

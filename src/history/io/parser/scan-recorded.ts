@@ -46,12 +46,12 @@ for (const [n, key] of KEY_ORDER.entries()) {
 const LINE_START = Buffer.from('{"i"').readInt32LE();
 
 /**
- * The fast path of `scanEventLine`, for lines in the recorder's exact format: no spaces, and keys in KEY_ORDER. Returns the
- * offset after the line, or -1 if the format differs and the caller must use `scanEventLine`. At least 16 bytes must follow
- * the line in `bytes`. Throws LineError if a value has the wrong type.
+ * The fast path of `scanEventLine`, for lines in the recorder's exact format: no spaces, and keys in KEY_ORDER. Returns
+ * the offset after the line, or -1 if the format differs and the caller must use `scanEventLine`. At least 16 bytes
+ * must follow the line in `bytes`. Throws LineError if a value has the wrong type.
  *
- * Events of one kind usually have the same keys. `line.nextKeyCache` predicts each key from the previous one, which replaces
- * a search with one predictable comparison.
+ * Events of one kind usually have the same keys. `line.nextKeyCache` predicts each key from the previous one, which
+ * replaces a search with one predictable comparison.
  */
 export function scanRecordedLine(bytes: Uint8Array, view: DataView, at: number, line: ScannedLine): number {
   if (view.getInt32(at, true) !== LINE_START || bytes[at + 4] !== 58 || bytes[at + 5]! <= 32) return -1;

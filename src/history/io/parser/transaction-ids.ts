@@ -4,8 +4,8 @@ import { LineError } from '../errors.js';
 
 /**
  * Maps transaction IDs to numeric keys. Two IDs have the same key exactly if they are equal. Most IDs have the form
- * `<client>-<digits>`; their key combines the interned prefix with the number, so they need no entry of their own. Other
- * IDs are interned whole. All text is stored with JSON escapes.
+ * `<client>-<digits>`; their key combines the interned prefix with the number, so they need no entry of their own.
+ * Other IDs are interned whole. All text is stored with JSON escapes.
  */
 export interface TransactionIdTable {
   readonly prefixes: Interner;

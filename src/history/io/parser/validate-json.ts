@@ -3,8 +3,9 @@ import { LineError } from '../errors.js';
 import { HISTORY_LIMITS } from '../limits.js';
 
 /**
- * A strict JSON validator for untrusted lines. It builds no values. The input must have a newline after the value, which
- * stops every loop. For JSON that is already validated, json/field-scanner.ts has faster functions without these checks.
+ * A strict JSON validator for untrusted lines. It builds no values. The input must have a newline after the value,
+ * which stops every loop. For JSON that is already validated, json/field-scanner.ts has faster functions without these
+ * checks.
  */
 
 /** Returns the offset after the JSON value at `at`. Throws LineError if it is invalid or nested too deeply. */
@@ -47,8 +48,8 @@ export function validateJsonValue(bytes: Uint8Array, at: number): number {
 }
 
 /**
- * Fast path for vector clocks: skips object members of the form `"key":123,` without escapes or spaces. Returns the offset
- * of the first member that has another form.
+ * Fast path for vector clocks: skips object members of the form `"key":123,` without escapes or spaces. Returns the
+ * offset of the first member that has another form.
  */
 function skipPlainMembers(bytes: Uint8Array, at: number): number {
   let p = at;

@@ -8,14 +8,14 @@ import { createEventLineWriter } from './line-writer.js';
 const FLUSH_THRESHOLD_BYTES = 2 ** 20;
 
 /**
- * Creates a recorder that writes JSON Lines: the header, one line per event, a checkpoint at least every 1,000 events, and
- * a seal. The same header, events and times always produce the same bytes.
+ * Creates a recorder that writes JSON Lines: the header, one line per event, a checkpoint at least every 1,000 events,
+ * and a seal. The same header, events and times always produce the same bytes.
  *
  * `now` returns nanoseconds since the start of the run. If it goes backward, the event gets the previous event's time.
  *
  * `record` throws on a bug in the caller: RangeError if an event cannot be written (a fractional counter, a multi-line
- * body), and Error after `seal`. Bad values from nodes never throw: a claim that is not a safe integer is omitted, and an
- * impossible `seen` or `claimedSeq` is written as 2^31 - 1.
+ * body), and Error after `seal`. Bad values from nodes never throw: a claim that is not a safe integer is omitted, and
+ * an impossible `seen` or `claimedSeq` is written as 2^31 - 1.
  */
 export const createRecorder: CreateRecorder = (header, sink, now) => {
   const lines = createEventLineWriter();

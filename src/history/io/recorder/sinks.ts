@@ -8,8 +8,9 @@ import { HistoryError } from '../errors.js';
 const GZIP_MEMBER_BYTES = 4 * 2 ** 20;
 
 /**
- * Creates a sink that writes a new file synchronously and syncs it on close. With `gzip`, the file is a sequence of gzip
- * members, which gunzip reads as one stream. Throws HistoryError if the file exists, and passes on other system errors.
+ * Creates a sink that writes a new file synchronously and syncs it on close. With `gzip`, the file is a sequence of
+ * gzip members, which gunzip reads as one stream. Throws HistoryError if the file exists, and passes on other system
+ * errors.
  */
 export function fileSink(path: string, options: { gzip?: boolean } = {}): HistorySink {
   const file = { fd: createFile(path), path };
