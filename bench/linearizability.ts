@@ -7,8 +7,8 @@ import { OBJECT_LOG_PLANS, writeObjectLog } from '../test/generators/linearizabi
 import { measureSeconds, parseJsonLines } from './parse-lines.js';
 
 /**
- * Times `touchstone check` on generated logs of single objects and of a bank, once as generated and once with a wrong read
- * near the end. Each check runs in its own process. Prints seconds, and the ratio to JSON.parse of the same lines.
+ * Times `touchstone check` on generated logs of single objects and of a bank, once as generated and once with a wrong
+ * read near the end. Each check runs in its own process. Prints seconds, and the ratio to JSON.parse of the same lines.
  */
 export async function benchLinearizability(): Promise<void> {
   await inTempDir((folder) => {

@@ -39,8 +39,8 @@ interface Job {
 
 /**
  * Times the checker and the verifier, each row in its own process. It first runs generated logs of ten sessions, at the
- * strongest level that their database guarantees, and then the hostile logs. It prints seconds, the ratio to JSON.parse of the
- * same lines in the same process, and peak memory. Finally it reports which targets were met and writes
+ * strongest level that their database guarantees, and then the hostile logs. It prints seconds, the ratio to JSON.parse
+ * of the same lines in the same process, and peak memory. Finally it reports which targets were met and writes
  * bench/results/transactions-bench.json.
  */
 export async function benchTransactions({ only = [], seed }: TransactionBenchOptions): Promise<void> {

@@ -8,8 +8,9 @@ import { applyTransferOp, type BalanceVector, type BankOp, createBankModel, type
 import type { LinearizationFailure, ObjectPartition, TimedOp } from './search.js';
 
 /**
- * Splits the transfers and balance reads into independent groups of accounts. For a Touchstone run, it keeps only applied
- * transfers and the operations that the spec declares linearizable. Other reads and refusals may observe an older state.
+ * Splits the transfers and balance reads into independent groups of accounts. For a Touchstone run, it keeps only
+ * applied transfers and the operations that the spec declares linearizable. Other reads and refusals may observe an
+ * older state.
  */
 export function partitionBankOperations(history: History): ObjectPartition<BalanceVector, BankOp>[] {
   const { accounts, config } = history.header;

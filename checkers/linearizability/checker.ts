@@ -26,8 +26,8 @@ export const OBJECT_MODELS = {
 };
 
 /**
- * Checks that a concurrent object behaves as if each operation took effect at one instant between its invocation and its
- * response (Herlihy and Wing 1990). It uses only the clients' requests and results.
+ * Checks that a concurrent object behaves as if each operation took effect at one instant between its invocation and
+ * its response (Herlihy and Wing 1990). It uses only the clients' requests and results.
  */
 export const linearizability: Checker = {
   name: 'linearizability',

@@ -8,8 +8,9 @@ const MAX_TOTAL_STEPS = 5_000_000;
 const MAX_STATES = 5_000;
 
 /**
- * Finds a small set of operations that cannot be linearized from any state that the object ever had. The other operations
- * are relaxed: reads are dropped, and writes may or may not happen. Returns an empty list if the steps run out first.
+ * Finds a small set of operations that cannot be linearized from any state that the object ever had. The other
+ * operations are relaxed: reads are dropped, and writes may or may not happen. Returns an empty list if the steps run
+ * out first.
  */
 export function minimizeCounterexample<State, Op>(
   model: SequentialModel<State, Op>,

@@ -23,8 +23,8 @@ export function createRegisterModel(
       return [appended === undefined ? (written ?? value) : `${value ?? ''}${appended}`];
     },
     /**
-     * A write hides all earlier ones. So an indeterminate write is needed only to supply the value that `op` expects, or
-     * when `op` appends to it.
+     * A write hides all earlier ones. So an indeterminate write is needed only to supply the value that `op` expects,
+     * or when `op` appends to it.
      */
     precedes(_, pending, { expected, unexpected, appended }, isPossible) {
       if (isRead(pending)) return false;
@@ -54,8 +54,8 @@ export const queueModel: SequentialModel<readonly string[], QueueOp> = {
     return values[0] === op.value ? [values.slice(1)] : [];
   },
   /**
-   * The order of two enqueues is observable. Any indeterminate operation may enable a dequeue that is otherwise impossible.
-   * A dequeue also changes which value a `take` removes.
+   * The order of two enqueues is observable. Any indeterminate operation may enable a dequeue that is otherwise
+   * impossible. A dequeue also changes which value a `take` removes.
    */
   precedes(_, pending, op, isPossible) {
     if (op.is === 'enqueue') return pending.is === 'enqueue';
@@ -115,8 +115,9 @@ export function createBankModel(
       return op.result === 'unknown' && op.mayFail ? [balances, next] : [next];
     },
     /**
-     * Transfers that are possible in either order commute, so an indeterminate one is needed only to correct a balance. A read
-     * must match on every account, so it is enough to try the transfers that involve its first mismatched account.
+     * Transfers that are possible in either order commute, so an indeterminate one is needed only to correct a balance.
+     * A read must match on every account, so it is enough to try the transfers that involve its first mismatched
+     * account.
      */
     precedes(balances, pending, op, isPossible) {
       if (pending.is === 'read') return false;

@@ -13,8 +13,9 @@ export interface SequentialModel<State, Op> {
   /** Whether the operation never changes the state. */
   isRead(op: Op): boolean;
   /**
-   * Whether the indeterminate operation `pending` may have to be linearized before `op` in this state, either to make `op`
-   * possible or because the two do not commute. An operation that is not linearized now can still be linearized later.
+   * Whether the indeterminate operation `pending` may have to be linearized before `op` in this state, either to make
+   * `op` possible or because the two do not commute. An operation that is not linearized now can still be linearized
+   * later.
    */
   precedes(state: State, pending: Op, op: Op, isPossible: boolean): boolean;
 }
@@ -64,10 +65,11 @@ export interface LinearizationFailure<State, Op> {
  *     c:                 read 1   after c completes: only configurations in which c saw 1
  *
  * Three rules keep the set small. A read is linearized as soon as it is possible, because it changes nothing. An
- * indeterminate operation is linearized only where it may be needed. A configuration is dropped if another one is the same
- * but has used a subset of its indeterminate operations.
+ * indeterminate operation is linearized only where it may be needed. A configuration is dropped if another one is the
+ * same but has used a subset of its indeterminate operations.
  *
- * `beam` limits the number of configurations that differ only in their indeterminate operations. Throws BudgetExhaustedError.
+ * `beam` limits the number of configurations that differ only in their indeterminate operations. Throws
+ * BudgetExhaustedError.
  */
 export function searchLinearization<State, Op>(
   model: SequentialModel<State, Op>,

@@ -15,16 +15,16 @@ interface Zones {
 }
 
 /**
- * Finds one conflict for each register that has any, in nearly linear time (Gibbons and Korach 1997). If a value is written
- * only once, all its reads are linearized between that write and the next. In a forward zone, the earliest completion
- * precedes the latest invocation, and the register must hold the value throughout. So two forward zones must not overlap,
- * and no other value's zone may lie entirely inside one.
+ * Finds one conflict for each register that has any, in nearly linear time (Gibbons and Korach 1997). If a value is
+ * written only once, all its reads are linearized between that write and the next. In a forward zone, the earliest
+ * completion precedes the latest invocation, and the register must hold the value throughout. So two forward zones must
+ * not overlap, and no other value's zone may lie entirely inside one.
  *
  *     write 1 |--|       read 1 |--|      the register holds 1 in between,
  *            write 2 |--|                 so write 2 cannot be linearized
  *
- * The test assumes that no written value was also the initial value. `isExact` means that a register without a conflict is
- * linearizable. That is the case if every value is written at most once and there is no `cas`.
+ * The test assumes that no written value was also the initial value. `isExact` means that a register without a conflict
+ * is linearizable. That is the case if every value is written at most once and there is no `cas`.
  */
 export function findZoneConflicts(log: ObjectLog): { conflicts: ZoneConflict[]; isExact: boolean } {
   const { zones, isExact } = computeZones(log);

@@ -104,9 +104,9 @@ function isInferred({ type, because = [] }: DependencyEdge): boolean {
 }
 
 /**
- * Names a cycle that depends on an inferred version order. The order was inferred because the opposite order forms a cycle
- * too, through a read of an overwritten version. So the result is never G0, G1c or one of the special names. If any of these
- * cycles has two adjacent rw edges, only `serializable` forbids it, and the whole anomaly is G2-item.
+ * Names a cycle that depends on an inferred version order. The order was inferred because the opposite order forms a
+ * cycle too, through a read of an overwritten version. So the result is never G0, G1c or one of the special names. If
+ * any of these cycles has two adjacent rw edges, only `serializable` forbids it, and the whole anomaly is G2-item.
  */
 function classifyInferredCycle(cycle: readonly DependencyEdge[]): string {
   const all = withSupportingEdges(cycle);

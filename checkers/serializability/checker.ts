@@ -14,8 +14,8 @@ import { noCertificate } from './result.js';
 import { checkUnknownOrder } from './unknown-order/check.js';
 
 /**
- * Checks transactions at any isolation level from read committed to strict serializability (see levels.ts). It uses only
- * the clients' requests and results.
+ * Checks transactions at any isolation level from read committed to strict serializability (see levels.ts). It uses
+ * only the clients' requests and results.
  */
 export const serializability: Checker = {
   name: 'serializability',

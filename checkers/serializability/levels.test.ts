@@ -8,7 +8,8 @@ import { ISOLATION_LEVELS, type IsolationLevel, levelImplies } from './levels.js
 /**
  * Small histories from the literature, one per line. The columns are:
  *
- * 1. A name. `*` marks histories that apply only to lists, because a versioned log cannot show them or shows them differently.
+ * 1. A name. `*` marks histories that apply only to lists, because a versioned log cannot show them or shows them
+ *    differently.
  * 2. The weakest levels that it violates. It violates exactly the levels that imply one of these.
  * 3. The expected rule.
  * 4. Column 2 for a log that enforces session order at every level (`=`: the same).

@@ -1,9 +1,9 @@
 /**
- * The isolation levels and their exact definitions. Sources: Adya, "Weak Consistency: A Generalized Theory
- * and Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999 (G0, G1, G-single, PL-levels);
- * Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016; Biswas and Enea, "On the Complexity of Checking
- * Transactional Consistency", OOPSLA 2019; Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014;
- * Daudjee and Salem, "Lazy Database Replication with Snapshot Isolation", VLDB 2006 (strong session SI, strong SI).
+ * The isolation levels and their exact definitions. Sources: Adya, "Weak Consistency: A Generalized Theory and
+ * Optimistic Implementations for Distributed Transactions", PhD thesis, MIT 1999 (G0, G1, G-single, PL-levels); Cerone
+ * and Gotsman, "Analysing Snapshot Isolation", PODC 2016; Biswas and Enea, "On the Complexity of Checking Transactional
+ * Consistency", OOPSLA 2019; Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014; Daudjee
+ * and Salem, "Lazy Database Replication with Snapshot Isolation", VLDB 2006 (strong session SI, strong SI).
  *
  * Edges connect committed transactions: those that are `ok`, and `info` transactions with an observed write.
  *
@@ -19,14 +19,16 @@
  * Every level forbids:
  *
  * - reading an aborted write (G1a), or replacing one (`dirty-update`);
- * - reading an intermediate write (G1b), a value that was never written, or the reader's own later write (`future-read`);
+ * - reading an intermediate write (G1b), a value that was never written, or the reader's own later write
+ *   (`future-read`);
  * - after a write, reading anything but the transaction's own latest write (`internal`, Adya 4.2);
  * - more than one version order for a key. A list that includes its reader's own appends is a version too.
  *
  * From `read-atomic` up, two external reads of a key in one transaction must agree (Cerone and Gotsman's INT).
  *
- * S is the client order that a level respects. It is rt + so for the `strict-` levels. It is so for the `strong-session-`
- * levels, and for all other levels if the log's format requires it (`enforcesSessionOrder`). Otherwise it is empty.
+ * S is the client order that a level respects. It is rt + so for the `strict-` levels. It is so for the
+ * `strong-session-` levels, and for all other levels if the log's format requires it (`enforcesSessionOrder`).
+ * Otherwise it is empty.
  *
  * If the version order is known (`append`, `versioned`), a level holds exactly when:
  *
@@ -38,8 +40,8 @@
  * - snapshot-isolation: the same, with commit(a) < begin(b) for ww, wr and S. That is, (ww + wr + S);rw? has no cycle.
  * - serializable: ww + wr + rw + S has no cycle (PL-3, without predicate reads).
  *
- * If the version order is unknown (`register`), a level holds if it holds for some version order. For register logs with
- * `enforcesSessionOrder`, read-committed is Biswas and Enea's RC. It is stronger than PL-2: after reading from a
+ * If the version order is unknown (`register`), a level holds if it holds for some version order. For register logs
+ * with `enforcesSessionOrder`, read-committed is Biswas and Enea's RC. It is stronger than PL-2: after reading from a
  * transaction, a reader must not observe any version that this transaction replaced.
  */
 export const ISOLATION_LEVELS = {

@@ -2,8 +2,9 @@ import type { Transactions } from '../../src/history/transactions/model.js';
 import { ISOLATION_LEVELS, type IsolationLevel, levelImplies } from './levels.js';
 
 /**
- * Given a violated level, determines which other levels hold. A level is left out if `check` returns undefined. A level that
- * implies a violated one is marked as violated without a check. That works because ISOLATION_LEVELS lists weaker levels first.
+ * Given a violated level, determines which other levels hold. A level is left out if `check` returns undefined. A level
+ * that implies a violated one is marked as violated without a check. That works because ISOLATION_LEVELS lists weaker
+ * levels first.
  */
 export function checkOtherLevels(
   violated: IsolationLevel,

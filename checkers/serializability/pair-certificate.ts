@@ -8,9 +8,10 @@ import type { DependencyEdge, DirectAnomaly } from './result.js';
 export const MAX_VERIFIABLE_TRANSACTIONS = 10;
 
 /**
- * Builds the certificate for a direct anomaly. The verifier ignores versions whose writer the certificate does not name. So
- * it also names the writers of the last external version that each operation observed or replaced and, for two reads of a
- * key, of the first elements in which they differ. A long cycle in the version order becomes a cycle certificate instead.
+ * Builds the certificate for a direct anomaly. The verifier ignores versions whose writer the certificate does not
+ * name. So it also names the writers of the last external version that each operation observed or replaced and, for two
+ * reads of a key, of the first elements in which they differ. A long cycle in the version order becomes a cycle
+ * certificate instead.
  */
 export function buildPairCertificate(
   log: Transactions,

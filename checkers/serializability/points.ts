@@ -1,4 +1,4 @@
-/** Transactions one after the other, each as its begin, 2t, and its commit, 2t + 1. */
+/** Converts a serial order to points: the begin (2t) and then the commit (2t + 1) of each transaction. */
 export function toSerialPoints(commits: Int32Array): Int32Array {
   const points = new Int32Array(commits.length * 2);
   for (const [i, t] of commits.entries()) {

@@ -3,8 +3,8 @@ import type { UnknownReason } from '../core/verdict.js';
 import type { IsolationLevel } from './levels.js';
 
 /**
- * The result of checking one isolation level, before it is formatted. Transactions and micro-operations are identified by
- * their indexes in `Transactions`.
+ * The result of checking one isolation level, before it is formatted. Transactions and micro-operations are identified
+ * by their indexes in `Transactions`.
  */
 export interface IsolationResult {
   /** All anomalies found that the level forbids. */
@@ -63,8 +63,9 @@ export interface DependencyEdge {
   /** For ww and rw: the read that shows the version order, unless it is one of `by`. */
   shownBy?: number;
   /**
-   * If the version order is inferred: the path that forces it. For ww, the path leads from `from` to the transaction whose
-   * read `shownBy` returned the version of `to`. If `to` had written first, that read would have returned the version of `from`.
+   * If the version order is inferred: the path that forces it. For ww, the path leads from `from` to the transaction
+   * whose read `shownBy` returned the version of `to`. If `to` had written first, that read would have returned the
+   * version of `from`.
    */
   because?: DependencyEdge[];
 }

@@ -48,8 +48,8 @@ function checkAllLevels(
 }
 
 /**
- * The logs that brute force can handle are too small to need guessing or search. A bug in those heuristics gives no wrong
- * verdict, only more `unknown` results or more steps, so this test pins both. To update the golden file, run
+ * The logs that brute force can handle are too small to need guessing or search. A bug in those heuristics gives no
+ * wrong verdict, only more `unknown` results or more steps, so this test pins both. To update the golden file, run
  * `UPDATE_GOLDEN=1 npx jest simulated-databases`.
  */
 test('verdicts and step counts for simulated databases match the golden file', () => {

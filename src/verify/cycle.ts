@@ -3,9 +3,14 @@ import { INITIAL_VERSION, TX_OUTCOME, UNKNOWN_VERSION } from '../history/transac
 import { filledInt32Array, isWriteOp, type LogFacts, listWrites } from './facts.js';
 import type { LevelDefinition } from './level-definition.js';
 
-/** The known version order. A run is a sequence of versions of one key in which each directly replaces the one before. */
+/**
+ * The known version order. A run is a sequence of versions of one key in which each directly replaces the one before.
+ */
 interface VersionRuns {
-  /** By version: INITIAL_VERSION if its run starts at the initial state, else the first version of the run. UNKNOWN_VERSION if in no run. */
+  /**
+   * By version: INITIAL_VERSION if its run starts at the initial state, else the first version of the run.
+   * UNKNOWN_VERSION if in no run.
+   */
   readonly start: Int32Array;
   /** By version: its index in its run. */
   readonly index: Int32Array;
@@ -18,7 +23,10 @@ interface Evidence {
   readonly lemmas: readonly CycleEdge[];
 }
 
-/** A cycle proves a violation if the log supports each of its lemmas and edges, and the level forbids a cycle of this shape. */
+/**
+ * A cycle proves a violation if the log supports each of its lemmas and edges, and the level forbids a cycle of this
+ * shape.
+ */
 export function checkCycleCertificate(facts: LogFacts, { edges, lemmas = [] }: CycleCertificate): string | undefined {
   const evidence: Evidence = { facts, runs: findVersionRuns(facts), lemmas };
   // A lemma may cite only the lemmas before it, which rules out circular reasoning.
@@ -57,9 +65,9 @@ function isSupported(evidence: Evidence, edge: CycleEdge, provenLemmas: number):
  *
  * - wr: the second reads the version that the first wrote.
  * - rw: the first is a read, and the second writes a later version than the one read.
- * - ww: the first is a write, and the second writes a later version. From snapshot isolation up, the first may also be a
- *   read if `from` writes the key too: two writers of a key must not overlap, and `from` did not see the write of `to`, so
- *   `from` committed before `to` began.
+ * - ww: the first is a write, and the second writes a later version. From snapshot isolation up, the first may also be
+ *   a read if `from` writes the key too: two writers of a key must not overlap, and `from` did not see the write of
+ *   `to`, so `from` committed before `to` began.
  */
 function isDataDependency(evidence: Evidence, edge: CycleEdge, provenLemmas: number): boolean {
   const { facts, runs } = evidence;
@@ -86,9 +94,9 @@ function writesKey(facts: LogFacts, t: number, key: number): boolean {
 }
 
 /**
- * The log itself shows that `newer` follows `older` if `older` is the initial state, if `newer` directly replaced it, or if
- * `newer` comes later in the same run. Also, the run that starts at the initial state has no gaps, so every version outside
- * that run follows all of it. `newer` is negative for a write whose version is unknown.
+ * The log itself shows that `newer` follows `older` if `older` is the initial state, if `newer` directly replaced it,
+ * or if `newer` comes later in the same run. Also, the run that starts at the initial state has no gaps, so every
+ * version outside that run follows all of it. `newer` is negative for a write whose version is unknown.
  */
 function isLaterInLog({ predecessor }: LogFacts, { start, index }: VersionRuns, older: number, newer: number): boolean {
   if (older === INITIAL_VERSION) return true;
@@ -98,8 +106,8 @@ function isLaterInLog({ predecessor }: LogFacts, { start, index }: VersionRuns, 
 }
 
 /**
- * Proof by contradiction: the opposite version order would add an edge that closes the path of cited lemmas into a cycle
- * that the level forbids.
+ * Proof by contradiction: the opposite version order would add an edge that closes the path of cited lemmas into a
+ * cycle that the level forbids.
  */
 function isLaterByLemmas({ facts, lemmas }: Evidence, edge: CycleEdge, older: number, provenLemmas: number): boolean {
   const { because = [] } = edge;
@@ -112,8 +120,8 @@ function isLaterByLemmas({ facts, lemmas }: Evidence, edge: CycleEdge, older: nu
 
 /**
  * The edge that would exist if the version written by `to` came before `older`. Without `shownBy`, it is a ww edge from
- * `to` to the writer of `older`. With `shownBy`, which must read the version of `to`, it is an rw edge from that reader to
- * `from`, which must be the writer of `older`.
+ * `to` to the writer of `older`. With `shownBy`, which must read the version of `to`, it is an rw edge from that reader
+ * to `from`, which must be the writer of `older`.
  */
 function edgeUnderOppositeOrder(
   facts: LogFacts,
@@ -142,9 +150,10 @@ function forbidsCycle(level: LevelDefinition, cycle: readonly CycleEdge[]): bool
 }
 
 /**
- * `prefix` and `snapshot-isolation` order the begins and commits of transactions. An rw edge leads from a begin to a commit.
- * At `prefix`, a ww edge leads from a commit to a commit. Every other edge leads from a commit to a begin. A cycle of
- * transactions is a cycle of these points, and so is forbidden, if every rw edge follows an edge that ends at a begin.
+ * `prefix` and `snapshot-isolation` order the begins and commits of transactions. An rw edge leads from a begin to a
+ * commit. At `prefix`, a ww edge leads from a commit to a commit. Every other edge leads from a commit to a begin. A
+ * cycle of transactions is a cycle of these points, and so is forbidden, if every rw edge follows an edge that ends at
+ * a begin.
  */
 function forbidsSnapshotCycle({ family }: LevelDefinition, cycle: readonly CycleEdge[]): boolean {
   const endsAtBegin = ({ type }: CycleEdge) => type !== 'rw' && (type !== 'ww' || family === 'snapshot-isolation');
@@ -167,7 +176,9 @@ function forbidsStaleRead({ family, isPl2 }: LevelDefinition, cycle: readonly Cy
   return path[0]!.type === 'wr' && path[0]!.by![1] < staleRead;
 }
 
-/** If several versions replace the same one, the run continues with the highest-numbered, and the others are in no run. */
+/**
+ * If several versions replace the same one, the run continues with the highest-numbered, and the others are in no run.
+ */
 function findVersionRuns({ log, predecessor }: LogFacts): VersionRuns {
   const successor = filledInt32Array(log.versions, -1);
   for (const [v, older] of predecessor.entries()) if (older >= 0 && older < log.versions) successor[older] = v;

@@ -10,15 +10,18 @@ const MAX_TRANSACTIONS = 10;
 /** The number of partial orders to try if the caller sets no time limit. */
 const DEFAULT_MAX_TRIES = 2e6;
 
-/** An `exhausted` certificate names transactions. A `pair` certificate names micro-operations, and so their transactions. */
+/**
+ * An `exhausted` certificate names transactions. A `pair` certificate names micro-operations, and so their
+ * transactions.
+ */
 interface NoOrderClaim {
   readonly transactions?: readonly number[];
   readonly operations?: readonly number[];
 }
 
 /**
- * Checks that the named transactions have no valid order even in isolation, by trying every order. Any valid order of the
- * whole log would contain one, so the whole log then violates the level.
+ * Checks that the named transactions have no valid order even in isolation, by trying every order. Any valid order of
+ * the whole log would contain one, so the whole log then violates the level.
  */
 export function checkNoOrderExists(facts: LogFacts, claim: NoOrderClaim, isTimeUp?: () => boolean): string | undefined {
   const named = claim.transactions ?? claim.operations?.map((op) => facts.owner[op] ?? facts.log.count) ?? [];
@@ -36,9 +39,9 @@ export function checkNoOrderExists(facts: LogFacts, claim: NoOrderClaim, isTimeU
 }
 
 /**
- * Builds a log of the members alone. It drops their observations of versions that other transactions wrote and, if the claim
- * names micro-operations, the observations of all other micro-operations. If an indeterminate write may have created a
- * version that has no known writer, the log gets an extra `info` transaction that writes it.
+ * Builds a log of the members alone. It drops their observations of versions that other transactions wrote and, if the
+ * claim names micro-operations, the observations of all other micro-operations. If an indeterminate write may have
+ * created a version that has no known writer, the log gets an extra `info` transaction that writes it.
  */
 function isolate(facts: LogFacts, members: readonly number[], { operations }: NoOrderClaim): Transactions {
   const { log, writer } = facts;
@@ -50,8 +53,8 @@ function isolate(facts: LogFacts, members: readonly number[], { operations }: No
 }
 
 /**
- * Searches depth first for a valid order that starts with `prefix`. An order is complete when it has every `ok` transaction.
- * It may have `info` transactions.
+ * Searches depth first for a valid order that starts with `prefix`. An order is complete when it has every `ok`
+ * transaction. It may have `info` transactions.
  */
 function extendOrder(
   facts: LogFacts,

@@ -4,7 +4,10 @@ const FAMILIES = ['read-committed', 'read-atomic', 'causal', 'prefix', 'snapshot
 
 type Family = (typeof FAMILIES)[number];
 
-/** What an isolation level requires. This deliberately repeats checkers/serializability/levels.ts instead of importing it. */
+/**
+ * What an isolation level requires. This deliberately repeats checkers/serializability/levels.ts instead of importing
+ * it.
+ */
 export interface LevelDefinition {
   /** The level without its `strict-` or `strong-session-` qualifier. */
   readonly family: Family;
@@ -14,8 +17,8 @@ export interface LevelDefinition {
   readonly forbidsWriteConflicts: boolean;
   /**
    * Adya's PL-2: the commit order must agree with the version order and with reads-from, and a read may return any
-   * committed version. This is `read-committed`, except for register logs that count sessions at every level. Those follow
-   * Biswas and Enea's stronger definition (see visibility.ts).
+   * committed version. This is `read-committed`, except for register logs that count sessions at every level. Those
+   * follow Biswas and Enea's stronger definition (see visibility.ts).
    */
   readonly isPl2: boolean;
   /** A transaction must follow the earlier transactions of its session. */

@@ -21,8 +21,8 @@ interface Replay {
 }
 
 /**
- * Checks that committing the transactions in `order` satisfies the level. The order need not be complete: a violation in
- * it remains when transactions are appended, and exhaustive.ts prunes its search on that basis.
+ * Checks that committing the transactions in `order` satisfies the level. The order need not be complete: a violation
+ * in it remains when transactions are appended, and exhaustive.ts prunes its search on that basis.
  *
  * `begins` gives the begin of each transaction. Without it, a transaction begins as early as the level allows. At
  * `serializable`, a transaction always reads at its own position.
@@ -44,7 +44,9 @@ export function checkCommitOrder(facts: LogFacts, order: readonly number[], begi
   return checkSessionsAndRealTime(replay) ?? checkWrites(replay) ?? checkReads(replay);
 }
 
-/** Requires that t begins after the commit at position `earlier`. Position -1 stands for no commit and always passes. */
+/**
+ * Requires that t begins after the commit at position `earlier`. Position -1 stands for no commit and always passes.
+ */
 function requireBeginAfter(replay: Replay, t: number, earlier: number, reason: string): string | undefined {
   const { order, position, givenBegins, earliestBegins } = replay;
   const latestBegin = (givenBegins ?? position)[t]!;
@@ -84,8 +86,9 @@ function checkSessionsAndRealTime(replay: Replay): string | undefined {
 /**
  * Applies the writes in order and records when each state is created and replaced.
  *
- * Version order: where the log reports the predecessor of a version, its write replaces exactly that one, and no version
- * is written twice. Snapshot isolation: a transaction begins after the previous writer of each of its keys commits.
+ * Version order: where the log reports the predecessor of a version, its write replaces exactly that one, and no
+ * version is written twice. Snapshot isolation: a transaction begins after the previous writer of each of its keys
+ * commits.
  */
 function checkWrites(replay: Replay): string | undefined {
   const { facts, order, createdAt, replacedAt } = replay;
@@ -123,8 +126,8 @@ function mayReplace({ version, writer, predecessor }: LogFacts, write: number, c
  * At every level, a read returns a version that was committed before its transaction began. In addition:
  *
  * - From `prefix` up, the version is still current at the begin.
- * - Below `prefix`, the version is its writer's last write of the key (no G1b). Except under PL-2, no later writer of the
- *   key is visible to the read (see visibility.ts).
+ * - Below `prefix`, the version is its writer's last write of the key (no G1b). Except under PL-2, no later writer of
+ *   the key is visible to the read (see visibility.ts).
  */
 function checkReads(replay: Replay): string | undefined {
   const { facts, order, givenBegins, earliestBegins } = replay;
@@ -157,7 +160,10 @@ function checkReads(replay: Replay): string | undefined {
   return undefined;
 }
 
-/** A read that contradicts its transaction's own writes gets NO_POSITION, like a read of a version that is never written. */
+/**
+ * A read that contradicts its transaction's own writes gets NO_POSITION, like a read of a version that is never
+ * written.
+ */
 function findReadLifetimes({ facts, createdAt, replacedAt }: Replay): ReadLifetimes {
   const { log, versionRead } = facts;
   const states = versionRead.map((v, op) => (v === INITIAL_VERSION ? log.versions + log.key[op]! : v));

@@ -9,8 +9,9 @@ import { findCertificateFlaw } from './verify.js';
 type Model = Transactions['model'];
 
 /**
- * Parses one transaction per line, in order of completion. "c1 ok 0-3: w x 1, r y [2 3]" gives the session, the outcome, the
- * invoke and completion events, and the operations. `-` is the initial state, `?` is unknown, and "w x 2>1" replaces version 1.
+ * Parses one transaction per line, in order of completion. "c1 ok 0-3: w x 1, r y [2 3]" gives the session, the
+ * outcome, the invoke and completion events, and the operations. `-` is the initial state, `?` is unknown, and "w x
+ * 2>1" replaces version 1.
  */
 function parseLog(model: Model, ...lines: string[]): Transactions {
   const builder = createTransactionsBuilder(model, { hasRealTime: true, enforcesSessionOrder: false });

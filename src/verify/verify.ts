@@ -7,10 +7,12 @@ import { defineLevel } from './level-definition.js';
 import { checkCommitOrder } from './order.js';
 
 /**
- * Checks a certificate (specs/certificate.schema.json) against the log that it was issued for. Returns the reason why it
- * does not prove its claim, or undefined if it does. Every `check...` function in this folder follows that convention.
+ * Checks a certificate (specs/certificate.schema.json) against the log that it was issued for. Returns the reason why
+ * it does not prove its claim, or undefined if it does. Every `check...` function in this folder follows that
+ * convention.
  *
- * The verifier shares only the history reader with the checkers, so a checker bug cannot make a wrong certificate valid.
+ * The verifier shares only the history reader with the checkers, so a checker bug cannot make a wrong certificate
+ * valid.
  *
  * | kind                                    | claim                                  | checked in    |
  * |-----------------------------------------|----------------------------------------|---------------|
@@ -18,8 +20,8 @@ import { checkCommitOrder } from './order.js';
  * | cycle                                   | the level forbids these dependencies   | cycle.ts      |
  * | pair, exhausted                         | these transactions have no valid order | exhaustive.ts |
  *
- * Orders and cycles take linear time (at `causal`, linear time per session). `pair` and `exhausted` need a search, which
- * ends when `isTimeUp` returns true.
+ * Orders and cycles take linear time (at `causal`, linear time per session). `pair` and `exhausted` need a search,
+ * which ends when `isTimeUp` returns true.
  */
 export function findCertificateFlaw(
   certificate: Certificate,

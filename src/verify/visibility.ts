@@ -12,7 +12,10 @@ interface Visibility extends ReadLifetimes {
   readonly order: readonly number[];
   /** By position: the previous position of the same session, or -1. */
   readonly previousInSession: Int32Array;
-  /** By position: writers before this horizon cannot invalidate a read of this transaction or a later one of its session. */
+  /**
+   * By position: writers before this horizon cannot invalidate a read of this transaction or a later one of its
+   * session.
+   */
   readonly horizon: Int32Array;
   /** By position: the last traversal that visited it. */
   readonly visitedBy: Int32Array;
@@ -102,7 +105,9 @@ function scanCausalSession(visibility: Visibility, positions: readonly number[],
   }
 }
 
-/** Marks `writer` as visited. Returns false if this traversal has visited it before, or if it cannot affect `reader`. */
+/**
+ * Marks `writer` as visited. Returns false if this traversal has visited it before, or if it cannot affect `reader`.
+ */
 function visitOnce({ horizon, visitedBy }: Visibility, writer: number, reader: number, traversal: number): boolean {
   if (writer < horizon[reader]! || writer >= reader || visitedBy[writer] === traversal) return false;
   visitedBy[writer] = traversal;

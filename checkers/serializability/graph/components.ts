@@ -2,8 +2,8 @@ import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
 import { type DependencyGraph, matchesEdgeMask } from './dependency-graph.js';
 
 /**
- * Returns the strongly connected components that contain at least two transactions, smallest first (Tarjan, "Depth-First
- * Search and Linear Graph Algorithms", SIAM J. Comput. 1972, with an explicit stack instead of recursion).
+ * Returns the strongly connected components that contain at least two transactions, smallest first (Tarjan,
+ * "Depth-First Search and Linear Graph Algorithms", SIAM J. Comput. 1972, with an explicit stack instead of recursion).
  */
 export function findStronglyConnected(graph: DependencyGraph, mask: number, budget: SearchBudget): Int32Array[] {
   const { size, transactions, first, to, type } = graph;

@@ -1,6 +1,6 @@
 /**
- * Edge types, as bits. A helper vertex stands for a set of transactions, so one edge into it replaces an edge to each of
- * them. `help` edges lead out of helper vertices. An `sw` edge counts as ww under snapshot isolation only.
+ * Edge types, as bits. A helper vertex stands for a set of transactions, so one edge into it replaces an edge to each
+ * of them. `help` edges lead out of helper vertices. An `sw` edge counts as ww under snapshot isolation only.
  */
 export const EDGE_TYPE = { help: 0, ww: 1, wr: 2, rw: 4, so: 8, rt: 16, sw: 32 } as const;
 

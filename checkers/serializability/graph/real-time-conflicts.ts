@@ -2,8 +2,8 @@ import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions
 import { type DependencyGraph, EDGE_TYPE } from './dependency-graph.js';
 
 /**
- * Returns the vertices of transactions that must precede a transaction that completed before they were invoked. Each lies
- * on a cycle of length two. This takes linear time, unlike a search from every vertex.
+ * Returns the vertices of transactions that must precede a transaction that completed before they were invoked. Each
+ * lies on a cycle of length two. This takes linear time, unlike a search from every vertex.
  *
  *     b wrote x = 1 and completed, then a read x = 0     a -rw-> b -rt-> a, so a is returned
  *

@@ -15,7 +15,8 @@ export function certifyKnownOrderFailure(
   level: IsolationLevel,
   anomalies: readonly IsolationAnomaly[],
 ): Certificate {
-  // If there are more orphan versions than writes, it is unknown which has no writer. Cycles may then rest on a wrong writer.
+  // If there are more orphan versions than writes, it is unknown which has no writer. Cycles may then rest on a wrong
+  // writer.
   const isShownByCounting = (a: IsolationAnomaly) =>
     a.rule === 'thin-air' && 'operations' in a && a.operations.length > 1;
   const provable = anomalies.filter((a) => !isShownByCounting(a));
@@ -30,8 +31,8 @@ export function certifyKnownOrderFailure(
 }
 
 /**
- * Certifies a pass with its order. As a safeguard, the order is first replayed without the dependency graph. If it does not
- * explain the reads, the result is `unknown` instead of a pass.
+ * Certifies a pass with its order. As a safeguard, the order is first replayed without the dependency graph. If it does
+ * not explain the reads, the result is `unknown` instead of a pass.
  */
 export function certifyKnownOrderPass(
   index: VersionIndex,

@@ -21,8 +21,8 @@ import { indexVersionedLog } from './index-versioned.js';
 
 /**
  * Checks a log whose version order is observable (`append`, `versioned`) against the definitions in levels.ts. A
- * serializable log takes linear time. For other logs, the extra checks of the weaker levels run only on the cyclic part of
- * the graph.
+ * serializable log takes linear time. For other logs, the extra checks of the weaker levels run only on the cyclic part
+ * of the graph.
  */
 export function checkKnownOrder(
   transactions: Transactions,

@@ -12,9 +12,9 @@ import type { CyclicCore } from './cyclic-core.js';
 import { createPerKeyScratch } from './per-key.js';
 
 /**
- * Builds the graph in which to search one component for short cycles. It adds helpers so that every later version of a key,
- * and every later transaction of a session, is one step away. Vertex i is the component's i-th vertex, and the new helpers
- * follow.
+ * Builds the graph in which to search one component for short cycles. It adds helpers so that every later version of a
+ * key, and every later transaction of a session, is one step away. Vertex i is the component's i-th vertex, and the new
+ * helpers follow.
  *
  *     a, b and c wrote x = 1, 2 and 3     a -ww-> B,  b -ww-> C,  B -> b,  B -> C,  C -> c
  *     d read x = 1                        d -rw-> B, which reaches b and c at no extra cost

@@ -9,13 +9,13 @@ import {
 import type { VersionIndex } from './version-index.js';
 
 /**
- * Builds the dependency graph (Adya 1999), including session order. Each micro-operation adds at most three edges: between
- * the writers of adjacent versions, from writer to reader, and from reader to the writer of the next version.
+ * Builds the dependency graph (Adya 1999), including session order. Each micro-operation adds at most three edges:
+ * between the writers of adjacent versions, from writer to reader, and from reader to the writer of the next version.
  *
- * A key's unordered runs follow its ordered prefix in an unknown order. A transaction that read the last ordered version
- * precedes all of them except its own. Two chains of helpers per key, one forward and one backward, keep the number of
- * edges linear. If that reader also wrote the key, snapshot isolation requires it to commit before the other writers
- * begin, because it did not see their writes. Its edges are then also `sw`.
+ * A key's unordered runs follow its ordered prefix in an unknown order. A transaction that read the last ordered
+ * version precedes all of them except its own. Two chains of helpers per key, one forward and one backward, keep the
+ * number of edges linear. If that reader also wrote the key, snapshot isolation requires it to commit before the other
+ * writers begin, because it did not see their writes. Its edges are then also `sw`.
  *
  *     a wrote x = 1, b read it, c wrote x = 2         a -wr-> b, a -ww-> c, b -rw-> c
  *     then d and e wrote x, and neither was read      c -ww-> helper, which leads to d and e

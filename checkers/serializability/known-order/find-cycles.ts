@@ -28,9 +28,9 @@ const MAX_COMPONENTS = 50;
 const MAX_MISSED_WRITES = 20;
 
 /**
- * Finds the cycles that violate the level: lost updates, and the shortest forbidden cycle of each component, with ties going
- * to the simplest class. If there are none, it reports missed writes. A violated level always yields at least one cycle,
- * even if the budget runs out.
+ * Finds the cycles that violate the level: lost updates, and the shortest forbidden cycle of each component, with ties
+ * going to the simplest class. If there are none, it reports missed writes. A violated level always yields at least one
+ * cycle, even if the budget runs out.
  */
 export function findCycleAnomalies(
   analysis: KnownOrderAnalysis,

@@ -10,9 +10,9 @@ import { acknowledgedFlags, type VersionIndex } from './version-index.js';
 
 /**
  * Indexes a list-append log (`append`), following Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from
- * Experimental Observations", VLDB 2020. The longest list read of a key gives its version order, and every other list must
- * be a prefix of it. That includes lists that end with the reader's own appends, because they too are states of the key. The
- * external version of such a read is the last element before the reader's own.
+ * Experimental Observations", VLDB 2020. The longest list read of a key gives its version order, and every other list
+ * must be a prefix of it. That includes lists that end with the reader's own appends, because they too are states of
+ * the key. The external version of such a read is the last element before the reader's own.
  *
  * Elements that were never read follow all that were, in an unknown order.
  *

@@ -19,9 +19,9 @@ import { acknowledgedFlags, type VersionIndex } from './version-index.js';
 /**
  * Indexes a `versioned` log, in which every write reports the version that it created and the version that it replaced.
  *
- * An orphan version was observed, but no acknowledged write created it, so an indeterminate write did. If there is only one
- * candidate, it becomes the writer. Otherwise the version has no author, the order may have gaps, and `ambiguity` is set.
- * `guess` maps orphan versions to writes, to try out one possibility.
+ * An orphan version was observed, but no acknowledged write created it, so an indeterminate write did. If there is only
+ * one candidate, it becomes the writer. Otherwise the version has no author, the order may have gaps, and `ambiguity`
+ * is set. `guess` maps orphan versions to writes, to try out one possibility.
  *
  *     a replaced 1 with 2, and b read 2                  the version order is 1, 2
  *     b read 3, and one writer of x is indeterminate     that writer created 3

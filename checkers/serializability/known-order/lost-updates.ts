@@ -5,7 +5,8 @@ import { findLostUpdateEdges } from './edge-evidence.js';
 import type { VersionIndex } from './version-index.js';
 
 /**
- * Finds transactions that read the same version of a key and also wrote the key. Each is paired with the first that did so.
+ * Finds transactions that read the same version of a key and also wrote the key. Each is paired with the first that did
+ * so.
  *
  *     a: r x 1, w x 2
  *     b: r x 1, w x 3     neither observed the other's write

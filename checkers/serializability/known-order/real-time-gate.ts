@@ -10,8 +10,8 @@ export interface RealTimeGate {
 }
 
 /**
- * A transaction is released once it was invoked before the earliest completion among the unsorted transactions. This takes
- * one pass over two sorted lists.
+ * A transaction is released once it was invoked before the earliest completion among the unsorted transactions. This
+ * takes one pass over two sorted lists.
  *
  *     a spans events 0 to 3, b 1 to 2, and c 4 to 5
  *     a and b are released at once, and c when both are sorted

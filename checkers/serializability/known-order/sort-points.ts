@@ -32,8 +32,8 @@ export function createPointSuccessors(
 /**
  * Sorts the begins (vertex 2t) and commits (2t + 1) of all transactions, as snapshot isolation or prefix consistency
  * requires (levels.ts). This graph has a cycle exactly when (ww + wr + so);rw? has one. It needs only two vertices per
- * transaction, whereas the composed relation of Cerone and Gotsman 2016 can have far more edges. The sort continues from
- * the most recent point where it can, so that few transactions overlap.
+ * transaction, whereas the composed relation of Cerone and Gotsman 2016 can have far more edges. The sort continues
+ * from the most recent point where it can, so that few transactions overlap.
  *
  *     a -rw-> b -rw-> a     a begins, b begins, a commits, b commits: write skew is allowed
  *     a -ww-> b -rw-> a     b must begin both after and before a commits: there is no order

@@ -13,9 +13,9 @@ export interface TopologicalSort {
 }
 
 /**
- * Sorts the committed transactions and the helpers (Kahn, "Topological Sorting of Large Networks", CACM 1962). Real-time
- * order, if `mask` includes it, needs no edges: a transaction is held back until every transaction that completed before
- * its invocation is in the order.
+ * Sorts the committed transactions and the helpers (Kahn, "Topological Sorting of Large Networks", CACM 1962).
+ * Real-time order, if `mask` includes it, needs no edges: a transaction is held back until every transaction that
+ * completed before its invocation is in the order.
  *
  *     a -> b, a -> c, c -> b     a, c, b
  *     a -> b, b -> c, c -> b     only a, because b and c form a cycle

@@ -14,8 +14,8 @@ interface VersionFacts {
 }
 
 /**
- * Links versions into runs by following which one replaced which. Each key's run from the initial state comes first (see
- * VersionIndex).
+ * Links versions into runs by following which one replaced which. Each key's run from the initial state comes first
+ * (see VersionIndex).
  *
  *     1 replaced the initial state, 2 replaced 1, 5 replaced 4     ordered prefix 1 2, unordered run 4 5
  *     2 replaced 1, and 3 replaced 1                               lost-update

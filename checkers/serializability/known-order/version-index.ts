@@ -5,10 +5,10 @@ import type { DirectAnomaly } from '../result.js';
  * The writer of each version, the version that each read returned, and the version order of each key. indexListLog
  * (`append`) and indexVersionedLog (`versioned`) build it.
  *
- * `order` lists all committed versions, grouped by key: those of key k are `order[first[k] .. first[k + 1])`. The versions
- * before `orderedEnd[k]` are the key's ordered prefix, whose order is certain. The rest are unordered runs: versions that
- * were never read, or that follow a gap. A run is ordered internally and follows the ordered prefix, but the order between
- * runs is unknown.
+ * `order` lists all committed versions, grouped by key: those of key k are `order[first[k] .. first[k + 1])`. The
+ * versions before `orderedEnd[k]` are the key's ordered prefix, whose order is certain. The rest are unordered runs:
+ * versions that were never read, or that follow a gap. A run is ordered internally and follows the ordered prefix, but
+ * the order between runs is unknown.
  */
 export interface VersionIndex {
   readonly transactions: Transactions;

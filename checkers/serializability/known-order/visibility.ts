@@ -65,9 +65,9 @@ function earlierInSession(written: Map<number, Map<number, number>>, t: number, 
 }
 
 /**
- * Finds the missed writes that causal consistency forbids. A writer is visible to a reader if it is in the reader's causal
- * past, which follows wr and so edges. The past is a vector clock over chains (mostly sessions), computed for one block of
- * chains at a time in O(vertices x chains). Requires that ww + wr + so has no cycle.
+ * Finds the missed writes that causal consistency forbids. A writer is visible to a reader if it is in the reader's
+ * causal past, which follows wr and so edges. The past is a vector clock over chains (mostly sessions), computed for
+ * one block of chains at a time in O(vertices x chains). Requires that ww + wr + so has no cycle.
  *
  *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x -
  *     c observed b, and b observed a, so c must not miss a's write
@@ -153,8 +153,8 @@ function checkComponent(
   }
 
   /**
-   * Scans a key's reads from the last version backward, tracking for each chain its first writer of a later version. A read
-   * in an unordered run is compared only with that run. A read in the ordered prefix is compared with all runs.
+   * Scans a key's reads from the last version backward, tracking for each chain its first writer of a later version. A
+   * read in an unordered run is compared only with that run. A read in the ordered prefix is compared with all runs.
    */
   function checkKey(k: number, writers: readonly Access[], base: number): number {
     const { reads } = keys.get(k)!;
@@ -276,8 +276,8 @@ function sortCausally(members: Int32Array, incoming: IncomingEdges, scratch: Int
 }
 
 /**
- * Partitions the members into causally ordered chains. A member extends the chain of its session if it can, and otherwise
- * a chain that ends with a transaction that it read from.
+ * Partitions the members into causally ordered chains. A member extends the chain of its session if it can, and
+ * otherwise a chain that ends with a transaction that it read from.
  */
 function coverWithChains(
   sorted: Int32Array,

@@ -10,7 +10,8 @@ import { checkWeakLevel } from './weak/check.js';
 
 /**
  * Checks a log of registers with unique written values, in which the version order is not observable. The levels up to
- * `causal` take polynomial time (weak/). The stronger levels are NP-complete, and are searched within the budget (strong/).
+ * `causal` take polynomial time (weak/). The stronger levels are NP-complete, and are searched within the budget
+ * (strong/).
  */
 export function checkUnknownOrder(
   transactions: Transactions,
@@ -21,7 +22,8 @@ export function checkUnknownOrder(
   const result = checkLevel(index, level, budget);
   if (result.anomalies.length === 0) return result;
   const holds = checkOtherLevels(level, transactions, (other) => {
-    // Check weaker levels, and every unqualified level: `serializable` does not imply `prefix`. The rest are too expensive.
+    // Check weaker levels, and every unqualified level: `serializable` does not imply `prefix`. The rest are too
+    // expensive.
     if (!levelImplies(level, other) && ISOLATION_LEVELS[other].family !== other) return undefined;
     const subBudget = createSubBudget(budget, Math.min(OTHER_LEVEL_STEPS, budget.steps));
     const before = subBudget.steps;

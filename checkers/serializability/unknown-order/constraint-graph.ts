@@ -12,8 +12,9 @@ export interface ConstraintGraph {
 }
 
 /**
- * The kinds of edges. For wr, ww and rw, `cause` is the read that gives rise to the edge. `overlap` is a ww edge that keeps
- * two writers of a key from overlapping, and its `cause` is the key. `within` leads from a transaction's begin to its commit.
+ * The kinds of edges. For wr, ww and rw, `cause` is the read that gives rise to the edge. `overlap` is a ww edge that
+ * keeps two writers of a key from overlapping, and its `cause` is the key. `within` leads from a transaction's begin to
+ * its commit.
  */
 export const CONSTRAINT_KIND = { so: 0, wr: 1, ww: 2, rw: 3, rt: 4, overlap: 5, within: 6 } as const;
 
@@ -54,8 +55,8 @@ export function indexOutgoingEdges({ nodes, edges, from }: ConstraintGraph): Out
 }
 
 /**
- * Sorts the nodes topologically (Kahn), keeping them in numerical order where the edges allow it. If the graph has a cycle,
- * the nodes that are on it or reachable from it are missing from the result.
+ * Sorts the nodes topologically (Kahn), keeping them in numerical order where the edges allow it. If the graph has a
+ * cycle, the nodes that are on it or reachable from it are missing from the result.
  */
 export function sortConstraintGraph({ nodes, edges, to }: ConstraintGraph, { first, list }: OutgoingEdges): Int32Array {
   const indegree = new Int32Array(nodes);

@@ -2,7 +2,8 @@ import type { DirectAnomaly } from '../result.js';
 import type { ReadsFromIndex } from './reads-from.js';
 
 /**
- * Finds transactions that read a key twice and observed different versions. Every level from `read-atomic` up forbids this.
+ * Finds transactions that read a key twice and observed different versions. Every level from `read-atomic` up forbids
+ * this.
  *
  *     a: r x 1, r x 2
  */

@@ -46,8 +46,8 @@ const CASES: Readonly<Record<string, (seed: number) => SeedTally>> = {
 };
 
 /**
- * Tests the serializability checker against brute force and against simulated databases with known guarantees, and compares
- * its algorithms with each other. The verifier must accept every certificate and reject tampered copies of it.
+ * Tests the serializability checker against brute force and against simulated databases with known guarantees, and
+ * compares its algorithms with each other. The verifier must accept every certificate and reject tampered copies of it.
  */
 export const transactionsCampaign: Campaign = {
   description: `every level matches brute force on ${TINY_HISTORIES_PER_SEED * MODELS.length} tiny histories per seed, accepts correct databases, and proves its verdicts`,

@@ -25,8 +25,9 @@ const MAX_TRANSACTIONS_FOR_ONE_ORDER = 150;
  * Decides by brute force alone whether a certificate is valid. Returns undefined if it is too large for that.
  *
  * - An order is replayed.
- * - For a cycle, each data edge must hold in every valid order of a log that keeps only the reads that the edge cites (or,
- *   if the version order is known, all reads of its key). Then no order of begins and commits may satisfy all edges.
+ * - For a cycle, each data edge must hold in every valid order of a log that keeps only the reads that the edge cites
+ *   (or, if the version order is known, all reads of its key). Then no order of begins and commits may satisfy all
+ *   edges.
  * - For a pair, a log that keeps only the named reads must have no valid order.
  * - For `exhausted`, the named transactions, together with those that they read from, must have no valid order.
  */

@@ -29,9 +29,10 @@ export interface VerifiedCheck {
 }
 
 /**
- * Checks a log and passes the certificate to the verifier, which must accept it. If `shouldTamper` is set, the verifier must
- * then reject tampered copies of the certificate or the log, unless brute force shows that a copy is still valid. For small
- * logs, brute force must also confirm the original, and the verifier must not reject an order that brute force accepts.
+ * Checks a log and passes the certificate to the verifier, which must accept it. If `shouldTamper` is set, the verifier
+ * must then reject tampered copies of the certificate or the log, unless brute force shows that a copy is still valid.
+ * For small logs, brute force must also confirm the original, and the verifier must not reject an order that brute
+ * force accepts.
  */
 export function checkAndVerify(
   log: Transactions,

@@ -17,8 +17,8 @@ const PROFILE_NAMES = Object.keys(DATABASE_PROFILES) as DatabaseProfileName[];
 
 /**
  * Logs one database run in three data models, with decreasing information. A log that passes must also pass with less
- * information. If every write follows a read of its key, all three carry the same information for the strong levels, so the
- * known-order and unknown-order algorithms must agree.
+ * information. If every write follows a read of its key, all three carry the same information for the strong levels, so
+ * the known-order and unknown-order algorithms must agree.
  */
 export function compareDataModels(seed: number): SeedTally {
   const profile = PROFILE_NAMES[seed % PROFILE_NAMES.length]!;

@@ -17,9 +17,9 @@ export interface RestrictedLog {
 }
 
 /**
- * Builds a log that keeps only the observations of the `named` micro-operations. It contains their transactions with all
- * writes, and the writers of the versions that they observed, but no other reads. Sessions and times are dropped unless
- * `keepsTime` is set. Returns undefined if the result is too large for brute force.
+ * Builds a log that keeps only the observations of the `named` micro-operations. It contains their transactions with
+ * all writes, and the writers of the versions that they observed, but no other reads. Sessions and times are dropped
+ * unless `keepsTime` is set. Returns undefined if the result is too large for brute force.
  */
 export function restrictLog(
   whole: Transactions,

@@ -168,7 +168,10 @@ function tamperWithEdges(
   return cases;
 }
 
-/** Changes one read to the initial state. At levels with only one valid result per read, the same order cannot explain both. */
+/**
+ * Changes one read to the initial state. At levels with only one valid result per read, the same order cannot explain
+ * both.
+ */
 function tamperWithRead(certificate: Certificate, log: Transactions): TamperedCase[] {
   const tampered = /serializable|snapshot-isolation/.test(certificate.level) ? withInitialRead(log) : undefined;
   return tampered === undefined

@@ -1,7 +1,10 @@
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 import { integerRange } from './restrict-log.js';
 
-/** Returns a copy of the log in which one external read returns the initial state, or undefined if there is no such read. */
+/**
+ * Returns a copy of the log in which one external read returns the initial state, or undefined if there is no such
+ * read.
+ */
 export function withInitialRead(log: Transactions): Transactions | undefined {
   for (let t = log.count - 1; t >= 0; t--) {
     const op = externalReadsOf(t, log).at(0);

@@ -45,9 +45,9 @@ interface Client {
 }
 
 /**
- * Simulates concurrent clients that each run one transaction at a time, and emits the log. At each turn, a random client
- * advances by one stage: invoke, begin, commit, complete. When all transactions have finished, an extra client reads every
- * key in use. The same plan always gives the same log.
+ * Simulates concurrent clients that each run one transaction at a time, and emits the log. At each turn, a random
+ * client advances by one stage: invoke, begin, commit, complete. When all transactions have finished, an extra client
+ * reads every key in use. The same plan always gives the same log.
  */
 export function generateLogEvents(plan: GeneratorPlan, emit: GeneratedEventSink): void {
   const { model, seed } = plan;

@@ -43,8 +43,8 @@ export function followsOwnWrite(steps: readonly SimulatedStep[], at: number): bo
 }
 
 /**
- * Appends the transaction's writes to their chains under the number `commit`, and fills in `results`. A read returns the
- * version at its position, combined with the transaction's own earlier writes.
+ * Appends the transaction's writes to their chains under the number `commit`, and fills in `results`. A read returns
+ * the version at its position, combined with the transaction's own earlier writes.
  */
 export function applyTransaction(tx: SimulatedTransaction, model: DataModel, commit: number): void {
   const { steps } = tx;

@@ -13,11 +13,12 @@ import {
 } from '../../../src/history/transactions/model.js';
 
 /**
- * The reference for the transaction checkers. It tries every subset of the indeterminate transactions and every commit order,
- * and applies each level's definition directly. It is practical for at most 7 transactions.
+ * The reference for the transaction checkers. It tries every subset of the indeterminate transactions and every commit
+ * order, and applies each level's definition directly. It is practical for at most 7 transactions.
  *
  * The weak levels use the axioms of Biswas and Enea, "On the complexity of checking transactional consistency" (OOPSLA
- * 2019, figure 2). From `prefix` up, it uses the operational definition: each transaction reads a prefix of the commits.
+ * 2019, figure 2). From `prefix` up, it uses the operational definition: each transaction reads a prefix of the
+ * commits.
  */
 export function isAllowedByBruteForce(transactions: Transactions, name: IsolationLevel): boolean {
   return enumerateValidOrders(transactions, name).next().done !== true;
@@ -40,8 +41,8 @@ export function* enumerateValidOrders(transactions: Transactions, name: Isolatio
 }
 
 /**
- * Whether one commit order satisfies the level. This works for more than 7 transactions. `begins` gives, by transaction, the
- * number of commits before its begin. Without it, any begin is allowed.
+ * Whether one commit order satisfies the level. This works for more than 7 transactions. `begins` gives, by
+ * transaction, the number of commits before its begin. Without it, any begin is allowed.
  */
 export function isValidCommitOrder(
   transactions: Transactions,
@@ -66,8 +67,8 @@ function requirementsOf(name: IsolationLevel, { enforcesSessionOrder }: Transact
 }
 
 /**
- * Enumerates the versions that indeterminate writes may have created: any version of the key that has no other writer, or a
- * version that was never observed.
+ * Enumerates the versions that indeterminate writes may have created: any version of the key that has no other writer,
+ * or a version that was never observed.
  */
 function assignVersions(all: Transaction[], columns: Transactions): Transaction[][] {
   for (const t of all) {
@@ -161,7 +162,8 @@ function isAllowed(
   }
   switch (level.family) {
     case 'read-committed':
-      // Adya's PL-2 lets reads go back in time. Register logs that enforce session order use Biswas and Enea's RC instead.
+      // Adya's PL-2 lets reads go back in time. Register logs that enforce session order use Biswas and Enea's RC
+      // instead.
       return model !== 'register' || !enforcesSessionOrder || satisfiesAxiom(order, level);
     case 'read-atomic':
     case 'causal':
@@ -171,7 +173,8 @@ function isAllowed(
     case 'prefix':
     case 'snapshot-isolation':
       return order.every((t, i) => {
-        // Some prefix must contain all that t must see, explain its reads, and (snapshot isolation) contain all conflicting writers.
+        // Some prefix must contain all that t must see, explain its reads, and (snapshot isolation) contain all
+        // conflicting writers.
         const givenBegin = begins?.[t.id];
         for (let prefix = givenBegin ?? 0; prefix <= Math.min(givenBegin ?? i, i); prefix++) {
           const rest = order.slice(prefix, i);

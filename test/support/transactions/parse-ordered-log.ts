@@ -4,9 +4,9 @@ import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions
 type LogOptions = Partial<Pick<Transactions, 'hasRealTime' | 'enforcesSessionOrder'>>;
 
 /**
- * Parses a list-append log with one transaction per line, in order of completion. In `0: a x 1; r x 2,1; r y -`, session 0
- * appends 1 to x, reads x as [2, 1] and reads y as an empty list. `1 info: ...` and `1 fail: ...` set the outcome.
- * `2 4..7: ...` runs from event 4 to event 7. Transactions without such a range are all concurrent.
+ * Parses a list-append log with one transaction per line, in order of completion. In `0: a x 1; r x 2,1; r y -`,
+ * session 0 appends 1 to x, reads x as [2, 1] and reads y as an empty list. `1 info: ...` and `1 fail: ...` set the
+ * outcome. `2 4..7: ...` runs from event 4 to event 7. Transactions without such a range are all concurrent.
  */
 export function parseListLog(lines: readonly string[], options: LogOptions = {}): Transactions {
   const builder = createTransactionsBuilder('append', { hasRealTime: true, enforcesSessionOrder: false, ...options });
@@ -23,8 +23,8 @@ export function parseListLog(lines: readonly string[], options: LogOptions = {})
 }
 
 /**
- * Parses the same syntax as a `versioned` log. Each append replaces its predecessor in the longest list read of the key.
- * Appends that were never read follow, in the order of their lines.
+ * Parses the same syntax as a `versioned` log. Each append replaces its predecessor in the longest list read of the
+ * key. Appends that were never read follow, in the order of their lines.
  */
 export function parseListLogAsVersions(lines: readonly string[], options: LogOptions = {}): Transactions {
   const builder = createTransactionsBuilder('versioned', {

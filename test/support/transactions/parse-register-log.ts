@@ -2,9 +2,9 @@ import { createTransactionsBuilder } from '../../../src/history/transactions/bui
 import { type Transactions, TX_OUTCOME } from '../../../src/history/transactions/model.js';
 
 /**
- * Parses a register log with one transaction per line, in order of completion. In `0: w x 1; r y 2; r z -`, session 0 writes
- * x, reads y, and reads the initial state of z. `1 info: ...` and `1 fail: ...` set the outcome. `2 4..7: ...` runs from
- * event 4 to event 7. Transactions without such a range run one after another.
+ * Parses a register log with one transaction per line, in order of completion. In `0: w x 1; r y 2; r z -`, session 0
+ * writes x, reads y, and reads the initial state of z. `1 info: ...` and `1 fail: ...` set the outcome. `2 4..7: ...`
+ * runs from event 4 to event 7. Transactions without such a range run one after another.
  */
 export function parseRegisterLog(lines: readonly string[], options: Partial<Transactions> = {}): Transactions {
   const builder = createTransactionsBuilder('register', { hasRealTime: true, enforcesSessionOrder: false, ...options });

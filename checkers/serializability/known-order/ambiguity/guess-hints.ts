@@ -29,8 +29,8 @@ export function createGuessHints() {
     /** The number of cycles that the transaction has been blamed for. */
     conflictCount: (t: number) => conflicts.get(t) ?? 0,
     /**
-     * Records that t lies on a cycle, which enters it through `incomingKey` and leaves it through `outgoingKey`. `keys` are
-     * all the keys that t wrote.
+     * Records that t lies on a cycle, which enters it through `incomingKey` and leaves it through `outgoingKey`. `keys`
+     * are all the keys that t wrote.
      */
     recordConflict(
       t: number,

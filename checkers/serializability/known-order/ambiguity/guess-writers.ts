@@ -120,8 +120,9 @@ export function guessOrphanWriters(
   }
 
   /**
-   * Chooses a writer for each slot that has none: the last candidate that was invoked before the slot was observed. As a
-   * last resort, it takes a candidate marked NOT_COMMITTED, whose other writes must then have come too late to be observed.
+   * Chooses a writer for each slot that has none: the last candidate that was invoked before the slot was observed. As
+   * a last resort, it takes a candidate marked NOT_COMMITTED, whose other writes must then have come too late to be
+   * observed.
    */
   function chooseWriters(k: number, { slots, candidates }: ByKey): boolean {
     spendSteps(budget, slots.length + candidates.length, 'assigning versions to indeterminate writes');

@@ -13,8 +13,8 @@ export function unorderedRunStarts({ first, orderedEnd, run, transactions }: Ver
 }
 
 /**
- * Returns an index in which every key's versions are totally ordered. The runs of the keys in `starts` are arranged in the
- * given order, and those of other keys stay as they are.
+ * Returns an index in which every key's versions are totally ordered. The runs of the keys in `starts` are arranged in
+ * the given order, and those of other keys stay as they are.
  *
  *     ordered prefix 1 2, unordered runs 5 and 7, with 7 before 5     1 2 7 5
  */

@@ -18,9 +18,9 @@ export interface CandidateWriter {
 
 /**
  * For each key with indeterminate writes, lists the versions that those writes must have created, in order, and the
- * candidate writers. If every acknowledged write increments the version number by one, the numbers are assumed to have no
- * gaps. Then unobserved versions get slots too, and a transaction fills one slot per write. Otherwise it fills a single
- * slot, with its last write.
+ * candidate writers. If every acknowledged write increments the version number by one, the numbers are assumed to have
+ * no gaps. Then unobserved versions get slots too, and a transaction fills one slot per write. Otherwise it fills a
+ * single slot, with its last write.
  *
  *     acknowledged writes created 1 from the initial state, and 4 from 3
  *     2 and 3 both get a slot, although 2 was never observed

@@ -30,8 +30,8 @@ export interface ResolvedOrder {
 }
 
 /**
- * Decides a level when the log does not determine the writer of every version, or the complete version order. It tries a
- * heuristic first, then all resolutions, and then a small subset that fails under every resolution.
+ * Decides a level when the log does not determine the writer of every version, or the complete version order. It tries
+ * a heuristic first, then all resolutions, and then a small subset that fails under every resolution.
  *
  * Returns a valid order, or the transactions that have none under any resolution, or undefined if it cannot decide.
  */
@@ -63,9 +63,9 @@ const MAX_GUESSES = 40;
 const MAX_GUESS_STEPS = 4e7;
 
 /**
- * Guesses what the indeterminate transactions wrote, and searches for an order. If one of them lies on a cycle, its version
- * of some key was too early or too late, or it did not commit, and the next guesses try those changes. A result of
- * undefined proves nothing.
+ * Guesses what the indeterminate transactions wrote, and searches for an order. If one of them lies on a cycle, its
+ * version of some key was too early or too late, or it did not commit, and the next guesses try those changes. A result
+ * of undefined proves nothing.
  */
 function tryGuessingWriters(
   { index, graph, budget }: KnownOrderAnalysis,
@@ -137,8 +137,9 @@ function hasForbiddenAnomaly({ anomalies }: VersionIndex, level: IsolationLevel)
 }
 
 /**
- * Finds transactions that have no order even in isolation, for logs with too many resolutions to try. The candidates are
- * the cycles that violate serializability: snapshot isolation allows those only if the members write different keys.
+ * Finds transactions that have no order even in isolation, for logs with too many resolutions to try. The candidates
+ * are the cycles that violate serializability: snapshot isolation allows those only if the members write different
+ * keys.
  */
 function findViolatingSubset(
   analysis: KnownOrderAnalysis,

@@ -12,9 +12,9 @@ const MAX_ROUNDS = 40;
 const MAX_REACHABILITY_STEPS = 200_000;
 
 /**
- * Orders begins and commits under snapshot isolation when several transactions made unread final writes to a key. Any order
- * of them is valid as long as no two overlap. When two overlap, an edge puts one first, and the points are sorted again. A
- * result of undefined proves nothing.
+ * Orders begins and commits under snapshot isolation when several transactions made unread final writes to a key. Any
+ * order of them is valid as long as no two overlap. When two overlap, an edge puts one first, and the points are sorted
+ * again. A result of undefined proves nothing.
  *
  *     a and b wrote x, neither write was read, and they overlap in the current order
  *     add a -sw-> b (or b -sw-> a, if b must come first) and sort again

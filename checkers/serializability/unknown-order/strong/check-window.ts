@@ -9,8 +9,8 @@ const STEPS_PER_TRANSACTION = 100_000;
 const MAX_WINDOW_SIZE = 20_000;
 
 /**
- * Checks only the transactions within `radius` of `centers`. This finds a local anomaly in a very large log quickly, and
- * gives a small proof. An empty result proves nothing about the whole log.
+ * Checks only the transactions within `radius` of `centers`. This finds a local anomaly in a very large log quickly,
+ * and gives a small proof. An empty result proves nothing about the whole log.
  *
  *     the search got stuck at transaction 500,000     transactions 499,970 to 500,030 alone contain a cycle
  */

@@ -23,8 +23,8 @@ const SERIAL_BUDGET_SHARE = 0.7;
 
 /**
  * Checks `prefix`, `snapshot-isolation`, `serializable` and their qualified forms. It first searches for an order that
- * respects more of real time than the level requires. It then checks windows around the place where that search got stuck.
- * Finally it solves the whole problem within the budget.
+ * respects more of real time than the level requires. It then checks windows around the place where that search got
+ * stuck. Finally it solves the whole problem within the budget.
  */
 export function checkStrongLevel(
   index: ReadsFromIndex,

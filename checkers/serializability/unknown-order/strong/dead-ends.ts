@@ -14,8 +14,8 @@ export interface DeadEndSet {
 }
 
 /**
- * A set is stored as a bitmap without its leading all-ones words and its trailing zero words. Points are scheduled roughly in
- * numerical order, so the remainder is small however many are scheduled.
+ * A set is stored as a bitmap without its leading all-ones words and its trailing zero words. Points are scheduled
+ * roughly in numerical order, so the remainder is small however many are scheduled.
  *
  *     a, b, c was a dead end     b, a, c is skipped, because it schedules the same set
  */

@@ -5,8 +5,8 @@ import { findWriteOfKey, findWriteOfVersion } from '../reads-from.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * Converts a cycle of points to edges between transactions, and attaches to each inferred edge the path that forces it. An
- * edge that appears in several justifications is the same object in all of them.
+ * Converts a cycle of points to edges between transactions, and attaches to each inferred edge the path that forces it.
+ * An edge that appears in several justifications is the same object in all of them.
  */
 export function explainPointCycle(
   problem: OrderingProblem,

@@ -3,8 +3,9 @@ import { type OutgoingEdges, sortConstraintGraph } from '../constraint-graph.js'
 import { beginPoint, commitPoint, type OrderingProblem } from './problem.js';
 
 /**
- * Guesses the commit order of the transactions that write. Each is placed at its completion, or earlier if a transaction
- * that must follow it completed earlier. Without real time, all sessions are assumed to run at a steady pace.
+ * Guesses the commit order of the transactions that write. Each is placed at its completion, or earlier if a
+ * transaction that must follow it completed earlier. Without real time, all sessions are assumed to run at a steady
+ * pace.
  *
  *     a completed at event 5 and b at event 9, but b must precede a     b, a
  */

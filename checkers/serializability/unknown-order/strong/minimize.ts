@@ -8,8 +8,8 @@ const MAX_TRANSACTIONS = 200;
 const STEPS_PER_TRIAL = 1_000_000;
 
 /**
- * Shrinks a problem that has no valid order. It repeatedly removes a transaction that no other reads from, as long as the
- * rest still has no order. Returns all transactions if the history is too large.
+ * Shrinks a problem that has no valid order. It repeatedly removes a transaction that no other reads from, as long as
+ * the rest still has no order. Returns all transactions if the history is too large.
  *
  *     a, b, c, d has no order, and neither has a, b, c, but any two of those have one     a, b, c
  */

@@ -10,8 +10,9 @@ const SATURATE_EVERY = 20;
 
 /**
  * Searches for an order of points by deciding, pair by pair, which of two writers of a key commits first. This is the
- * polygraph search of Tan et al., "Cobra: making transactional key-value stores verifiably serializable", OSDI 2020. Instead
- * of a solver's heuristics, a greedy search runs until it is blocked, and the blocking pair becomes the next decision.
+ * polygraph search of Tan et al., "Cobra: making transactional key-value stores verifiably serializable", OSDI 2020.
+ * Instead of a solver's heuristics, a greedy search runs until it is blocked, and the blocking pair becomes the next
+ * decision.
  *
  * Returns undefined if no order exists. Restores the graph before it returns.
  *

@@ -6,12 +6,13 @@ import { addConstraint, CONSTRAINT_KIND, type ConstraintGraph, createConstraintG
 import { finalWriteOf, INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
 
 /**
- * From `prefix` up, a history satisfies its level exactly when its points have an order in which each read returns the last
- * version committed before its transaction began. Under `serializable`, a transaction is one point. Otherwise it is two: its
- * begin and its commit (Biswas and Enea 2019, section 4). Under `snapshot-isolation`, writers of a key also must not overlap.
+ * From `prefix` up, a history satisfies its level exactly when its points have an order in which each read returns the
+ * last version committed before its transaction began. Under `serializable`, a transaction is one point. Otherwise it
+ * is two: its begin and its commit (Biswas and Enea 2019, section 4). Under `snapshot-isolation`, writers of a key also
+ * must not overlap.
  *
- * `graph` starts with the constraints that follow directly from the log. Helper nodes replace many edges with a few: one
- * for each completion, and one for each key that stands for the end of its initial state.
+ * `graph` starts with the constraints that follow directly from the log. Helper nodes replace many edges with a few:
+ * one for each completion, and one for each key that stands for the end of its initial state.
  *
  *     a: w x 1     b: r x 1, w y 1
  *     serializable: a -> b     snapshot isolation: commit a -> begin b -> commit b
@@ -184,7 +185,8 @@ function addInitialReads(problem: OrderingProblem, firstHelper: number): void {
   const { index, graph, points } = problem;
   const { log, bySession, readFirst, readOp, readFrom, writeFirst, writeOp } = index;
   const isRead = new Uint8Array(log.keys);
-  // By key: 1 + the transaction that read the initial state and wrote the key. With one point, it precedes the other writers.
+  // By key: 1 + the transaction that read the initial state and wrote the key. With one point, it precedes the other
+  // writers.
   const updater = new Int32Array(log.keys);
   for (const t of bySession) {
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {

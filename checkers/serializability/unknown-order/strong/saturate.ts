@@ -5,17 +5,18 @@ import { INITIAL_STATE } from '../reads-from.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * Adds the constraints that follow from the existing ones. Returns false if it finds a cycle. It stops at a fixed point, after
- * `rounds` rounds, or when an expensive round adds very little. For each read of x by r from a, and each other writer b of x:
+ * Adds the constraints that follow from the existing ones. Returns false if it finds a cycle. It stops at a fixed
+ * point, after `rounds` rounds, or when an expensive round adds very little. For each read of x by r from a, and each
+ * other writer b of x:
  *
  * - if b's commit reaches r's begin, b commits before a (ww);
  * - if a's commit reaches b's commit, r begins before b commits (rw);
  * - under snapshot isolation, if b's begin reaches a's commit, b commits before a begins (overlap; this needs no read).
  *
- * Writers are partitioned into chains, in which each begins after the previous one commits. Reachability is then one number
- * per point and chain, and only the nearest writer of x in each chain matters. A round costs (edges + reads) x chains. If the
- * memory budget allows too few chains, the remaining writers only pass reachability on. Each new edge follows from edges
- * with lower numbers.
+ * Writers are partitioned into chains, in which each begins after the previous one commits. Reachability is then one
+ * number per point and chain, and only the nearest writer of x in each chain matters. A round costs (edges + reads) x
+ * chains. If the memory budget allows too few chains, the remaining writers only pass reachability on. Each new edge
+ * follows from edges with lower numbers.
  *
  *     a: w x 1     b: w x 2     r: r x 1
  *     b committed before r began     b -ww-> a, or r would have read 2

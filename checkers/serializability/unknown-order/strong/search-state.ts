@@ -12,13 +12,14 @@ const STEPS_PER_POINT = 30;
 const STEPS_PER_COMMIT_CHECK = 4;
 
 /**
- * A partial order of a problem's points, and the moves that can extend it. A move schedules one commit together with the
- * points that accompany it, and can be undone.
+ * A partial order of a problem's points, and the moves that can extend it. A move schedules one commit together with
+ * the points that accompany it, and can be undone.
  *
- * A commit is allowed once all its predecessors are scheduled and no pending reader needs a version that it replaces. Under
- * snapshot isolation, a writer begins as late as possible, which is never worse: just before its own commit, or before a
- * commit that replaces a version that it reads. It cannot begin while another writer of one of its keys is active. All other
- * points are eager, which is also never worse: helpers, read-only transactions, and begins under `prefix`.
+ * A commit is allowed once all its predecessors are scheduled and no pending reader needs a version that it replaces.
+ * Under snapshot isolation, a writer begins as late as possible, which is never worse: just before its own commit, or
+ * before a commit that replaces a version that it reads. It cannot begin while another writer of one of its keys is
+ * active. All other points are eager, which is also never worse: helpers, read-only transactions, and begins under
+ * `prefix`.
  *
  *     a: w x 1     b: w x 2     r: r x 1
  *     after a, b must wait for r; r is read-only, so it is scheduled at once

@@ -20,12 +20,12 @@ export interface PointSearchResult {
 }
 
 /**
- * Searches depth first for an order of a problem's points, one commit at a time. What can follow depends only on the set of
- * scheduled points (Biswas and Enea 2019, section 4), so a set that was a dead end is not tried again. Safe moves are never
- * revised. If real time or sessions leave few choices at each step, the search takes linear time.
+ * Searches depth first for an order of a problem's points, one commit at a time. What can follow depends only on the
+ * set of scheduled points (Biswas and Enea 2019, section 4), so a set that was a dead end is not tried again. Safe
+ * moves are never revised. If real time or sessions leave few choices at each step, the search takes linear time.
  *
- * If `isDecided` is given, the search is greedy and never backtracks. When it is blocked, it returns a blocking conflict
- * that is not yet decided.
+ * If `isDecided` is given, the search is greedy and never backtracks. When it is blocked, it returns a blocking
+ * conflict that is not yet decided.
  *
  *     a: w x 1     b: w x 2     r: r x 1
  *     a, r, b is valid; b cannot directly follow a, because r could then not read 1

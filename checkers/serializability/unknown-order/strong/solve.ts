@@ -13,8 +13,8 @@ import { saturateConstraints } from './saturate.js';
 const MAX_CYCLES = 100;
 
 /**
- * Returns an order of the problem's points, or the anomalies that prove that none exists. It saturates the constraints until
- * they have a cycle or reach a fixed point, and then searches. Throws BudgetExhaustedError.
+ * Returns an order of the problem's points, or the anomalies that prove that none exists. It saturates the constraints
+ * until they have a cycle or reach a fixed point, and then searches. Throws BudgetExhaustedError.
  */
 export function solveOrderingProblem(problem: OrderingProblem, budget: SearchBudget): Int32Array | IsolationAnomaly[] {
   for (const rounds of [1, 1, Infinity]) {
@@ -26,8 +26,8 @@ export function solveOrderingProblem(problem: OrderingProblem, budget: SearchBud
 }
 
 /**
- * Finds one cycle per component. Cycles without inferred ww edges are the familiar anomalies, such as write skew and stale
- * reads, so they are preferred unless the others have a shorter proof.
+ * Finds one cycle per component. Cycles without inferred ww edges are the familiar anomalies, such as write skew and
+ * stale reads, so they are preferred unless the others have a shorter proof.
  */
 function findCycleAnomalies(problem: OrderingProblem): IsolationAnomaly[] {
   const { graph, index, points, timed } = problem;

@@ -3,8 +3,8 @@ import { INITIAL_STATE } from '../reads-from.js';
 import { beginPoint, commitPoint, type OrderingProblem, transactionOfPoint } from './problem.js';
 
 /**
- * Replays an order of points in linear time, and returns what is wrong with it, or undefined. It uses only the log's reads,
- * writes, sessions and times, and none of the inferred constraints.
+ * Replays an order of points in linear time, and returns what is wrong with it, or undefined. It uses only the log's
+ * reads, writes, sessions and times, and none of the inferred constraints.
  */
 export function validatePointOrder(problem: OrderingProblem, points: Int32Array): string | undefined {
   const { index, family, order } = problem;

@@ -13,12 +13,13 @@ const SESSIONS_PER_BATCH = 16;
 const SEEN = { some: 0, all: 1, nothing: 2 } as const;
 
 /**
- * Infers the constraints of `causal` (see constraints.ts) with vector clocks over sessions. For each read of x by t3 from t1,
- * and each session, the session's last writer of x that is visible to t3 must precede t1, unless it is already visible to t1.
+ * Infers the constraints of `causal` (see constraints.ts) with vector clocks over sessions. For each read of x by t3
+ * from t1, and each session, the session's last writer of x that is visible to t3 must precede t1, unless it is already
+ * visible to t1.
  *
- * The clocks are computed along the topological `order`, for one batch of sessions at a time. A batch holds sessions that end
- * at about the same time. Earlier transactions see none of it and most later ones see all of it, so neither need a clock row.
- * The cost is O(transactions x sessions).
+ * The clocks are computed along the topological `order`, for one batch of sessions at a time. A batch holds sessions
+ * that end at about the same time. Earlier transactions see none of it and most later ones see all of it, so neither
+ * need a clock row. The cost is O(transactions x sessions).
  *
  *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x 2 (from d)
  *     the clock of c includes b and therefore a, so a -ww-> d
@@ -36,7 +37,8 @@ export function inferCausalByClocks(
   const { keyFirst, positions } = writersByKey(index, columns);
   const maxWidth = Math.min(SESSIONS_PER_BATCH, sessions);
   if ((count + 2) * maxWidth > budget.cells) throw new BudgetExhaustedError('computing causal pasts');
-  // By transaction and column: 1 + the position of the last visible transaction. Two extra rows stand for `all` and `nothing`.
+  // By transaction and column: 1 + the position of the last visible transaction. Two extra rows stand for `all` and
+  // `nothing`.
   const clock = new Int32Array((count + 2) * maxWidth);
   const seen = new Uint8Array(count);
 

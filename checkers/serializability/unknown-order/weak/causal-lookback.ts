@@ -10,14 +10,14 @@ const MAX_ROUNDS = 12;
 const LOOKBACK_STEPS_PER_TRANSACTION = 200;
 
 /**
- * Infers the constraints of `causal` (see constraints.ts) quickly when reads are rarely very stale. It needs no clock per
- * session, which matters because every timeout starts a new session.
+ * Infers the constraints of `causal` (see constraints.ts) quickly when reads are rarely very stale. It needs no clock
+ * per session, which matters because every timeout starts a new session.
  *
- * Each round sorts the graph into an order close to that of the log. For each read that is stale in this order, it searches
- * the reader's recent causal past for a later writer of the key, and constrains that writer to commit earlier.
+ * Each round sorts the graph into an order close to that of the log. For each read that is stale in this order, it
+ * searches the reader's recent causal past for a later writer of the key, and constrains that writer to commit earlier.
  *
- * Returns true if the graph has a cycle or a round adds nothing. Returns false if it exceeds its limits. The edges that it
- * added are valid in either case.
+ * Returns true if the graph has a cycle or a round adds nothing. Returns false if it exceeds its limits. The edges that
+ * it added are valid in either case.
  *
  *     in the order a: w x 1, d: w x 2, c: r x 1, the read is stale
  *     if d is visible to c, add d -ww-> a and sort again; otherwise the read is allowed

@@ -16,9 +16,9 @@ import type { WeakConstraints } from './constraints.js';
 import { requireCommitOrder } from './constraints.js';
 
 /**
- * Infers the constraints of a weak level (see constraints.ts). It adds only a few edges that imply all others, as in Møldrup
- * and Pavlogiannis, "AWDIT: an optimal weak database isolation tester" (PLDI 2025). That takes O(n^1.5) for `read-committed`
- * and `read-atomic`, and O(n x sessions) for `causal`.
+ * Infers the constraints of a weak level (see constraints.ts). It adds only a few edges that imply all others, as in
+ * Møldrup and Pavlogiannis, "AWDIT: an optimal weak database isolation tester" (PLDI 2025). That takes O(n^1.5) for
+ * `read-committed` and `read-atomic`, and O(n x sessions) for `causal`.
  */
 export function inferWeakConstraints(
   index: ReadsFromIndex,
@@ -67,8 +67,8 @@ export function addReadEdges(graph: ConstraintGraph, { readFirst, readOp, readFr
 }
 
 /**
- * For read-committed. Scans the reads of each t3 backward. After the first read from t2, it is enough to constrain the next
- * read of each key of t2 from another writer, because that writer in turn precedes the one after it.
+ * For read-committed. Scans the reads of each t3 backward. After the first read from t2, it is enough to constrain the
+ * next read of each key of t2 from another writer, because that writer in turn precedes the one after it.
  *
  *     a: w x 1, w y 1     b: w y 2     c: r x 1, r y 2
  *     c had already read from a when it read y from b, so a -ww-> b
