@@ -28,7 +28,8 @@ export interface SourceMutation {
 export function sampleSourceMutation(seed: number): SourceMutation {
   const next = randomSequence(keyedRandom(seed, 'break', 'checkers'));
   const pick = <T>(from: readonly T[]): T => from[Math.floor(next() * from.length)]!;
-  const sources = sourceFiles();
+  // Some folders contain only declarations and have nothing to mutate.
+  const sources = sourceFiles().filter((file) => candidatesIn(file).length > 0);
   const folder = pick([...new Set(sources.map(dirname))]);
   const candidates = sources.filter((file) => dirname(file) === folder).flatMap(candidatesIn);
   const kind = pick([...new Set(candidates.map(({ change }) => change.kind))].sort());
