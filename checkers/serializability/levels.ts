@@ -26,17 +26,17 @@
  *
  * From `read-atomic` up, two external reads of a key in one transaction must agree (Cerone and Gotsman's INT).
  *
- * S is the client order that a level respects. It is rt + so for the `strict-` levels. It is so for the
- * `strong-session-` levels, and for all other levels if the log's format requires it (`enforcesSessionOrder`).
- * Otherwise it is empty.
+ * S is the client order that a level respects. The `strict-` levels respect real-time and session order (rt + so). The
+ * `strong-session-` levels respect session order, as do all other levels if the log's format requires it
+ * (`enforcesSessionOrder`). Otherwise S is empty.
  *
  * If the version order is known (`append`, `versioned`), a level holds exactly when:
  *
  * - read-committed: ww + wr + S has no cycle (PL-2: no G0, no G1c).
  * - read-atomic: the same, and there is no T2 -(wr or S)-> T3 -rw-> T2.
  * - causal: ww + wr + so has no cycle, and there is no T2 -(wr or so)+-> T3 -rw-> T2 (Biswas and Enea's CC).
- * - prefix: every transaction can be given a begin before its commit, such that commit(a) < begin(b) for wr and so,
- *   commit(a) < commit(b) for ww, and begin(a) < commit(b) for rw (their PC, which includes so).
+ * - prefix: every transaction can be given a begin before its commit, such that commit(a) < begin(b) for wr and `so`,
+ *   commit(a) < commit(b) for ww, and begin(a) < commit(b) for rw (their PC, which includes `so`).
  * - snapshot-isolation: the same, with commit(a) < begin(b) for ww, wr and S. That is, (ww + wr + S);rw? has no cycle.
  * - serializable: ww + wr + rw + S has no cycle (PL-3, without predicate reads).
  *

@@ -62,7 +62,7 @@ export function withTransitiveSessions(
   exitVertex: (vertex: number) => number = (a) => a,
 ): DependencyGraph {
   const { size, transactions, first, to, type, label } = graph;
-  /** By vertex: the helper for its outgoing so edge, or 0. */
+  /** By vertex: the helper for its outgoing session edge, or 0. */
   const helper = new Int32Array(size);
   let helpers = 0;
   for (let a = 0; a < size; a++)

@@ -22,7 +22,7 @@ export interface CyclePattern {
   /** The first edge is rw, and no other is. */
   isSingleRw?: boolean;
   /**
-   * `snapshot`: no two rw edges are adjacent. `prefix`: an rw edge may only follow a wr, so or rt edge. See
+   * `snapshot`: no two rw edges are adjacent. `prefix`: an rw edge may only follow a wr, `so` or rt edge. See
    * splitByRwState.
    */
   alternates?: 'snapshot' | 'prefix';

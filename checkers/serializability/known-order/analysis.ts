@@ -69,7 +69,7 @@ export function cyclicCoreOf(analysis: KnownOrderAnalysis, orderMask: number): C
   );
 }
 
-/** Returns the stale reads that `read-atomic` or `causal` forbids, in addition to cycles of ww, wr and so. */
+/** Returns the stale reads that `read-atomic` or `causal` forbids, in addition to cycles of ww, wr and `so`. */
 export function missedWritesOf(analysis: KnownOrderAnalysis, family: LevelFamily, orderMask: number): MissedWrite[] {
   if (family !== 'read-atomic' && family !== 'causal') return [];
   const { missedWrites, index, budget } = analysis;

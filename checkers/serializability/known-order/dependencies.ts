@@ -214,7 +214,7 @@ function visitHelpers({ first, author, helper }: UnorderedRuns, k: number, edge:
   }
 }
 
-/** Adds an so edge from each committed transaction to the next committed one of its session. */
+/** Adds a session edge from each committed transaction to the next committed one of its session. */
 function visitSessions({ count, session, sessions }: Transactions, committed: Uint8Array, edge: EdgeSink): void {
   const last = new Int32Array(sessions).fill(-1);
   for (let t = 0; t < count; t++) {

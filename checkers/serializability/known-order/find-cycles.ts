@@ -127,7 +127,7 @@ function forbiddenPatterns(family: LevelFamily, orderMask: number): CyclePattern
   });
 }
 
-/** Builds the cycle for a missed write: wr and so edges from the writer to the reader, and an rw edge back. */
+/** Builds the cycle for a missed write: wr and `so` edges from the writer to the reader, and an rw edge back. */
 function missedWriteCycle(
   analysis: KnownOrderAnalysis,
   writer: number,

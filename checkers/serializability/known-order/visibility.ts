@@ -66,7 +66,7 @@ function earlierInSession(written: Map<number, Map<number, number>>, t: number, 
 
 /**
  * Finds the missed writes that causal consistency forbids. A writer is visible to a reader if it is in the reader's
- * causal past, which follows wr and so edges. The past is a vector clock over chains (mostly sessions), computed for
+ * causal past, which follows wr and `so` edges. The past is a vector clock over chains (mostly sessions), computed for
  * one block of chains at a time in O(vertices x chains). Requires that ww + wr + so has no cycle.
  *
  *     a: w x 1     b: r x 1, w y 1     c: r y 1, r x -
@@ -246,7 +246,7 @@ function accessesByKey(
   return found;
 }
 
-/** Sorts the members topologically by wr and so. */
+/** Sorts the members topologically by wr and `so`. */
 function sortCausally(members: Int32Array, incoming: IncomingEdges, scratch: Int32Array): Int32Array {
   const state = new Uint8Array(members.length);
   const order = new Int32Array(members.length);
