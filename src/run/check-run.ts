@@ -6,9 +6,9 @@ import { countOperationOutcomes } from '../../checkers/core/run-warnings.js';
 import type { History } from '../history/history.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { SYSTEMS } from '../systems/registry.js';
+import { countPlannedOperations } from './drivers/scenario-driver.js';
 import { findUnmetExpectations } from './expectations.js';
 import type { RunResult, UnmetExpectation } from './result.js';
-import { countPlannedOperations } from './runner/progress.js';
 
 /**
  * Runs the checkers on a recorded run and compares the result with the scenario's expectations. If the run was aborted or

@@ -6,6 +6,7 @@ import { createSimulator } from '../hosts/sim/simulator.js';
 import { parseScenario } from '../scenario/parse.js';
 import { SYSTEMS } from '../systems/registry.js';
 import { checkRun } from './check-run.js';
+import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createFailureDetector } from './failure-detector.js';
 import { createRunHeader } from './header.js';
 import { SCENARIO_CONTEXT } from './open-scenario.js';
@@ -32,7 +33,13 @@ faults: [${faults}]
   const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(system, id, run)]));
   const header = createRunHeader(scenario, system, { run: 'odd', host: 'nats', identities: 'enforced' });
   const sink = memorySink();
-  const runner = createRunner({ scenario, system, header, recorder: sinkRecorderFactory(sink, header) });
+  const runner = createRunner({
+    scenario,
+    system,
+    header,
+    driver: createScenarioDriver(scenario),
+    recorder: sinkRecorderFactory(sink, header),
+  });
   const simulator = createSimulator({ seed: 1, programs, inbox: scenario.network.inbox }, runner.listener);
   const host: Host = {
     ...simulator,

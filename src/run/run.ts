@@ -10,6 +10,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { SYSTEMS } from '../systems/registry.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
+import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioClients } from './header.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
@@ -99,10 +100,12 @@ async function runOnNats(
   const header = createRunHeader(scenario, system, { run, host: 'nats', identities: broker.identities });
   let sealed: () => void = () => {};
   const done = new Promise<void>((resolve) => (sealed = resolve));
+  const driver = createScenarioDriver(scenario);
   const runner = createRunner({
     scenario,
     system,
     header,
+    driver,
     recorder: sinkRecorderFactory(fileSink(path), header),
     onFinish: sealed,
   });
@@ -133,7 +136,7 @@ async function runOnNats(
   }
   const writeError = runner.writeError();
   if (writeError !== undefined) throw writeError;
-  return { stepRows: runner.stepRows, broken: runner.broken(), silent: runner.silent() };
+  return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
 /**

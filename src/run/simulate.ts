@@ -9,6 +9,7 @@ import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { SYSTEMS } from '../systems/registry.js';
 import type { System } from '../systems/system.js';
 import { checkRun } from './check-run.js';
+import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader } from './header.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
@@ -88,7 +89,8 @@ function runSimulator(
     host: 'sim',
     identities: 'enforced',
   });
-  const runner = createRunner({ scenario, system, header, recorder: recorderOf(header) });
+  const driver = createScenarioDriver(scenario);
+  const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
   const simulator = createSimulator({ seed: scenario.seed, programs, inbox: scenario.network.inbox }, runner.listener);
   runner.start(simulator);
   simulator.run(() => {
@@ -97,7 +99,7 @@ function runSimulator(
   });
   const writeError = runner.writeError();
   if (writeError !== undefined) throw writeError;
-  return { stepRows: runner.stepRows, broken: runner.broken() };
+  return { stepRows: driver.stepRows, broken: runner.broken() };
 }
 
 /** Returns a node's built-in program. Throws NotSimulableError if the node runs an external command. */

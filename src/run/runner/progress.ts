@@ -1,15 +1,13 @@
-import type { Scenario } from '../../scenario/scenario.js';
-
-/** The phases of a run, in order. */
-export type RunPhase = 'starting' | 'working' | 'settling' | 'final reads' | 'stopping';
+import type { RunPhase } from './phase.js';
 
 /** A snapshot of a run's progress. */
 export interface RunProgress {
   phase: RunPhase;
-  /** The numbers of client operations that have completed, are in progress, and are planned in total. */
+  /** The numbers of client operations that have completed and that are in progress. */
   completed: number;
   open: number;
-  planned: number;
+  /** Undefined if the driver does not know the total in advance. */
+  planned: number | undefined;
   /** The nodes that the run is waiting for. */
   awaited: readonly string[];
   /** The number of messages in flight or held. */
@@ -19,28 +17,28 @@ export interface RunProgress {
 /** Formats a one-line status for the terminal. */
 export function formatRunProgress({ phase, completed, open, planned, awaited, inFlight }: RunProgress): string {
   const nodes = awaited.join(', ');
+  const operations =
+    planned === undefined
+      ? `${completed} operation${completed === 1 ? '' : 's'}`
+      : `${completed} of ${planned} operations`;
   switch (phase) {
     case 'starting':
       return `waiting for ${nodes} to start`;
     case 'working':
-      return `${completed} of ${planned} operations${nodes === '' ? '' : `, waiting for ${nodes}`}`;
+      return `${operations}${nodes === '' ? '' : `, waiting for ${nodes}`}`;
     case 'settling': {
       const reasons = [
         nodes !== '' && `${nodes} to respond`,
         open > 0 && `${open} open operation${open === 1 ? '' : 's'}`,
         inFlight > 0 && `${inFlight} message${inFlight === 1 ? '' : 's'} in flight`,
       ].filter((reason) => reason !== false);
-      return `${completed} of ${planned} operations, waiting for ${reasons.join(', ') || 'the system to settle'}`;
+      return `${operations}, waiting for ${reasons.join(', ') || 'the system to settle'}`;
     }
     case 'final reads':
       return `reading the final balances${nodes === '' ? '' : ` at ${nodes}`}`;
     case 'stopping':
       return `waiting for ${nodes} to exit`;
+    case 'finished':
+      return 'finished';
   }
-}
-
-/** Returns the number of client operations in a scenario. */
-export function countPlannedOperations({ workload, steps = [] }: Pick<Scenario, 'workload' | 'steps'>): number {
-  if (workload !== undefined) return workload.operations;
-  return steps.reduce((sum, step) => sum + ('together' in step ? step.together.length : 'client' in step ? 1 : 0), 0);
 }

@@ -7,6 +7,7 @@ import { errorBody } from '../../../src/node-api/errors.js';
 import type { Body, EventFields, Message } from '../../../src/node-api/message.js';
 import type { NodeProgram } from '../../../src/node-api/program.js';
 import { integerIn } from '../../../src/node-api/random.js';
+import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
@@ -53,7 +54,13 @@ export function twoClusterHistory(
   );
   const sink = memorySink();
   const header = createRunHeader(scenario, bank, { run: `sim-${seed}`, host: 'sim', identities: 'enforced' });
-  const runner = createRunner({ scenario, system: bank, header, recorder: sinkRecorderFactory(sink, header) });
+  const runner = createRunner({
+    scenario,
+    system: bank,
+    header,
+    driver: createScenarioDriver(scenario),
+    recorder: sinkRecorderFactory(sink, header),
+  });
   const programs = Object.fromEntries(scenario.nodes.map(({ id, run }) => [id, builtInProgram(bank, id, run)]));
   const simulator = createSimulator({ seed, programs, inbox: scenario.network.inbox }, runner.listener);
   runner.start(simulator);

@@ -3,6 +3,7 @@ import { parseHistory } from '../../../src/history/io/read.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 import { createSimulator } from '../../../src/hosts/sim/simulator.js';
 import type { NodeProgram } from '../../../src/node-api/program.js';
+import { createScenarioDriver } from '../../../src/run/drivers/scenario-driver.js';
 import { createRunHeader } from '../../../src/run/header.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
@@ -40,7 +41,13 @@ export function runVault(kind: VaultKind, seed: number): VaultOutcome {
   const scenario = { ...vaultScenario(), seed };
   const sink = memorySink();
   const header = createRunHeader(scenario, VAULT, { run: `sim-${seed}`, host: 'sim', identities: 'enforced' });
-  const runner = createRunner({ scenario, system: VAULT, header, recorder: sinkRecorderFactory(sink, header) });
+  const runner = createRunner({
+    scenario,
+    system: VAULT,
+    header,
+    driver: createScenarioDriver(scenario),
+    recorder: sinkRecorderFactory(sink, header),
+  });
   const programs = { n1: vaultProgram(kind) as NodeProgram<never> };
   const simulator = createSimulator({ seed, programs, inbox: scenario.network.inbox }, runner.listener);
   runner.start(simulator);

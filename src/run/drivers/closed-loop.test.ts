@@ -1,7 +1,8 @@
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
-import { type ClosedLoop, generateRequest, runClosedLoop, type WorkloadContext } from './closed-loop.js';
-import type { ClientOperation } from './operation.js';
-import type { ClientSession, OperationRequest } from './session.js';
+import type { ClientOperation } from '../workload/operation.js';
+import type { ClientSession, OperationRequest } from '../workload/session.js';
+import { type ClosedLoop, generateRequest, runClosedLoop } from './closed-loop.js';
+import type { WorkloadContext } from './driver.js';
 
 const operation = (name: string): ClientOperation => ({
   says: name,

@@ -1,6 +1,6 @@
 import type { OperationStep, ScenarioStep } from '../../scenario/scenario.js';
-import type { ClientOperation } from './operation.js';
-import type { ClientSession } from './session.js';
+import type { ClientOperation } from '../workload/operation.js';
+import type { ClientSession } from '../workload/session.js';
 
 export interface StepPorts {
   sessions: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;

@@ -1,6 +1,6 @@
 import type { OperationStep, ScenarioStep } from '../../scenario/scenario.js';
-import type { ClientOperation } from './operation.js';
-import type { ClientSession, OperationCompletion } from './session.js';
+import type { ClientOperation } from '../workload/operation.js';
+import type { ClientSession, OperationCompletion } from '../workload/session.js';
 import { runSteps } from './steps.js';
 
 /** Does steps in a time of its own, each operation taking 10; tells what began when. */

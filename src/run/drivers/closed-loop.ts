@@ -1,8 +1,8 @@
 import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
-import type { Timer } from '../../node-api/program.js';
 import { keyedRandom, pickWeighted } from '../../node-api/random.js';
-import { accountsInArguments, type ClientOperation } from './operation.js';
-import type { ClientSession, OperationRequest } from './session.js';
+import { accountsInArguments } from '../workload/operation.js';
+import type { ClientSession, OperationRequest } from '../workload/session.js';
+import type { WorkloadContext } from './driver.js';
 
 /** A closed-loop workload: each client waits for a think time, performs an operation to completion, and repeats. */
 export interface ClosedLoop {
@@ -14,17 +14,6 @@ export interface ClosedLoop {
   think: DurationDistribution;
   /** `own` pins each client to one node, and `any` picks a random node for each operation. */
   route: 'own' | 'any';
-}
-
-export interface WorkloadContext {
-  seed: number;
-  nodes: readonly string[];
-  accounts: readonly string[];
-  /** Returns the nodes that hold an account. */
-  holders(account: string): readonly string[];
-  operations: Readonly<Record<string, ClientOperation>>;
-  now(): number;
-  schedule(time: number, action: () => void): Timer;
 }
 
 /** Divides the operations among the clients and runs them. Calls `done` when all have completed. */

@@ -1,0 +1,45 @@
+import type { Timer } from '../../node-api/program.js';
+import type { ClientOperation } from '../workload/operation.js';
+import type { ClientSession } from '../workload/session.js';
+
+/**
+ * Decides which operations the clients perform, and when. The runner starts its driver once all nodes are ready, and moves
+ * on to settling and the final reads when the driver is done. The clients themselves are listed in the run's header.
+ */
+export interface ClientDriver {
+  /** The total number of operations, for progress reports. Omitted if it is not known in advance. */
+  readonly plannedOperations?: number;
+  /** Starts issuing operations. Must call `done` when there will be no more, and may do so before returning. */
+  start(context: DriverContext, done: () => void): void;
+  /**
+   * Called if the run is aborted or ends early after `start` and before `done`. From then on, `perform` ignores new
+   * operations and never calls back. A driver needs this only to release resources, such as timers or standard input.
+   */
+  cancel?(): void;
+}
+
+/** What a driver needs in order to generate and time operations. */
+export interface WorkloadContext {
+  seed: number;
+  nodes: readonly string[];
+  accounts: readonly string[];
+  /** Returns the nodes that hold an account. */
+  holders(account: string): readonly string[];
+  /** The system's operations, by name. */
+  operations: Readonly<Record<string, ClientOperation>>;
+  /** Returns the host's real or virtual time, in ns. */
+  now(): number;
+  schedule(time: number, action: () => void): Timer;
+}
+
+/** A driver's view of the run. */
+export interface DriverContext extends WorkloadContext {
+  /** The clients, by name. Each performs one operation at a time. */
+  clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
+  /** Calls `then` once the system has settled, or with false when the scenario's `limits.settle` expires. */
+  awaitSettled(then: (settled: boolean) => void): void;
+  /** Begins or ends the scenario's fault with this number. */
+  toggleFault(what: 'begin' | 'end', fault: number): void;
+  /** Returns the number of events recorded so far. */
+  eventCount(): number;
+}

@@ -1,0 +1,98 @@
+import { HARNESS } from '../../history/event.js';
+import type { Relay } from '../../network/relay.js';
+import type { ClientProcess } from '../workload/client-process.js';
+import { accountsInArguments } from '../workload/operation.js';
+import { type ClientSession, createSession, type OperationRequest } from '../workload/session.js';
+import type { UnresolvedTransaction } from './final-reads.js';
+import { isPhaseBefore } from './phase.js';
+import type { RunContext } from './run-context.js';
+
+/** The clients of a run, and the bookkeeping of their operations. */
+export interface RunClients {
+  /** The scenario's clients, by name. They accept operations only in the `working` phase. */
+  readonly sessions: ReadonlyMap<string, ClientSession>;
+  /** The harness's own client, which performs the final reads. */
+  readonly harness: ClientSession;
+  /** Transactions that completed as `info`. */
+  readonly unresolved: readonly UnresolvedTransaction[];
+  /** Returns the number of operations in progress, including the harness's. */
+  openCount(): number;
+  /** Returns the number of operations that the scenario's clients have completed. */
+  completedCount(): number;
+  /** Returns the node that the harness's client contacted last. */
+  harnessTarget(): string | undefined;
+  /** Returns whether an operation is in progress, or the program of one that timed out is still running. */
+  isBusy(): boolean;
+}
+
+export interface RunClientsOptions {
+  relay: Relay;
+  /** The clients that run as the user's processes. All others are built in. */
+  processes: ReadonlyMap<string, ClientProcess>;
+  /** See FailureDetector.isSilent. */
+  isSilent(node: string): boolean;
+}
+
+export function createRunClients(run: RunContext, { relay, processes, isSilent }: RunClientsOptions): RunClients {
+  const unresolved: UnresolvedTransaction[] = [];
+  let openCount = 0;
+  let completedCount = 0;
+  let harnessTarget: string | undefined;
+
+  function createTrackedSession(client: string): ClientSession {
+    const session = processes.get(client) ?? createBuiltInSession(run, relay, client);
+    const isHarness = client === HARNESS;
+    const activePhase = isHarness ? 'final reads' : 'working';
+    return {
+      ...session,
+      perform(request, done) {
+        if (run.phase() !== activePhase) return;
+        openCount++;
+        if (isHarness) harnessTarget = request.at;
+        // A silent node is not worth the full timeout.
+        const timed = isSilent(request.at) ? { ...request, timeout: run.scenario.limits.quiet } : request;
+        session.perform(timed, (completion) => {
+          openCount--;
+          if (!isHarness) completedCount++;
+          if (completion?.kind === 'info' && completion.tx !== undefined) {
+            unresolved.push({ tx: completion.tx, nodes: nodesInvolved(run, request) });
+          }
+          done(completion);
+        });
+      },
+    };
+  }
+
+  const sessions = new Map(run.header.clients.map((client) => [client, createTrackedSession(client)]));
+  return {
+    sessions,
+    harness: createTrackedSession(HARNESS),
+    unresolved,
+    openCount: () => openCount,
+    completedCount: () => completedCount,
+    harnessTarget: () => harnessTarget,
+    isBusy: () => openCount > 0 || [...sessions.values()].some((session) => session.isBusy()),
+  };
+}
+
+function createBuiltInSession(run: RunContext, relay: Relay, client: string): ClientSession {
+  relay.started(client, 1);
+  return createSession(client, run.scenario.limits.timeout, {
+    now: run.host.now,
+    schedule: run.host.schedule,
+    record: run.record,
+    send(from, incarnation, to, envelope) {
+      // The program of an operation that timed out may still be running when the run stops.
+      if (isPhaseBefore(run.phase(), 'stopping')) relay.publish(from, incarnation, to, envelope, {});
+    },
+    started: relay.started,
+    stopped: relay.stopped,
+    holders: run.holders,
+  });
+}
+
+/** Returns the holders of the accounts that a request names, or all nodes if it names none. */
+function nodesInvolved(run: RunContext, request: OperationRequest): readonly string[] {
+  const accounts = accountsInArguments(request.operation, request.arguments);
+  return accounts.length === 0 ? run.header.nodes : [...new Set(accounts.flatMap(run.holders))];
+}

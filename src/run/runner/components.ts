@@ -1,0 +1,105 @@
+import { rolesOf } from '../../history/groups.js';
+import { createRelay } from '../../network/relay.js';
+import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
+import { createPublishQuota } from '../publish-quota.js';
+import { createSupervisor } from '../supervisor.js';
+import { createClientProcesses } from './client-processes.js';
+import { createRunClients } from './clients.js';
+import { applyFaultAction, deliverMessage, type RunComponents } from './dispatch.js';
+import type { RunContext } from './run-context.js';
+
+/** The notifications from a run's components that can end a phase. */
+export interface RunComponentEvents {
+  onAllReady(): void;
+  onAllExited(): void;
+  /** A node or client process has stopped responding. `why` completes a sentence whose subject is that participant. */
+  onSilent(participant: string, why: string): void;
+}
+
+/** Creates the components of a run and connects them to each other. It starts no node. */
+export function createRunComponents(run: RunContext, events: RunComponentEvents): RunComponents {
+  const { scenario, header, host, record } = run;
+  const { seed, limits } = scenario;
+  const { now, schedule } = host;
+  const processClients = scenario.client === undefined ? [] : header.clients;
+
+  const relay = createRelay({
+    seed,
+    nodes: header.nodes,
+    clients: header.clients,
+    processClients,
+    network: scenario.network,
+    faults: scenario.faults,
+    background: run.system.spec.background,
+    roles: rolesOf(header),
+    now,
+    schedule,
+    record,
+    deliver: (to, incarnation, delivery, payload, from) =>
+      deliverMessage(run, components, to, incarnation, delivery, payload, from),
+    applyFault: (action, immediately, permanent) => applyFaultAction(components, action, immediately, permanent),
+    requestingIncarnation: (client, inReplyTo) =>
+      components.clients.sessions.get(client)?.requestingIncarnation(inReplyTo),
+  });
+  const clientProcesses = createClientProcesses(run, processClients, {
+    relay,
+    supervisor: () => components.supervisor,
+    onSilent: (client, since) =>
+      events.onSilent(client, `has no outstanding request but has sent nothing since t=${(since / 1e9).toFixed(3)} s`),
+  });
+  const supervisor = createSupervisor({
+    nodes: header.nodes,
+    clients: clientProcesses,
+    config: scenario.config,
+    seed,
+    startTimeout: limits.start,
+    host,
+    relay,
+    record,
+    onAllReady: events.onAllReady,
+    onStartFailure: run.abort,
+    onAllExited: events.onAllExited,
+  });
+  const quota = createPublishQuota((node, incarnation, why) => {
+    record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
+    supervisor.cutOff(node, incarnation);
+  }, run.abort);
+  const detector =
+    host.kind === 'sim'
+      ? undefined
+      : createFailureDetector({
+          now,
+          schedule,
+          timeout: limits.timeout,
+          gracePeriod: Math.max(limits.start, limits.timeout),
+          ping: supervisor.ping,
+          isUndisturbed: (node) => isNodeUndisturbed(components, node),
+          isAlive: supervisor.isAlive,
+          onSilent: (node, since) => events.onSilent(node, formatSilentSince(since)),
+        });
+  const clients = createRunClients(run, {
+    relay,
+    processes: clientProcesses,
+    isSilent: (node) => detector?.isSilent(node) === true,
+  });
+  const nodes = new Set(header.nodes);
+  const components: RunComponents = { nodes, relay, supervisor, quota, clients, clientProcesses, detector };
+  return components;
+}
+
+/** Returns true if no fault, on this node or elsewhere, could currently keep the node from replying. */
+export function isNodeUndisturbed({ supervisor, relay }: RunComponents, node: string): boolean {
+  return !supervisor.isUnavailable(node) && relay.isUndisturbed();
+}
+
+/** Returns whether the node's process is running but has not replied to the failure detector's ping. */
+export function isNodeUnresponsive({ detector, supervisor }: RunComponents, node: string): boolean {
+  return detector?.isSuspected(node) === true && supervisor.isAlive(node);
+}
+
+/** Returns whether a client is still working, a node is starting, or the failure detector is still deciding about a node. */
+export function isAnyParticipantBusy(components: RunComponents): boolean {
+  const { clients, supervisor, detector, nodes } = components;
+  const isUndecided = (node: string) => isNodeUnresponsive(components, node) && detector?.isSilent(node) !== true;
+  return clients.isBusy() || !supervisor.ready() || [...nodes].some(isUndecided);
+}

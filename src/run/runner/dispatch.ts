@@ -1,0 +1,146 @@
+import type { NodeAction } from '../../faults/fault.js';
+import { HARNESS } from '../../history/event.js';
+import { createLazyJson } from '../../history/json/lazy-json.js';
+import type { HostListener } from '../../hosts/host.js';
+import { scanPayload } from '../../network/payload.js';
+import type { OrderClaims } from '../../network/publication.js';
+import type { Relay } from '../../network/relay.js';
+import { decodeMessage, type Envelope, payloadBytes, payloadSize } from '../../node-api/envelope.js';
+import type { FailureDetector } from '../failure-detector.js';
+import type { PublishQuota } from '../publish-quota.js';
+import type { Supervisor } from '../supervisor.js';
+import type { ClientProcess } from '../workload/client-process.js';
+import type { RunClients } from './clients.js';
+import type { RunContext } from './run-context.js';
+
+/** Routes the host's notifications and the relay's deliveries and fault actions to the components that handle them. */
+
+export interface RunComponents {
+  readonly nodes: ReadonlySet<string>;
+  readonly relay: Relay;
+  readonly supervisor: Supervisor;
+  readonly quota: PublishQuota;
+  readonly clients: RunClients;
+  /** The clients that run as the user's processes, by name. */
+  readonly clientProcesses: ReadonlyMap<string, ClientProcess>;
+  /** Undefined in a simulation, where waiting for a silent node costs no real time. */
+  readonly detector: FailureDetector | undefined;
+}
+
+/** Returns a listener that handles the host's notifications. The host exists before the run does, hence the function. */
+export function createHostListener(
+  current: () => { run: RunContext; components: RunComponents },
+): Omit<HostListener, 'broken'> {
+  function misbehaved(node: string, incarnation: number, why: string): void {
+    const { run, components } = current();
+    if (!components.quota.admitBrokerError(node, incarnation)) return;
+    run.record({ v: 'run', k: 'misbehaved', node, life: incarnation, why });
+  }
+
+  return {
+    started: (id, incarnation) => current().components.supervisor.started(id, incarnation),
+    published(from, incarnation, to, payload, order) {
+      const { run, components } = current();
+      components.detector?.heardFrom(from);
+      if (!components.quota.admitPublication(from, incarnation, payloadSize(payload))) return;
+      if (!components.clientProcesses.has(from)) components.relay.publish(from, incarnation, to, payload, order);
+      else handleClientPublication(run, components, { from, incarnation, to, payload, order });
+    },
+    reported(node, incarnation, payload, order) {
+      const { clientProcesses, detector, quota, relay } = current().components;
+      if (clientProcesses.has(node))
+        return misbehaved(node, incarnation, 'reported a local event, which only nodes may do');
+      detector?.heardFrom(node);
+      if (quota.admitPublication(node, incarnation, payloadSize(payload)))
+        relay.report(node, incarnation, payload, order);
+    },
+    exited(id, incarnation, status) {
+      const { run, components } = current();
+      const isUnexpected = components.supervisor.exited(id, incarnation, status);
+      if (isUnexpected && components.nodes.has(id) && isMonitored(run)) components.detector?.died(id);
+    },
+    misbehaved,
+    disk(node, incarnation, k, fields) {
+      current().run.record({ v: 'disk', k, node, life: incarnation, body: createLazyJson(fields) });
+    },
+  };
+}
+
+/** Hands a message that the relay has delivered to its receiver: a node, a client or the harness. */
+export function deliverMessage(
+  run: RunContext,
+  { nodes, quota, detector, clientProcesses, clients, supervisor }: RunComponents,
+  to: string,
+  incarnation: number,
+  delivery: number,
+  payload: Uint8Array | Envelope,
+  from: string,
+): void {
+  if (nodes.has(to)) {
+    if (from !== to) quota.delivered(to, incarnation);
+    if (detector !== undefined && !nodes.has(from) && isMonitored(run)) detector.requestDelivered(to);
+    return run.host.deliver(to, incarnation, delivery, payload);
+  }
+  const clientProcess = clientProcesses.get(to);
+  if (clientProcess !== undefined) {
+    clientProcess.replyDelivered(scanPayload(payloadBytes(payload), 'message').inReplyTo);
+    return run.host.deliver(to, incarnation, delivery, payload);
+  }
+  const message = decodeMessage(payload);
+  if (to !== HARNESS) clients.sessions.get(to)?.receive(message);
+  else if (message.body.type === 'init_ok') supervisor.initialized(message.src);
+  else clients.harness.receive(message);
+}
+
+/** Applies a fault's action to a node or a client. See RelayOptions.applyFault. */
+export function applyFaultAction(
+  { clients, supervisor }: RunComponents,
+  action: NodeAction,
+  immediately: boolean,
+  permanent: boolean,
+): void {
+  const client = 'node' in action ? clients.sessions.get(action.node) : undefined;
+  if (client === undefined) supervisor.applyFault(action, immediately);
+  else if (action.do === 'kill') client.crash(permanent);
+  else client.restart();
+}
+
+/** The failure detector takes over once the run has started. Until then, the supervisor's start timeout applies. */
+function isMonitored(run: RunContext): boolean {
+  return run.phase() !== 'starting';
+}
+
+interface ClientPublication {
+  from: string;
+  incarnation: number;
+  to: string;
+  payload: Uint8Array | Envelope;
+  order: OrderClaims;
+}
+
+/**
+ * Handles a message from a client process. A message to the harness completes an operation and is not itself recorded.
+ * Requests and results from an incarnation that has already ended are ignored.
+ */
+function handleClientPublication(
+  run: RunContext,
+  { clientProcesses, relay, supervisor }: RunComponents,
+  { from, incarnation, to, payload, order }: ClientPublication,
+): void {
+  const client = clientProcesses.get(from)!;
+  const { malformed, msgId } = scanPayload(payloadBytes(payload), 'message');
+  if (to !== HARNESS) {
+    if (!client.isCurrent(incarnation)) return;
+    client.requestSent(msgId);
+    relay.publish(from, incarnation, to, payload, { seen: order.seen });
+    return;
+  }
+  if (malformed !== undefined) {
+    const why = `sent the harness a malformed message: ${malformed}`;
+    run.record({ v: 'run', k: 'misbehaved', node: from, life: incarnation, why });
+    return;
+  }
+  const message = decodeMessage(payload);
+  if (message.body.type === 'init_ok') supervisor.initialized(from);
+  else if (client.isCurrent(incarnation)) client.receive(message);
+}

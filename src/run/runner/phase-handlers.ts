@@ -1,0 +1,145 @@
+import type { Recorder } from '../../history/recorder.js';
+import type { ClientDriver, DriverContext } from '../drivers/driver.js';
+import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
+import type { RunComponents } from './dispatch.js';
+import { type NodeLiveness, runFinalReads } from './final-reads.js';
+import type { RunPhase } from './phase.js';
+import type { RunContext } from './run-context.js';
+import { awaitSettled } from './settle.js';
+
+/** Everything that the phases of one run work with. */
+export interface ActiveRun {
+  readonly run: RunContext;
+  readonly components: RunComponents;
+  readonly driver: ClientDriver;
+  readonly recorder: Recorder;
+  /** Whether the driver has called `done`. */
+  isDriverDone: boolean;
+  /** Whether the system settled. It is written to the history's seal. */
+  isSettled: boolean;
+  onFinish(): void;
+}
+
+/** The behavior of one phase. A phase ends when it, or anything else, calls `run.advanceTo`. */
+export interface PhaseHandler {
+  enter(active: ActiveRun): void;
+  /** Called after the next phase has become current, and before that phase's `enter`. */
+  leave?(active: ActiveRun): void;
+  /** Called when all running nodes and client processes have replied to `init`. */
+  onAllReady?(active: ActiveRun): void;
+  /** Called when no process is left. */
+  onAllExited?(active: ActiveRun): void;
+  /** Returns whether the phase is waiting for this node or client process, for progress reports. */
+  isWaitingFor(components: RunComponents, id: string): boolean;
+}
+
+/** Starts all nodes and client processes, and waits until they have replied to `init`. */
+const starting: PhaseHandler = {
+  enter: ({ components }) => components.supervisor.startAll(),
+  onAllReady: ({ run }) => run.advanceTo('working'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isUnavailable(id),
+};
+
+/** Injects the faults while the driver issues operations. */
+const working: PhaseHandler = {
+  enter(active) {
+    active.components.relay.startFaults();
+    active.driver.start(createDriverContext(active), () => {
+      active.isDriverDone = true;
+      active.run.advanceTo('settling');
+    });
+  },
+  leave({ driver, isDriverDone }) {
+    if (!isDriverDone) driver.cancel?.();
+  },
+  isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
+};
+
+/** Heals all faults and waits until the system is quiescent. If it times out, the final reads are skipped. */
+const settling: PhaseHandler = {
+  enter(active) {
+    const { run, components } = active;
+    components.relay.heal();
+    run.record({ v: 'run', k: 'healed' });
+    awaitRunSettled(active, (inTime) => {
+      if (run.phase() !== 'settling') return;
+      // While a node is unresponsive, it is unknown whether the system has settled, so neither event is recorded.
+      active.isSettled = inTime && !run.header.nodes.some((node) => isNodeUnresponsive(components, node));
+      if (active.isSettled) run.record({ v: 'run', k: 'settled' });
+      else if (!inTime) run.record({ v: 'run', k: 'unsettled' });
+      run.advanceTo(inTime ? 'final reads' : 'stopping');
+    });
+  },
+  isWaitingFor(components, id) {
+    const { supervisor } = components;
+    return isNodeUnresponsive(components, id) || (supervisor.isAlive(id) && supervisor.isUnavailable(id));
+  },
+};
+
+/** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
+const finalReads: PhaseHandler = {
+  enter({ run, components }) {
+    const { clients, detector } = components;
+    const liveness: NodeLiveness = {
+      isSuspected: (node) => detector?.isSuspected(node) === true,
+      isUndisturbed: (node) => isNodeUndisturbed(components, node),
+    };
+    runFinalReads(clients.harness, run.header, clients.unresolved, liveness, () => run.advanceTo('stopping'));
+  },
+  isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
+};
+
+/** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
+const STOP_TIMEOUT = 10e9;
+
+/** Stops all processes and waits until they have exited. */
+const stopping: PhaseHandler = {
+  enter({ run, components: { supervisor } }) {
+    run.record({ v: 'run', k: 'done' });
+    supervisor.stopAll();
+    if (supervisor.allExited()) return run.advanceTo('finished');
+    // Finish even if the host cannot confirm the exits, for example because its broker is down.
+    run.host.schedule(run.host.now() + STOP_TIMEOUT, () => run.advanceTo('finished'));
+  },
+  onAllExited: ({ run }) => run.advanceTo('finished'),
+  isWaitingFor: ({ supervisor }, id) => supervisor.isAlive(id),
+};
+
+/** Seals the history. */
+const finished: PhaseHandler = {
+  enter({ recorder, isSettled, onFinish }) {
+    recorder.seal({ settled: isSettled });
+    onFinish();
+  },
+  isWaitingFor: () => false,
+};
+
+export const PHASE_HANDLERS: Readonly<Record<RunPhase, PhaseHandler>> = {
+  starting,
+  working,
+  settling,
+  'final reads': finalReads,
+  stopping,
+  finished,
+};
+
+function awaitRunSettled({ run, components }: ActiveRun, done: (settled: boolean) => void): void {
+  awaitSettled(run.host, components.relay, run.scenario.limits, () => isAnyParticipantBusy(components), done);
+}
+
+function createDriverContext(active: ActiveRun): DriverContext {
+  const { run, components, recorder } = active;
+  return {
+    seed: run.header.seed,
+    nodes: run.header.nodes,
+    accounts: Object.keys(run.header.accounts),
+    holders: run.holders,
+    operations: run.system.operations,
+    now: run.host.now,
+    schedule: run.host.schedule,
+    clients: components.clients.sessions,
+    awaitSettled: (then) => awaitRunSettled(active, then),
+    toggleFault: components.relay.step,
+    eventCount: () => recorder.count,
+  };
+}

@@ -1,0 +1,23 @@
+import type { NewEvent } from '../../history/event.js';
+import type { Header } from '../../history/header.js';
+import type { Host } from '../../hosts/host.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { System } from '../../systems/system.js';
+import type { RunPhase } from './phase.js';
+
+/** What the runner offers to the components of a run. */
+export interface RunContext {
+  readonly scenario: Scenario;
+  readonly system: System;
+  readonly header: Header;
+  readonly host: Host;
+  /** Returns the nodes that hold an account, or all nodes if the account is unknown. */
+  holders(account: string): readonly string[];
+  /** Appends an event to the history and returns its index. Once the run has finished, it does nothing and returns -1. */
+  record(event: NewEvent): number;
+  phase(): RunPhase;
+  /** Enters a later phase. It does nothing if the run has already reached or passed that phase. */
+  advanceTo(phase: RunPhase): void;
+  /** Skips to `stopping` because the run cannot produce a verdict. It does nothing if the run is already stopping. */
+  abort(problem: string): void;
+}
