@@ -17,11 +17,11 @@ const decide = (
 ) => fault.decide(fault.resolve(value, siblings, targets), m, () => random);
 const breaks = (fault: Fault, value: unknown, siblings = {}) => fault.breaks(fault.resolve(value, siblings, targets));
 
-test('the registry knows every fault by its own name', () => {
+test('registers every fault under its own name', () => {
   expect(Object.entries(FAULTS).filter(([name, fault]) => fault.name !== name)).toEqual([]);
 });
 
-test('delay adds a span', () => {
+test('delay adds a duration sampled from its distribution', () => {
   expect(decide(delay, '80ms', {}, 0.5)).toEqual({ delay: 80e6, overtake: false });
   expect(decide(delay, { uniform: ['10ms', '20ms'] }, { overtake: true }, 0.5)).toEqual({
     delay: 15e6,
@@ -32,7 +32,7 @@ test('delay adds a span', () => {
   expect(() => delay.resolve('80', {}, targets)).toThrow(FaultError);
 });
 
-test('loss and duplicate draw', () => {
+test('loss and duplicate fire with their probability', () => {
   expect(decide(loss, 0.3, {}, 0.29)).toEqual({ drop: true });
   expect(decide(loss, 0.3, {}, 0.3)).toBeUndefined();
   expect(decide(duplicate, 0.3, { copies: 2 }, 0.29)).toEqual({ copies: 2 });
@@ -43,7 +43,7 @@ test('loss and duplicate draw', () => {
   expect(() => loss.resolve(1.5, {}, targets)).toThrow('expected a probability from 0 to 1');
 });
 
-test('reorder lets later messages pass', () => {
+test('reorder lets later messages overtake', () => {
   expect(decide(reorder, 0.3, {}, 0.2)).toEqual({ overtake: true, delay: 2e6 });
   expect(decide(reorder, 0.3, { by: '5ms' }, 0.2)).toEqual({ overtake: true, delay: 5e6 });
   expect(decide(reorder, 0.3, {}, 0.3)).toBeUndefined();
@@ -51,7 +51,7 @@ test('reorder lets later messages pass', () => {
   expect(() => reorder.resolve(0.1, { by: '5' }, targets)).toThrow(FaultError);
 });
 
-test('partition cuts the links between its groups, both ways, and no others', () => {
+test('partition cuts only the links between its groups, in both directions', () => {
   const groups = [['n1', 'c1'], ['n2']];
   const cut = (from: string, to: string, siblings = {}) => decide(partition, groups, siblings, 0, message(from, to));
   expect(cut('n1', 'n2')).toEqual({ hold: true });
@@ -64,8 +64,8 @@ test('partition cuts the links between its groups, both ways, and no others', ()
 });
 
 test.each([
-  [[['n1'], ['n4']], 'there is no node or client "n4"; nodes are n1, n2, n3', ['partition', 1, 0]],
-  [[['n1'], ['n2', 'n1']], '"n1" stands in two groups; it can be on one side only', ['partition', 1, 1]],
-])('partition %j makes no sense', (groups, why, path) => {
+  [[['n1'], ['n4']], 'unknown node or client "n4"; nodes are n1, n2, n3', ['partition', 1, 0]],
+  [[['n1'], ['n2', 'n1']], '"n1" is listed twice; it can be in only one group of a partition', ['partition', 1, 1]],
+])('rejects the partition %j', (groups, why, path) => {
   expect(() => partition.resolve(groups, {}, targets)).toThrow(new FaultError(why, path));
 });

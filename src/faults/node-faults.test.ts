@@ -60,11 +60,11 @@ test.each<[string, unknown, object, object[], object[]]>([
     [{ do: 'disk', node: 'n2', faults: { flip: 3 } }],
     [{ do: 'disk', node: 'n2', faults: { flip: 0 } }],
   ],
-])('%s acts on nodes, and undoes it', (name, value, siblings, begin, end) => {
+])('%s has the expected actions when it begins and ends', (name, value, siblings, begin, end) => {
   expect(actionsOf(name, value, siblings)).toEqual({ begin, end });
 });
 
-test('every fault that can be drawn at random draws what it understands', () => {
+test('every fault accepts its own random samples', () => {
   const random = randomSequence(keyedRandom(1, 'test', ''));
   for (const fault of Object.values(FAULTS)) {
     for (let n = 0; fault.sample !== undefined && n < 100; n++) {
@@ -74,7 +74,7 @@ test('every fault that can be drawn at random draws what it understands', () => 
   }
 });
 
-test('where faults cannot be done', () => {
+test('faults name the hosts that do not support them', () => {
   const hosts = Object.values(FAULTS).flatMap((fault) => {
     if (fault.sample === undefined) return [];
     const { [fault.name]: value, ...siblings } = fault.sample(targets, () => 0.3);
@@ -91,28 +91,28 @@ test('where faults cannot be done', () => {
   ]);
 });
 
-describe('faults at random', () => {
+describe('random faults', () => {
   const random = FAULTS.random!;
   const given = { rate: '4/s', of: { crash: 1, loss: 3, skew: 0 }, for: { uniform: ['10ms', '20ms'] } };
   const options = random.resolve(given, {}, targets);
   const randomFor = (n: number) => (purpose: string) => keyedRandom(7, purpose, '')(n);
   const generated = Array.from({ length: 2000 }, (_, n) => random.generator!.next(options, targets, randomFor(n)));
 
-  test('come at their rate and last as long as they are told', () => {
+  test('follow the configured rate and duration', () => {
     const intervals = generated.map((_, n) => random.generator!.interval(options, randomFor(n)));
     const mean = intervals.reduce((sum, wait) => sum + wait, 0) / intervals.length;
     expect(Math.abs(mean - 250e6)).toBeLessThan(15e6);
     expect(generated.every(({ lasts }) => lasts >= 10e6 && lasts < 20e6)).toBe(true);
   });
 
-  test('are drawn by weight', () => {
+  test('are chosen by weight', () => {
     const crashes = generated.filter(({ fault }) => fault === 'crash').length;
     expect(Math.abs(crashes - 500)).toBeLessThan(60);
     expect(generated.filter(({ fault }) => fault === 'loss').length).toBe(2000 - crashes);
     expect(generated.find(({ fault }) => fault === 'loss')!.entry).toEqual({ loss: 0.3 });
   });
 
-  test('break what those that may be drawn break, and no host does what one of them cannot', () => {
+  test('combine the broken guarantees and unsupported hosts of all faults with a positive weight', () => {
     expect(random.breaks(options)).toEqual({ crashes: true, loss: true });
     expect(random.unsupported!(options)).toEqual({});
     const skewed = random.resolve({ ...given, of: { skew: 1, broker: 1 } }, {}, targets);

@@ -11,24 +11,24 @@ const echo: NodeProgram<{ greeting: string }> = (node, config) => ({
     node.reply(message, { type: 'hello_ok', text: config.greeting });
     node.after(5, () => node.send(node.peers[0]!, { type: 'late', at: node.now() }));
   },
-  dice: () => node.record('dice', { value: node.random() }),
+  random: () => node.record('random', { value: node.random() }),
 });
 
-/** Keeps what it is told and says it when asked to, the latest first. */
+/** Defers each `push` message, and consumes the most recent one on `pop`. */
 const stack: NodeProgram<unknown> = (node) => {
-  const consume = node.keep(['tell']);
+  const consume = node.keep(['push']);
   const buffered: Message[] = [];
   return {
-    tell(message) {
+    push(message) {
       buffered.push(message);
       node.after(5, () => {});
     },
-    say(request) {
+    pop(request) {
       const message = buffered.pop()!;
       consume(message);
-      node.reply(request, { type: 'say_ok', word: message.body.word });
+      node.reply(request, { type: 'pop_ok', word: message.body.word });
     },
-    cheat: consume,
+    invalid: consume,
   };
 };
 
@@ -56,12 +56,12 @@ function setup(seed = 1, program = echo as NodeProgram<never>) {
   const run = () => {
     while (queue.step());
   };
-  return { out, hear: deliver, init, run };
+  return { out, deliver, init, run };
 }
 
-describe('a life', () => {
-  test('numbers messages and events together, says what it had seen, and records timers and readings of the clock', () => {
-    const { out, hear: deliver, init, run } = setup();
+describe('the node runtime', () => {
+  test('numbers messages and events together, attaches the last delivery, and records timers and clock reads', () => {
+    const { out, deliver, init, run } = setup();
     init();
     deliver('c1', { type: 'hello', msg_id: 9 });
     run();
@@ -75,8 +75,8 @@ describe('a life', () => {
     ]);
   });
 
-  test('answers every init, and begins once', () => {
-    const { out, init, hear: deliver } = setup();
+  test('replies to every init from the harness but initializes only once', () => {
+    const { out, init, deliver } = setup();
     init();
     init();
     deliver('n2', { type: 'init', msg_id: 4 });
@@ -87,8 +87,8 @@ describe('a life', () => {
     ]);
   });
 
-  test('refuses requests it has no handler for, passes over replies, and never takes a handler from Object', () => {
-    const { out, init, hear: deliver } = setup();
+  test("rejects a request without a handler, ignores other such messages, and does not use Object's methods", () => {
+    const { out, init, deliver } = setup();
     init();
     out.length = 0;
     deliver('n2', { type: 'constructor', msg_id: 1 });
@@ -99,38 +99,40 @@ describe('a life', () => {
     ]);
   });
 
-  test('may keep messages and consume them out of order: then it reports each, and what it has been handed', () => {
-    const { out, init, hear: deliver, run } = setup(1, stack as NodeProgram<never>);
+  test('reports each consumed message and the delivery count when messages are consumed out of order', () => {
+    const { out, init, deliver, run } = setup(1, stack as NodeProgram<never>);
     init();
-    deliver('n2', { type: 'tell', word: 'first' });
-    deliver('n2', { type: 'tell', word: 'second' });
-    deliver('c1', { type: 'say', msg_id: 7 });
+    deliver('n2', { type: 'push', word: 'first' });
+    deliver('n2', { type: 'push', word: 'second' });
+    deliver('c1', { type: 'pop', msg_id: 7 });
     run();
     expect(out).toEqual([
       '1/undefined {"delivery":1,"handed":1,"kind":"recv"}',
       '2/undefined -> harness {"type":"init_ok","in_reply_to":0,"msg_id":1}',
       '3/undefined {"delivery":4,"handed":4,"kind":"recv"}',
       '4/undefined {"delivery":3,"handed":4,"kind":"recv"}',
-      '5/undefined -> c1 {"type":"say_ok","word":"second","in_reply_to":7,"msg_id":2}',
+      '5/undefined -> c1 {"type":"pop_ok","word":"second","in_reply_to":7,"msg_id":2}',
       '6/undefined {"timer":1,"handed":4,"kind":"timer"}',
       '7/undefined {"timer":2,"handed":4,"kind":"timer"}',
     ]);
-    expect(() => deliver('n2', { type: 'cheat' })).toThrow('n1 consumes a cheat that it does not keep');
+    expect(() => deliver('n2', { type: 'invalid' })).toThrow(
+      'n1 consumed a message (type invalid) that it had not deferred with keep()',
+    );
   });
 
-  test('its dice come from the seed', () => {
+  test('derives random numbers from the seed', () => {
     const sample = (seed: number) => {
-      const { out, init, hear: deliver } = setup(seed);
+      const { out, init, deliver } = setup(seed);
       init();
-      deliver('n2', { type: 'dice' });
+      deliver('n2', { type: 'random' });
       return out.at(-1);
     };
     expect(sample(1)).toBe(sample(1));
     expect(sample(1)).not.toBe(sample(2));
   });
 
-  test('is handed nothing before init', () => {
-    const { hear: deliver } = setup();
-    expect(() => deliver('n2', { type: 'hello' })).toThrow('n1 was handed a hello before init');
+  test('throws if a message arrives before init', () => {
+    const { deliver } = setup();
+    expect(() => deliver('n2', { type: 'hello' })).toThrow('n1 received a message (type hello) before init');
   });
 });

@@ -87,7 +87,9 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
         return (message) => {
           const delivery = deliveryNumbers.get(message);
           if (delivery === undefined)
-            throw new Error(`${id} consumed a ${message.body.type} message that it had not deferred with keep()`);
+            throw new Error(
+              `${id} consumed a message (type ${message.body.type}) that it had not deferred with keep()`,
+            );
           deliveryNumbers.delete(message);
           reportConsumed(delivery);
         };
@@ -119,7 +121,7 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
         else publish(message.src, { type: 'init_ok' }, msgId);
         return;
       }
-      if (handlers === undefined) throw new Error(`${id} received a ${type} message before init`);
+      if (handlers === undefined) throw new Error(`${id} received a message (type ${type}) before init`);
       const handler = Object.hasOwn(handlers, type) ? handlers[type] : undefined;
       if (handler !== undefined) handler(message);
       else if (msgId !== undefined && message.body.in_reply_to === undefined) {

@@ -12,7 +12,7 @@ function planned(trigger: PlannedFault['trigger'], name: string, value: unknown,
   return { number: 1, fault: name, options, trigger, ...(lasts !== undefined && { lasts }) };
 }
 
-/** Faults over time; `told` is what they record and do, with the time in ms. */
+/** Creates an injector in virtual time. `trace` lists its events and actions, with times in ms. */
 function setup(faults: PlannedFault[], seed = 1) {
   const queue = createEventQueue();
   const trace: string[] = [];
@@ -22,17 +22,17 @@ function setup(faults: PlannedFault[], seed = 1) {
   const injector = createFaultInjector(faults, seed, {
     now: queue.now,
     schedule: queue.schedule,
-    record(row) {
-      events.push(row);
-      trace.push(`${ms()} ${row.k} ${row.fault}`);
+    record(event) {
+      events.push(event);
+      trace.push(`${ms()} ${event.k} ${event.fault}`);
     },
     targets,
     roles,
     onFaultEnd() {},
     apply: (action: NodeAction, immediately) =>
-      trace.push(`${ms()} ${action.do} ${'node' in action ? action.node : ''}${immediately ? ' exactly' : ''}`),
+      trace.push(`${ms()} ${action.do} ${'node' in action ? action.node : ''}${immediately ? ' immediately' : ''}`),
   });
-  /** As the relay does it. */
+  /** Makes the same calls as the relay. */
   const report = (node: string, kind: string) => {
     roles.beforeEvent(node, kind);
     injector.onReport(node, kind);
@@ -42,15 +42,11 @@ function setup(faults: PlannedFault[], seed = 1) {
   const run = () => {
     while (queue.step());
   };
-  return { disturbances: injector, told: trace, rows: events, roles, report, at, run };
+  return { injector, trace, events, roles, report, at, run };
 }
 
-test('a fault begins exactly at the nth event of a node, and only there', () => {
-  const {
-    report,
-    run,
-    told: trace,
-  } = setup([planned({ when: { event: 'enter', node: 'n2', nth: 2 } }, 'crash', 'n3', 5e6)]);
+test("an event trigger fires only on the named node's nth event", () => {
+  const { report, run, trace } = setup([planned({ when: { event: 'enter', node: 'n2', nth: 2 } }, 'crash', 'n3', 5e6)]);
   report('n2', 'enter');
   report('n1', 'enter');
   report('n2', 'leave');
@@ -58,15 +54,15 @@ test('a fault begins exactly at the nth event of a node, and only there', () => 
   report('n2', 'enter');
   report('n2', 'enter');
   run();
-  expect(trace).toEqual(['0ms begin 1', '0ms kill n3 exactly', '5ms end 1', '5ms start n3']);
+  expect(trace).toEqual(['0ms begin 1', '0ms kill n3 immediately', '5ms end 1', '5ms start n3']);
 });
 
-test('a step begins a fault and another ends it; one that still waits for the bearer of its role is missed', () => {
+test('steps begin and end a fault, and one that never found its role holder is recorded as missed', () => {
   const [, ...faults] = ['', 'n1', 'holder'].map((node, i) => ({
     ...planned({ step: true }, 'crash', node === '' ? 'n1' : node),
     number: i,
   }));
-  const { disturbances: injector, run, told: trace } = setup(faults);
+  const { injector, run, trace } = setup(faults);
   injector.start();
   expect(trace).toEqual([]);
   injector.step('begin', 1);
@@ -77,8 +73,8 @@ test('a step begins a fault and another ends it; one that still waits for the be
   expect(trace).toEqual(['0ms begin 1', '0ms kill n1', '0ms end 1', '0ms start n1', '0ms missed 2']);
 });
 
-test('without a node and a number, every such event begins it, unless it lasts still', () => {
-  const { report, at, run, told: trace } = setup([planned({ when: { event: 'enter' } }, 'pause', 'n1', 5e6)]);
+test('without a node or nth, every matching event fires the fault unless it is still active', () => {
+  const { report, at, run, trace } = setup([planned({ when: { event: 'enter' } }, 'pause', 'n1', 5e6)]);
   at(1, () => report('n1', 'enter'));
   at(2, () => report('n2', 'enter'));
   at(9, () => report('n3', 'enter'));
@@ -87,19 +83,19 @@ test('without a node and a number, every such event begins it, unless it lasts s
 });
 
 test.each([
-  ['names no message', {}, []],
-  ['names their message', { message: 'transfer_ok' }, ['c1']],
-  ['names a client', { to: 'c1' }, ['c1']],
-  ['names another message', { message: 'GRANT' }, []],
-])('a fault of messages strikes those of clients only where it %s', (_, when, affected) => {
-  const { disturbances: injector } = setup([planned({ when }, 'loss', 1)]);
+  ['spares a client if it names no message', {}, []],
+  ["affects a client if it names the client's message", { message: 'transfer_ok' }, ['c1']],
+  ['affects a client if it names the client', { to: 'c1' }, ['c1']],
+  ['spares a client if it names another message', { message: 'GRANT' }, []],
+])('a message fault %s', (_, when, affected) => {
+  const { injector } = setup([planned({ when }, 'loss', 1)]);
   const reply = { from: 'n1', type: 'transfer_ok', nth: 1 };
   const lost = ['c1', 'harness'].filter((to) => injector.onSend({ ...reply, to }).some(({ drop }) => drop));
   expect(lost).toEqual(affected);
 });
 
 describe('roles', () => {
-  test('the bearer is whoever came to it last and bears it still', () => {
+  test('the holder is the node that gained the role most recently and still has it', () => {
     const { roles, report } = setup([]);
     const holders = [roles.holder('holder')];
     for (const [node, kind] of [
@@ -115,15 +111,8 @@ describe('roles', () => {
     expect([...holders, roles.holder('holder')]).toEqual([undefined, 'n1', 'n2', 'n1', 'n1', undefined]);
   });
 
-  test('a fault at a role names the node in its row', () => {
-    const {
-      disturbances: injector,
-      report,
-      at,
-      run,
-      rows: events,
-      told: trace,
-    } = setup([planned({ at: 5e6 }, 'crash', 'holder')]);
+  test("a fault on a role records the holder's name", () => {
+    const { injector, report, at, run, events, trace } = setup([planned({ at: 5e6 }, 'crash', 'holder')]);
     injector.start();
     at(1, () => report('n2', 'enter'));
     run();
@@ -131,33 +120,33 @@ describe('roles', () => {
     expect(JSON.parse(String(events[0]!.body))).toEqual({ name: 'crash', options: { nodes: ['n2'] } });
   });
 
-  test('where nobody bears it at that time, the fault waits', () => {
-    const { disturbances: injector, report, at, run, told: trace } = setup([planned({ at: 5e6 }, 'crash', 'holder')]);
+  test('a timed fault waits until its role has a holder', () => {
+    const { injector, report, at, run, trace } = setup([planned({ at: 5e6 }, 'crash', 'holder')]);
     injector.start();
     at(7, () => report('n3', 'enter'));
     run();
-    expect(trace).toEqual(['7ms begin 1', '7ms kill n3 exactly']);
+    expect(trace).toEqual(['7ms begin 1', '7ms kill n3 immediately']);
   });
 
-  test('a fault that has waited in vain, or whose event found nobody, is recorded as missed', () => {
+  test('a fault is recorded as missed if its role has no holder before healing or at its trigger event', () => {
     const waits = setup([planned({ at: 5e6 }, 'crash', 'holder')]);
-    waits.disturbances.start();
-    waits.at(9, () => waits.disturbances.heal());
+    waits.injector.start();
+    waits.at(9, () => waits.injector.heal());
     waits.run();
     const event = setup([planned({ when: { event: 'leave' } }, 'crash', 'holder')]);
     event.report('n1', 'leave');
-    expect([waits.told, event.told]).toEqual([['9ms missed 1'], ['0ms missed 1']]);
+    expect([waits.trace, event.trace]).toEqual([['9ms missed 1'], ['0ms missed 1']]);
   });
 
-  test('who gives a role up bears it until that was acted on', () => {
-    const { report, told: trace } = setup([planned({ when: { event: 'leave' } }, 'crash', 'holder')]);
+  test('the event that gives up a role can still trigger a fault on its holder', () => {
+    const { report, trace } = setup([planned({ when: { event: 'leave' } }, 'crash', 'holder')]);
     report('n1', 'enter');
     report('n1', 'leave');
-    expect(trace).toEqual(['0ms begin 1', '0ms kill n1 exactly']);
+    expect(trace).toEqual(['0ms begin 1', '0ms kill n1 immediately']);
   });
 });
 
-describe('faults at random', () => {
+describe('random faults', () => {
   const given = {
     every: { uniform: ['1ms', '9ms'] },
     of: { crash: 1, partition: 2 },
@@ -165,14 +154,14 @@ describe('faults at random', () => {
   };
   const runWithSeed = (seed: number) => {
     const fixture = setup([planned({ at: 0 }, 'random', given)], seed);
-    fixture.disturbances.start();
-    fixture.at(200, () => fixture.disturbances.heal());
+    fixture.injector.start();
+    fixture.at(200, () => fixture.injector.heal());
     fixture.run();
     return fixture;
   };
 
-  test('are recorded like any other, each with a number and what a scenario would say', () => {
-    const { rows: events } = runWithSeed(3);
+  test('are recorded like other faults, each with a number and a scenario entry', () => {
+    const { events } = runWithSeed(3);
     const begun = events.filter(({ k }) => k === 'begin');
     const ended = events.filter(({ k }) => k === 'end');
     expect(begun.map(({ fault }) => fault)).toEqual(begun.map((_, n) => n + 1));
@@ -183,13 +172,13 @@ describe('faults at random', () => {
     for (const { name, entry } of spawned) expect(Object.keys(entry)).toEqual([name]);
   });
 
-  test('follow from the seed', () => {
-    expect(runWithSeed(3).rows).toEqual(runWithSeed(3).rows);
-    expect(runWithSeed(3).rows).not.toEqual(runWithSeed(4).rows);
+  test('are determined by the seed', () => {
+    expect(runWithSeed(3).events).toEqual(runWithSeed(3).events);
+    expect(runWithSeed(3).events).not.toEqual(runWithSeed(4).events);
   });
 
   test('end when all faults heal', () => {
-    const { told: trace } = runWithSeed(5);
+    const { trace } = runWithSeed(5);
     expect(trace.filter((line) => Number.parseInt(line, 10) > 200)).toEqual([]);
   });
 });

@@ -26,18 +26,18 @@ const body = fc.record(
   { requiredKeys: ['type', 'kind'] },
 ) as fc.Arbitrary<Record<string, unknown>>;
 
-/** What a reader takes from each kind of payload. */
+/** The fields that the relay uses for each kind of payload. */
 const FIELDS_READ = {
   message: ['malformed', 'problem', 'type', 'tx', 'msgId', 'inReplyTo', 'clock'],
   event: ['malformed', 'problem', 'kind', 'tx', 'clock'],
 } as const;
 
-test.each(['message', 'event'] as const)('a program of ours is understood as its bytes would be: %s', (shape) => {
-  const seen = { atOnce: 0, byBytes: 0 };
+test.each(['message', 'event'] as const)('scanFields agrees with scanPayload: %s', (shape) => {
+  const seen = { fastPath: 0, fallback: 0 };
   fc.assert(
     fc.property(body, (fields) => {
       const info = scanFields(createLazyJson({ ...fields }), shape);
-      seen[info === undefined ? 'byBytes' : 'atOnce']++;
+      seen[info === undefined ? 'fallback' : 'fastPath']++;
       if (info === undefined) return;
       const text = JSON.stringify(fields);
       const read = scanPayload(Buffer.from(shape === 'message' ? `{"body":${text}}` : text), shape);
@@ -45,15 +45,15 @@ test.each(['message', 'event'] as const)('a program of ours is understood as its
     }),
     { seed: 1, numRuns: 2000 },
   );
-  expect(Math.min(seen.atOnce, seen.byBytes)).toBeGreaterThan(200);
+  expect(Math.min(seen.fastPath, seen.fallback)).toBeGreaterThan(200);
 });
 
-test('what was said is the same spelt, parsed, copied and weighed', () => {
+test('a lazy JSON value agrees with JSON.stringify in text, fields and approximate size', () => {
   fc.assert(
     fc.property(body, (fields) => {
       const text = JSON.stringify(fields);
       const lazy = createLazyJson({ ...fields });
-      // No text is longer than six bytes for each character.
+      // JSON needs at most six bytes per character.
       expect(Buffer.byteLength(text)).toBeLessThanOrEqual(6 * payloadSize(lazy));
       expect([lazyJsonFields(lazy), copyLazyJsonFields(lazy)]).toEqual([JSON.parse(text), JSON.parse(text)]);
       expect(lazyJsonText(lazy)).toBe(text);

@@ -4,8 +4,8 @@ import { MAX_DEPTH, MAX_PAYLOAD, scanPayload } from './payload.js';
 const read = (text: string, shape: 'message' | 'event' = 'message') => scanPayload(Buffer.from(text), shape);
 const bodyOf = (text: string) => Buffer.from(read(text).body).toString();
 
-describe('readPayload', () => {
-  test('lifts the claims of a message and keeps its body verbatim', () => {
+describe('scanPayload', () => {
+  test("extracts a message's fields and keeps its body verbatim", () => {
     const body = '{"type":"REPLY", "msg_id":7,"in_reply_to":3,"clock":12,"tx":"c1-4","deep":{"type":"no","clock":1}}';
     const { body: kept, ...info } = read(`{"src":"n1","dest":"n2","type":"no","body":${body}}`);
     expect(Buffer.from(kept).toString()).toBe(body);
@@ -20,7 +20,7 @@ describe('readPayload', () => {
     });
   });
 
-  test('lifts the claims of an event, which is its own body', () => {
+  test("extracts a local event's fields and keeps the whole event as the body", () => {
     const { body, ...info } = read(' {"kind":"recv","delivery":4,"clock":0,"note":["kind"]} ', 'event');
     expect(Buffer.from(body).toString()).toBe('{"kind":"recv","delivery":4,"clock":0,"note":["kind"]}');
     expect(info).toEqual({ kind: 'recv', delivery: 4, clock: 0 });
@@ -40,9 +40,9 @@ describe('readPayload', () => {
     ['{"src":"n1"}', 'the message has no body'],
     ['{"body":{"msg_id":1}}', 'the body has no type'],
     ['{"body":{"type":7}}', 'the body has no type'],
-  ])('refuses %j', (text, why) => expect(read(text).malformed).toBe(why));
+  ])('rejects %j', (text, why) => expect(read(text).malformed).toBe(why));
 
-  test('refuses what is too large, too deep or not UTF-8', () => {
+  test('rejects a payload that is too large, too deep or not UTF-8', () => {
     const deep = (n: number) => `{"body":{"type":"a","x":${'['.repeat(n)}${']'.repeat(n)}}}`;
     expect(read(deep(MAX_DEPTH - 2)).malformed).toBeUndefined();
     expect(read(deep(MAX_DEPTH - 1)).malformed).toBe('nested deeper than 64');
@@ -53,19 +53,21 @@ describe('readPayload', () => {
     expect(scanPayload(Buffer.from([0x7b, 0xff, 0x7d]), 'message').malformed).toBe('not UTF-8');
   });
 
-  test('complains of numbers that are no safe integers, and lifts no such claim', () => {
+  test('flags numbers that are not safe integers, and fields of the wrong type', () => {
     expect(read('{"body":{"type":"a","clock":1.5}}')).toMatchObject({
-      problem: 'clock is no integer from 0 to 2^53',
+      problem: 'clock is not an integer from 0 to 2^53',
     });
-    expect(read('{"body":{"type":"a","clock":-1}}')).toMatchObject({ problem: 'clock is no integer from 0 to 2^53' });
+    expect(read('{"body":{"type":"a","clock":-1}}')).toMatchObject({
+      problem: 'clock is not an integer from 0 to 2^53',
+    });
     expect(read('{"body":{"type":"a","x":[9007199254740992]}}').problem).toBe(
-      '9007199254740992 is no integer below 2^53',
+      '9007199254740992 is not an integer below 2^53',
     );
-    expect(read('{"body":{"type":"a","tx":{}}}')).toMatchObject({ problem: 'tx is no short text' });
+    expect(read('{"body":{"type":"a","tx":{}}}')).toMatchObject({ problem: 'tx is not a string of at most 126 bytes' });
     expect(read('{"body":{"type":"a","x":-9007199254740991}}').problem).toBeUndefined();
   });
 
-  test('of equal keys the last one counts, escaped or not', () => {
+  test('uses the last of duplicate keys, even if it is escaped', () => {
     expect(read('{"body":{"type":"a","clock":1},"body":{"type":"b"}}')).toMatchObject({ type: 'b' });
     expect(read('{"body":{"type":"a"},"body":3}').malformed).toBe('the message has no body');
     expect(read('{"body":{"type":"a","\\u0074ype":"b"}}').type).toBe('b');
@@ -76,7 +78,7 @@ describe('readPayload', () => {
     expect(bodyOf('{"body":{"type":"a",\r\n"b":"\\n"}}')).toBe('{"type":"a",  "b":"\\n"}');
   });
 
-  test('agrees with JSON.parse on any text, whole or damaged', () => {
+  test('agrees with JSON.parse on valid and corrupted input', () => {
     const json = fc.record({ body: fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 3 })) });
     const damage = fc.record({
       at: fc.nat(),

@@ -8,7 +8,7 @@ import { createRelay, type Relay, type RelayOptions } from './relay.js';
 const MS = 1e6;
 const targets = { nodes: ['n1', 'n2', 'n3'], clients: ['c1'] };
 
-/** A relay over three nodes and a client in virtual time, with what it recorded and delivered. */
+/** Creates a relay for three nodes and a client in virtual time, and collects its events and deliveries. */
 function setup(options: Partial<RelayOptions> = {}) {
   const queue = createEventQueue();
   const events: NewEvent[] = [];
@@ -23,7 +23,7 @@ function setup(options: Partial<RelayOptions> = {}) {
     schedule: queue.schedule,
     record: (event) => events.push(event),
     applyFault() {},
-    deliver: (to, _life, _delivery, payload) => {
+    deliver: (to, _incarnation, _delivery, payload) => {
       const { body } = decodeMessage(payload);
       delivered.push(`${queue.now() / MS}ms ${to} ${body.type}${body.n ?? ''}`);
     },
@@ -52,7 +52,7 @@ function fault(
 }
 
 describe('links', () => {
-  test('a delayed message holds those behind it on its link, and no others', () => {
+  test('a delayed message blocks later ones only on its own link', () => {
     const slow = fault(1, { trigger: { when: { message: 'A', from: 'n1', to: 'n2' } } }, 'delay', '80ms');
     const { send, run, delivered } = setup({ faults: [slow] });
     send('n1', 'n2', { type: 'A' });
@@ -71,12 +71,12 @@ describe('links', () => {
     expect(delivered).toEqual(['0ms n2 B', '80ms n2 A']);
   });
 
-  test('a receiver that heals the faults while it is handed a message is handed it once, and the link goes on', () => {
+  test('healing from inside a delivery neither repeats that delivery nor stalls the link', () => {
     const received: string[] = [];
     const cut = fault(1, { trigger: { at: 0 } }, 'partition', [['n1'], ['n2']]);
     const { relay, send, run, at } = setup({
       faults: [cut],
-      deliver: (to, _life, _n, payload) => {
+      deliver: (to, _incarnation, _n, payload) => {
         received.push(`${to} ${decodeMessage(payload).body.type}`);
         relay.heal();
       },
@@ -90,7 +90,7 @@ describe('links', () => {
     expect(relay.inFlight()).toBe(0);
   });
 
-  test('drawn delays keep a FIFO link in order and reorder one that is not', () => {
+  test('random delays reorder messages only if the network is not FIFO', () => {
     const order = (network: 'fifo' | 'any') => {
       const { send, run, delivered } = setup({
         network: { delay: { exponential: 5 * MS }, order: network, loss: 0, duplicate: 0 },
@@ -107,7 +107,7 @@ describe('links', () => {
 });
 
 describe('faults', () => {
-  test('a partition holds messages until it heals, also those that were on their way, and spares clients', () => {
+  test('a partition holds messages until it heals, including those already in flight, and spares clients', () => {
     const cut = fault(1, { trigger: { at: 10 * MS }, lasts: 50 * MS }, 'partition', [['n1'], ['n2', 'n3']]);
     const network = { delay: { constant: 5 * MS }, order: 'fifo' as const, loss: 0, duplicate: 0 };
     const { relay, send, run, at, delivered, events } = setup({ faults: [cut], network });
@@ -125,7 +125,7 @@ describe('faults', () => {
     expect(relay.inFlight()).toBe(0);
   });
 
-  test('a partition that drops loses messages; healing ends it for good', () => {
+  test('a partition with "drop" loses messages until it heals', () => {
     const cut = fault(1, { trigger: { at: 0 } }, 'partition', [['n1'], ['n2']], { drop: true });
     const { relay, send, run, at, delivered, events } = setup({ faults: [cut] });
     relay.startFaults();
@@ -144,7 +144,7 @@ describe('faults', () => {
     ['duplicate', 1, { copies: 2 }, ['A1', 'A2', 'A2', 'A2', 'A3']],
     ['delay', '9ms', { overtake: true }, ['A1', 'A3', 'A2']],
     ['partition', [['n1'], ['n2']], {}, ['A1', 'A2', 'A3']],
-  ])('%s can be aimed at the second message of a type on a link', (name, value, siblings, expected) => {
+  ])('%s can target the second message of a type on a link', (name, value, siblings, expected) => {
     const lasts = name === 'partition' ? { lasts: 5 * MS } : {};
     const trigger = { when: { message: 'A', from: 'n1', to: 'n2', nth: 2 } };
     const { send, run, delivered, events } = setup({
@@ -161,7 +161,7 @@ describe('faults', () => {
     expect(kinds).toEqual(name === 'partition' ? ['begin', 'end'] : ['strike']);
   });
 
-  test('faults draw by message: losing one leaves the fate of all others', () => {
+  test('removing a message from one link does not change the random outcomes on another', () => {
     const outcomes = (skip: number) => {
       const lossFault = fault(1, { trigger: { at: 0 } }, 'loss', 0.5);
       const { relay, send, run, delivered } = setup({ faults: [lossFault] });
@@ -180,8 +180,8 @@ describe('faults', () => {
   });
 });
 
-describe('lives', () => {
-  test('what comes before a node is ready is held, and recorded as held; then it comes in order', () => {
+describe('receivers', () => {
+  test('messages to a node that is not ready are recorded as held, then delivered in order', () => {
     const { relay, send, delivered, events } = setup();
     relay.started('n2', 2);
     send('n1', 'n2', { type: 'A' });
@@ -197,7 +197,7 @@ describe('lives', () => {
     ]);
   });
 
-  test('what reaches a node that is down is lost, and recorded so', () => {
+  test('messages to a node that is down or unknown are recorded as dropped', () => {
     const { relay, send, delivered, events } = setup();
     relay.stopped('n2');
     send('n1', 'n2', { type: 'A' });
@@ -210,8 +210,8 @@ describe('lives', () => {
   });
 });
 
-describe('what a run waits for', () => {
-  test('is no message of the background, on its way or sent', () => {
+describe('activity', () => {
+  test('excludes background messages', () => {
     const network = { delay: { constant: 5 * MS }, order: 'any' as const, loss: 0, duplicate: 0 };
     const { relay, send, run, at } = setup({ background: ['beat'], network });
     at(1, () => send('n1', 'n2', { type: 'A' }));
@@ -222,7 +222,7 @@ describe('what a run waits for', () => {
     expect([...waited, relay.inFlight(), relay.lastActivity()]).toEqual([1, 0, 0, 6 * MS]);
   });
 
-  test('is not that somebody who is down stops being asked', () => {
+  test('excludes messages to a node that is down', () => {
     const { relay, send, run, at } = setup();
     at(1, () => send('n1', 'n2', { type: 'A' }));
     at(2, () => relay.stopped('n2'));
@@ -232,7 +232,7 @@ describe('what a run waits for', () => {
   });
 });
 
-test('an answer goes to the life of a client that waits for it', () => {
+test('a reply goes to the client incarnation that waits for it', () => {
   const { relay, send, events } = setup({
     requestingIncarnation: (_client, inReplyTo) => (inReplyTo === 1 ? 1 : undefined),
   });
@@ -248,7 +248,7 @@ test('an answer goes to the life of a client that waits for it', () => {
 });
 
 describe('payloads', () => {
-  test('garbage is recorded in base64 and goes nowhere', () => {
+  test('a malformed payload is recorded in base64 and not delivered', () => {
     const { relay, delivered, events } = setup();
     relay.publish('n1', 1, 'n2', Buffer.from('\n{"i":0}'), {});
     relay.report('n1', 1, Buffer.from('{"kind":"no id"}'), {});
@@ -256,24 +256,24 @@ describe('payloads', () => {
     expect(delivered).toEqual([]);
     expect(events).toMatchObject([
       { v: 'relay', k: 'garbled', node: 'n1', seq: 1, to: 'n2', raw: Buffer.from('\n{"i":0}').toString('base64') },
-      { v: 'relay', k: 'garbled', node: 'n1', seq: 2, why: 'its kind is no id' },
+      { v: 'relay', k: 'garbled', node: 'n1', seq: 2, why: 'the event kind is not a valid identifier' },
       { v: 'node', k: 'enter', node: 'n1', seq: 3 },
     ]);
   });
 
-  test('the subject wins over the envelope, and the lie is recorded', () => {
+  test('the subject overrides a false envelope, and the mismatch is recorded', () => {
     const raw: string[] = [];
     const { relay, events } = setup({
-      deliver: (_to, _life, _n, payload) => raw.push(Buffer.from(payloadBytes(payload)).toString()),
+      deliver: (_to, _incarnation, _n, payload) => raw.push(Buffer.from(payloadBytes(payload)).toString()),
     });
     relay.publish('n1', 1, 'n2', Buffer.from('{"src":"n3","dest":"n2","body":{"type":"A"}}'), {});
     relay.publish('n1', 1, 'n2', Buffer.from('{"body":{"type":"A"}}'), {});
     const right = '{"src":"n1","dest":"n2","body":{"type":"A"}}';
     expect(raw).toEqual([right, right]);
-    expect(events.filter((e) => e.k === 'send').map((e) => e.why)).toEqual(['its src says "n3"', undefined]);
+    expect(events.filter((e) => e.k === 'send').map((e) => e.why)).toEqual(['its src field is "n3"', undefined]);
   });
 
-  test('order claims are kept where they say something', () => {
+  test('Ts-Seq is recorded only if it is unexpected, and Ts-Seen whenever it is present', () => {
     const { relay, events } = setup();
     const payload = Buffer.from('{"body":{"type":"A"}}');
     relay.publish('n1', 1, 'n2', payload, { seq: 1, seen: 0 });
@@ -285,7 +285,7 @@ describe('payloads', () => {
     expect(sends).toEqual([
       { seq: 1, seen: 0 },
       { seq: 2, claimedSeq: 3 },
-      { seq: 3, why: 'its Ts-Seq is no number in range' },
+      { seq: 3, why: 'its Ts-Seq header is not an integer from 0 to 2^31 - 1' },
     ]);
   });
 });

@@ -1,6 +1,6 @@
 import { parseDistribution, parseDuration, sampleDuration } from './duration.js';
 
-describe('durations', () => {
+describe('parseDuration', () => {
   test.each([
     ['5ms', 5e6],
     ['1.5s', 1.5e9],
@@ -8,15 +8,15 @@ describe('durations', () => {
     ['7ns', 7],
     ['2m', 120e9],
     ['0s', 0],
-  ])('%s', (text, ns) => expect(parseDuration(text)).toBe(ns));
+  ])('parses %s', (text, ns) => expect(parseDuration(text)).toBe(ns));
 
-  test.each(['5', '5 ms', '-5ms', '0.5ns', 'ms', '1e3ms', '5MS', '', '99999999999s', 5, null])('%j is none', (text) =>
+  test.each(['5', '5 ms', '-5ms', '0.5ns', 'ms', '1e3ms', '5MS', '', '99999999999s', 5, null])('rejects %j', (text) =>
     expect(parseDuration(text)).toBeUndefined(),
   );
 });
 
-describe('spans', () => {
-  test('are read in three forms', () => {
+describe('distributions', () => {
+  test('may be constant, uniform or exponential', () => {
     expect(parseDistribution('5ms')).toEqual({ constant: 5e6 });
     expect(parseDistribution({ uniform: ['1ms', '2ms'] })).toEqual({ uniform: [1e6, 2e6] });
     expect(parseDistribution({ exponential: '5ms' })).toEqual({ exponential: 5e6 });
@@ -25,7 +25,7 @@ describe('spans', () => {
     expect(parseDistribution(null)).toBeUndefined();
   });
 
-  test('an exponential draw is -mean ln(1 - u), to the nanosecond below', () => {
+  test('an exponential sample is within 1 ns of -mean * ln(1 - u)', () => {
     const mean = 1e9;
     for (const u of [0, 1e-9, 0.1, 0.5, 0.9, 0.999999, 1 - 2 ** -53]) {
       const exact = -mean * Math.log(1 - u);

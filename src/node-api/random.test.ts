@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { integerIn, keyedRandom, pickWeighted } from './random.js';
 
-describe('chance', () => {
-  test('is keyed by seed, purpose, who and ordinal', () => {
+describe('keyedRandom', () => {
+  test('depends on seed, purpose, owner and ordinal', () => {
     const draws = [
       keyedRandom(1, 'delay', 'n1->n2')(0),
       keyedRandom(2, 'delay', 'n1->n2')(0),
@@ -15,13 +15,13 @@ describe('chance', () => {
     expect(keyedRandom(1, 'delay', 'n1->n2')(0)).toBe(draws[0]);
   });
 
-  test('never changes: seeds in reports must mean the same in every version', () => {
+  test('returns fixed values, so that a reported seed means the same in every version', () => {
     expect([0, 1, 2].map(keyedRandom(7, 'amount', 'c1'))).toEqual([
       0.6907825992703158, 0.5777259288577785, 0.9970846031859435,
     ]);
   });
 
-  test('is even: 64 bins of 64,000 draws stay within a fifth of their share', () => {
+  test('is uniform: with 64,000 samples, each of 64 bins is within 20% of its expected count', () => {
     const draw = keyedRandom(3, 'even', 'x');
     const bins = new Array<number>(64).fill(0);
     for (let n = 0; n < 64_000; n++) bins[Math.floor(draw(n) * 64)]!++;
@@ -29,7 +29,7 @@ describe('chance', () => {
     expect(Math.max(...bins)).toBeLessThan(1200);
   });
 
-  test('integers cover both ends, weights that are 0 are never drawn', () => {
+  test('integerIn includes both bounds, and pickWeighted never picks a zero weight', () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (draw) => {
         expect(integerIn(draw, 3, 5)).toBe(3 + Math.floor(draw * 3));

@@ -8,7 +8,7 @@ const preamble = 'scenario: t\nsystem: mutex-ledger\n';
 const transferScenario = (expect: string) =>
   `${preamble}steps:\n  - {client: c1, at: n1, do: {transfer: {to: n2, amount: 4}}, as: t1, expect: ${expect}}\n`;
 
-/** c1's transfer, which ends as given, and the final reads of two nodes. */
+/** Builds a history of one transfer by c1 with the given completion, followed by one final read per node. */
 function history(end: { k: string; result?: object; why?: string } | undefined, finals: Record<string, number>[] = []) {
   const body = JSON.stringify({ do: 'transfer', at: 'n1', to: 'n2', amount: 4 });
   return historyFromEvents({ nodes: ['n1', 'n2', 'n3'], clients: ['c1'] }, [
@@ -45,19 +45,19 @@ const refused = { k: 'ok', result: { result: 'refused', balance: 2 } };
 
 test.each([
   ['ok', applied, []],
-  ['ok', refused, ['t1 should have come to ok, but came to refused with result refused, balance 2']],
+  ['ok', refused, ['t1 returned refused with result refused, balance 2; expected ok']],
   ['refused', refused, []],
   ['{anyOf: [ok, refused]}', refused, []],
   ['{balance: {between: [5, 7]}}', applied, []],
-  ['{balance: 7}', applied, ['t1 should have come to balance: 7, but came to ok with result applied, balance 6']],
-  ['ok', { k: 'info', why: 'timeout' }, ['t1 should have come to ok, but came to info (timeout)']],
+  ['{balance: 7}', applied, ['t1 returned ok with result applied, balance 6; expected balance: 7']],
+  ['ok', { k: 'info', why: 'timeout' }, ['t1 returned info (timeout); expected ok']],
   ['fail', { k: 'fail', why: 'no' }, []],
-  ['ok', undefined, ['t1 should have come to ok, but never ended']],
-])('a step that expects %s', (expect_, end, expected) => {
-  expect(unmet(transferScenario(expect_), history(end))).toEqual(expected);
+  ['ok', undefined, ['t1 never completed; expected ok']],
+])('compares a step that expects %s with its completion', (expectation, end, expected) => {
+  expect(unmet(transferScenario(expectation), history(end))).toEqual(expected);
 });
 
-test('a step cannot expect a result that there never is', () => {
+test('rejects a step that expects an impossible result', () => {
   expect(() => parseScenario(transferScenario('{result: ok}'), 't.yaml', SCENARIO_CONTEXT)).toThrow(
     /there is no result "ok".*expected one of applied or refused; or expect: ok/s,
   );
@@ -66,7 +66,7 @@ test('a step cannot expect a result that there never is', () => {
 describe('finally', () => {
   const text = `${transferScenario('ok')}finally:\n  anyOf:\n    - {balances: {n1: 6, n2: 14}}\n    - {balances: {n1: 10, n2: 10}}\n`;
 
-  test('every node must show one of the allowed states', () => {
+  test('requires every node to match one of the allowed states', () => {
     expect(
       unmet(
         text,
@@ -84,10 +84,10 @@ describe('finally', () => {
           { n1: 6, n2: 10 },
         ]),
       ),
-    ).toEqual(['at the end n2 has {n1: 6, n2: 10}, where {n1: 6, n2: 14} or {n1: 10, n2: 10} was expected']);
+    ).toEqual(['the final balances on n2 are {n1: 6, n2: 10}; expected {n1: 6, n2: 14} or {n1: 10, n2: 10}']);
   });
 
-  test('accounts that are none are no account that was expected', () => {
+  test('ignores malformed entries in a final read', () => {
     const history = historyFromEvents({ nodes: ['n1'] }, [
       { v: 'client', k: 'invoke', node: 'harness', life: 1, op: 1, body: JSON.stringify({ do: 'dump', at: 'n1' }) },
       {
@@ -100,26 +100,26 @@ describe('finally', () => {
       },
     ]);
     expect(unmet(`${preamble}workload: {operations: 1}\nfinally: {balances: {n1: 6}}\n`, history)).toEqual([
-      'at the end account n1 holds 5 on n1; 6 was expected',
+      'the final balance of account n1 is 5 on n1; expected 6',
     ]);
   });
 
-  test('says what is wrong once, who tells it, and nothing else', () => {
+  test('reports each mismatch once, with the nodes that have it', () => {
     const single = `${transferScenario('ok')}finally: {balances: {n1: 6, n2: 14}}\n`;
     const right = { n1: 6, n2: 14 };
     const wrong = { n1: 6, n2: 13, n3: 10 };
     expect(unmet(single, history(applied, [right, wrong, wrong]))).toEqual([
-      'at the end account n2 holds 13 on n2 and n3; 14 was expected',
+      'the final balance of account n2 is 13 on n2 and n3; expected 14',
     ]);
     expect(unmet(single, history(applied, [{ n1: 6, n2: 0 }, wrong, wrong]))).toEqual([
-      'at the end account n2 holds 0 on n1 and 13 on n2 and n3; 14 was expected',
+      'the final balance of account n2 is 0 on n1 and 13 on n2 and n3; expected 14',
     ]);
     expect(unmet(text, history(applied, [right, wrong, wrong]))).toEqual([
-      'at the end n2 and n3 have {n1: 6, n2: 13}, where {n1: 6, n2: 14} or {n1: 10, n2: 10} was expected',
+      'the final balances on n2 and n3 are {n1: 6, n2: 13}; expected {n1: 6, n2: 14} or {n1: 10, n2: 10}',
     ]);
   });
 
-  test('is short, however many accounts there are', () => {
+  test('keeps the message short for thousands of accounts', () => {
     const accounts = Array.from({ length: 9000 }, (_, i) => String(i + 1));
     const all = (balance: number) => Object.fromEntries(accounts.map((name) => [name, balance]));
     const states = [all(10), all(11)].map((balances) => ({
@@ -130,15 +130,15 @@ describe('finally', () => {
     expect([missed!.summary.length < 300, others]).toEqual([true, []]);
   });
 
-  test('an account that no node tells is not as expected', () => {
+  test('reports an account that no node returned', () => {
     expect(
       unmet(`${transferScenario('ok')}finally: {balances: {n1: 6, n2: 14}}\n`, history(applied, [{ n1: 6 }])),
-    ).toEqual(['the final balance of n2 is not known: no node told it']);
+    ).toEqual(['the final balance of n2 is unknown: no node returned it']);
   });
 
-  test('is unmet where no node answered', () => {
+  test('is unmet if no node replied', () => {
     expect(unmet(text, history(applied))).toEqual([
-      'the final balances are not known: no node answered the final reads',
+      'the final balances are unknown: no node replied to the final reads',
     ]);
   });
 });

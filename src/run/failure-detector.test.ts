@@ -15,15 +15,15 @@ import { createRunner } from './runner/runner.js';
 import { builtInProgram } from './simulate.js';
 
 const S = 1e9;
-/** By then all nodes are up, and clients at work. */
+/** A time at which all nodes are up and the clients have started. */
 const EARLY = 30e6;
 
 /**
- * Runs nodes as if they were processes, but in virtual time. `hears` says when n2 gets to hear what is delivered to it at
- * some time; undefined: never.
+ * Simulates a run on a host that claims to be NATS, which enables the failure detector. `deliveryTime` maps the time of a
+ * delivery to n2 to the time at which n2 receives it, or to undefined if it never does.
  */
 function run(deliveryTime: (at: number) => number | undefined, faults = '') {
-  const text = `scenario: n2 is odd
+  const text = `scenario: n2 is slow or silent
 system: snapshot-bank
 workload: {clients: 3, operations: 300, mix: {send: 1, balance: 2}}
 faults: [${faults}]
@@ -56,45 +56,45 @@ faults: [${faults}]
   const { verdict, checks } = checkRun(scenario, history, runner.silent());
   const rules = checks.flatMap(({ violations }) => violations.map(({ rule }) => rule));
   const [invoke, silent] = [history.kindOf('client', 'invoke'), history.kindOf('run', 'silent')];
-  const asked = history.kind.subarray(0, history.length).filter((kind) => kind === invoke).length;
+  const invocations = history.kind.subarray(0, history.length).filter((kind) => kind === invoke).length;
   return {
     why: runner.silent(),
     verdict: verdict.verdict,
     rules: [...new Set(rules)],
-    isTold: silent >= 0 && history.kind.includes(silent),
-    lasted: history.time[history.length - 1]!,
-    asked,
+    isRecorded: silent >= 0 && history.kind.includes(silent),
+    duration: history.time[history.length - 1]!,
+    invocations,
     isSettled: runner.broken() === undefined,
   };
 }
 
-test('a node that hears nothing any more ends the run soon, is named, and the others are still read', () => {
-  const { why, rules, isTold, lasted } = run((at) => (at < EARLY ? at : undefined));
-  expect(why).toMatch(/^n2 has not answered since 0\.0[23]\d s$/);
-  // Whether the money is all there, nobody can say.
+test('names a node that stops receiving, ends the run early, and still reads the other nodes', () => {
+  const { why, rules, isRecorded, duration } = run((at) => (at < EARLY ? at : undefined));
+  expect(why).toMatch(/^n2 has not responded since t=0\.0[23]\d s$/);
+  // Money conservation cannot be decided without n2, so it is not violated.
   expect(rules).toEqual(['unanswered', 'silent']);
-  expect(isTold).toBe(true);
-  expect(lasted).toBeLessThan(25 * S);
+  expect(isRecorded).toBe(true);
+  expect(duration).toBeLessThan(25 * S);
 });
 
-test('one that takes longer than an operation may is slow, and not given up', () => {
-  const { why, asked, lasted } = run((at) => at + 8 * S);
+test('does not declare a node silent that is merely slower than the operation timeout', () => {
+  const { why, invocations, duration } = run((at) => at + 8 * S);
   expect(why).toBeUndefined();
-  expect(asked).toBeGreaterThanOrEqual(300);
-  expect(lasted).toBeGreaterThan(400 * S);
+  expect(invocations).toBeGreaterThanOrEqual(300);
+  expect(duration).toBeGreaterThan(400 * S);
 });
 
 test.each([
   ['is paused', '{at: 20ms, for: 60s, pause: n2}'],
-  ['is cut off, and does nothing but wait for others', '{at: 20ms, for: 60s, partition: {isolate: n2}}'],
-  ['waits for a message that takes long', '{when: {message: Transfer, nth: 1}, delay: 60s}'],
-])('one that %s is not given up', (_, fault) => {
-  const { why, asked } = run((at) => (at < EARLY || at > 60 * S ? at : 60 * S), fault);
+  ['is partitioned and waiting for its peers', '{at: 20ms, for: 60s, partition: {isolate: n2}}'],
+  ['is waiting for a delayed message', '{when: {message: Transfer, nth: 1}, delay: 60s}'],
+])('does not declare a node silent that %s', (_, fault) => {
+  const { why, invocations } = run((at) => (at < EARLY || at > 60 * S ? at : 60 * S), fault);
   expect(why).toBeUndefined();
-  expect(asked).toBeGreaterThanOrEqual(300);
+  expect(invocations).toBeGreaterThanOrEqual(300);
 });
 
-test('of many silent nodes the first is told, and some of the others', () => {
+test('describes the first silent node and lists only a few of the others', () => {
   const queue = createEventQueue();
   const found: string[] = [];
   const detector = createFailureDetector({
@@ -117,10 +117,10 @@ test('of many silent nodes the first is told, and some of the others', () => {
   });
   while (queue.step());
   expect(found).toEqual(['n1', 'n2', 'n4', 'n5', 'n6', 'n7', 'n8']);
-  expect(detector.describe()).toBe('n1 has not answered since 1.250 s; nor have n2, n4, n5, n6 and 2 more');
+  expect(detector.describe()).toBe('n1 has not responded since t=1.250 s; also silent: n2, n4, n5, n6 and 2 more');
 });
 
-test('whose process is gone is not waited for', () => {
+test('skips the grace period for a node whose process has exited', () => {
   const queue = createEventQueue();
   const found: [string, number][] = [];
   const detector = createFailureDetector({

@@ -9,7 +9,9 @@ import { runScenario } from './run.js';
 const out = mkdtempSync(join(tmpdir(), 'touchstone-faults-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 
-/** Runs a scenario on the embedded broker; answers the run's own rows and those of faults, as `kind node.life`. */
+/**
+ * Runs a scenario on the embedded broker. Returns its run and fault events before healing, as `kind node.incarnation`.
+ */
 async function runWithFaults(faults: string): Promise<string[]> {
   const text = `scenario: faults on a broker
 system: mutex-ledger
@@ -34,23 +36,22 @@ limits: {quiet: 50ms}
   return lines.slice(0, lines.indexOf('healed'));
 }
 
-/** The rows of one node. */
 const eventsOf = (node: string, lines: string[]) => lines.filter((line) => line.includes(`${node}.`));
 
-test('a crashed node is started again, as its next life', async () => {
+test('restarts a crashed node as a new incarnation', async () => {
   const lines = await runWithFaults('{at: 20ms, for: 100ms, crash: n2}');
   expect(eventsOf('n2', lines)).toEqual(['start n2.1', 'ready n2.1', 'crash n2.1', 'start n2.2', 'ready n2.2']);
   expect(lines.indexOf('begin')).toBeLessThan(lines.indexOf('crash n2.1'));
   expect(lines.indexOf('end')).toBeLessThan(lines.indexOf('start n2.2'));
 });
 
-test('a paused node goes on in the same life', async () => {
+test('resumes a paused node in the same incarnation', async () => {
   const lines = await runWithFaults('{at: 20ms, for: 100ms, pause: n2}');
   expect(eventsOf('n2', lines)).toEqual(['start n2.1', 'ready n2.1']);
   expect(lines.filter((line) => line === 'begin' || line === 'end')).toEqual(['begin', 'end']);
 });
 
-test('a broker that is started anew ends every life, and each begins again', async () => {
+test('restarts every node after a broker restart', async () => {
   const lines = await runWithFaults('{at: 200ms, broker: restart}');
   for (const node of ['n1', 'n2', 'n3']) {
     const expected = ['start 1', 'ready 1', 'crash 1', 'start 2', 'ready 2'];
@@ -58,11 +59,11 @@ test('a broker that is started anew ends every life, and each begins again', asy
   }
 });
 
-test('a fault that no broker can do is refused before anything runs', async () => {
+test('rejects an unsupported fault before starting the run', async () => {
   const text =
     'scenario: x\nsystem: mutex-ledger\nworkload: {}\nfaults: [{at: 1ms, loss: 1}, {at: 5ms, skew: {node: n1, by: 5ms}}]\n';
   const scenario = parseScenario(text, 'x.yaml', SCENARIO_CONTEXT);
   const run = runScenario(scenario, { host: { kind: 'nats', broker: 'embedded' }, out: join(out, 'never') });
-  await expect(run).rejects.toThrow('x.yaml: fault 2, skew, cannot be done on a broker: all processes of a machine');
+  await expect(run).rejects.toThrow('x.yaml: fault 2 (skew) is not supported on a broker: all processes on a machine');
   expect(existsSync(join(out, 'never'))).toBe(false);
 });

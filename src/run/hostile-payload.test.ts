@@ -14,7 +14,7 @@ import { openScenario } from './open-scenario.js';
 const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
 const header = createRunHeader(scenario, SYSTEMS['mutex-ledger']!, { run: 'r', host: 'nats', identities: 'enforced' });
 
-/** Records what a node says, word for word, and reads the history back. */
+/** Records the payloads as publications of n1, and parses the resulting history. */
 function recorded(payloads: readonly Uint8Array[], channel: 'message' | 'event'): History {
   const sink = memorySink();
   let clock = 0;
@@ -42,7 +42,7 @@ function recorded(payloads: readonly Uint8Array[], channel: 'message' | 'event')
   return parseHistory(sink.bytes(), 'hostile');
 }
 
-/** Each row as the recorder must have set it, whatever the payload says. */
+/** Returns the fields of each event that only the recorder may set. */
 function rowsOf(history: History): unknown[] {
   return Array.from({ length: history.length }, (_, row) => {
     const { v, k } = history.kinds[history.kind[row]!]!;
@@ -89,48 +89,54 @@ const hostileBody = fc
   )
   .map((fields) => ({ ...RECORDER_FIELDS, ...fields }));
 
-test.each(['message', 'event'] as const)('no %s ends a line or sets a field of the recorder', (channel) => {
-  fc.assert(
-    fc.property(fc.array(fc.tuple(hostileBody, hostileText), { maxLength: 5 }), (bodies) => {
-      const payloads = bodies.map(([body, type]) =>
-        Buffer.from(
-          JSON.stringify(
-            channel === 'message'
-              ? { ...RECORDER_FIELDS, src: 'n1', dest: 'n2', body: { ...body, type } }
-              : { ...body, kind: 'enter' },
-            null,
-            1,
+test.each(['message', 'event'] as const)(
+  "a hostile %s cannot inject a line or override the recorder's fields",
+  (channel) => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(hostileBody, hostileText), { maxLength: 5 }), (bodies) => {
+        const payloads = bodies.map(([body, type]) =>
+          Buffer.from(
+            JSON.stringify(
+              channel === 'message'
+                ? { ...RECORDER_FIELDS, src: 'n1', dest: 'n2', body: { ...body, type } }
+                : { ...body, kind: 'enter' },
+              null,
+              1,
+            ),
           ),
-        ),
-      );
-      const history = recorded(payloads, channel);
-      const kind = channel === 'message' ? 'relay/send' : 'node';
-      const rows = rowsOf(history).filter((row) => ['relay/send', 'node'].includes((row as string[])[0]!));
-      expect(rows).toEqual(bodies.map((_, n) => [kind, 'n1', 1, n + 1]));
-      for (const [n, [body, type]] of bodies.entries()) {
-        const row = rowsOf(history).findIndex((r) => (r as unknown[])[3] === n + 1 && (r as unknown[])[0] === kind);
-        const sent = channel === 'message' ? { ...body, type } : { ...body, kind: 'enter' };
-        expect(history.body(row)).toEqual(JSON.parse(JSON.stringify(sent)));
-      }
-      expect(history.ending).toBe('sealed');
-    }),
-    { seed: 1, numRuns: 200 },
-  );
-});
+        );
+        const history = recorded(payloads, channel);
+        const kind = channel === 'message' ? 'relay/send' : 'node';
+        const rows = rowsOf(history).filter((row) => ['relay/send', 'node'].includes((row as string[])[0]!));
+        expect(rows).toEqual(bodies.map((_, n) => [kind, 'n1', 1, n + 1]));
+        for (const [n, [body, type]] of bodies.entries()) {
+          const row = rowsOf(history).findIndex((r) => (r as unknown[])[3] === n + 1 && (r as unknown[])[0] === kind);
+          const sent = channel === 'message' ? { ...body, type } : { ...body, kind: 'enter' };
+          expect(history.body(row)).toEqual(JSON.parse(JSON.stringify(sent)));
+        }
+        expect(history.ending).toBe('sealed');
+      }),
+      { seed: 1, numRuns: 200 },
+    );
+  },
+);
 
-test.each(['message', 'event'] as const)('no bytes at all do so as a %s', (channel) => {
-  const bytes = fc.oneof(
-    fc.uint8Array({ maxLength: 64 }),
-    hostileText.map((text) => Buffer.from(text)),
-  );
-  fc.assert(
-    fc.property(fc.array(bytes, { maxLength: 5 }), (payloads) => {
-      const history = recorded(payloads, channel);
-      const rows = rowsOf(history).slice(1);
-      expect(rows.filter((row) => (row as string[])[0] !== 'relay/drop')).toEqual(
-        payloads.map((_, n) => ['relay/garbled', 'n1', 1, n + 1]),
-      );
-    }),
-    { seed: 1, numRuns: 200 },
-  );
-});
+test.each(['message', 'event'] as const)(
+  'arbitrary bytes on the %s subject are recorded as one malformed payload',
+  (channel) => {
+    const bytes = fc.oneof(
+      fc.uint8Array({ maxLength: 64 }),
+      hostileText.map((text) => Buffer.from(text)),
+    );
+    fc.assert(
+      fc.property(fc.array(bytes, { maxLength: 5 }), (payloads) => {
+        const history = recorded(payloads, channel);
+        const rows = rowsOf(history).slice(1);
+        expect(rows.filter((row) => (row as string[])[0] !== 'relay/drop')).toEqual(
+          payloads.map((_, n) => ['relay/garbled', 'n1', 1, n + 1]),
+        );
+      }),
+      { seed: 1, numRuns: 200 },
+    );
+  },
+);

@@ -14,7 +14,7 @@ const SCENARIOS = [
   'branch-bank/reference-random-weather',
 ].map((name) => openScenario(join(PACKAGE_ROOT, 'scenarios', `${name}.yaml`)));
 
-test('a run that is only judged has the history and the verdicts of one that was written and read again', () => {
+test('the in-memory recorder yields the same history and verdicts as serializing and parsing', () => {
   fc.assert(
     fc.property(fc.constantFrom(...SCENARIOS), fc.nat(), (scenario, seed) => {
       const { log: written, bytes: _, ...checked } = runInSimulation(withSeed(scenario, seed));
@@ -25,7 +25,7 @@ test('a run that is only judged has the history and the verdicts of one that was
         const other = direct![name as keyof typeof columns];
         if (typeof column !== 'function') expect(other).toEqual(column);
       }
-      // After all checkers have seen them, so that it shows if one has changed something.
+      // The bodies are compared after checking, which also detects a checker that modifies them.
       const read = ({ body, bodyText, bodyLength, why, txName, tx }: typeof columns) =>
         Array.from({ length: written!.length }, (_, row) => [
           body(row),

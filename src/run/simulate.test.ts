@@ -13,19 +13,19 @@ const historyBytes = (seed: number): Buffer => {
   return Buffer.from(sink.bytes());
 };
 
-test('the same seed gives the same bytes, and another seed gives another run', () => {
+test('produces identical bytes for the same seed, and a different run for another seed', () => {
   expect(historyBytes(5).equals(historyBytes(5))).toBe(true);
   expect(historyBytes(5).equals(historyBytes(6))).toBe(false);
 });
 
-test('a program of its own cannot be simulated, and neither can a scenario that asks for a broker', () => {
+test('rejects an external program, and a scenario that requires a broker', () => {
   expect(() => runInSimulation(withNodeCommand(contention, ['python3', 'node.py']))).toThrow(
-    'n1 is a program of its own (python3 node.py); it can only run on a broker',
+    'n1 runs an external program (python3 node.py), which cannot be simulated; run it on a broker',
   );
-  expect(() => runInSimulation({ ...contention, host: 'nats' })).toThrow('asks for host: nats; leave --sim out');
+  expect(() => runInSimulation({ ...contention, host: 'nats' })).toThrow('requires host: nats; run it without --sim');
 });
 
-test('a disk that is full ends the run with what the machine says, and is laid at no node', () => {
+test('throws the OS error if the disk is full, instead of blaming a node', () => {
   const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' });
   for (const capacity of [0, 100_000]) {
     let written = 0;

@@ -4,7 +4,7 @@ import { createEventQueue } from '../hosts/sim/event-queue.js';
 import type { Relay } from '../network/relay.js';
 import { createSupervisor } from './supervisor.js';
 
-/** Two nodes that are up; `done` is what was asked of their host, and what was recorded since. */
+/** Creates a supervisor with two ready nodes. `calls` collects later host calls, misbehavior and start failures. */
 function setup() {
   const queue = createEventQueue();
   const calls: string[] = [];
@@ -42,7 +42,7 @@ function setup() {
   supervisor.startAll();
   for (const node of ['n1', 'n2']) up(node, 1);
   calls.length = 0;
-  const act = (...actions: [NodeAction['do'], string?][]) => {
+  const apply = (...actions: [NodeAction['do'], string?][]) => {
     for (const [what, node = ''] of actions) supervisor.applyFault({ do: what, node } as NodeAction, true);
   };
   const exit = (node: string, incarnation: number, code: number | null = null) =>
@@ -50,55 +50,55 @@ function setup() {
   const advance = () => {
     for (let n = 0; n < 1000 && queue.step(); n++);
   };
-  return { done: calls, recorded, lives: supervisor, act, dies: exit, up, pass: advance, timesReady: () => timesReady };
+  return { calls, recorded, supervisor, apply, exit, up, advance, timesReady: () => timesReady };
 }
 
-test('of two faults that keep a node down, the later to end starts it again', () => {
-  const { done: calls, act, dies: exit } = setup();
-  act(['kill', 'n1']);
+test('restarts a node only when the last of two overlapping crashes ends', () => {
+  const { calls, apply, exit } = setup();
+  apply(['kill', 'n1']);
   exit('n1', 1);
-  act(['kill', 'n1'], ['start', 'n1']);
+  apply(['kill', 'n1'], ['start', 'n1']);
   expect(calls).toEqual(['kill n1.1']);
-  act(['start', 'n1']);
+  apply(['start', 'n1']);
   expect(calls).toEqual(['kill n1.1', 'start n1.2']);
 });
 
-test('a node that is not dead yet is started when it is', () => {
-  const { done: calls, act, dies: exit } = setup();
-  act(['kill', 'n1'], ['start', 'n1']);
+test('delays a restart until the killed process has exited', () => {
+  const { calls, apply, exit } = setup();
+  apply(['kill', 'n1'], ['start', 'n1']);
   expect(calls).toEqual(['kill n1.1']);
   exit('n1', 1);
   expect(calls).toEqual(['kill n1.1', 'start n1.2']);
 });
 
-test('of two faults that keep a node still, the later to end lets it go on', () => {
-  const { done: calls, act } = setup();
-  act(['pause', 'n1'], ['pause', 'n1'], ['resume', 'n1']);
+test('resumes a node only when the last of two overlapping pauses ends', () => {
+  const { calls, apply } = setup();
+  apply(['pause', 'n1'], ['pause', 'n1'], ['resume', 'n1']);
   expect(calls).not.toContain('resume n1.1');
-  act(['resume', 'n1']);
+  apply(['resume', 'n1']);
   expect(calls[calls.length - 1]).toBe('resume n1.1');
 });
 
-test('who loses its connection has two seconds to go, and is started again', () => {
-  const { done: calls, act, dies: exit, up, pass: advance } = setup();
-  act(['cut']);
+test('restarts a disconnected node that exits, and kills one that does not', () => {
+  const { calls, apply, exit, up, advance } = setup();
+  apply(['cut']);
   exit('n1', 1, 1);
   up('n1', 2);
   advance();
   expect(calls).toEqual(['cut', 'start n1.2', 'misbehaved n2', 'kill n2.1']);
 });
 
-test('who stands still does not notice that its connection is lost', () => {
-  const { done: calls, act } = setup();
-  act(['pause', 'n1'], ['cut']);
+test('kills a paused node on disconnect, because it cannot notice the lost connection', () => {
+  const { calls, apply } = setup();
+  apply(['pause', 'n1'], ['cut']);
   expect(calls).toEqual(['pause n1.1', 'kill n1.1', 'cut']);
 });
 
-test('a program that cannot be run has not died', () => {
-  const { done: calls, recorded, lives: supervisor, act } = setup();
-  act(['kill', 'n1']);
+test('records a program that cannot be spawned as stopped, not as dead', () => {
+  const { calls, recorded, supervisor, apply } = setup();
+  apply(['kill', 'n1']);
   supervisor.exited('n1', 1, { code: null, signal: 'SIGKILL', planned: true });
-  act(['start', 'n1']);
+  apply(['start', 'n1']);
   supervisor.exited('n1', 2, {
     code: null,
     signal: null,
@@ -106,26 +106,26 @@ test('a program that cannot be run has not died', () => {
     neverStarted: true,
     stderrTail: 'cannot run "x"',
   });
-  expect(recorded.at(-1)).toMatchObject({ k: 'stop', node: 'n1', life: 2, why: 'it never began: cannot run "x"' });
+  expect(recorded.at(-1)).toMatchObject({ k: 'stop', node: 'n1', life: 2, why: 'failed to start: cannot run "x"' });
   expect(calls.at(-1)).toBe('n1 could not be started: cannot run "x"');
 });
 
-test('of the last words of who dies before it is ready, the line that says most is told', () => {
-  const { done: calls, lives: supervisor, act, dies: exit } = setup();
-  act(['kill', 'n1'], ['start', 'n1']);
+test('reports the most informative stderr line of a node that exits before it is ready', () => {
+  const { calls, supervisor, apply, exit } = setup();
+  apply(['kill', 'n1'], ['start', 'n1']);
   exit('n1', 1);
   supervisor.started('n1', 2);
   const stderrTail = 'Traceback (most recent call last):\n  File "node.py", line 7\nKeyError: "late"';
   supervisor.exited('n1', 2, { code: 1, signal: null, planned: false, stderrTail });
   const why = 'code 1: Traceback (most recent call last): ... KeyError: "late"';
-  expect(calls).toContain(`n1 exited before it answered init (${why})`);
+  expect(calls).toContain(`n1 exited before replying to init (${why})`);
 });
 
-test('a node that dies as soon as it is ready does not keep the others from beginning', () => {
-  const { lives: supervisor, act, dies: exit, up, timesReady } = setup();
-  act(['kill', 'n1'], ['kill', 'n2']);
+test('does not wait for a node that died right after becoming ready', () => {
+  const { supervisor, apply, exit, up, timesReady } = setup();
+  apply(['kill', 'n1'], ['kill', 'n2']);
   for (const node of ['n1', 'n2']) exit(node, 1);
-  act(['start', 'n1'], ['start', 'n2']);
+  apply(['start', 'n1'], ['start', 'n2']);
   const before = timesReady();
   up('n1', 2);
   expect(timesReady()).toBe(before);

@@ -2,7 +2,7 @@ import { twoClusterHistory } from '../../test/support/run/two-cluster-bank.js';
 import { HARNESS } from '../history/event.js';
 import type { History } from '../history/history.js';
 
-/** The run from the clients' side: who asks whom for what, and how it ends. */
+/** Returns the clients' events: invocations, requests, replies and completions. */
 function clientTrace(history: History): string[] {
   const lines: string[] = [];
   for (let row = 0; row < history.length; row++) {
@@ -22,7 +22,7 @@ function clientTrace(history: History): string[] {
 
 const formatReason = (why: string): string => (why === '' ? '' : ` (${why})`);
 
-/** What the harness asked at the end, and was told. */
+/** Returns the results of the harness's final operations of one kind. */
 function finalReplies(history: History, what: string): { at: string; result: Record<string, unknown> }[] {
   const invoke = history.kindOf('client', 'invoke');
   const replies: { at: string; result: Record<string, unknown> }[] = [];
@@ -36,7 +36,7 @@ function finalReplies(history: History, what: string): { at: string; result: Rec
   return replies;
 }
 
-/** Balances by account, as the leaders tell them at the end. */
+/** Returns the final balances that the two leaders returned, in account order. */
 function balances(history: History): number[] {
   const dumps = finalReplies(history, 'dump').filter(({ at }) => at === 'n1' || at === 'n4');
   return dumps.flatMap(({ result }) => (result.accounts as { balance: number }[]).map(({ balance }) => balance));
@@ -46,8 +46,8 @@ const total = (history: History): number => balances(history).reduce((sum, balan
 
 const pay = (client: string, from: number, to: number) => ({ client, do: { pay: { from, to, amount: 5 } } });
 
-describe('a bank of two groups', () => {
-  test('is recorded with them, and each operation begins at a node that holds its account', () => {
+describe('a bank with two clusters', () => {
+  test('records the clusters in the header, and starts each operation at a holder of its account', () => {
     const history = twoClusterHistory(undefined, true, 1);
     expect(history.header).toMatchObject({
       format: 2,
@@ -62,7 +62,7 @@ describe('a bank of two groups', () => {
     expect(total(history)).toBe(2000);
   });
 
-  test('tells all accounts, page by page and in the order of their numbers', () => {
+  test('returns all accounts in pages, in numeric order', () => {
     const dumps = finalReplies(twoClusterHistory(undefined, false, 1), 'dump').filter(({ at }) => at === 'n2');
     expect(dumps.map(({ result }) => (result.accounts as { account: string }[]).map(({ account }) => account))).toEqual(
       [
@@ -73,7 +73,7 @@ describe('a bank of two groups', () => {
     );
   });
 
-  test('a payment that takes too long goes on in its old life, while its client does other things', () => {
+  test('continues a timed-out transfer in its old incarnation while the client moves on', () => {
     const history = twoClusterHistory(undefined, true, 1, {
       steps: [pay('c1', 1, 11), pay('c1', 12, 3)],
       limits: { timeout: '40ms' },
@@ -98,7 +98,7 @@ describe('a bank of two groups', () => {
     expect(total(history)).toBe(2000);
   });
 
-  test('has not settled while a payment is going to ask again; then the groups concerned are asked for it', () => {
+  test('does not settle while a retry is pending, and then queries only the cluster involved', () => {
     const history = twoClusterHistory(undefined, true, 1, {
       steps: [pay('c1', 1, 2)],
       limits: { timeout: '20ms', quiet: '10ms' },
@@ -111,7 +111,7 @@ describe('a bank of two groups', () => {
     );
   });
 
-  test('a client that crashes takes along what it was about to bring, and goes on with its next operation', () => {
+  test('loses the money in transit when a client crashes, and the client continues with its next operation', () => {
     const history = twoClusterHistory(undefined, true, 1, {
       steps: [pay('c1', 1, 11), pay('c1', 12, 3)],
       faults: [{ when: { message: 'take', from: 'c1', nth: 1 }, crash: 'c1', for: '10ms' }],
@@ -131,7 +131,7 @@ describe('a bank of two groups', () => {
     expect(total(history)).toBe(1995);
   });
 
-  test('what is left to a client that stays down is left undone', () => {
+  test('skips the remaining operations of a client that stays down', () => {
     const faults = [{ when: { message: 'take', from: 'c1', nth: 3 }, crash: 'c1' }];
     const lines = clientTrace(twoClusterHistory(undefined, true, 1, { faults }));
     const invokes = ['c1', 'c2', 'c3'].map((client) => lines.filter((line) => line.startsWith(`${client}.1 invoke`)));
@@ -140,7 +140,7 @@ describe('a bank of two groups', () => {
     expect(lines.filter((line) => line.endsWith('crash'))).toEqual(['c1.1 crash']);
   });
 
-  test('has a leader in each group, whom faults can name', () => {
+  test('lets a fault name the leader of each cluster', () => {
     const history = twoClusterHistory(undefined, true, 1, {
       faults: [{ at: '1ms', for: '5ms', pause: 'leader of g2' }],
     });
@@ -149,20 +149,20 @@ describe('a bank of two groups', () => {
   });
 
   test.each([
-    ['crash', 'c33', 'there is no node or client "c33"; nodes are n1'],
-    ['crash', 'leader', 'roles are leader of g1, leader of g2, clients are c1, c2, c3'],
+    ['crash', 'c33', 'unknown node or client "c33"; nodes are n1'],
+    ['crash', 'leader', 'roles are leader of g1, leader of g2; clients are c1, c2, c3'],
     ['pause', 'leadr of g2', 'did you mean leader of g2?'],
-  ])('{%s: %s} is answered with what there is', (fault, name, message) => {
+  ])('rejects {%s: %s} and shows the valid names', (fault, name, message) => {
     expect(() => twoClusterHistory(undefined, true, 1, { faults: [{ at: '1ms', [fault]: name }] })).toThrow(message);
   });
 
-  test('knows its accounts, and what it cannot know while its configuration is wrong', () => {
+  test('validates accounts and roles, but not roles that depend on an invalid config', () => {
     const withOverrides = (overrides: object) => () => twoClusterHistory(undefined, true, 1, { ...overrides });
     expect(withOverrides({ steps: [pay('c1', 1, 21)] })).toThrow('there is no account "21"');
     const elsewhere = { ...pay('c1', 11, 1), at: 'n3' };
-    expect(withOverrides({ steps: [elsewhere] })).toThrow(/n3 does not hold the account 11.*expected n4, n5 or n6/s);
+    expect(withOverrides({ steps: [elsewhere] })).toThrow(/n3 does not hold account 11.*expected n4, n5 or n6/s);
     const faults = [{ at: '1ms', pause: 'leader of g3' }];
-    expect(withOverrides({ faults })).toThrow('there is no node "leader of g3"');
+    expect(withOverrides({ faults })).toThrow('unknown node "leader of g3"');
     const only = { problems: [expect.objectContaining({ message: 'balance cannot be -1' })] };
     expect(withOverrides({ faults, config: { balance: -1 } })).toThrow(expect.objectContaining(only));
   });
@@ -171,7 +171,7 @@ describe('a bank of two groups', () => {
     ['lost', [-4]],
     ['twice', [4]],
     ['elsewhere', [-4, 4]],
-  ] as const)('a payment that is booked wrongly, %s, changes what the accounts hold at the end', (bug, changes) => {
+  ] as const)('the planted bug "%s" changes the final balances', (bug, changes) => {
     const [right, wrong] = [undefined, bug].map((one) => balances(twoClusterHistory(one, false, 1)));
     expect(wrong!.map((balance, i) => balance - right![i]!).filter((change) => change !== 0)).toEqual(changes);
   });

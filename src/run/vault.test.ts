@@ -1,19 +1,19 @@
 import { runVault, type VaultKind } from '../../test/support/run/vault.js';
 
-/** The first seed, of `count` from 1 on, in which something answered for is lost. */
+/** Returns the first seed from 1 to `count` that loses an acknowledged write. */
 function firstLoss(kind: VaultKind, count: number): number | undefined {
   for (let seed = 1; seed <= count; seed++) if (runVault(kind, seed).lost.length > 0) return seed;
   return undefined;
 }
 
-test('who answers before the disk is synced loses what was answered for', () => {
+test('acknowledging before the sync loses acknowledged writes', () => {
   expect(firstLoss('answers-first', 1000)).toBeLessThanOrEqual(1000);
 });
 
-test('who writes behind the torn end of a log loses what comes after it', () => {
+test('appending after a torn record loses the later writes', () => {
   expect(firstLoss('keeps-torn-tail', 1000)).toBeLessThanOrEqual(1000);
 });
 
-test('who syncs before answering loses nothing', () => {
+test('syncing before acknowledging loses nothing', () => {
   expect(firstLoss('syncs-first', 100)).toBeUndefined();
 });

@@ -15,44 +15,44 @@ function createFile(name: string, text: string, mode = 0o755): string {
   return path;
 }
 
-test('what the system can run: by its path, or on PATH', () => {
+test('accepts a runnable program given by path or found on PATH', () => {
   expect(whyNotRunnable(process.execPath)).toBeUndefined();
   expect(whyNotRunnable('sh')).toBeUndefined();
   expect(whyNotRunnable(createFile('script', '#!/bin/sh\nexit\n'))).toBeUndefined();
   expect(whyNotRunnable(createFile('plain', 'exit\n'))).toBeUndefined();
   expect(whyNotRunnable(createFile('a.py', '#!/usr/bin/env -S sh -e\n'))).toBeUndefined();
-  // As the system does, the first that can be run is taken.
+  // Like the OS, the check skips PATH entries that cannot be run.
   mkdirSync(join(folder, 'first', 'plain'), { recursive: true });
   expect(whyNotRunnable('plain', { PATH: `${folder}/first:${folder}` })).toBeUndefined();
 });
 
 test.each<[string, () => string, string]>([
-  ['not on PATH', () => 'pyhton3', 'is no program on PATH'],
-  ['not there', () => join(folder, 'node.py'), 'is not there'],
-  ['inside a file', () => join(createFile('file', ''), 'node'), 'is not there'],
+  ['a name that is not on PATH', () => 'pyhton3', 'was not found on PATH'],
+  ['a missing file', () => join(folder, 'node.py'), 'does not exist'],
+  ['a path below a regular file', () => join(createFile('file', ''), 'node'), 'does not exist'],
   ['a folder', () => folder, 'is a folder'],
   [
-    'not executable',
+    'a file that is not executable',
     () => createFile('node.py', '#!/bin/sh\n', 0o644),
-    'is not executable; if it is a program, chmod +x FOLDER/node.py',
+    'is not executable; if it is a program, run chmod +x FOLDER/node.py',
   ],
   [
-    'without its reader',
-    () => createFile('a', '#!/no/such/reader\n'),
-    'a script to be read by /no/such/reader, which is not',
+    'a script with a missing interpreter',
+    () => createFile('a', '#!/no/such/interpreter\n'),
+    'needs the interpreter /no/such/interpreter, which was not found',
   ],
   [
-    'without what env finds',
+    'a script whose interpreter env cannot find',
     () => createFile('a', '#!/usr/bin/env pyhton3\n'),
-    'a script to be read by pyhton3, which is not',
+    'needs the interpreter pyhton3, which was not found',
   ],
-  ['a script from Windows', () => createFile('a', '#!/bin/sh\r\nexit\r\n'), 'whose first line ends as on Windows'],
-  ['a script that only a shell would read', () => createFile('a.py', 'import sys\n'), '#!/usr/bin/env python3'],
-])('%s', (_, program, why) => {
+  ['a script with CRLF line endings', () => createFile('a', '#!/bin/sh\r\nexit\r\n'), 'has Windows line endings'],
+  ['a Python script without a #! line', () => createFile('a.py', 'import sys\n'), '#!/usr/bin/env python3'],
+])('rejects %s', (_, program, why) => {
   expect(whyNotRunnable(program())).toContain(why.replace('FOLDER', folder));
 });
 
-test('a script that the program would not find', () => {
+test("detects that an interpreter's script argument does not exist", () => {
   const existing = createFile('node.py', '');
   expect(findMissingScript(['python3.12', `${existing}c.py`, 'x'])).toBe(`${existing}c.py`);
   expect(findMissingScript(['/usr/bin/node', 'no-such.mjs'])).toBe('no-such.mjs');

@@ -6,7 +6,7 @@ import { createFileDisk } from './file-disk.js';
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-disk-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('a file keeps what is appended, from one life to the next', async () => {
+test('keeps appended data across incarnations', async () => {
   const first = createFileDisk(folder, (action) => action());
   first.append(Buffer.from('one.two.thr'));
   first.truncate(8);
@@ -20,7 +20,7 @@ test('a file keeps what is appended, from one life to the next', async () => {
   expect({ errors, text }).toEqual({ errors: [undefined, undefined, undefined], text: 'one.two.three.four.' });
 });
 
-test('a file is replaced as a whole, also while a sync of the old one is on its way', async () => {
+test('replaces the whole file, even during a sync of the old one', async () => {
   const first = createFileDisk(folder, (action) => action());
   first.append(Buffer.from('old'));
   const synced = new Promise((done) => first.sync(done));

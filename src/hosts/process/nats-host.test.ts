@@ -19,20 +19,20 @@ const ECHO: NodeCommand = {
 
 type HostEvent =
   | { started: string }
-  | { said: string; to: string; body: Record<string, unknown>; seq?: number; seen?: number }
+  | { published: string; to: string; body: Record<string, unknown>; seq?: number; seen?: number }
   | { reported: string; event: Record<string, unknown>; seq?: number; seen?: number }
   | { exited: string; status: ExitStatus }
   | { misbehaved: string; what: string }
   | { broken: string };
 
-/** A host with one node n1 and everything it was told, in order. */
+/** Starts a host for a single node n1, and collects the listener's notifications in order. */
 async function startHost(run: NodeCommand, choice: BrokerChoice = 'embedded') {
   const out = mkdtempSync(join(tmpdir(), 'touchstone-host-'));
   const broker: Broker = await openBroker(choice, { run: 'r1', nodes: ['n1'] });
-  const news: HostEvent[] = [];
+  const events: HostEvent[] = [];
   let wake = () => {};
   const add = (event: HostEvent) => {
-    news.push(event);
+    events.push(event);
     wake();
   };
   const host: NatsHost = await createNatsHost(
@@ -40,7 +40,7 @@ async function startHost(run: NodeCommand, choice: BrokerChoice = 'embedded') {
     {
       started: (node, incarnation) => add({ started: `${node}.${incarnation}` }),
       published: (node, incarnation, to, payload, claims) =>
-        add({ said: `${node}.${incarnation}`, to, body: decodeMessage(payload).body, ...claims }),
+        add({ published: `${node}.${incarnation}`, to, body: decodeMessage(payload).body, ...claims }),
       reported: (node, incarnation, payload, claims) =>
         add({ reported: `${node}.${incarnation}`, event: decodeEvent(payload), ...claims }),
       exited: (node, incarnation, status) => add({ exited: `${node}.${incarnation}`, status }),
@@ -51,14 +51,14 @@ async function startHost(run: NodeCommand, choice: BrokerChoice = 'embedded') {
   let deliveries = 0;
   const fixture = {
     host,
-    news,
+    events,
     out,
     broker,
     send(type: string, fields: Record<string, unknown> = {}, incarnation = 1) {
       const body = { type, msg_id: ++deliveries, ...fields };
       host.deliver('n1', incarnation, deliveries, Buffer.from(JSON.stringify({ src: 'harness', dest: 'n1', body })));
     },
-    /** Waits until the news are such. */
+    /** Waits until the condition holds, rechecking it after each notification. */
     async until(condition: () => boolean) {
       while (!condition()) {
         await new Promise<void>((resolve) => {
@@ -76,10 +76,11 @@ async function startHost(run: NodeCommand, choice: BrokerChoice = 'embedded') {
   return fixture;
 }
 
-const exitOf = (news: HostEvent[]) => news.find((event) => 'exited' in event) as { exited: string; status: ExitStatus };
-const isMessage = (type: string) => (event: HostEvent) => 'said' in event && event.body.type === type;
+const exitOf = (events: HostEvent[]) =>
+  events.find((event) => 'exited' in event) as { exited: string; status: ExitStatus };
+const isMessage = (type: string) => (event: HostEvent) => 'published' in event && event.body.type === type;
 
-/** A dead process that nobody has waited for yet does not count. */
+/** Zombie processes count as dead. */
 function isAlive(pid: number): boolean {
   const state = spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim();
   return state !== '' && !state.startsWith('Z');
@@ -90,10 +91,10 @@ afterEach(async () => {
   for (const fixture of open.splice(0).reverse()) await fixture.close();
 });
 
-/** Every kind of broker that can be had here; the broker contract insists on a nats-server in CI. */
+/** The brokers available on this machine. In CI, the broker contract tests ensure that nats-server is installed. */
 const KINDS = findNatsServer() === undefined ? ['embedded', 'url'] : ['embedded', 'server', 'url'];
 
-/** A URL is that of a broker that somebody else has started. */
+/** For `url`, starts a separate broker that stands in for one that the user runs. */
 async function choiceOf(kind: string): Promise<BrokerChoice> {
   if (kind !== 'url') return kind as 'embedded' | 'server';
   const broker = await startEmbeddedBroker({ users: [{ user: 'me', password: 'it is me' }] });
@@ -102,25 +103,25 @@ async function choiceOf(kind: string): Promise<BrokerChoice> {
 }
 
 test.each(KINDS)(
-  'over %s: a node is started, spoken to before it listens, and stopped; its claims are read',
+  '%s broker: starts a node, queues deliveries until it subscribes, parses its headers, and stops it',
   async (kind) => {
     const fixture = await startHost(ECHO, await choiceOf(kind));
     fixture.host.start('n1', 1);
-    expect(fixture.news).toEqual([]);
-    await fixture.until(() => fixture.news.length === 1);
+    expect(fixture.events).toEqual([]);
+    await fixture.until(() => fixture.events.length === 1);
     fixture.send('init');
     fixture.send('init');
     fixture.send('echo', { word: 'hello' });
-    await fixture.until(() => fixture.news.some(isMessage('echo_ok')));
+    await fixture.until(() => fixture.events.some(isMessage('echo_ok')));
     fixture.host.end('n1', 1, 'stop');
-    await fixture.until(() => exitOf(fixture.news) !== undefined);
-    expect(fixture.news).toEqual([
+    await fixture.until(() => exitOf(fixture.events) !== undefined);
+    expect(fixture.events).toEqual([
       { started: 'n1.1' },
-      { said: 'n1.1', to: 'harness', body: { type: 'init_ok', in_reply_to: 1 }, seq: 1, seen: 1 },
-      { said: 'n1.1', to: 'harness', body: { type: 'init_ok', in_reply_to: 2 }, seq: 2, seen: 2 },
+      { published: 'n1.1', to: 'harness', body: { type: 'init_ok', in_reply_to: 1 }, seq: 1, seen: 1 },
+      { published: 'n1.1', to: 'harness', body: { type: 'init_ok', in_reply_to: 2 }, seq: 2, seen: 2 },
       { reported: 'n1.1', event: { kind: 'echoed', delivery: 3 }, seq: 3, seen: 3 },
       {
-        said: 'n1.1',
+        published: 'n1.1',
         to: 'harness',
         body: { type: 'echo_ok', msg_id: 3, word: 'hello', in_reply_to: 3, delivery: 3 },
         seq: 4,
@@ -131,36 +132,33 @@ test.each(KINDS)(
   },
 );
 
-test.each(KINDS)(
-  'over %s: everything a life published before its end is handed over before its end is told',
-  async (kind) => {
-    const fixture = await startHost(ECHO, await choiceOf(kind));
-    fixture.host.start('n1', 1);
-    fixture.send('init');
-    fixture.send('burst', { count: 5000, andExit: true });
-    await fixture.until(() => exitOf(fixture.news) !== undefined);
-    const said = fixture.news.filter(isMessage('burst_ok')) as unknown as { body: { i: number } }[];
-    expect(said.map((event) => event.body.i)).toEqual(Array.from({ length: 5000 }, (_, i) => i + 1));
-    expect(fixture.news[fixture.news.length - 1]).toEqual({
-      exited: 'n1.1',
-      status: { code: 7, signal: null, planned: false },
-    });
-  },
-);
+test.each(KINDS)("%s broker: reports a node's exit only after everything that it published", async (kind) => {
+  const fixture = await startHost(ECHO, await choiceOf(kind));
+  fixture.host.start('n1', 1);
+  fixture.send('init');
+  fixture.send('burst', { count: 5000, andExit: true });
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  const published = fixture.events.filter(isMessage('burst_ok')) as unknown as { body: { i: number } }[];
+  expect(published.map((event) => event.body.i)).toEqual(Array.from({ length: 5000 }, (_, i) => i + 1));
+  expect(fixture.events[fixture.events.length - 1]).toEqual({
+    exited: 'n1.1',
+    status: { code: 7, signal: null, planned: false },
+  });
+});
 
-test('a killed life is followed by a new one with its own name and numbers', async () => {
+test('restarts a killed node as a new incarnation with its own sequence numbers', async () => {
   const fixture = await startHost(ECHO);
   fixture.host.start('n1', 1);
   fixture.send('init');
-  await fixture.until(() => fixture.news.some(isMessage('init_ok')));
+  await fixture.until(() => fixture.events.some(isMessage('init_ok')));
   fixture.host.end('n1', 1, 'kill');
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  expect(exitOf(fixture.news)).toEqual({ exited: 'n1.1', status: { code: null, signal: 'SIGKILL', planned: true } });
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  expect(exitOf(fixture.events)).toEqual({ exited: 'n1.1', status: { code: null, signal: 'SIGKILL', planned: true } });
   fixture.host.start('n1', 2);
   fixture.send('init', {}, 2);
-  await fixture.until(() => fixture.news.filter(isMessage('init_ok')).length === 2);
-  expect(fixture.news[fixture.news.length - 1]).toEqual({
-    said: 'n1.2',
+  await fixture.until(() => fixture.events.filter(isMessage('init_ok')).length === 2);
+  expect(fixture.events[fixture.events.length - 1]).toEqual({
+    published: 'n1.2',
     to: 'harness',
     body: { type: 'init_ok', in_reply_to: 2 },
     seq: 1,
@@ -168,62 +166,62 @@ test('a killed life is followed by a new one with its own name and numbers', asy
   });
 });
 
-test('who does not stop when asked is killed after two seconds', async () => {
+test('kills a node that ignores SIGTERM after two seconds', async () => {
   const fixture = await startHost(ECHO);
   fixture.host.start('n1', 1);
-  fixture.send('deaf');
-  await fixture.until(() => fixture.news.some(isMessage('deaf_ok')));
+  fixture.send('ignore-sigterm');
+  await fixture.until(() => fixture.events.some(isMessage('ignore-sigterm_ok')));
   fixture.host.end('n1', 1, 'stop');
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  expect(exitOf(fixture.news).status).toEqual({ code: null, signal: 'SIGKILL', planned: true });
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  expect(exitOf(fixture.events).status).toEqual({ code: null, signal: 'SIGKILL', planned: true });
 });
 
-test('what it writes is kept up to a limit, and its last words are told', async () => {
+test("truncates a node's log at the limit, and reports the tail of its stderr", async () => {
   const fixture = await startHost(ECHO);
   fixture.host.start('n1', 1);
-  fixture.send('say', { bytes: 20_000_000 });
-  await fixture.until(() => fixture.news.some(isMessage('say_ok')));
+  fixture.send('print', { bytes: 20_000_000 });
+  await fixture.until(() => fixture.events.some(isMessage('print_ok')));
   fixture.host.end('n1', 1, 'kill');
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  expect(exitOf(fixture.news).status.stderrTail).toBe('these are my last words');
-  expect(readFileSync(join(fixture.out, 'n1.1.err.log'), 'utf8')).toBe('these are my last words\n');
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  expect(exitOf(fixture.events).status.stderrTail).toBe('the last line on stderr');
+  expect(readFileSync(join(fixture.out, 'n1.1.err.log'), 'utf8')).toBe('the last line on stderr\n');
   const { size } = statSync(join(fixture.out, 'n1.1.out.log'));
   expect(size).toBeLessThan(4 * 1024 * 1024 + 100);
 });
 
-test('a subject that is not its own is refused and reported; headers that are no numbers are NaN', async () => {
+test("reports a publication on another node's subject, and parses invalid headers as NaN", async () => {
   const fixture = await startHost(ECHO);
   fixture.host.start('n1', 1);
   fixture.send('forge', { subject: 'ts.r1.out.n2.1.harness' });
   fixture.send('bad-headers');
-  await fixture.until(() => fixture.news.some((event) => 'misbehaved' in event));
-  await fixture.until(() => fixture.news.some((event) => 'said' in event));
-  expect(fixture.news.filter((event) => 'misbehaved' in event)).toEqual([
+  await fixture.until(() => fixture.events.some((event) => 'misbehaved' in event));
+  await fixture.until(() => fixture.events.some((event) => 'published' in event));
+  expect(fixture.events.filter((event) => 'misbehaved' in event)).toEqual([
     { misbehaved: 'n1.1', what: 'tried to publish to "ts.r1.out.n2.1.harness"' },
   ]);
-  expect(fixture.news.filter((event) => 'said' in event)).toEqual([
-    { said: 'n1.1', to: 'harness', body: undefined, seq: Number.NaN, seen: Number.NaN },
+  expect(fixture.events.filter((event) => 'published' in event)).toEqual([
+    { published: 'n1.1', to: 'harness', body: undefined, seq: Number.NaN, seen: Number.NaN },
   ]);
 });
 
-test('a program that is not there ends its life with a sentence', async () => {
+test('reports a missing program as an exit with an explanation', async () => {
   const fixture = await startHost({ command: ['/no/such/program'] });
   fixture.host.start('n1', 1);
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  expect(exitOf(fixture.news).status).toEqual({
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  expect(exitOf(fixture.events).status).toEqual({
     code: null,
     signal: null,
     planned: false,
-    unborn: true,
+    neverStarted: true,
     stderrTail: 'cannot run "/no/such/program": no such program',
   });
 });
 
-test('closing leaves no process behind, not even one that a wrapper started', async () => {
+test("kills all processes on close, including a wrapper's children", async () => {
   const fixture = await startHost({ command: ['/bin/sh', '-c', 'sleep 600 & echo $$ $! >&2; wait; true'] });
   fixture.host.start('n1', 1);
   const log = join(fixture.out, 'n1.1.err.log');
-  await fixture.until(() => fixture.news.length === 1);
+  await fixture.until(() => fixture.events.length === 1);
   let pids: number[] = [];
   while (pids.length < 2) {
     await new Promise((resolve) => setTimeout(resolve, 10));
@@ -231,83 +229,83 @@ test('closing leaves no process behind, not even one that a wrapper started', as
   }
   expect(pids.map(isAlive)).toEqual([true, true]);
   await fixture.close();
-  // They would sleep for longer than a test may take.
+  // If the processes survive, they outlast the test's timeout.
   while (pids.some(isAlive)) await new Promise((resolve) => setTimeout(resolve, 10));
 });
 
-test('a reference node runs in our own child entry', async () => {
+test('runs a reference node through child.ts', async () => {
   const config = { balances: { n1: 10 }, holdMs: 0, hashProfile: 'netstring', decimals: 0 };
   const fixture = await startHost({ reference: true });
   fixture.host.start('n1', 1);
   fixture.send('init', { node_id: 'n1', node_ids: ['n1'], config, seed: 1 });
-  await fixture.until(() => fixture.news.some(isMessage('init_ok')));
-  expect(fixture.news).toEqual([
+  await fixture.until(() => fixture.events.some(isMessage('init_ok')));
+  expect(fixture.events).toEqual([
     { started: 'n1.1' },
-    { said: 'n1.1', to: 'harness', body: { type: 'init_ok', msg_id: 1, in_reply_to: 1 }, seq: 1, seen: 1 },
+    { published: 'n1.1', to: 'harness', body: { type: 'init_ok', msg_id: 1, in_reply_to: 1 }, seq: 1, seen: 1 },
   ]);
 });
 
-test('a node whose connection is cut has ended this life; the next one finds the broker as it was', async () => {
+test('a node exits when it is disconnected, and its next incarnation can connect', async () => {
   const config = { balances: { n1: 10 }, holdMs: 0, hashProfile: 'netstring', decimals: 0 };
   const init = { node_id: 'n1', node_ids: ['n1'], config, seed: 1 };
   const fixture = await startHost({ reference: true });
   fixture.host.start('n1', 1);
   fixture.send('init', init);
-  await fixture.until(() => fixture.news.some(isMessage('init_ok')));
+  await fixture.until(() => fixture.events.some(isMessage('init_ok')));
   fixture.host.disconnectAll!();
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  expect(exitOf(fixture.news).status).toEqual({
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  expect(exitOf(fixture.events).status).toEqual({
     code: 1,
     signal: null,
     planned: false,
-    stderrTail: 'n1 lost its broker: the connection was closed',
+    stderrTail: 'n1 lost its connection to the broker: the connection was closed',
   });
   fixture.host.start('n1', 2);
   fixture.send('init', init, 2);
-  await fixture.until(() => fixture.news.filter(isMessage('init_ok')).length === 2);
-  expect(fixture.news.some((event) => 'broken' in event)).toBe(false);
+  await fixture.until(() => fixture.events.filter(isMessage('init_ok')).length === 2);
+  expect(fixture.events.some((event) => 'broken' in event)).toBe(false);
 });
 
-test('a broker that refuses the harness is named', async () => {
+test("reports a broker that denies the harness's subscription", async () => {
   const strict = await startEmbeddedBroker({
     users: [{ user: 'me', password: '1', publish: {}, subscribe: { allow: ['mine.>'] } }],
   });
   open.push({ close: strict.stop });
   const fixture = await startHost(ECHO, parseBrokerAddress(strict.url.replace('//', '//me:1@')));
-  await fixture.until(() => fixture.news.length === 1);
-  const [first] = fixture.news as { broken: string }[];
+  await fixture.until(() => fixture.events.length === 1);
+  const [first] = fixture.events as { broken: string }[];
   expect(first).toEqual({
-    broken: `the NATS broker at ${strict.url} refuses the harness: subscription to "_INBOX.ts-r1.*" is not permitted`,
+    broken: `the NATS broker at ${strict.url} rejected a request from the harness: subscription to "_INBOX.ts-r1.*" is not permitted`,
   });
 });
 
-test('a broker that takes too little is named', async () => {
+test('reports a broker whose payload limit is too low', async () => {
   const small = await startEmbeddedBroker({ maxPayload: 1000 });
   open.push({ close: small.stop });
   const fixture = await startHost(ECHO, parseBrokerAddress(small.url));
   fixture.host.start('n1', 1);
   fixture.send('init');
-  await fixture.until(() => fixture.news.some(isMessage('init_ok')));
+  await fixture.until(() => fixture.events.some(isMessage('init_ok')));
   fixture.host.deliver('n1', 1, 2, Buffer.alloc(1000, ' '));
-  // It waits while the host has yet to hear that the first delivery was taken; the answer to that may be here before.
-  await fixture.until(() => fixture.news.some((event) => 'broken' in event));
-  expect(fixture.news[fixture.news.length - 1]).toEqual({
+  // init_ok can arrive before the host learns that init was received, so this delivery may be queued at first.
+  await fixture.until(() => fixture.events.some((event) => 'broken' in event));
+  expect(fixture.events[fixture.events.length - 1]).toEqual({
     broken:
-      'n1, life 1: the broker did not take a message of 1000 bytes (it takes 1000 bytes with headers): MAX_PAYLOAD_EXCEEDED',
+      'n1, incarnation 1: the broker rejected a message of 1000 bytes (its limit is 1000 bytes, including headers): MAX_PAYLOAD_EXCEEDED',
   });
 });
 
-test('a broker that goes away is told once, and the ends of its nodes after it', async () => {
+test("reports a lost broker once, and then the nodes' exits", async () => {
   const fixture = await startHost(ECHO);
   fixture.host.start('n1', 1);
   fixture.send('init');
-  await fixture.until(() => fixture.news.some(isMessage('init_ok')));
+  await fixture.until(() => fixture.events.some(isMessage('init_ok')));
   await fixture.broker.stop();
-  await fixture.until(() => fixture.news.some((event) => 'broken' in event));
+  await fixture.until(() => fixture.events.some((event) => 'broken' in event));
   fixture.host.end('n1', 1, 'kill');
-  await fixture.until(() => exitOf(fixture.news) !== undefined);
-  // The node may have noticed, and gone by itself.
-  expect(fixture.news.filter((event) => !('said' in event))).toEqual([
+  await fixture.until(() => exitOf(fixture.events) !== undefined);
+  // The exit status varies, because the node may have exited on its own first.
+  expect(fixture.events.filter((event) => !('published' in event))).toEqual([
     { started: 'n1.1' },
     { broken: `the connection to the NATS broker at ${fixture.broker.url} ended: the connection was closed` },
     { exited: 'n1.1', status: expect.anything() },

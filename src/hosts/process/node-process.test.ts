@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import type { ExitStatus } from '../host.js';
 import { startProcess } from './node-process.js';
 
-test('a process that stands still for two reasons goes on when both are over', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'touchstone-life-'));
-  const mark = `life-process-${process.pid}`;
+test('resumes a process only when it is neither paused nor throttled', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'touchstone-process-'));
+  const mark = `node-process-${process.pid}`;
   const command = [process.execPath, '-e', 'setInterval(() => {}, 1000)', mark];
   let resolveEnded: (status: ExitStatus) => void;
   const ended = new Promise<ExitStatus>((resolve) => {

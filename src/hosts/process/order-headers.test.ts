@@ -1,36 +1,36 @@
 import type { NatsMessage } from '../../nats/client.js';
 import { deliveryHeader, orderHeaders, readDeliveryHeader, readOrderHeaders } from './order-headers.js';
 
-/** A message as the client hands it over, with these bytes as its headers. */
+/** Builds a message as the NATS client delivers it, with these bytes as its headers. */
 function withHeaders(bytes: Uint8Array): NatsMessage {
   return { _rdata: bytes, _msg: { hdr: bytes.length === 0 ? -1 : bytes.length } } as unknown as NatsMessage;
 }
 const claimsOf = (text: string) => readOrderHeaders(withHeaders(Buffer.from(text)));
 
-test('what we write we read', () => {
+test('parses the headers that it encodes', () => {
   expect(readOrderHeaders(withHeaders(orderHeaders(12, 0).encode()))).toEqual({ seq: 12, seen: 0 });
   expect(readOrderHeaders(withHeaders(orderHeaders(12, undefined).encode()))).toEqual({ seq: 12 });
   expect(readDeliveryHeader(withHeaders(deliveryHeader(7).encode()))).toBe(7);
 });
 
-test('what is absent is absent', () => {
+test('omits missing headers', () => {
   expect(claimsOf('')).toEqual({});
   expect(claimsOf('NATS/1.0\r\n\r\n')).toEqual({});
   expect(claimsOf('NATS/1.0\r\nTs-Seq: 5\r\nOther: 1\r\n\r\n')).toEqual({ seq: 5 });
   expect(readDeliveryHeader(withHeaders(new Uint8Array(0)))).toBeNaN();
 });
 
-test('blanks do not matter, and the first of two counts', () => {
+test('ignores spaces, and uses the first of two equal headers', () => {
   expect(claimsOf('NATS/1.0\r\nTs-Seen:3 \r\nTs-Seq:  5\r\nTs-Seq: 6\r\n\r\n')).toEqual({ seq: 5, seen: 3 });
 });
 
 test.each(['', '-1', '1.5', 'many', '0x10', '2147483648', '99999999999', '1 2'])(
-  '%p is no number in range',
+  'parses the invalid value %p as NaN',
   (value) => {
     expect(claimsOf(`NATS/1.0\r\nTs-Seq: ${value}\r\n\r\n`)).toEqual({ seq: Number.NaN });
   },
 );
 
-test('the name of one header inside the value of another is not that header', () => {
+test("does not match a header's name inside another header", () => {
   expect(claimsOf('NATS/1.0\r\nOther: Ts-Seq: 5\r\nX-Ts-Seq: 6\r\n\r\n')).toEqual({});
 });

@@ -27,12 +27,12 @@ function setup(faults: DiskFaults = {}, seed = 1) {
   const run = () => {
     while (queue.step());
   };
-  return { agenda: queue, rows: events, open, crash, run, ills: simulated.faults };
+  return { queue, events, open, crash, run, faults: simulated.faults };
 }
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
-test('what was synced outlives every crash, and what was not is lost but for a beginning of it', () => {
+test('a crash keeps all synced data and only a prefix of the unsynced data', () => {
   const outcomes = new Set<string>();
   for (let seed = 0; seed < 200; seed++) {
     const { open, crash, run } = setup({}, seed);
@@ -48,8 +48,8 @@ test('what was synced outlives every crash, and what was not is lost but for a b
   expect([...outcomes].sort()).toEqual(['safe.', 'safe.a', 'safe.ab', 'safe.abc', 'safe.abcd']);
 });
 
-test('syncs take time and are shared by those who wait', () => {
-  const { agenda: queue, rows: events, open, run } = setup({ slow: { constant: 10e6 } });
+test('syncs take time, and waiting callers share one sync', () => {
+  const { queue, events, open, run } = setup({ slow: { constant: 10e6 } });
   const disk = open();
   const done: string[] = [];
   const sync = (name: string) => disk.sync(() => done.push(`${name} at ${Math.floor(queue.now() / 10e6)}0 ms`));
@@ -63,8 +63,8 @@ test('syncs take time and are shared by those who wait', () => {
   expect(events).toEqual(['1 append 0 1', '1 append 1 1', '1 sync 1', '1 sync 1']);
 });
 
-test('a sync that fails makes nothing safe', () => {
-  const { rows: events, open, run, crash } = setup({ fail: 1, tear: 1 });
+test('a failed sync makes nothing durable', () => {
+  const { events, open, run, crash } = setup({ fail: 1, tear: 1 });
   const disk = open();
   const results: (string | undefined)[] = [];
   disk.append(Buffer.from('ab'));
@@ -76,7 +76,7 @@ test('a sync that fails makes nothing safe', () => {
   expect(text(open().contents())).toBe('');
 });
 
-test('what a failed sync had is lost, although the next one succeeds', () => {
+test('the data of a failed sync is lost even if the next sync succeeds', () => {
   const { disk, crash, open, sync } = afterFailure('ab');
   disk.append(Buffer.from('cd'));
   sync();
@@ -85,7 +85,7 @@ test('what a failed sync had is lost, although the next one succeeds', () => {
   expect(text(open().contents())).toBe('\0\0cd');
 });
 
-test('whoever writes everything anew after a failed sync has lost nothing', () => {
+test('replacing the contents after a failed sync loses nothing', () => {
   const { disk, crash, open, sync } = afterFailure('ab');
   disk.replace(Buffer.from('abc'));
   sync();
@@ -93,7 +93,7 @@ test('whoever writes everything anew after a failed sync has lost nothing', () =
   expect(text(open().contents())).toBe('abc');
 });
 
-test('what was cut off leaves no hole', () => {
+test('truncating after a failed sync leaves no hole', () => {
   const { disk, crash, open, sync } = afterFailure('ab');
   disk.truncate(0);
   disk.append(Buffer.from('cd'));
@@ -102,9 +102,9 @@ test('what was cut off leaves no hole', () => {
   expect(text(open().contents())).toBe('cd');
 });
 
-/** A disk whose first sync has failed, behind this. */
+/** Returns a disk on which `written` was appended and the sync failed. */
 function afterFailure(written: string) {
-  const { open, run, crash, ills: faults } = setup({ fail: 1 });
+  const { open, run, crash, faults } = setup({ fail: 1 });
   const disk = open();
   const sync = () => {
     disk.sync(() => {});
@@ -116,7 +116,7 @@ function afterFailure(written: string) {
   return { disk, crash, open, sync };
 }
 
-test('a crash may undo a cut as well', () => {
+test('a crash may undo a truncation', () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
     const { open, crash, run } = setup({}, seed);
@@ -132,7 +132,7 @@ test('a crash may undo a cut as well', () => {
   expect([...seen].sort()).toEqual(['l', 'log']);
 });
 
-test('a crash leaves what was replaced or what has replaced it, never a mixture', () => {
+test('a crash leaves the old or the new contents of a replacement, never a mixture', () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < 100; seed++) {
     const { open, crash, run } = setup({}, seed);
@@ -149,8 +149,8 @@ test('a crash leaves what was replaced or what has replaced it, never a mixture'
   expect([...seen].sort()).toEqual(['new', 'newe', 'newer', 'old']);
 });
 
-test('bits turn over when a crash is told to do so', () => {
-  const { rows: events, open, crash, run } = setup({ flip: 1 });
+test('a crash flips the configured number of bits', () => {
+  const { events, open, crash, run } = setup({ flip: 1 });
   const disk = open();
   disk.append(new Uint8Array(4));
   disk.sync(() => {});
@@ -162,8 +162,8 @@ test('bits turn over when a crash is told to do so', () => {
   expect(events[events.length - 1]).toMatch(/^1 flipped [0-3] [0-7]$/);
 });
 
-test('a life that is over writes nothing and hears of no sync', () => {
-  const { rows: events, open, crash, run } = setup();
+test('an incarnation that has ended cannot write and gets no sync callback', () => {
+  const { events, open, crash, run } = setup();
   const disk = open();
   let notified = false;
   disk.sync(() => {
@@ -173,10 +173,10 @@ test('a life that is over writes nothing and hears of no sync', () => {
   disk.append(Buffer.from('late'));
   const next = open();
   run();
-  expect({ heard: notified, text: text(next.contents()), rows: events }).toEqual({ heard: false, text: '', rows: [] });
+  expect({ notified, text: text(next.contents()), events }).toEqual({ notified: false, text: '', events: [] });
 });
 
-test('forgetting unsafe writes gives what the safe ones alone would give', () => {
+test('rolling back writes gives the same contents as never making them', () => {
   const write = fc.oneof(
     fc.record({ append: fc.uint8Array({ minLength: 1, maxLength: 5 }) }),
     fc.record({ truncate: fc.nat(12) }),

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { createEventQueue } from './event-queue.js';
 
-test('things happen in the order of (time, scheduling number), also those scheduled meanwhile', () => {
+test('runs actions in time order, then scheduling order, including those scheduled by other actions', () => {
   const plan = fc.array(fc.record({ time: fc.nat(20), cancel: fc.boolean(), later: fc.option(fc.nat(20)) }), {
     maxLength: 60,
   });

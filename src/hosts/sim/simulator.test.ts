@@ -3,7 +3,7 @@ import type { NodeProgram } from '../../node-api/program.js';
 import type { HostListener } from '../host.js';
 import { createSimulator } from './simulator.js';
 
-/** One node, initialized; `heard` is what it did and what became of it. */
+/** Starts and initializes one node. `trace` collects what the listener is notified of. */
 function setup(program: NodeProgram<unknown>, seed = 1) {
   const trace: string[] = [];
   const listener: HostListener = {
@@ -27,12 +27,12 @@ function setup(program: NodeProgram<unknown>, seed = 1) {
   const bytes = (body: object) => Buffer.from(JSON.stringify({ src: 'harness', dest: 'n1', body }));
   const run = () => host.run(() => false);
   host.start('n1', 1);
-  return { host, heard: trace, run };
+  return { host, trace, run };
 }
 
-describe('a crash at an event falls exactly there', () => {
-  test('a node that reports and then acts has not acted', () => {
-    const { heard: trace, run } = setup((node) => {
+describe('a crash triggered by a local event', () => {
+  test('suppresses a message that is sent after the event', () => {
+    const { trace, run } = setup((node) => {
       node.record('mark');
       node.send('n2', { type: 'act' });
       return {};
@@ -41,24 +41,20 @@ describe('a crash at an event falls exactly there', () => {
     expect(trace).toEqual(['1 reports mark', '1 ended by SIGKILL']);
   });
 
-  test('a node that acts and then reports has acted', () => {
-    const { heard: trace, run } = setup((node) => {
+  test('keeps a message that was sent before the event', () => {
+    const { trace, run } = setup((node) => {
       node.send('n2', { type: 'act' });
       node.record('mark');
-      throw new Error('nobody hears this');
+      throw new Error('thrown after the crash, so it must not be reported');
     });
     run();
     expect(trace).toEqual(['1 sends act to n2', '1 reports mark', '1 ended by SIGKILL']);
   });
 });
 
-test('a crash about now falls between any two calls of the program', () => {
+test('"kill soon" can crash a node between any two context calls', () => {
   const callsMade = Array.from({ length: 40 }, (_, seed) => {
-    const {
-      host,
-      heard: trace,
-      run,
-    } = setup((node) => {
+    const { host, trace, run } = setup((node) => {
       node.after(10, () => {
         for (let call = 1; call <= 9; call++) node.record('step', { call });
       });
@@ -72,28 +68,20 @@ test('a crash about now falls between any two calls of the program', () => {
   expect([...new Set(callsMade)].sort()).toEqual([0, 1, 2, 3]);
 });
 
-test('a skewed clock shows another time and fires timers at another pace', () => {
-  const {
-    host,
-    heard: trace,
-    run,
-  } = setup((node) => {
+test('clock skew affects both the time that a node reads and its timers', () => {
+  const { host, trace, run } = setup((node) => {
     node.after(100, () => node.now());
     return {};
   });
   host.setClock!('n1', { by: -30e6, drift: 0.25 });
   run();
-  // 100 ms of a clock that is a quarter too fast are 80 ms; it had been set back by 30 ms.
+  // On a clock that runs 25% fast, 100 ms pass in 80 ms. It reads 70 ms because it was set back by 30 ms.
   expect(trace).toEqual(['1 reports timer 1', '1 reports now 70000000']);
   expect(host.now()).toBe(80e6);
 });
 
-test('a paused life loses nothing but time', () => {
-  const {
-    host,
-    heard: trace,
-    run,
-  } = setup((node) => {
+test('a paused node runs its due timers when it resumes', () => {
+  const { host, trace, run } = setup((node) => {
     node.after(5, () => node.record('tick', { at: node.now() }));
     return {};
   });

@@ -41,11 +41,11 @@ function setup() {
       },
     });
   }
-  return { agenda: queue, asked: requested, world: context, clients };
+  return { queue, requested, context, clients };
 }
 
-test('shares the operations out, and ends when all have ended', () => {
-  const { agenda: queue, asked: requested, world: context, clients } = setup();
+test('divides the operations among the clients, and finishes when all have completed', () => {
+  const { queue, requested, context, clients } = setup();
   let done = 0;
   runClosedLoop(loop, clients, context, () => done++);
   while (queue.step());
@@ -54,8 +54,8 @@ test('shares the operations out, and ends when all have ended', () => {
   expect(requested.get('c3')!.every(({ at }) => at === 'n1')).toBe(true);
 });
 
-test('every operation is drawn by client and ordinal alone', () => {
-  const { agenda: queue, asked: requested, world: context, clients } = setup();
+test('generates each operation from only its client and ordinal', () => {
+  const { queue, requested, context, clients } = setup();
   runClosedLoop({ ...loop, route: 'any' }, clients, context, () => {});
   while (queue.step());
   const alone = Array.from({ length: 7 }, (_, n) => generateRequest({ ...loop, route: 'any' }, context, 'c1', 0, n));
@@ -64,8 +64,8 @@ test('every operation is drawn by client and ordinal alone', () => {
   expect(new Set(alone.map(({ name }) => name))).toEqual(new Set(['pay', 'look']));
 });
 
-test('who is asked holds the first account that was drawn', () => {
-  const { world: context } = setup();
+test("contacts a holder of the operation's first account", () => {
+  const { context } = setup();
   const move: ClientOperation = {
     ...operation('move'),
     arguments: { properties: { from: { format: 'account' }, to: { format: 'account' } } },
@@ -78,8 +78,8 @@ test('who is asked holds the first account that was drawn', () => {
   expect([...new Set(pairs)].sort()).toEqual(['1 n1', '2 n1', '3 n2']);
 });
 
-test('no operations are over at once', () => {
-  const { world: context, clients } = setup();
+test('finishes immediately if there are no operations', () => {
+  const { context, clients } = setup();
   let done = 0;
   runClosedLoop({ ...loop, operations: 0 }, clients, context, () => done++);
   expect(done).toBe(1);

@@ -3,7 +3,7 @@ import type { ClientOperation } from '../workload/operation.js';
 import type { ClientSession, OperationCompletion } from '../workload/session.js';
 import { runSteps } from './steps.js';
 
-/** Does steps in a time of its own, each operation taking 10; tells what began when. */
+/** Runs steps in virtual time, where each operation takes 10 ns. Returns what started when. */
 function timeline(steps: readonly ScenarioStep[]): string[] {
   const trace: string[] = [];
   const pending: { at: number; then: () => void }[] = [];
@@ -38,12 +38,12 @@ const step = (client: string, operation: string, after?: number): OperationStep 
   where: '1:1',
 });
 
-test('steps one after the other', () => {
+test('runs steps in order', () => {
   const steps = [step('c1', 'pay'), { wait: 5 }, step('c2', 'read')];
   expect(timeline(steps)).toEqual(['0 c1 pay', '15 c2 read', '25 done']);
 });
 
-test('faults begin and end between steps', () => {
+test('begins and ends faults between steps', () => {
   const steps: ScenarioStep[] = [
     step('c1', 'pay'),
     { disturb: 'begin', fault: 2 },
@@ -53,7 +53,7 @@ test('faults begin and end between steps', () => {
   expect(timeline(steps)).toEqual(['0 c1 pay', '10 fault 2 begins', '10 c1 read', '20 fault 2 ends', '20 done']);
 });
 
-test('in a group each operation begins at its own time, or as soon after as its client is free', () => {
+test('starts each "together" operation after its delay, or later if its client is busy', () => {
   const group = { together: [step('c1', 'pay'), step('c2', 'pay', 3), step('c1', 'read', 4), step('c1', 'pay', 12)] };
   expect(timeline([group, step('c2', 'read')])).toEqual([
     '0 c1 pay',
@@ -65,7 +65,7 @@ test('in a group each operation begins at its own time, or as soon after as its 
   ]);
 });
 
-test('in a group without times a client does its operations in their order', () => {
+test('runs the "together" operations of one client in order', () => {
   const group = { together: [step('c1', 'pay'), step('c2', 'pay'), step('c1', 'read')] };
   expect(timeline([group])).toEqual(['0 c1 pay', '0 c2 pay', '10 c1 read', '20 done']);
 });

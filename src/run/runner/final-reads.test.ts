@@ -3,7 +3,7 @@ import { runFinalReads } from './final-reads.js';
 
 type Page = { accounts?: unknown[]; more?: boolean } | undefined;
 
-/** What is asked of a node that answers with these pages; undefined: an error. */
+/** Returns the cursor of each request to a node that replies with these pages. An undefined page is an error reply. */
 function pagesRequested(page: (after: string | undefined) => Page, accounts: Record<string, number> = {}): unknown[] {
   const cursors: unknown[] = [];
   const queue: (() => void)[] = [];
@@ -32,38 +32,38 @@ function pagesRequested(page: (after: string | undefined) => Page, accounts: Rec
 
 const names = Array.from({ length: 3000 }, (_, i) => ({ account: String(i + 1) }));
 
-test('a node is asked for all its accounts, in whatever order they come', () => {
+test('reads all pages of a node, even if its accounts are not in string order', () => {
   const page = (after = '0') => ({ accounts: names.slice(Number(after), Number(after) + 1000), more: after < '2000' });
   expect(pagesRequested(page)).toEqual([undefined, '1000', '2000']);
 });
 
 test.each<[string, Page, number]>([
-  ['gives an error', undefined, 1],
-  ['says that this was all', { accounts: names, more: false }, 1],
-  ['tells the same again', { accounts: names, more: true }, 2],
-  ['tells nothing', { accounts: [], more: true }, 1],
-  ['tells what has no name', { accounts: [null, 7, { account: 7 }], more: true }, 1],
-])('a node that %s is asked no more', (_what, page, count) => {
+  ['returns an error', undefined, 1],
+  ['marks a page as the last', { accounts: names, more: false }, 1],
+  ['repeats a page', { accounts: names, more: true }, 2],
+  ['returns an empty page', { accounts: [], more: true }, 1],
+  ['returns only malformed entries', { accounts: [null, 7, { account: 7 }], more: true }, 1],
+])('stops reading when a node %s', (_what, page, count) => {
   expect(pagesRequested(() => page)).toHaveLength(count);
 });
 
-test('a node that makes up accounts is not asked for ever', () => {
+test('stops reading a node that keeps inventing accounts', () => {
   const page = (after = '0') => ({ accounts: [{ account: String(Number(after) + 1) }], more: true });
   expect(pagesRequested(page, { a: 1, b: 1 })).toHaveLength(1002);
 });
 
 test.each([
   [
-    'lets a question pass though nothing is in its way is asked nothing more',
+    'skips the outcome queries to a node that timed out without a fault',
     true,
     ['dump n1', 'dump n2', 'outcome n1', 'outcome n1'],
   ],
   [
-    'a fault keeps from answering is asked everything',
+    'keeps querying a node whose timeout a fault may explain',
     false,
     ['dump n1', 'dump n2', 'outcome n1', 'outcome n2', 'outcome n1', 'outcome n2'],
   ],
-])('a node that %s', (_what, isUndisturbed, expected) => {
+])('%s', (_what, isUndisturbed, expected) => {
   const requests: string[] = [];
   const harness = {
     perform({ at, name }, done) {

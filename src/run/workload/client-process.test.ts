@@ -16,7 +16,7 @@ const pay: ClientOperation = {
 
 const read: ClientOperation = { ...pay, says: 'reads', request: (args) => ({ type: 'read', ...args }) };
 
-/** A client whose first life is up. `done`: what was asked of its process. */
+/** Creates a client whose first incarnation is up. `calls` collects the lifecycle calls on its ports. */
 function setup() {
   const queue = createEventQueue();
   const events: NewEvent[] = [];
@@ -44,11 +44,11 @@ function setup() {
     while (queue.now() < until && queue.step());
   };
   const outcomes = () => completions.map((completion) => completion?.kind);
-  return { client, events, told: sent, done: calls, completions, ask: perform, says: reply, wait, ends: outcomes };
+  return { client, events, sent, calls, completions, perform, reply, wait, outcomes };
 }
 
-test('it is told what to do, and its word is the end of the operation', () => {
-  const { events, told: sent, completions, ask: perform, says: reply } = setup();
+test('sends invoke, and completes the operation with the result that the process reports', () => {
+  const { events, sent, completions, perform, reply } = setup();
   perform();
   expect(sent).toEqual([{ type: 'invoke', msg_id: 1, do: 'pay', at: 'n1', from: '7', amount: 4, tx: 'c1-1' }]);
   reply({ type: 'ok', msg_id: 9, in_reply_to: 1, result: 'applied' });
@@ -59,14 +59,14 @@ test('it is told what to do, and its word is the end of the operation', () => {
   expect(completions).toMatchObject([{ kind: 'ok', result: { result: 'applied' }, tx: 'c1-1' }]);
 });
 
-test('what our own client would ask without a transaction has none', () => {
-  const { told: sent, ask: perform } = setup();
+test('omits tx if the built-in client would send none', () => {
+  const { sent, perform } = setup();
   perform(read);
   expect(sent[0]).not.toHaveProperty('tx');
 });
 
-test('what it says again changes nothing, and is no mistake', () => {
-  const { events, ask: perform, says: reply, ends: outcomes } = setup();
+test('ignores a repeated result', () => {
+  const { events, perform, reply, outcomes } = setup();
   perform();
   reply({ type: 'ok', in_reply_to: 1 });
   perform();
@@ -74,30 +74,30 @@ test('what it says again changes nothing, and is no mistake', () => {
   expect([outcomes(), events.length]).toEqual([['ok'], 3]);
 });
 
-test('what it takes back is told', () => {
-  const { events, ask: perform, says: reply, ends: outcomes } = setup();
+test('reports a changed result as misbehavior', () => {
+  const { events, perform, reply, outcomes } = setup();
   perform();
   reply({ type: 'ok', in_reply_to: 1, result: 'applied' });
   reply({ type: 'error', in_reply_to: 1, code: 14, text: 'aborted' });
   expect(outcomes()).toEqual(['ok']);
   expect(events.at(-1)).toMatchObject({
     k: 'misbehaved',
-    why: 'told {"type":"error","code":14} of what it was asked to do, after it had told {"type":"ok","result":"applied"}',
+    why: 'changed the result of an operation from {"type":"ok","result":"applied"} to {"type":"error","code":14}',
   });
 });
 
 test.each([
-  ['a definite error is a fail', 14, 'fail', []],
-  ['any other leaves it open, and the next process goes on', 0, 'info', ['replace']],
+  ['completes as fail on a definite error', 14, 'fail', []],
+  ['completes as info on any other error, and replaces the process', 0, 'info', ['replace']],
 ])('%s', (_, code, kind, expected) => {
-  const { done: calls, ask: perform, says: reply, ends: outcomes } = setup();
+  const { calls, perform, reply, outcomes } = setup();
   perform();
   reply({ type: 'error', in_reply_to: 1, code });
   expect([outcomes(), calls]).toEqual([[kind], expected]);
 });
 
-test('after an info it is told the next thing in its next life', () => {
-  const { client, events, told: sent, ask: perform, says: reply } = setup();
+test('sends the operation after an info to the next incarnation', () => {
+  const { client, events, sent, perform, reply } = setup();
   perform();
   reply({ type: 'error', in_reply_to: 1, code: 13 });
   perform();
@@ -111,16 +111,16 @@ test('after an info it is told the next thing in its next life', () => {
   ]);
 });
 
-test('one that waits for an answer has not gone silent when its time is over', () => {
-  const { client, done: calls, ask: perform, wait, ends: outcomes } = setup();
+test('does not report a process as silent if it times out with an outstanding request', () => {
+  const { client, calls, perform, wait, outcomes } = setup();
   perform();
   client.requestSent(1);
   wait(5);
   expect([outcomes(), calls]).toEqual([['info'], ['replace']]);
 });
 
-test('one that waits for nothing and says nothing has', () => {
-  const { client, done: calls, ask: perform, wait } = setup();
+test('reports a process as silent if it times out idle', () => {
+  const { client, calls, perform, wait } = setup();
   perform();
   wait(1);
   client.requestSent(1);
@@ -129,8 +129,8 @@ test('one that waits for nothing and says nothing has', () => {
   expect(calls).toEqual(['silent since 1 s', 'replace']);
 });
 
-test('one that has just been answered may still be about to ask again', () => {
-  const { client, done: calls, ask: perform, wait } = setup();
+test('does not report a process as silent if it was active recently', () => {
+  const { client, calls, perform, wait } = setup();
   perform();
   wait(3);
   client.requestSent(1);
@@ -139,8 +139,8 @@ test('one that has just been answered may still be about to ask again', () => {
   expect(calls).toEqual(['replace']);
 });
 
-test('a crash ends what it is about, and it goes on when it is up again', () => {
-  const { client, done: calls, told: sent, ask: perform, ends: outcomes } = setup();
+test('completes the open operation as info on a crash, and continues after the restart', () => {
+  const { client, calls, sent, perform, outcomes } = setup();
   perform();
   client.crash(false);
   expect([outcomes(), calls, client.isCurrent(1)]).toEqual([['info'], ['kill'], false]);
@@ -151,8 +151,8 @@ test('a crash ends what it is about, and it goes on when it is up again', () => 
   expect([sent.length, calls, client.isCurrent(2)]).toEqual([2, ['kill', 'start'], true]);
 });
 
-test('one that has ended for good leaves the rest undone', () => {
-  const { client, ask: perform, ends: outcomes } = setup();
+test('skips further operations after the process has exited permanently', () => {
+  const { client, perform, outcomes } = setup();
   perform();
   client.down(true);
   perform();
@@ -160,10 +160,10 @@ test('one that has ended for good leaves the rest undone', () => {
 });
 
 test.each([
-  [{ type: 'ok' }, 'told the harness "ok" in reply to nothing, and the last invoke was 1'],
-  [{ type: 'pay_ok', in_reply_to: 1 }, 'told "pay_ok" of what it was asked to do, which takes ok or error'],
-])('%j is answered by a word on what was expected', (body, why) => {
-  const { events, ask: perform, says: reply, ends: outcomes } = setup();
+  [{ type: 'ok' }, 'sent the harness "ok" with in_reply_to missing, but the last invoke had msg_id 1'],
+  [{ type: 'pay_ok', in_reply_to: 1 }, 'replied to invoke with "pay_ok"; expected "ok" or "error"'],
+])('reports the invalid result %j as misbehavior', (body, why) => {
+  const { events, perform, reply, outcomes } = setup();
   perform();
   reply(body);
   expect([outcomes(), events.at(-1)]).toEqual([[], { v: 'run', k: 'misbehaved', node: 'c1', life: 1, why }]);

@@ -32,12 +32,12 @@ function setup() {
   const perform = (operation: ClientOperation = pay) =>
     session.perform({ at: 'n1', name: 'pay', operation, arguments: { amount: 4 } }, (c) => completions.push(c!));
   const reply = (body: Body, src = 'n1') => session.receive({ src, dest: 'c1', body });
-  return { agenda: queue, session, events, sent, lives: incarnations, completions, ask: perform, answer: reply };
+  return { queue, session, events, sent, incarnations, completions, perform, reply };
 }
 
 describe('a session', () => {
-  test('records the invoke before the request leaves, and the completion after its answer', () => {
-    const { events, sent, completions, ask: perform, answer: reply } = setup();
+  test('records the invocation before sending the request, and the completion after the reply', () => {
+    const { events, sent, completions, perform, reply } = setup();
     perform();
     expect(sent).toEqual([{ life: 1, body: { type: 'pay', amount: 4, tx: 'c1-1', msg_id: 1 } }]);
     reply({ type: 'pay_ok', in_reply_to: 1, balance: 6 });
@@ -61,8 +61,8 @@ describe('a session', () => {
     ]);
   });
 
-  test('a timeout is info, and the client goes on as a new process; the late answer ends nothing', () => {
-    const { agenda: queue, events, sent, lives: incarnations, completions, ask: perform, answer: reply } = setup();
+  test('completes as info on a timeout, continues as a new incarnation, and ignores the late reply', () => {
+    const { queue, events, sent, incarnations, completions, perform, reply } = setup();
     perform();
     while (queue.step());
     expect(events[1]).toMatchObject({ k: 'info', life: 1, why: 'timeout' });
@@ -81,16 +81,16 @@ describe('a session', () => {
     [{ type: 'error', code: 13, text: 'oh' }, 'info', 'oh'],
     [{ type: 'error', code: 99 }, 'info', 'error 99'],
     [{ type: 'error', code: 'x' }, 'info', 'error x'],
-    [{ type: 'pong' }, 'info', 'an answer that makes no sense: pong'],
-  ])('%j is %s', (body, kind, why) => {
-    const { events, ask: perform, answer: reply } = setup();
+    [{ type: 'pong' }, 'info', 'unexpected reply of type pong'],
+  ])('completes on the reply %j as %s', (body, kind, why) => {
+    const { events, perform, reply } = setup();
     perform();
     reply({ ...body, in_reply_to: 1 });
     expect(events[1]).toMatchObject({ k: kind, why });
   });
 
-  test('only the node that was asked can answer', () => {
-    const { completions, ask: perform, answer: reply } = setup();
+  test('ignores a reply from another node or to another request', () => {
+    const { completions, perform, reply } = setup();
     perform();
     reply({ type: 'pay_ok', in_reply_to: 1 }, 'n2');
     reply({ type: 'pay_ok', in_reply_to: 7 });
@@ -99,15 +99,15 @@ describe('a session', () => {
   });
 });
 
-describe('a program', () => {
+describe('a client program', () => {
   const program = (steps: () => OperationCoroutine): ClientProgram => ({
-    says: 'asks',
+    says: 'a test program',
     arguments: {},
     draw: () => ({}),
     program: steps,
   });
   const take = (to: string) => ({ to, body: { type: 'take', tx: 't' } });
-  /** Asks two nodes at once, and ends when both have said yes. */
+  /** Sends requests to two nodes at once, and succeeds unless the second reply is an error. */
   const both = program(function* () {
     yield { ask: [take('n1'), take('n2')] };
     const second = yield {};
@@ -115,11 +115,11 @@ describe('a program', () => {
   });
   const no = { type: 'error', code: 11, text: 'not now' };
 
-  test('may ask several nodes, and ends as it says', () => {
-    const { events, sent, completions, ask: perform, answer: reply } = setup();
+  test('may contact several nodes, and determines the result', () => {
+    const { events, sent, completions, perform, reply } = setup();
     perform(both);
     reply({ type: 'take_ok', in_reply_to: 2 }, 'n2');
-    // A second answer to the same request is none to the other.
+    // A duplicate reply does not count as the reply to the other request.
     reply({ type: 'take_ok', in_reply_to: 2 }, 'n2');
     expect(completions).toEqual([]);
     reply({ type: 'take_ok', in_reply_to: 1 }, 'n1');
@@ -128,8 +128,8 @@ describe('a program', () => {
     expect(sent.map(({ body }) => body.msg_id)).toEqual([1, 2]);
   });
 
-  test('fails only if all its requests were refused for good', () => {
-    const { events, ask: perform, answer: reply } = setup();
+  test('fails only if every request got a definite error', () => {
+    const { events, perform, reply } = setup();
     for (const first of [no, { type: 'take_ok' }]) {
       const sent = first === no ? 0 : 2;
       perform(both);
@@ -142,7 +142,7 @@ describe('a program', () => {
     ]);
   });
 
-  /** Asks until it is answered, three times at most. */
+  /** Retries until it gets a reply, making at most three attempts. */
   const again = program(function* () {
     for (let n = 0; n < 3; n++) {
       const reply = yield { ask: [take('n1')], wait: 4e9 };
@@ -151,8 +151,8 @@ describe('a program', () => {
     return undefined;
   });
 
-  test('goes on in its old life after the timeout, until it is done', () => {
-    const { agenda: queue, session, sent, lives: incarnations, completions, ask: perform, answer: reply } = setup();
+  test('keeps running in its old incarnation after the timeout', () => {
+    const { queue, session, sent, incarnations, completions, perform, reply } = setup();
     perform(again);
     while (queue.now() < 5e9) queue.step();
     expect(completions).toMatchObject([{ kind: 'info' }]);
@@ -171,8 +171,8 @@ describe('a program', () => {
     expect(incarnations).toEqual([2]);
   });
 
-  test('that gets no answer and gives up has come to nothing that anybody knows', () => {
-    const { events, ask: perform, agenda: queue } = setup();
+  test('completes as info if it gives up without a reply', () => {
+    const { events, perform, queue } = setup();
     perform(
       program(function* () {
         yield { ask: [take('n1')], wait: 1e9 };
@@ -180,11 +180,11 @@ describe('a program', () => {
       }),
     );
     queue.step();
-    expect(events[1]).toMatchObject({ k: 'info', why: 'no answer' });
+    expect(events[1]).toMatchObject({ k: 'info', why: 'no reply' });
   });
 
-  test('ends with its client, whose next operation waits until it is up again', () => {
-    const { agenda: queue, session, events, sent, lives: incarnations, completions, ask: perform } = setup();
+  test('stops when its client crashes, and the next operation waits for the restart', () => {
+    const { queue, session, events, sent, incarnations, completions, perform } = setup();
     perform(again);
     while (queue.now() < 5e9) queue.step();
     perform();

@@ -2,13 +2,14 @@ import { createMemoryDisk } from '../../../src/node-api/memory-disk.js';
 import type { Body, EventFields } from '../../../src/node-api/message.js';
 import type { NodeContext } from '../../../src/node-api/program.js';
 
-/** What the nodes of one test do, for the test to let happen. Time stands still, and all dice show 0. */
+/** Captures the effects of a test's nodes, so that the test can apply them. `now` and `random` always return 0. */
 export interface TestNetwork {
   nodes: readonly string[];
-  /** A node sends a message, which has got this msg_id. */
+  /** Called when a node sends a message, with the msg_id that it was assigned. */
   sends(from: string, dest: string, body: Body, msgId: number): void;
+  /** Called when a node reports a local event. */
   records(node: string, kind: string, fields: EventFields): void;
-  /** The timers that are set, oldest first. */
+  /** The pending timers, oldest first. */
   timers: (() => void)[];
 }
 

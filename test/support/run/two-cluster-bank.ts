@@ -18,17 +18,19 @@ import { parseScenario } from '../../../src/scenario/parse.js';
 import type { System } from '../../../src/systems/system.js';
 
 /**
- * A bank for tests, of two groups of nodes that hold ten accounts each. A client pays by itself: it takes the money at the
- * one group and brings it to the other. There is no two-phase commit: who dies in between takes the money along.
+ * A test bank with two clusters of ten accounts each. The client performs a transfer itself: it debits one account with
+ * `take` and credits the other with `bring`. There is no two-phase commit, so the money is lost if it crashes in between.
  */
+
+/** A planted bug: a credit is lost, applied twice, or applied to the wrong account. */
 export type TwoClusterBug = 'lost' | 'twice' | 'elsewhere';
 
-/** What a scenario may say besides, as it would say it. */
+/** Scenario keys to add or replace. */
 export type ScenarioOverrides = Readonly<Record<string, unknown>>;
 
 /**
- * The history of a run in which n4, which leads the second group, makes a mistake with the third payment that it is
- * brought, and answers as if it had made none. Without `events` the nodes report nothing.
+ * Simulates a run and returns its history. With a planted bug, n4 (the second cluster's leader) mishandles its third credit
+ * but replies as usual. If `events` is false, the nodes report no local events.
  */
 export function twoClusterHistory(
   plantedBug: TwoClusterBug | undefined,
@@ -40,7 +42,7 @@ export function twoClusterHistory(
   const bank = context.systems['two-groups'];
   const scenario = parseScenario(
     JSON.stringify({
-      scenario: 'two groups hold the accounts',
+      scenario: 'two clusters hold the accounts',
       system: 'two-groups',
       seed,
       nodes: { count: 6, ...(plantedBug && { n4: { run: { mutant: plantedBug } } }) },
@@ -81,7 +83,7 @@ function twoClusterSystem(events: boolean): System {
   });
   return {
     name: 'two-groups',
-    says: 'a client takes money at one group of nodes and brings it to another',
+    says: 'a client debits an account in one cluster and credits an account in another',
     spec: SPEC,
     configSchema: {
       type: 'object',
@@ -101,9 +103,9 @@ function twoClusterSystem(events: boolean): System {
     groups: (config) => (config as unknown as Config).groups,
     program: bankNode(events),
     mutants: {
-      lost: mutant('lost', 'it answers, and forgets to book'),
-      twice: mutant('twice', 'it books a payment twice'),
-      elsewhere: mutant('elsewhere', 'it books a payment on the account after the one that was named'),
+      lost: mutant('lost', 'acknowledges a credit without applying it'),
+      twice: mutant('twice', 'applies a credit twice'),
+      elsewhere: mutant('elsewhere', 'applies a credit to the next account instead of the named one'),
     },
     operations: { pay, balance },
   };
@@ -111,7 +113,7 @@ function twoClusterSystem(events: boolean): System {
 
 const integer = { type: 'integer' };
 const string = { type: 'string' };
-/** A number is a name, too. */
+/** A scenario may write an account as a number. */
 const account = { type: ['string', 'integer'], format: 'account' };
 const record = (properties: Record<string, object>, required = Object.keys(properties)) => ({
   type: 'object',
@@ -120,7 +122,7 @@ const record = (properties: Record<string, object>, required = Object.keys(prope
 });
 
 const pay: ClientProgram = {
-  says: 'pay from an account to any other',
+  says: 'transfer an amount between any two accounts',
   arguments: { ...record({ from: account, to: account, amount: integer }), additionalProperties: false },
   draw({ accounts, amount: [low, high], draw }) {
     const from = accounts[integerIn(draw('from'), 0, accounts.length - 1)]!;
@@ -130,10 +132,10 @@ const pay: ClientProgram = {
   },
   *program({ from, to, amount }, client) {
     const { tx } = client;
-    const taken = yield* callCluster(client, { type: 'take', tx, account: from, amount });
-    if (taken?.result !== 'applied') return taken && { result: taken };
-    const credits = yield* callCluster(client, { type: 'bring', tx, account: to, amount });
-    return credits && { result: { result: 'applied', tx, legs: [legOf(taken), legOf(credits)] } };
+    const debit = yield* callCluster(client, { type: 'take', tx, account: from, amount });
+    if (debit?.result !== 'applied') return debit && { result: debit };
+    const credit = yield* callCluster(client, { type: 'bring', tx, account: to, amount });
+    return credit && { result: { result: 'applied', tx, legs: [legOf(debit), legOf(credit)] } };
   },
 };
 
@@ -147,18 +149,21 @@ const balance: ClientProgram = {
   },
 };
 
-/** How long a client waits for an answer before it asks again, in ns, and how often it asks. */
+/** How long a client waits for a reply before it retries, in ns. */
 const RETRY_INTERVAL = 50e6;
 const ATTEMPTS = 20;
 
-/** Asks the nodes that hold the account: each until it answers, and the next one if it refuses. Undefined: in vain. */
+/**
+ * Sends a request to the account's cluster. Retries on a timeout and tries the next node on an error. Undefined on
+ * failure.
+ */
 function* callCluster({ at, holders }: ClientContext, body: Body): OperationCoroutine<EventFields | undefined> {
   const nodes = holders(String(body.account));
   let index = Math.max(0, nodes.indexOf(at));
   let refusals = 0;
   for (let attempt = 0; attempt < ATTEMPTS && refusals < nodes.length; attempt++) {
     let reply = yield { ask: [{ to: nodes[index]!, body }], wait: RETRY_INTERVAL };
-    // What was asked for before may be answered a second time.
+    // Skip late replies to the operation's previous request.
     while (reply !== undefined && reply.request.body !== body) reply = yield { wait: RETRY_INTERVAL };
     if (reply === undefined) continue;
     const { type, msg_id: _msgId, in_reply_to: _inReplyTo, ...fields } = reply.body;
@@ -171,10 +176,12 @@ function* callCluster({ at, holders }: ClientContext, body: Body): OperationCoro
 
 const legOf = ({ account, previous, version, balance }: EventFields) => ({ account, previous, version, balance });
 
-/** Accounts that a node tells at once. */
+/** Accounts per `dump_ok` reply. */
 const PAGE_SIZE = 4;
 
-/** The first node of a group leads: it alone answers clients, and tells the others what it has booked. */
+/**
+ * The first node of each cluster is the leader. Only it serves clients, and it replicates each posting to the others.
+ */
 function bankNode(events: boolean, plantedBug?: TwoClusterBug): NodeProgram<Record<string, unknown>> {
   return (node, config) => {
     const { balance, groups } = config as unknown as Config;
@@ -183,7 +190,7 @@ function bankNode(events: boolean, plantedBug?: TwoClusterBug): NodeProgram<Reco
     const names = Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
     const ledger = new Map(names.map((name) => [name, { version: 0, balance }]));
     const applied = new Set<string>();
-    /** By transaction and type: what is asked for again is answered again. */
+    /** Replies by message type and transaction, so that a retry gets the same reply. */
     const replies = new Map<string, Body>();
     let credits = 0;
     if (events && nodes[0] === node.id) node.record('leads');
@@ -220,11 +227,12 @@ function bankNode(events: boolean, plantedBug?: TwoClusterBug): NodeProgram<Reco
       return replyOf('bring_ok', posting);
     }
 
-    /** Answers a client, if this node leads. */
+    /** Replies to a client's request, with an error unless this node is the leader. */
     function serve(message: Message, work: (request: LegRequest) => Body): void {
       const request = message.body as unknown as LegRequest;
       const key = `${message.body.type} ${request.tx}`;
-      if (nodes[0] !== node.id) return node.reply(message, errorBody('temporarilyUnavailable', `${nodes[0]} leads`));
+      if (nodes[0] !== node.id)
+        return node.reply(message, errorBody('temporarilyUnavailable', `${nodes[0]} is the leader`));
       const known = request.tx === undefined ? undefined : replies.get(key);
       const reply = known ?? work(request);
       replies.set(key, reply);
@@ -239,7 +247,7 @@ function bankNode(events: boolean, plantedBug?: TwoClusterBug): NodeProgram<Reco
       BOOKED({ body }) {
         const { type: _type, msg_id: _msgId, ...posting } = body;
         const { account, version } = posting as unknown as Posting;
-        // It may come twice.
+        // The message may be a duplicate.
         if (version > ledger.get(account)!.version) apply(posting as unknown as Posting);
       },
       dump(message) {
@@ -282,24 +290,24 @@ const SPEC: SystemSpec = {
   name: 'two-groups',
   observation: 'chain',
   messages: {
-    take: { says: 'takes money from an account', from: 'client', to: 'node', body: legRequest },
-    take_ok: { says: 'it is taken, or refused', from: 'node', to: 'client', answers: 'take', body: legReply },
-    bring: { says: 'brings money to an account', from: 'client', to: 'node', body: legRequest },
-    bring_ok: { says: 'it is booked', from: 'node', to: 'client', answers: 'bring', body: legReply },
-    balance: { says: 'asks for a balance', from: 'client', to: 'node', body: record({ account: string }) },
+    take: { says: 'debits an account', from: 'client', to: 'node', body: legRequest },
+    take_ok: { says: 'the debit was applied or refused', from: 'node', to: 'client', answers: 'take', body: legReply },
+    bring: { says: 'credits an account', from: 'client', to: 'node', body: legRequest },
+    bring_ok: { says: 'the credit was applied', from: 'node', to: 'client', answers: 'bring', body: legReply },
+    balance: { says: 'reads a balance', from: 'client', to: 'node', body: record({ account: string }) },
     balance_ok: { says: 'the balance', from: 'node', to: 'client', answers: 'balance', body: entry },
-    BOOKED: { says: 'what the leader has booked', from: 'node', to: 'node', body: posting },
-    dump: { says: 'asks for all accounts', from: 'any', to: 'node', body: record({ after: string }, []) },
+    BOOKED: { says: 'replicates a posting from the leader', from: 'node', to: 'node', body: posting },
+    dump: { says: 'reads all accounts', from: 'any', to: 'node', body: record({ after: string }, []) },
     dump_ok: {
-      says: 'accounts in the order of their numbers',
+      says: 'a page of accounts in numeric order',
       from: 'node',
       to: 'any',
       answers: 'dump',
       body: record({ accounts: { type: 'array', items: entry }, more: { type: 'boolean' } }),
     },
-    outcome: { says: 'asks for a transaction', from: 'any', to: 'node', body: record({ tx: string }) },
+    outcome: { says: 'queries the outcome of a transaction', from: 'any', to: 'node', body: record({ tx: string }) },
     outcome_ok: {
-      says: 'what the node knows of it',
+      says: 'the outcome as far as the node knows it',
       from: 'node',
       to: 'any',
       answers: 'outcome',
@@ -308,8 +316,8 @@ const SPEC: SystemSpec = {
   },
   events: {
     post: { says: 'an account has changed', fields: posting },
-    leads: { says: 'the node answers clients', fields: { type: 'object' } },
-    resigns: { says: 'it does so no more', fields: { type: 'object' } },
+    leads: { says: 'the node became the leader', fields: { type: 'object' } },
+    resigns: { says: 'the node stepped down', fields: { type: 'object' } },
   },
   background: [],
   tolerates: { loss: false, duplication: true, reordering: false, crashes: false },
@@ -318,7 +326,7 @@ const SPEC: SystemSpec = {
   roles: { leader: { gained: 'leads', lost: 'resigns' } },
 };
 
-/** Reading a scenario takes long where its world is new. */
+/** The two contexts are created once, because parsing the first scenario with a new context is slow. */
 const contextOf = (events: boolean) => ({ ...SCENARIO_CONTEXT, systems: { 'two-groups': twoClusterSystem(events) } });
 const WITH_EVENTS = contextOf(true);
 const WITHOUT_EVENTS = contextOf(false);

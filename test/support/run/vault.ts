@@ -12,21 +12,21 @@ import type { Scenario } from '../../../src/scenario/scenario.js';
 import type { System } from '../../../src/systems/system.js';
 
 /**
- * A system for tests: one node that keeps what it is given in a log on its disk, well or badly, and is killed again and
- * again while clients give it things.
+ * A test system for the simulated disk: one node that stores entries in a log and is crashed repeatedly while clients
+ * write. The first kind is correct, and the other two have a durability bug.
  */
 export type VaultKind = 'syncs-first' | 'answers-first' | 'keeps-torn-tail';
 
-/** What became of the things that were answered for. */
+/** What happened to the acknowledged writes of a run. */
 export interface VaultOutcome {
   acknowledged: number;
-  /** Answered for, and gone at the end. */
+  /** Writes that were acknowledged but are missing from the final read. */
   lost: string[];
   crashes: number;
   history: History;
 }
 
-const SCENARIO = `scenario: a vault that is killed
+const SCENARIO = `scenario: vault crashes repeatedly
 system: vault
 host: sim
 nodes: {count: 1}
@@ -36,7 +36,7 @@ faults:
 limits: {timeout: 20ms, quiet: 10ms, settle: 1s}
 `;
 
-/** Runs a vault in simulation and compares what it answered for with what it still has at the end. */
+/** Simulates a vault, and compares its acknowledged writes with its final contents. */
 export function runVault(kind: VaultKind, seed: number): VaultOutcome {
   const scenario = { ...vaultScenario(), seed };
   const sink = memorySink();
@@ -74,13 +74,13 @@ function summarize(history: History): VaultOutcome {
     if (result === 'applied') acknowledged.push(history.txName(history.tx[history.ref[row]!]!));
     if (accounts !== undefined) stored = new Set(accounts.map(({ account }) => account));
   }
-  if (stored === undefined) throw new Error('the vault was not asked at the end what it has');
+  if (stored === undefined) throw new Error('the history has no final read of the vault');
   return { acknowledged: acknowledged.length, lost: acknowledged.filter((tx) => !stored.has(tx)), crashes, history };
 }
 
 const VAULT: System = {
   name: 'vault',
-  says: 'keeps what it is given',
+  says: 'stores entries durably',
   spec: {
     name: 'vault',
     observation: 'chain',
@@ -97,18 +97,18 @@ const VAULT: System = {
   mutants: {
     'answers-first': {
       program: vaultProgram('answers-first'),
-      bug: 'it answers before the disk has synced',
+      bug: 'acknowledges a write before it is synced',
       kills: [],
     },
     'keeps-torn-tail': {
       program: vaultProgram('keeps-torn-tail'),
-      bug: 'it writes on behind the torn end of its log, where nobody reads',
+      bug: 'appends after a torn record, where recovery never reads',
       kills: [],
     },
   },
   operations: {
     put: {
-      says: 'gives it something to keep',
+      says: 'stores an entry',
       arguments: { type: 'object', additionalProperties: false },
       draw: () => ({}),
       request: (_args, tx) => ({ type: 'put', tx }),
@@ -119,7 +119,7 @@ const VAULT: System = {
 
 function vaultProgram(kind: VaultKind): NodeProgram<Record<string, unknown>> {
   return (node) => {
-    const { things: entries, length } = decodeLog(node.disk.contents());
+    const { entries, length } = decodeLog(node.disk.contents());
     if (kind !== 'keeps-torn-tail') node.disk.truncate(length);
     return {
       put(message) {
@@ -147,14 +147,14 @@ function vaultProgram(kind: VaultKind): NodeProgram<Record<string, unknown>> {
   };
 }
 
-/** A record: its length, its bytes, and their sum, so that a part of one is known for what it is. */
+/** Encodes a log record as length, bytes and checksum, so that a torn record can be detected. */
 function encodeRecord(tx: string): Uint8Array {
   const text = Buffer.from(tx);
   return Uint8Array.of(text.length, ...text, checksum(text));
 }
 
-/** The records of a log up to the first that is not whole, and where that one begins. */
-function decodeLog(log: Uint8Array): { things: Set<string>; length: number } {
+/** Decodes the records before the first torn one. `length` is the size of that valid prefix. */
+function decodeLog(log: Uint8Array): { entries: Set<string>; length: number } {
   const entries = new Set<string>();
   let at = 0;
   while (at < log.length) {
@@ -164,7 +164,7 @@ function decodeLog(log: Uint8Array): { things: Set<string>; length: number } {
     entries.add(Buffer.from(text).toString());
     at = end + 1;
   }
-  return { things: entries, length: at };
+  return { entries, length: at };
 }
 
 function checksum(bytes: Uint8Array): number {
