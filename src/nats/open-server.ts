@@ -24,8 +24,8 @@ const STOP_TIMEOUT_MS = 2000;
 const PROBE_TIMEOUT_MS = 5000;
 
 /**
- * Starts a real nats-server for one run, on a free loopback port, with a user for each incarnation of each node. Rejects
- * if no nats-server is found or it fails to start.
+ * Starts a real nats-server for one run, on a free loopback port, with a user for each incarnation of each node.
+ * Rejects if no nats-server is found or it fails to start.
  */
 export async function openServerBroker(plan: BrokerPlan): Promise<Broker> {
   const program = findNatsServer();

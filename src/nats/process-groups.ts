@@ -12,8 +12,9 @@ const folders = new Set<string>();
 let reaper: ChildProcess | undefined;
 
 /**
- * Reads "+ group" and "- group" to add and remove a group, and "d folder" and "r folder" to add and remove a folder. When
- * the pipe closes, it kills the remaining groups and deletes the remaining folders. It is POSIX sh so that it starts fast.
+ * Reads "+ group" and "- group" to add and remove a group, and "d folder" and "r folder" to add and remove a folder.
+ * When the pipe closes, it kills the remaining groups and deletes the remaining folders. It is POSIX sh so that it
+ * starts fast.
  */
 const REAPER_SCRIPT = `
 groups= folders=

@@ -35,8 +35,8 @@ export function createServerUsers(plan: BrokerPlan, newPassword: () => string): 
 }
 
 /**
- * Returns the nats-server configuration for one run, as JSON (a subset of the server's format). The server listens on a free
- * loopback port, which it writes to a file in `folder`. Each user has only the permissions that the run needs.
+ * Returns the nats-server configuration for one run, as JSON (a subset of the server's format). The server listens on a
+ * free loopback port, which it writes to a file in `folder`. Each user has only the permissions that the run needs.
  */
 export function formatServerConfig(plan: BrokerPlan, users: ServerUsers, folder: string): string {
   const incarnations = plan.nodes.flatMap((node) =>

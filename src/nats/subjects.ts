@@ -1,6 +1,7 @@
 /**
  * The subjects of a run have the form `ts.<run>.<in|out|ev>.<node>.<incarnation>[.<dest>]`. Each node is given its own
- * subjects, and the broker restricts it to them. The subject therefore identifies the sender, whatever the payload says.
+ * subjects, and the broker restricts it to them. The subject therefore identifies the sender, whatever the payload
+ * says.
  */
 
 /** A parsed subject on which a node publishes a message (`out`) or a local event (`ev`). `life` is the incarnation. */

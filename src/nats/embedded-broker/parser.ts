@@ -48,8 +48,9 @@ const VERB_BY_LETTER: Readonly<Record<string, Verb>> = {
 const P_VERBS: Readonly<Record<string, Verb>> = { U: 'PUB', I: 'PING', O: 'PONG' };
 
 /**
- * Creates an incremental parser for the NATS client protocol. It detects errors as early as nats-server does: a bad verb
- * at its first wrong letter, an oversized payload at its declared size, and a wrong size at the byte after the payload.
+ * Creates an incremental parser for the NATS client protocol. It detects errors as early as nats-server does: a bad
+ * verb at its first wrong letter, an oversized payload at its declared size, and a wrong size at the byte after the
+ * payload.
  *
  * It is more lenient about input that no client library sends: a second CR before the LF counts as whitespace, leading
  * zeros in a size are dropped, and the contents of a client's INFO are ignored. There are no gateways, so subjects that

@@ -7,8 +7,9 @@ export interface SubjectPermission {
 }
 
 /**
- * Whether a subject or a whole pattern is allowed and not entirely denied. This is stricter than nats-server, which matches
- * the pattern as if it were a subject: there, a user who is allowed a.* may also subscribe to a.> and so receive a.b.c.
+ * Whether a subject or a whole pattern is allowed and not entirely denied. This is stricter than nats-server, which
+ * matches the pattern as if it were a subject: there, a user who is allowed a.* may also subscribe to a.> and so
+ * receive a.b.c.
  */
 export function isSubjectAllowed(permission: SubjectPermission | undefined, subject: string): boolean {
   if (permission === undefined) return true;

@@ -84,8 +84,8 @@ export const DEFAULT_CONNECT: Readonly<NatsConnectOptions> = {
 const FIELDS = new Map(Object.keys(DEFAULT_CONNECT).map((name) => [name.toLowerCase(), name]));
 
 /**
- * Parses the argument of CONNECT. Returns undefined if it is not a JSON object or a field has the wrong type. Field names
- * are case-insensitive, and omitted fields keep their values from `before`.
+ * Parses the argument of CONNECT. Returns undefined if it is not a JSON object or a field has the wrong type. Field
+ * names are case-insensitive, and omitted fields keep their values from `before`.
  */
 export function parseConnectOptions(
   text: string,

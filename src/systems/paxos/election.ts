@@ -103,7 +103,8 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     candidacy = attempt;
     highestSeen = ballot;
     acceptor.raisePromise(ballot);
-    // The ballot must be durable before it is sent. Otherwise the node could reuse it for other proposals after a crash.
+    // The ballot must be durable before it is sent. Otherwise the node could reuse it for other proposals after a
+    // crash.
     io.whenDurable(() => {
       if (candidacy !== attempt) return;
       for (const member of io.members) io.send(member, { type: 'PREPARE', ballot, progress: progress() });
@@ -154,7 +155,8 @@ export function createLeaderElection(options: ElectionOptions): LeaderElection {
     onNack(ballot) {
       highestSeen = maxBallot(highestSeen, ballot);
       // A rejected leader campaigns again with a higher ballot, which its followers promise at once. In preemptive mode
-      // another node has taken over, so it only steps down. A NACK that is not above its ballot is a late reply: ignore it.
+      // another node has taken over, so it only steps down. A NACK that is not above its ballot is a late reply: ignore
+      // it.
       if (leader !== io.id || !isBallotBelow(lastLedBallot, ballot)) return;
       setLeader(undefined);
       if (!preemptive) campaign();

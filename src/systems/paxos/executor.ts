@@ -43,8 +43,8 @@ export function createLogExecutor(
   let changedBy = new Map<string, number>();
 
   /**
-   * An entry names the slot that had last changed each of its keys when it was proposed. If another slot has changed a key
-   * since, the entry came from a deposed leader. Every node reaches the same conclusion and skips it.
+   * An entry names the slot that had last changed each of its keys when it was proposed. If another slot has changed a
+   * key since, the entry came from a deposed leader. Every node reaches the same conclusion and skips it.
    */
   function isStale({ on = {} }: LogCommand): boolean {
     return Object.entries(on).some(([key, number]) => (changedBy.get(key) ?? 0) !== number);

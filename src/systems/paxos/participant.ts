@@ -82,7 +82,8 @@ export function createCommitParticipant<Result>(
 
   const machine: ReplicatedStateMachine<TransactionOutcome<Result>> = {
     execute(command, number) {
-      // `never` marks a refusal: 'allowed' if the store did not allow the transaction, 'prepared' if it must never prepare.
+      // `never` marks a refusal: 'allowed' if the store did not allow the transaction, 'prepared' if it must never
+      // prepare.
       if (command.never !== undefined) {
         if (log?.isServing) listener.onRefused?.(command);
         return { state: 'abort', result: command.never === 'allowed' ? store.refuse(command) : store.abort(command) };

@@ -43,7 +43,9 @@ test('a leader that can send but not receive steps down', () => {
 /** Each planted bug shows on at least one of these seeds. The `consensus` campaign searches from any starting seed. */
 const SEEDS = seeds(1, 20);
 
-/** This bug needs three leaders to compete for one slot. The campaign finds it, and new-view.test.ts covers the rule. */
+/**
+ * This bug needs three leaders to compete for one slot. The campaign finds it, and new-view.test.ts covers the rule.
+ */
 const RARE_BUG = 'prefers the value with the lowest ballot';
 
 test.each(Object.keys(SINGLE_CLUSTER_BUGS).filter((name) => name !== RARE_BUG))(

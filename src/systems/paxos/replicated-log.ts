@@ -37,8 +37,9 @@ export interface ReplicatedLog {
   /** Whether none of the keys is locked. */
   areUnlocked(keys: readonly string[]): boolean;
   /**
-   * Locks the keys and proposes a transaction, unless it is already in progress. Call it only while `isServing`. Returns
-   * false if another transaction has locked a key. The state machine is called if the proposal is ever executed.
+   * Locks the keys and proposes a transaction, unless it is already in progress. Call it only while `isServing`.
+   * Returns false if another transaction has locked a key. The state machine is called if the proposal is ever
+   * executed.
    */
   propose(command: LogCommand, keys: readonly string[]): boolean;
   /** Proposes the decision on an open transaction. */

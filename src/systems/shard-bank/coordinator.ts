@@ -19,8 +19,8 @@ export interface CoordinatedTransfer extends Record<string, unknown> {
 }
 
 /**
- * Runs two-phase commit with the client as coordinator. It asks both clusters to prepare concurrently and commits if both
- * do. It aborts if the sender has insufficient funds, an account is locked, or a cluster does not vote in time.
+ * Runs two-phase commit with the client as coordinator. It asks both clusters to prepare concurrently and commits if
+ * both do. It aborts if the sender has insufficient funds, an account is locked, or a cluster does not vote in time.
  * `contacts` lists the nodes of each cluster in the order in which to try them.
  */
 export function* coordinateTransfer(

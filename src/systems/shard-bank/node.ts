@@ -114,8 +114,9 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
   }
 
   /**
-   * Retries until the cluster has executed a decision, because the client may have crashed without sending it elsewhere.
-   * The transfer may be unknown here and still be prepared: this node may have been deposed without knowing it.
+   * Retries until the cluster has executed a decision, because the client may have crashed without sending it
+   * elsewhere. The transfer may be unknown here and still be prepared: this node may have been deposed without knowing
+   * it.
    */
   function enforceDecision(transfer: TransferCommand, decision: CommitDecision): void {
     decide(transfer, { decision });
@@ -163,7 +164,8 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
       const transfer = transferFieldsOf(body as TransferMessage['body']);
       const state = outcome(transfer.tx)?.state;
       if (state === 'commit' || state === 'abort') node.send(src, { type: `2PC-${state.toUpperCase()}`, ...transfer });
-      // If the transfer is unknown here, make sure that it is never prepared. If it is prepared, both clusters are in doubt.
+      // If the transfer is unknown here, make sure that it is never prepared. If it is prepared, both clusters are in
+      // doubt.
       else if (state === undefined && !log.isInProgress(transfer.tx)) refuse(transfer);
     },
     balance(message) {

@@ -11,8 +11,9 @@ export interface NodeAvailability {
   fail(node: number | 'leader', now: number): void;
   recover(node: number | 'leader', now: number): void;
   /**
-   * Returns the time span that a node's state may date from, or undefined if the node must be up to date. A disconnected
-   * node may have missed the last transfers before it failed. A reconnected node may not have caught up (`to` is undefined).
+   * Returns the time span that a node's state may date from, or undefined if the node must be up to date. A
+   * disconnected node may have missed the last transfers before it failed. A reconnected node may not have caught up
+   * (`to` is undefined).
    */
   staleSpanOf(node: number): readonly [from: number, to: number | undefined] | undefined;
 }

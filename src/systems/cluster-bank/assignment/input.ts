@@ -24,8 +24,9 @@ const CATCH_UP_NS = 2e9;
 const ELECTION_NS = 2e9;
 
 /**
- * Returns a function that translates an assignment input into commands to run. Transfers in a set run concurrently if they
- * share no account. One that shares an account waits for the earlier ones, so every run ends with the same balances.
+ * Returns a function that translates an assignment input into commands to run. Transfers in a set run concurrently if
+ * they share no account. One that shares an account waits for the earlier ones, so every run ends with the same
+ * balances.
  */
 export function createClusterInputReader(
   variant: AssignmentVariant,

@@ -55,8 +55,8 @@ export function checkPrintedSet(
 }
 
 /**
- * Removes the response to a PrintLog or PrintDatastore command from `remaining` and checks that it contains the `applied`
- * transfers. A missing transfer only makes the verdict unknown, because a node may have trimmed its log.
+ * Removes the response to a PrintLog or PrintDatastore command from `remaining` and checks that it contains the
+ * `applied` transfers. A missing transfer only makes the verdict unknown, because a node may have trimmed its log.
  */
 export function checkPrintedLogs(
   { what, line }: { what: 'PrintLog' | 'PrintDatastore'; line: number },

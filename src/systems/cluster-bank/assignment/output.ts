@@ -11,8 +11,8 @@ import { isSameTransferTuple } from './transfer-tuple.js';
 
 /**
  * Returns a function that converts an assignment output into a history of transfers and reads. Transfers between two
- * barriers (a read, a node failure, a print, a new set) are concurrent. A disconnected node's balances date from some time
- * before it failed. The `linearizability` checker then decides whether any order explains all of the balances.
+ * barriers (a read, a node failure, a print, a new set) are concurrent. A disconnected node's balances date from some
+ * time before it failed. The `linearizability` checker then decides whether any order explains all of the balances.
  */
 export function createClusterOutputReader(
   system: string,

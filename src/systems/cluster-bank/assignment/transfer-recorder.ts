@@ -110,8 +110,8 @@ function takePrintedTransfer(
 
 /**
  * Maps a transfer's printed status (undefined if it has no line) to its completion in the history. A contested transfer
- * may have been aborted by a lock conflict. Without a quorum, the outcome is unknown (`info`): the transfer can be applied
- * only if the quorum returns.
+ * may have been aborted by a lock conflict. Without a quorum, the outcome is unknown (`info`): the transfer can be
+ * applied only if the quorum returns.
  */
 function completionOf(
   result: PrintedTransferStatus | undefined,
