@@ -6,7 +6,7 @@ test.each([
   ['n10', 'n11'],
   ['a-node', 'b-node'],
   ['the-first-node', 'the-other-node'],
-])('counts of %s are not taken for those of %s, which were read before', (one, other) => {
+])('does not confuse the keys %s and %s across consecutive reads', (one, other) => {
   const { read, counts } = createCountReader([one, other]);
   const countsIn = (value: object) => read(Buffer.from(JSON.stringify(value)), 0) && [...counts];
   const values = [
@@ -21,7 +21,7 @@ test.each([
   expect(values.map(countsIn)).toEqual([[0, 1], [0, 29], [3, 0], [0, 0], [4, 0], [5, 0], false]);
 });
 
-test('reads what JSON.parse reads, in any order of names and however it is spaced', () => {
+test('agrees with JSON.parse for any key order and whitespace', () => {
   const names = ['a', 'n1', 'n10', 'n11', 'a-long-name', 'a-lone-name'];
   const { read, counts } = createCountReader(names, new Set(['c1']));
   const count = fc.oneof(

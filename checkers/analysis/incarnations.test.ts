@@ -3,7 +3,7 @@ import { incarnationEndKindsOf, isAlive, liveNodesOf, runMilestonesOf } from './
 
 const run = (k: string, node?: string): HandWrittenEvent => ({ v: 'run', k, ...(node && { node }) });
 
-test.each(['exit', 'crash', 'stop'])('a life is over at its %s', (k) => {
+test.each(['exit', 'crash', 'stop'])('an incarnation ends at its %s event', (k) => {
   const history = historyFromEvents({}, [
     run('start', 'n1'),
     run('start', 'n2'),
@@ -19,7 +19,7 @@ test.each(['exit', 'crash', 'stop'])('a life is over at its %s', (k) => {
 test.each([
   [['settled', 'healed', 'unsettled', 'done'], { healed: 1, settled: -1, unsettled: 2, done: 3 }],
   [['unsettled', 'settled', 'settled'], { healed: -1, settled: 2, unsettled: -1, done: -1 }],
-])('of %j it counts how the run ended', (kinds, milestones) => {
+])('only the last settled or unsettled event counts in %j', (kinds, milestones) => {
   expect(
     runMilestonesOf(
       historyFromEvents(

@@ -9,7 +9,7 @@ test.each([
   ['account', false],
   ['change', false],
   ['version', false],
-])('a post without its %s is one: %s', (field, isValid) => {
+])('a posting without its %s field is valid: %s', (field, isValid) => {
   const spec = { ...minimalHeader().spec, postings: { post: 'post' } };
   const body = JSON.stringify({ ...POST, [field]: undefined });
   const { all, malformed } = reportedPostingsOf(

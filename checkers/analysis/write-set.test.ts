@@ -7,7 +7,7 @@ const history = historyFromEvents({ nodes: NODES }, []);
 const write = fc.tuple(fc.nat(2), fc.integer({ min: 1, max: 6 }));
 const ALL = NODES.flatMap((_, stream) => [1, 2, 3, 4, 5, 6].map((seq) => ({ stream, seq })));
 
-/** A set as it is told, and the plain way to ask it. */
+/** A parsed write set, together with a naive membership test for comparison. */
 const set = fc.tuple(fc.array(fc.nat(4), { minLength: 3, maxLength: 3 }), fc.array(write)).map(([upTo, also]) => ({
   parsed: parseWriteSet(history, {
     seen: Object.fromEntries(upTo.map((seq, stream) => [NODES[stream], seq])),
@@ -17,7 +17,7 @@ const set = fc.tuple(fc.array(fc.nat(4), { minLength: 3, maxLength: 3 }), fc.arr
     seq <= upTo[stream] || also.some(([by, n]) => by === stream && n === seq),
 }));
 
-test('a set holds what it is told to, and what the one has beyond the other is found', () => {
+test('membership and set difference agree with a naive implementation', () => {
   const property = fc.property(set, set, (one, other) => {
     expect(ALL.filter(({ stream, seq }) => writeSetContains(one.parsed, stream, seq))).toEqual(ALL.filter(one.has));
     const difference = ALL.filter((each) => one.has(each) && !other.has(each));
@@ -26,7 +26,7 @@ test('a set holds what it is told to, and what the one has beyond the other is f
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('single writes stand in order, each once', () => {
+test('extra writes stay sorted and free of duplicates', () => {
   const property = fc.property(fc.array(write), (writes) => {
     const ids = writes.reduce<readonly number[]>((all, [stream, seq]) => withExtraWrite(all, stream, seq), []);
     expect(ids).toEqual([...new Set(writes.map(([stream, seq]) => packWriteId(stream, seq)))].sort((a, b) => a - b));
@@ -45,4 +45,4 @@ test.each([
   [{}, [['n9', 1]]],
   [{}, [['n1', 'x']]],
   [{}, ['n1']],
-])('seen %j and also %j are no set', (seen, also) => expect(parseWriteSet(history, { seen, also })).toBeUndefined());
+])('rejects seen %j with also %j', (seen, also) => expect(parseWriteSet(history, { seen, also })).toBeUndefined());

@@ -4,11 +4,11 @@ import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { CHECKERS } from '../registry.js';
-import { createFindings, step, truncateMessage } from './findings.js';
+import { createFindings, step, truncateMessage, withCause } from './findings.js';
 import { runChecker } from './run-checker.js';
 import type { Verdict } from './verdict.js';
 
-test('of many violations the first 20 are listed, all are counted, and it says so', () => {
+test('lists the first 20 violations of a rule, counts all of them, and warns about the rest', () => {
   const history = historyFromEvents({}, []);
   const findings = createFindings(history);
   for (let k = 0; k < 21; k++) findings.violation('late', `answer ${k} came late`, step('it came'));
@@ -16,21 +16,32 @@ test('of many violations the first 20 are listed, all are counted, and it says s
   const { violations, counts, warnings } = findings.done({});
   expect(violations.map(({ rule }) => rule)).toEqual([...Array(20).fill('late'), 'lost']);
   expect(counts.violations).toBe(22);
-  expect(warnings).toEqual(['late: 21 violations, of which the first 20 are listed']);
+  expect(warnings).toEqual(['late: 21 violations, only the first 20 are listed']);
 });
 
-test('of exactly 20 none is left out, and nothing is said of that', () => {
+test('does not warn if there are exactly 20 violations', () => {
   const findings = createFindings(historyFromEvents({}, []));
   for (let k = 0; k < 20; k++) findings.violation('late', `answer ${k} came late`, step('it came'));
   expect(findings.done({}).warnings).toEqual([]);
 });
 
-test('a sentence of 400 characters is told as it is, a longer one is cut to that', () => {
-  expect(truncateMessage('a'.repeat(400))).toBe('a'.repeat(400));
-  expect(truncateMessage('a'.repeat(401))).toBe(`${'a'.repeat(397)}...`);
+test('truncates a message to 600 characters', () => {
+  expect(truncateMessage('a'.repeat(600))).toBe('a'.repeat(600));
+  expect(truncateMessage('a'.repeat(601))).toBe(`${'a'.repeat(597)}...`);
 });
 
-test('the same remark is told once, and so is why a rule is not judged for the same reason', () => {
+test('appends a cause as its own sentence, and puts its steps before the last step', () => {
+  const [request, crash, reply] = [step('c1 requests t', 0), step('n1 crashes', 1), step('n2 replies', 2)];
+  expect(withCause(['n1 crashed', crash], 't was lost.', request, reply)).toEqual([
+    't was lost. Cause: n1 crashed.',
+    request,
+    crash,
+    reply,
+  ]);
+  expect(withCause(undefined, 't was lost.', request, reply)).toEqual(['t was lost.', request, reply]);
+});
+
+test('ignores a repeated warning, and a repeated unchecked rule with the same reason', () => {
   const findings = createFindings(historyFromEvents({}, []));
   for (const warning of ['one', 'two', 'one']) findings.warn(warning);
   findings.unjudged('late', 'ambiguous', 'first');
@@ -42,7 +53,7 @@ test('the same remark is told once, and so is why a rule is not judged for the s
   expect(unjudged!.map(({ why }) => why)).toEqual(['first', 'third', 'fourth']);
 });
 
-test('a proof is as good as the weakest word that it rests on', () => {
+test("a violation's vantage is the least trusted source among its events", () => {
   const history = historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, [
     { v: 'run', k: 'start', node: 'n1' },
     { v: 'fault', k: 'begin', fault: 1 },
@@ -70,15 +81,19 @@ function verdictFor(checker: string, name: string): Verdict {
 
 test.each([
   ['mutual-exclusion', 'pass-one-after-the-other', /^no contention/],
-  ['lamport-clock', 'pass-clock-jumps', /^at one receive the clock goes up further .* event 2$/],
-  ['lamport-clock', 'pass-no-order-evidence', /^not always told what was consumed by n2/],
-  ['monotonic-writes', 'pass-answer-of-old', /^no session moved to another node/],
-  ['hash-chain', 'pass-at-blocks', /reported no block: n2$/],
-  ['money-conservation', 'pass-overdrawn-replica-not-strict', /^n1 holds -200 in bank: .*\(event 5\)$/],
+  ['lamport-clock', 'pass-clock-jumps', /^the clock advances beyond .* at one receive, first at event 2$/],
+  ['lamport-clock', 'pass-no-order-evidence', /^order evidence from n2 is incomplete/],
+  ['monotonic-writes', 'pass-retry', /^no session switched nodes/],
+  ['hash-chain', 'pass-at-blocks', /reported no blocks were not checked: n2$/],
+  [
+    'money-conservation',
+    'pass-overdrawn-replica-not-strict',
+    /^n1's replica of account bank fell to -200 \(event 5\): /,
+  ],
   ['snapshot-consistency', 'unknown-precondition-lost', /^no transfer was in flight across any cut/],
   ['serializability', 'fail-long-fork', /rules out prefix, snapshot-isolation .* causal still holds$/],
-  ['causal-delivery', 'pass-of-unknown-messages', /^1 deliveries are of messages that nobody had sent$/],
-])('%s warns of what it could not put to the test: %s', (checker, name, warning) => {
+  ['causal-delivery', 'pass-of-unknown-messages', /^deliveries of messages that no node sent: 1$/],
+])('%s gives a warning for %s', (checker, name, warning) => {
   expect(verdictFor(checker, name).coverage.warnings).toEqual([expect.stringMatching(warning)]);
 });
 
@@ -86,29 +101,31 @@ test.each([
   [
     'vector-clock',
     'fail-too-little-only-neighbours',
-    ['2: the M of n3 to n2 tells of 1', '4: what it claims: 0 of n1'],
+    ["2: n3's M to n2 has n1 = 1", `4: n2's "step" event has n1 = 0`],
   ],
-  ['snapshot-consistency', 'fail-first-marker-none', ['0: the request to begin', '2: its record']],
-  ['snapshot-consistency', 'fail-initiator', ['2: it was asked to begin', '4: it recorded']],
-  ['exactly-once', 'fail-twice', ['1: applied as block 1', '3: applied again as block 2']],
+  ['snapshot-consistency', 'fail-first-marker-none', ['0: a client requests snapshot s1', '2: n2 records its state']],
+  ['snapshot-consistency', 'fail-initiator', ['2: n1 receives the request to begin', '4: n1 records its state']],
+  ['exactly-once', 'fail-twice', ['1: n1 applies c1-1 as block 1', '3: n1 applies c1-1 again as block 2']],
   ['mutual-exclusion', 'fail-overlap', ['10: n1 enters', '11: n1 leaves']],
-  ['money-conservation', 'fail-credit-twice', ['5: the first time', '6: the second time']],
-  ['replica-agreement', 'fail-missing-blocks', ['2: n1 applied it as block 2']],
-])('%s argues about %s step by step', (checker, name, first) => {
+  ['money-conservation', 'fail-credit-twice', ['5: n2 credits t1', '6: n2 credits t1 again']],
+  ['replica-agreement', 'fail-missing-blocks', ['2: n1 applies c2-1 as block 2']],
+])('%s explains %s step by step', (checker, name, first) => {
   const { steps } = verdictFor(checker, name).violations[0]!;
   expect(steps.map(({ why, events }) => `${events}: ${why}`).slice(0, first.length)).toEqual(first);
 });
 
-test('what cannot be judged comes with what would help, unless the check is out of place', () => {
-  expect(verdictFor('mutual-exclusion', 'unknown-unsupported-silent-node').remedy).toMatch(/^it would show if /);
+test('an unknown verdict has a remedy, unless the checker does not apply to the imported history', () => {
+  expect(verdictFor('mutual-exclusion', 'unknown-unsupported-silent-node').remedy).toMatch(
+    /^this could be checked if /,
+  );
   expect(verdictFor('hash-chain', 'unknown-unsupported').remedy).toBeUndefined();
 });
 
-test('one operation is spoken of as one', () => {
+test('uses the singular for one operation and the plural for several', () => {
   const reasons = verdictFor('monotonic-writes', 'unknown-ambiguous').coverage.unjudged.map(({ why }) => why);
   expect(reasons).toEqual([
-    expect.stringContaining('one operation told'),
-    expect.stringContaining('3 operations told'),
+    expect.stringContaining('by 1 operation do'),
+    expect.stringContaining('by 3 operations do'),
   ]);
 });
 
@@ -127,12 +144,12 @@ test.each([
   ['snapshot-consistency', 'pass-complete-not-judged-after-crash', 'complete precondition'],
   [
     'snapshot-consistency',
-    'fail-total-told',
+    'fail-total-collected',
     'cut unsupported, state unsupported, channel unsupported, closing unsupported, once unsupported, ' +
       'initiation unsupported, initiator unsupported, first-marker unsupported, told unsupported',
   ],
   ['serializability', 'fail-internal', 'G2-item vacuous'],
-])('%s says of %s which rules it could not judge, and why: %s', (checker, name, unjudged) => {
+])('%s lists the unchecked rules of %s with their reasons: %s', (checker, name, unjudged) => {
   const found = verdictFor(checker, name).coverage.unjudged.map(({ rule, reason }) => `${rule} ${reason}`);
   expect(found.join(', ')).toBe(unjudged);
 });

@@ -12,15 +12,15 @@ const FLIP: HandWrittenEvent = { v: 'disk', k: 'flipped', node: 'n2' };
 const { spec, conditions } = minimalHeader();
 const CRASH_TOLERANT = { spec: { ...spec, tolerates: { ...spec.tolerates, crashes: true } } };
 
-test.each<[string, HandWrittenEvent[], end: number, back: number, forgetting: number | undefined]>([
-  ['nothing happens', [run('start', 'n1'), run('done'), run('stop', 'n1')], -1, -1, undefined],
-  ['a record begins with a crash', [run('crash', 'n1'), FLIP, run('start', 'n1', 2)], 0, 2, 0],
-  ['it begins with a later life', [run('start', 'n1', 2), run('done')], 0, 0, 0],
-  ['a bit turns over first', [FLIP, run('crash', 'n1')], 1, -1, 0],
-  ['a bit turns over, and nobody falls', [run('start', 'n1'), FLIP], -1, -1, 1],
-  ['two fall', [run('start', 'n1'), run('crash', 'n2'), run('crash', 'n1')], 1, -1, 1],
-  ['a client falls', [run('start', 'n1'), run('crash', 'c1')], -1, -1, undefined],
-])('where a node may have forgotten something: %s', (_, lines, ...rows) => {
+test.each<[string, HandWrittenEvent[], crash: number, restart: number, stateLoss: number | undefined]>([
+  ['a run without faults', [run('start', 'n1'), run('done'), run('stop', 'n1')], -1, -1, undefined],
+  ['the history starts with a crash', [run('crash', 'n1'), FLIP, run('start', 'n1', 2)], 0, 2, 0],
+  ['the history starts with a second incarnation', [run('start', 'n1', 2), run('done')], 0, 0, 0],
+  ['a bit flips before a crash', [FLIP, run('crash', 'n1')], 1, -1, 0],
+  ['a bit flips and no node crashes', [run('start', 'n1'), FLIP], -1, -1, 1],
+  ['two nodes crash', [run('start', 'n1'), run('crash', 'n2'), run('crash', 'n1')], 1, -1, 1],
+  ['a client crashes', [run('start', 'n1'), run('crash', 'c1')], -1, -1, undefined],
+])('finds the first crash, restart and loss of state: %s', (_, lines, ...rows) => {
   const history = historyFromEvents({}, lines);
   expect([
     firstUntoleratedCrash(history),
@@ -36,10 +36,10 @@ test.each<[string, HandWrittenEvent[], end: number, back: number, forgetting: nu
   ]).toEqual([-1, -1, flipped]);
 });
 
-test('all faults are named that a system does not promise to withstand, and no others', () => {
+test('names exactly the faults that the system does not tolerate', () => {
   const all = { loss: true, duplication: true, reordering: true, crashes: true };
   expect(whyFaultsNotTolerated({ ...minimalHeader(), ...CRASH_TOLERANT, conditions: all })).toBe(
-    "the scenario's faults lose messages and repeat messages and let messages overtake, which test does not promise to withstand",
+    'the scenario injects message loss, message duplication and message reordering, which test does not tolerate',
   );
   expect(
     whyFaultsNotTolerated({ ...minimalHeader(), ...CRASH_TOLERANT, conditions: { ...conditions, crashes: true } }),
@@ -51,7 +51,7 @@ test.each([
   [3, 2, true],
   [4, 1, false],
   [4, 2, true],
-])('of %i nodes %i are down at the end: blocked is %s', (count, down, isBlocked) => {
+])('a cluster of %i nodes with %i down has lost its quorum: %s', (count, down, isBlocked) => {
   const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`);
   for (const end of ['settled', 'unsettled']) {
     const lines = [

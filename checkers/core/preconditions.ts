@@ -19,7 +19,9 @@ export function whyFaultsNotTolerated({ spec, conditions, system }: Header): str
     (what) => conditions[what] && !spec.tolerates[what],
   );
   if (untolerated.length === 0) return undefined;
-  return `the scenario injects ${untolerated.map((what) => FAULT_DESCRIPTIONS[what]).join(' and ')}, which ${system} does not tolerate`;
+  const faults = untolerated.map((what) => FAULT_DESCRIPTIONS[what]);
+  const list = [faults.slice(0, -1).join(', '), faults.at(-1)].filter((part) => part !== '').join(' and ');
+  return `the scenario injects ${list}, which ${system} does not tolerate`;
 }
 
 /** Formats the reason for not checking a rule after a fault that the system assumes never happens. */

@@ -13,7 +13,7 @@ import { runCheckers } from './run-checkers.js';
 
 const request = (name: string, options: Record<string, unknown> = {}): CheckRequest => ({ name, options, named: true });
 
-test('verdicts come in the order of the requests, each with its options', () => {
+test('returns verdicts in request order, each with its options', () => {
   const verdicts = runCheckers(historyFromEvents({}, []), [
     request('progress'),
     request('hash-chain', { profile: 'netstring' }),
@@ -25,29 +25,29 @@ test('verdicts come in the order of the requests, each with its options', () => 
 });
 
 test.each([
-  [request('mutual-exclsion'), 'there is no checker "mutual-exclsion"; did you mean "mutual-exclusion"?'],
-  [request('lamport'), 'there is no checker "lamport"; did you mean "lamport-clock"?'],
-  [request('zzz'), `there is no checker "zzz"; there are ${Object.keys(CHECKERS).join(', ')}`],
-  [request('toString'), `there is no checker "toString"; there are ${Object.keys(CHECKERS).join(', ')}`],
-  [request('progress', { fast: true }), 'the checker progress takes no options, but was given "fast"'],
-  [request('hash-chain', { profil: 'x' }), 'the checker hash-chain has no option "profil"; did you mean "profile"?'],
+  [request('mutual-exclsion'), 'unknown checker "mutual-exclsion"; did you mean "mutual-exclusion"?'],
+  [request('lamport'), 'unknown checker "lamport"; did you mean "lamport-clock"?'],
+  [request('zzz'), `unknown checker "zzz"; available checkers: ${Object.keys(CHECKERS).join(', ')}`],
+  [request('toString'), `unknown checker "toString"; available checkers: ${Object.keys(CHECKERS).join(', ')}`],
+  [request('progress', { fast: true }), 'checker progress takes no options, but was given "fast"'],
+  [request('hash-chain', { profil: 'x' }), 'checker hash-chain has no option "profil"; did you mean "profile"?'],
   [
     request('hash-chain', { profile: 'md5' }),
-    'the checker hash-chain: option "profile" must be equal to one of the allowed values: netstring, concatenation',
+    'option "profile" of checker hash-chain must be one of: netstring, concatenation',
   ],
-])('%j cannot be made', (invalid, message) => {
+])('rejects the request %j', (invalid, message) => {
   expect(() => runCheckers(historyFromEvents({}, []), [request('progress'), invalid])).toThrow(
     new CheckerError(message),
   );
 });
 
-test('what a checker says of its fixtures is a verdict by specs/verdict.schema.json', () => {
+test('the verdict for every test history conforms to specs/verdict.schema.json', () => {
   const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/verdict.schema.json'), 'utf8'));
   const validate = new Ajv({ strict: true, strictRequired: false, strictTypes: false }).compile(schema);
   const outcomes = new Set<string>();
   for (const name of Object.keys(CHECKERS)) {
     const folder = join(PACKAGE_ROOT, 'checkers', name, 'testdata');
-    for (const file of readdirSync(folder)) {
+    for (const file of readdirSync(folder).filter((one) => one.endsWith('.jsonl'))) {
       const history = parseHistory(readFileSync(join(folder, file)), file);
       const [verdict] = runCheckers(history, [request(name)]);
       expect(validate(JSON.parse(JSON.stringify(verdict))) ? [] : validate.errors).toEqual([]);
@@ -59,7 +59,7 @@ test('what a checker says of its fixtures is a verdict by specs/verdict.schema.j
   );
 });
 
-test('the schema knows a verdict that contradicts itself', () => {
+test('the schema rejects an inconsistent verdict', () => {
   const schema = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'specs/verdict.schema.json'), 'utf8'));
   const validate = new Ajv({ strict: false }).compile(schema);
   const coverage = { counts: {}, warnings: [], unjudged: [] };
@@ -70,14 +70,14 @@ test('the schema knows a verdict that contradicts itself', () => {
   expect(validate({ ...base, verdict: 'fail' })).toBe(false);
 });
 
-/** Ways of saying less than our own nodes say: all of them are ways in which somebody's correct node may be. */
+/** Ways to report less than the reference implementations do. A user's correct node may behave in any of these ways. */
 const REDUCTIONS: Record<string, (line: Line) => Line | undefined> = {
   'no order evidence': ({ seen: _, ...line }) => line,
-  'no order evidence of n2': ({ seen, ...line }) => (line.node === 'n2' ? line : { seen, ...line }),
+  'no order evidence from n2': ({ seen, ...line }) => (line.node === 'n2' ? line : { seen, ...line }),
   'order evidence with messages only': ({ seen, ...line }) => (line.v === 'node' ? line : { seen, ...line }),
   'order evidence with events only': ({ seen, ...line }) => (line.v === 'node' ? { seen, ...line } : line),
   'no events': (line) => (line.v === 'node' ? undefined : line),
-  'no events of n1': (line) => (line.v === 'node' && line.node === 'n1' ? undefined : line),
+  'no events from n1': (line) => (line.v === 'node' && line.node === 'n1' ? undefined : line),
   'no events, no order evidence': ({ seen: _, ...line }) => (line.v === 'node' ? undefined : line),
   'no blocks': (line) => (line.v === 'node' && line.k === 'block' ? undefined : line),
   'blocks only': (line) => (line.v === 'node' && line.k !== 'block' ? undefined : line),
@@ -85,8 +85,8 @@ const REDUCTIONS: Record<string, (line: Line) => Line | undefined> = {
 
 type Line = Record<string, unknown> & { v: string; k: string; node?: string };
 
-test.each(Object.entries(REDUCTIONS))('a correct run is not failed for want of evidence: %s', (_, reduce) => {
-  /** With how many checks must still be able to pass. */
+test.each(Object.entries(REDUCTIONS))('a correct run does not fail when evidence is missing: %s', (_, reduce) => {
+  // Each scenario, with the number of checks that must still pass.
   const scenarios = {
     'mutex-ledger/reference-contention.yaml': 3,
     'mutex-ledger/reference-duplicates.yaml': 3,
@@ -106,7 +106,7 @@ test.each(Object.entries(REDUCTIONS))('a correct run is not failed for want of e
 
 const runs = new Map<string, { header: Header; events: Line[] }>();
 
-/** What a reference does in a scenario; run once. */
+/** Runs a scenario with the reference implementation, and caches the history. */
 function correctRun(name: string): { header: Header; events: Line[] } {
   const known = runs.get(name);
   if (known !== undefined) return known;
@@ -121,7 +121,7 @@ function correctRun(name: string): { header: Header; events: Line[] } {
   return run;
 }
 
-/** Takes away what `less` takes away, and numbers the publications anew. */
+/** Applies `reduce` to every event, then renumbers each node's sequence numbers so that they have no gaps. */
 function reduceAndRenumber(lines: Line[], reduce: (line: Line) => Line | undefined): Line[] {
   const counts = new Map<string, number>();
   const numbers = new Map<string, number>();

@@ -13,10 +13,10 @@ function verdict(checker: string, outcome: 'pass' | 'fail' | 'vacuous'): Verdict
 }
 
 function violation(rule: string, source: string): Verdict['violations'][number] {
-  return { rule, summary: `a mistake of ${source}`, vantage: 'node', events: [1], steps: [] };
+  return { rule, summary: `a bug in ${source}.`, vantage: 'node', events: [1], steps: [] };
 }
 
-/** One transfer that was answered, and how many that failed. */
+/** Returns a history with `ok` successful transfers, followed by `failed` failed ones. */
 function runOf(failed: number, ok = 1) {
   const lines = Array.from({ length: ok + failed }, (_, n) => [
     { v: 'client' as const, k: 'invoke', node: 'c1', body: '{"do":"transfer","at":"n1"}' },
@@ -30,18 +30,18 @@ const NO_WARNINGS = { remarks: [], onTrust: [] };
 
 const request = (name: string, named: boolean): CheckRequest => ({ name, options: {}, named });
 
-test('a failed check fails the run, whatever is unknown', () => {
+test('a failed check fails the run, even if other checks are unknown', () => {
   const verdicts = [verdict('mutual-exclusion', 'fail'), verdict('hash-chain', 'vacuous'), verdict('protocol', 'fail')];
   const requests = [request('mutual-exclusion', true), request('hash-chain', false), request('protocol', true)];
   expect(computeRunVerdict(verdicts, requests, RUN)).toEqual({
     verdict: 'fail',
-    because: 'mutual-exclusion/overlap: a mistake of mutual-exclusion (2 checks failed: mutual-exclusion, protocol)',
+    because: 'mutual-exclusion/overlap: a bug in mutual-exclusion. 2 checks failed: mutual-exclusion, protocol.',
     notExercised: ['hash-chain'],
     ...NO_WARNINGS,
   });
 });
 
-test('nodes that tell wrongly what they did in which order are named first, for the rest may follow from that', () => {
+test('a node that misreports its event order is named first, because it may explain the other violations', () => {
   const misreported = { ...verdict('protocol', 'fail'), violations: [violation('sequence-gap', 'n1')] };
   const because = (...verdicts: Verdict[]) =>
     computeRunVerdict(
@@ -49,36 +49,38 @@ test('nodes that tell wrongly what they did in which order are named first, for 
       verdicts.map(({ checker }) => request(checker, false)),
       RUN,
     ).because;
-  expect(because(misreported)).toBe('protocol/sequence-gap: a mistake of n1');
+  expect(because(misreported)).toBe('protocol/sequence-gap: a bug in n1.');
   expect(because(verdict('mutual-exclusion', 'fail'), misreported)).toBe(
-    'protocol/sequence-gap: a mistake of n1; the rest may only follow from that (2 checks failed: mutual-exclusion, protocol)',
+    'protocol/sequence-gap: a bug in n1. 2 checks failed: mutual-exclusion, protocol. The other violations may be consequences of this one.',
   );
 });
 
-test('all checks that are undecided are named', () => {
+test('names every requested check that is unknown', () => {
   const because = (...names: string[]) =>
     computeRunVerdict(
       names.map((name) => verdict(name, 'vacuous')),
       names.map((name) => request(name, true)),
       RUN,
     ).because;
-  expect(because('hash-chain', 'protocol')).toBe('hash-chain is undecided (vacuous); so is protocol (vacuous)');
+  expect(because('hash-chain', 'protocol')).toBe(
+    'the verdict of hash-chain is unknown (vacuous). Also unknown: protocol (vacuous)',
+  );
   expect(because('hash-chain', 'protocol', 'progress')).toBe(
-    'hash-chain is undecided (vacuous); so are protocol (vacuous), progress (vacuous)',
+    'the verdict of hash-chain is unknown (vacuous). Also unknown: protocol (vacuous), progress (vacuous)',
   );
 });
 
-test('a check that was asked for by name and is unknown leaves the run undecided', () => {
+test('an unknown check that was requested by name makes the run unknown', () => {
   const verdicts = [verdict('mutual-exclusion', 'pass'), verdict('hash-chain', 'vacuous')];
   expect(computeRunVerdict(verdicts, [request('mutual-exclusion', true), request('hash-chain', true)], RUN)).toEqual({
     verdict: 'unknown',
-    because: 'hash-chain is undecided (vacuous)',
+    because: 'the verdict of hash-chain is unknown (vacuous)',
     notExercised: [],
     ...NO_WARNINGS,
   });
 });
 
-test('a check that ran by default and is unknown is listed, and hides nothing', () => {
+test('an unknown default check is listed as not exercised, and the run still passes', () => {
   const verdicts = [verdict('mutual-exclusion', 'pass'), verdict('hash-chain', 'vacuous')];
   expect(computeRunVerdict(verdicts, [request('mutual-exclusion', false), request('hash-chain', false)], RUN)).toEqual({
     verdict: 'pass',
@@ -88,24 +90,24 @@ test('a check that ran by default and is unknown is listed, and hides nothing', 
   });
 });
 
-test('progress alone shows nothing to be safe: that is no pass', () => {
-  const because = 'no safety check passed: nothing was shown to be right';
+test('a run does not pass unless a safety check passes', () => {
+  const because = 'no safety check passed, so the run does not show that the system is correct';
   expect(computeRunVerdict([verdict('progress', 'pass')], [request('progress', true)], RUN)).toEqual({
     verdict: 'unknown',
-    because: because,
+    because,
     notExercised: [],
     ...NO_WARNINGS,
   });
   expect(computeRunVerdict([], [], RUN)).toEqual({
     verdict: 'unknown',
-    because: because,
+    because,
     notExercised: [],
     ...NO_WARNINGS,
   });
 });
 
 const PROPERTY: PromiseSpec = {
-  says: 'one node at a time is inside',
+  says: 'at most one node is in the critical section',
   rules: ['mutual-exclusion/overlap'],
   by: ['transfer'],
   evidence: 'every node reports when it enters',
@@ -123,33 +125,33 @@ const silent: Verdict = {
 const both = [silent, verdict('protocol', 'pass')];
 const defaultRequests = [request('mutual-exclusion', false), request('protocol', false)];
 
-test('a promise that was put to the test and could not be judged leaves the run undecided', () => {
+test('a property that was exercised but could not be checked makes the run unknown', () => {
   const result = computeRunVerdict(both, defaultRequests, RUN, { promises: [PROPERTY] });
   expect([result.verdict, result.because]).toEqual([
     'unknown',
-    'nobody can say whether one node at a time is inside: n1 is silent; it would show if every node reports when it enters',
+    'could not check that at most one node is in the critical section: n1 is silent. This could be checked if every node reports when it enters',
   ]);
 });
 
-test('all promises that could not be judged are named', () => {
+test('names every property that could not be checked', () => {
   const promises = [PROPERTY, { ...PROPERTY, says: 'all is well' }, { ...PROPERTY, says: 'nothing is lost' }];
   expect(computeRunVerdict(both, defaultRequests, RUN, { promises }).because).toMatch(
-    /when it enters; nor whether all is well, and whether nothing is lost$/,
+    /when it enters\. Also not checked: all is well; nothing is lost$/,
   );
 });
 
-test('a promise that only events can show is taken on trust where the nodes are black boxes', () => {
+test('in black-box mode, a property that needs local events is assumed to hold', () => {
   const { verdict: found, onTrust } = computeRunVerdict(both, defaultRequests, RUN, {
     promises: [PROPERTY],
     blackBox: true,
   });
-  expect([found, onTrust]).toEqual(['pass', ['one node at a time is inside']]);
+  expect([found, onTrust]).toEqual(['pass', [PROPERTY.says]]);
 });
 
 test.each([
   [false, 'unknown'],
   [true, 'pass'],
-])('money in no account of black boxes that let messages wait (%s): %s', (manual, outcome) => {
+])('in black-box mode with manual set to %s, money that is in no account gives %s', (manual, outcome) => {
   const unjudged = [{ rule: 'grand-total', reason: 'ambiguous' as const, why: '12 of 30 is in no account' }];
   const checks = [{ ...silent, checker: 'money-conservation', coverage: { ...COVERAGE, unjudged } }, both[1]];
   const promises = [{ ...PROPERTY, rules: ['money-conservation/grand-total'] }];
@@ -158,12 +160,12 @@ test.each([
   expect(computeRunVerdict(checks, requests, run, { promises, blackBox: true }).verdict).toBe(outcome);
 });
 
-test('a promise that nothing put to the test is a remark', () => {
+test('a property that was not exercised gives a warning', () => {
   const result = computeRunVerdict(both, defaultRequests, RUN, { promises: [{ ...PROPERTY, by: ['snapshot'] }] });
-  expect([result.verdict, result.remarks]).toEqual(['pass', ['not put to the test: one node at a time is inside']]);
+  expect([result.verdict, result.remarks]).toEqual(['pass', [`not exercised: ${PROPERTY.says}`]]);
 });
 
-test('a promise to those who have paid is put to the test by nobody else', () => {
+test('a property with `after` is exercised only once the session has completed such an operation', () => {
   const promises = [{ ...PROPERTY, after: ['pay'] }];
   const historyWith = (...operations: string[]) =>
     historyFromEvents(
@@ -178,12 +180,12 @@ test('a promise to those who have paid is put to the test by nobody else', () =>
   expect([after('pay', 'transfer'), after('transfer', 'pay'), after('transfer')]).toEqual(['unknown', 'pass', 'pass']);
 });
 
-test('a run in which nothing succeeded shows nothing, and one in which little did is a remark', () => {
+test('a run is unknown if no operation succeeded, and gets a warning if fewer than half did', () => {
   const verdicts = [verdict('protocol', 'pass')];
   const requests = [request('protocol', false)];
   expect(computeRunVerdict(verdicts, requests, runOf(3, 0))).toMatchObject({
     verdict: 'unknown',
-    because: 'nothing was put to the test, as no operation succeeded',
+    because: 'nothing was tested, because no operation succeeded',
   });
   expect(computeRunVerdict(verdicts, requests, runOf(3))).toMatchObject({
     verdict: 'pass',
@@ -196,19 +198,19 @@ test.each([
   [['too much'], ': too much'],
   [['too much', 'too much'], ': too much'],
   [['timeout', 'too much', 'too much'], ': too much (2 of 3)'],
-  [['x'.repeat(1000)], `: ${'x'.repeat(397)}...`],
-])('where nothing succeeded, it says what most operations were told', (reasons, detail) => {
+  [['x'.repeat(1000)], `: ${'x'.repeat(597)}...`],
+])('if no operation succeeded, gives the most frequent error (case %#)', (reasons, detail) => {
   const lines = reasons.flatMap((why) => [
     { v: 'client' as const, k: 'invoke', node: 'c1', body: '{"do":"transfer","at":"n1"}' },
     { v: 'client' as const, k: 'fail', node: 'c1', why },
   ]);
   const history = historyFromEvents({ host: 'sim', nodes: ['n1'], clients: ['c1'] }, lines);
   const { because } = computeRunVerdict([verdict('protocol', 'pass')], [request('protocol', false)], history);
-  expect(because).toBe(`nothing was put to the test, as no operation succeeded${detail}`);
+  expect(because).toBe(`nothing was tested, because no operation succeeded${detail}`);
 });
 
-/** A run of two groups, with operations and how each ended. */
-function twoGroupRun(...operations: [asked: object, end: string][]) {
+/** Returns a history with two clusters and the given operations. */
+function twoGroupRun(...operations: [args: object, end: string][]) {
   const groups = { g1: { nodes: ['n1'], accounts: ['a', 'b'] }, g2: { nodes: ['n2'], accounts: ['x'] } };
   return historyFromEvents(
     { format: 2, host: 'sim', nodes: ['n1', 'n2'], groups, scenario: {} },
@@ -223,18 +225,21 @@ const [WITHIN, BETWEEN] = ['b', 'x'].map((to) => ({ do: 'transfer', from: 'a', t
 
 test.each([
   [{ do: 'balance' }, '"balance"'],
-  [BETWEEN, '"transfer" between groups'],
-])('an operation that never succeeds is told, and ten of them leave the run undecided: %j', (body, kind) => {
-  const verdictAfter = (times: number, last: object) =>
-    computeRunVerdict(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']));
-  expect([verdictAfter(9, WITHIN), verdictAfter(10, WITHIN), verdictAfter(10, body)].map((one) => one.verdict)).toEqual(
-    ['pass', 'unknown', 'pass'],
-  );
-  expect(verdictAfter(9, WITHIN).remarks).toContain(`${kind} was asked for 9 times, and never succeeded`);
-  expect(verdictAfter(10, WITHIN).because).toContain(`${kind} was asked for 10 times, and never succeeded`);
-});
+  [BETWEEN, '"transfer" between clusters'],
+])(
+  'an operation that never succeeds gives a warning, and makes the run unknown after ten attempts: %j',
+  (body, kind) => {
+    const verdictAfter = (times: number, last: object) =>
+      computeRunVerdict(both, defaultRequests, twoGroupRun(...Array(times).fill([body, 'fail']), [last, 'ok']));
+    expect(
+      [verdictAfter(9, WITHIN), verdictAfter(10, WITHIN), verdictAfter(10, body)].map((one) => one.verdict),
+    ).toEqual(['pass', 'unknown', 'pass']);
+    expect(verdictAfter(9, WITHIN).remarks).toContain(`${kind} was requested 9 times and never succeeded`);
+    expect(verdictAfter(10, WITHIN).because).toContain(`${kind} was requested 10 times and never succeeded`);
+  },
+);
 
-test('a promise about payments between groups is put to the test by no other ones', () => {
+test('a property of transfers between clusters is not exercised by a transfer within one', () => {
   const promises = [{ ...PROPERTY, betweenGroups: true }];
   const [within, between] = [WITHIN, BETWEEN].map((body) =>
     computeRunVerdict(both, defaultRequests, twoGroupRun([body, 'ok']), { promises }),
@@ -242,12 +247,12 @@ test('a promise about payments between groups is put to the test by no other one
   expect([within.verdict, within.remarks, between.verdict]).toEqual(['pass', [], 'unknown']);
 });
 
-test('a run whose clients never began shows nothing; a record that no scenario made may have no clients', () => {
+test('a scenario run without operations is unknown, but other histories need no operations', () => {
   const verdictFor = (header: object) =>
     computeRunVerdict(both, defaultRequests, historyFromEvents({ nodes: ['n1'], ...header }, []));
   expect(verdictFor({ host: 'sim', scenario: {} })).toMatchObject({
     verdict: 'unknown',
-    because: 'nothing was put to the test, as no client began an operation',
+    because: 'nothing was tested, because no client started an operation',
   });
   expect([verdictFor({ host: 'import', scenario: {} }).verdict, verdictFor({ host: 'sim' }).verdict]).toEqual([
     'pass',
@@ -255,19 +260,25 @@ test('a run whose clients never began shows nothing; a record that no scenario m
   ]);
 });
 
-test('who expects all steps to fail is told how to say so', () => {
+test('suggests "expect: unknown" if a scenario expects all its steps to fail', () => {
   const run = runOf(1, 0);
   const history = { ...run, header: { ...run.header, scenario: { steps: [{ together: [{ expect: 'fail' }] }] } } };
   expect(computeRunVerdict(both, defaultRequests, history).because).toMatch(
-    /add a step that succeeds, or "expect: unknown"$/,
+    /add a step that succeeds or set "expect: unknown"$/,
   );
 });
 
 test.each([
-  [['refused'], 'the only operation that would show it was refused for want of money; it would show if an amount were'],
-  [['refused', 'refused'], 'the 2 operations that would show it were refused for want of money'],
-  [['refused', 'fail'], 'the 2 operations that would show it were not carried out; it would show if one succeeded'],
-])('a promise that only %j put to the test is open, and that is the reason', (ends, why) => {
+  [
+    ['refused'],
+    'the only operation that exercises it was refused for insufficient funds. This could be checked if an account had enough',
+  ],
+  [['refused', 'refused'], 'the 2 operations that exercise it were refused for insufficient funds'],
+  [
+    ['refused', 'fail'],
+    'the 2 operations that exercise it were not applied. This could be checked if such an operation succeeded',
+  ],
+])('explains an unchecked property whose operations ended as %j', (ends, why) => {
   const lines = ends.flatMap((end) => [
     { v: 'client' as const, k: 'invoke', node: 'c1', body: '{"do":"transfer"}' },
     { v: 'client' as const, k: end === 'fail' ? end : 'ok', node: 'c1', body: JSON.stringify({ result: end }) },

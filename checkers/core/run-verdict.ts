@@ -2,7 +2,7 @@ import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
-import { formatTimes } from './counted.js';
+import { formatTimes } from './format-times.js';
 import { endSentence, truncateMessage } from './findings.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';

@@ -12,27 +12,37 @@ const [PARTITION, DELAY] = [
   { at: '10ms', delay: '5ms' },
 ];
 
-const NO_EFFECT = 'fault 1 (partition) of the scenario met no message';
+const NO_EFFECT = 'fault 1 (partition) of the scenario did not affect any message';
 
-test.each<[what: string, fault: object, lines: EventLine[], remarks: string[]]>([
-  ['a fault that never began', PARTITION, [SEND, DELIVER], ['fault 1 (partition) of the scenario never struck']],
-  ['a partition in a quiet moment', PARTITION, [BEGIN, END, SEND, DELIVER], [NO_EFFECT]],
-  ['one between whose ends a message came through', PARTITION, [SEND, BEGIN, DELIVER, END], [NO_EFFECT]],
-  ['one that held a message', PARTITION, [BEGIN, SEND, HOLD, END, DELIVER], []],
+test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>([
   [
-    'one that held none, while something else did',
+    'warns about a fault that never began',
+    PARTITION,
+    [SEND, DELIVER],
+    ['fault 1 (partition) of the scenario never fired'],
+  ],
+  ['warns about a partition without traffic', PARTITION, [BEGIN, END, SEND, DELIVER], [NO_EFFECT]],
+  [
+    'warns about a partition during which the only message was delivered',
+    PARTITION,
+    [SEND, BEGIN, DELIVER, END],
+    [NO_EFFECT],
+  ],
+  ['does not warn about a partition that held a message', PARTITION, [BEGIN, SEND, HOLD, END, DELIVER], []],
+  [
+    'warns about a partition if only another fault held a message',
     PARTITION,
     [BEGIN, SEND, { ...HOLD, why: 'delay' }, END, DELIVER],
     [NO_EFFECT],
   ],
-  ['one that kept a message which was under way', PARTITION, [SEND, BEGIN, END, DELIVER], []],
-  ['a delay is no partition', DELAY, [BEGIN, END], []],
+  ['does not warn about a partition that held a message already in flight', PARTITION, [SEND, BEGIN, END, DELIVER], []],
+  ['does not warn about a delay without traffic', DELAY, [BEGIN, END], []],
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
   expect(runWarningsOf(historyFromEvents(header, lines))).toEqual(warnings);
 });
 
-test('a system that never came to rest was not asked for its end, if anybody had asked it for anything', () => {
+test('warns that the system never settled, but only if it had operations', () => {
   const operation: EventLine[] = [
     { v: 'client', k: 'invoke', node: 'c1', body: '{"do":"balance","at":"n1"}' },
     { v: 'client', k: 'ok', node: 'c1' },
@@ -40,9 +50,7 @@ test('a system that never came to rest was not asked for its end, if anybody had
   const unsettled: EventLine = { v: 'run', k: 'unsettled' };
   const warningsFor = (...lines: EventLine[]) =>
     runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines));
-  expect(warningsFor(...operation, unsettled)).toEqual([
-    'the system never came to rest, so that nothing was asked of its end',
-  ]);
+  expect(warningsFor(...operation, unsettled)).toEqual(['the system never settled, so its final state was not read']);
   expect(warningsFor(unsettled)).toEqual([]);
   expect(warningsFor(...operation)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { historyFromEvents } from '../../src/history/io/hand-written.js';
 import { runChecker } from '../core/run-checker.js';
 import { moneyConservation } from './checker.js';
 
-/** What happens next: somebody asks, somebody is told, or everything comes to rest. */
+/** One step of a plan: a client invokes an operation, an operation completes, or the system settles. */
 type Action =
   | { invoke: number; at: number; change: number }
   | { complete: number; result: 'applied' | 'refused'; balance: number }
@@ -33,7 +33,10 @@ interface Write {
 
 const INITIAL = 8;
 
-/** Drops what cannot be: a client that asks twice, is told without asking, or rest while somebody waits. */
+/**
+ * Drops impossible steps: a second invocation by a busy client, a completion without one, or settling while one is
+ * pending.
+ */
 function dropImpossible(plan: readonly Action[]): { plan: Action[]; writes: Write[]; rests: number[] } {
   const open = new Map<number, Write>();
   const valid: Action[] = [];
@@ -64,7 +67,7 @@ function dropImpossible(plan: readonly Action[]): { plan: Action[]; writes: Writ
   return { plan: valid, writes, rests: settlePoints };
 }
 
-/** By definition: tries every choice of transfers for everything that was told. */
+/** Returns the violated rules by brute force: tries every subset of transfers for every result. */
 function bruteForceRules({ writes, rests: settlePoints }: ReturnType<typeof dropImpossible>): string[] {
   const broken: string[] = [];
   for (const one of writes.filter(({ end }) => end < Infinity).toSorted((a, b) => a.end - b.end)) {
@@ -110,7 +113,7 @@ function withSpec<T extends object>(header: T) {
   return { ...header, spec: { name: 'test', observation: 'balance-only' as const, ...defaults } };
 }
 
-test('says what trying every choice of transfers says', () => {
+test('agrees with a brute-force search over all subsets of transfers', () => {
   let failingRuns = 0;
   fc.assert(
     fc.property(actions, (random) => {
@@ -118,7 +121,7 @@ test('says what trying every choice of transfers says', () => {
       const expected = bruteForceRules(run);
       failingRuns += expected.length > 0 ? 1 : 0;
       const { violations } = runChecker(moneyConservation, historyOf(run));
-      // What a node tells wrongly is told once, until it is right again.
+      // The checker reports a node's wrong balance only once until it is right again, so compare sets of rules.
       expect([...new Set(violations.map(({ rule }) => rule))]).toEqual([...new Set(expected)]);
     }),
     { seed: 1, numRuns: 1500 },

@@ -5,7 +5,7 @@ import { runChecker } from '../core/run-checker.js';
 import { computeRunVerdict } from '../core/run-verdict.js';
 import { moneyConservation } from './checker.js';
 
-/** Two groups that report no events; `a` and `b` hold 10 each. */
+/** Checks a run with two clusters that report no local events. Accounts `a` and `b` start with 10 each. */
 function checkRun(system: string, ...lines: (EventLine | EventLine[])[]) {
   const spec = readSystemSpec(system);
   const groups = { g1: { nodes: ['n1'], accounts: ['a'] }, g2: { nodes: ['n2'], accounts: ['b'] } };
@@ -44,35 +44,35 @@ const dump = (account: string, balance: number, version = 1) =>
 const SETTLED: EventLine = { v: 'run', k: 'settled' };
 const PAID = [invokeTransfer('c1', 'b', 5), applied('c1')];
 
-describe('a refusal for the balance at the start', () => {
+describe('a refusal based on the initial balance', () => {
   const refused = line('c2', 'ok', { result: 'refused', account: 'a', version: 0, balance: 10 });
 
   test.each([
-    ['a credit was done before', [...PAID, invokeTransfer('c2', 'a', 15), refused]],
+    ['a credit was acknowledged before the request', [...PAID, invokeTransfer('c2', 'a', 15), refused]],
     [
-      'a debit was asked for only later',
+      'a debit was requested only after the reply',
       [...PAID, invokeTransfer('c2', 'a', 15), refused, invokeTransfer('c3', 'a', 1)],
     ],
     [
-      'a debit has failed',
+      'an earlier debit failed',
       [...PAID, invokeTransfer('c3', 'a', 1), line('c3', 'fail'), invokeTransfer('c2', 'a', 15), refused],
     ],
-  ])('is wrong where %s', (_, lines) => {
+  ])('is a violation if %s', (_, lines) => {
     expect(violationsOf(lines)).toEqual([
-      'refusal: transfer c2-1 (a pays b 15) was refused for a balance of 10, although a held at least 15 from the question to the answer',
+      'refusal: transfer c2-1 (amount 15, account a → b) was refused on a stale balance of 10. Account a held at least 15 from the request until the reply.',
     ]);
   });
 
   test.each([
     ['the credit is too small', [...PAID, invokeTransfer('c2', 'a', 16), refused]],
-    ['the credit was under way', [PAID[0], invokeTransfer('c2', 'a', 15), PAID[1], refused]],
-    ['a debit was under way', [...PAID, invokeTransfer('c2', 'a', 15), invokeTransfer('c3', 'a', 1), refused]],
-  ])('is spared where %s', (_, lines) => {
+    ['the credit was still pending', [PAID[0], invokeTransfer('c2', 'a', 15), PAID[1], refused]],
+    ['a debit was pending', [...PAID, invokeTransfer('c2', 'a', 15), invokeTransfer('c3', 'a', 1), refused]],
+  ])('is allowed if %s', (_, lines) => {
     expect(violationsOf(lines)).toEqual([]);
   });
 });
 
-describe('a payment that nobody answered', () => {
+describe('a transfer that timed out', () => {
   const violationsAfterTimeout = (amount: number, outcome: string) =>
     violationsOf(
       PAID,
@@ -86,36 +86,47 @@ describe('a payment that nobody answered', () => {
 
   test.each([
     [15, 'applied', []],
-    [16, 'applied', ['overdraft: transfer c2-1 (a pays b 16) was carried out, although a could hold no more than 15']],
-    [16, 'unknown', ['overdraft: n1 says that account a holds -1: a transfer took more than it held']],
-  ])('takes %i of 15, and is said to be %s', (amount, outcome, messages) => {
-    expect(violationsAfterTimeout(amount, outcome)).toEqual(messages);
-  });
+    [
+      16,
+      'applied',
+      ['overdraft: transfer c2-1 (amount 16, account a → b) was applied, but account a held at most 15.'],
+    ],
+    [
+      16,
+      'unknown',
+      ['overdraft: n1 returned the negative balance -1 for account a, so a transfer took more than the account held.'],
+    ],
+  ])(
+    'is checked for an overdraft when it takes %i out of 15 and its final outcome is %s',
+    (amount, outcome, messages) => {
+      expect(violationsAfterTimeout(amount, outcome)).toEqual(messages);
+    },
+  );
 
-  test('is named where it is denied and shows in a balance', () => {
+  test('is named as the cause if its outcome is "never" but a balance includes it', () => {
     expect(violationsAfterTimeout(3, 'never')[0]).toMatch(
-      /as if transfer c2-1 \(a pays b 3\) had been debited as well; account b holds 3 too much$/,
+      /Likely cause: transfer c2-1 \(amount 3, account a → b\) was debited although the balance should not include it\. Account b holds 3 too much\.$/,
     );
   });
 });
 
 describe.each(['paxos-bank', 'shard-bank'])('the final balances of %s', (system) => {
   test.each([
-    ['are all told', [SETTLED, ...dump('b', 5)], 'pass', /passed$/],
+    ['pass if all are returned', [SETTLED, ...dump('b', 5)], 'pass', /passed$/],
     [
-      'are withheld',
+      'are unknown if a node rejects the dump',
       [SETTLED, line('harness', 'invoke', { do: 'dump', at: 'n2' }), line('harness', 'fail')],
       'unknown',
-      /no node gave the balance of b in the end; /,
+      /no node returned the final balance of account b\. /,
     ],
     [
-      'come to no end',
+      'are unknown if a dump never ends',
       [SETTLED, ...finalRead({ do: 'dump', at: 'n2' }, { accounts: [], more: true })],
       'unknown',
       /page 1 of n2's dump has no new account/,
     ],
     [
-      'are with a group that is down',
+      'are not required from a cluster that is down',
       [{ v: 'run', k: 'crash', node: 'n2' } as const, SETTLED],
       'pass',
       /not exercised: money/,

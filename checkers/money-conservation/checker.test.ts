@@ -23,7 +23,7 @@ interface Transfer {
   amount: number;
 }
 
-/** The definition, read off the list of transfers anew each time: what an account holds after touching `version` of them. */
+/** Naively computes an account's balance after the first `version` transfers that involve it. */
 function balanceAfter(transfers: readonly Transfer[], account: string, version: number): number | undefined {
   const touching = transfers.filter(({ from, to }) => from === account || to === account);
   if (version > touching.length) return undefined;
@@ -42,7 +42,7 @@ const step = fc.record({
   error: fc.oneof({ weight: 15, arbitrary: fc.constant(0) }, fc.integer({ min: -1, max: 1 })),
 });
 
-test('books are found in order exactly where a naive fold finds every balance right and none below zero', () => {
+test('passes exactly if a naive replay finds every balance correct and none negative', () => {
   let invalidRuns = 0;
   fc.assert(
     fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
@@ -67,7 +67,7 @@ test('books are found in order exactly where a naive fold finds every balance ri
             node: 'c1',
             body: JSON.stringify({ result: 'read', account: name, version, balance }),
           });
-          // n1 has reported all its blocks before it is asked.
+          // n1 reports all its blocks before each read, so an older version is stale.
           isValid &&= error === 0 && version === touched;
         } else {
           const transfer = { from: NAMES[from]!, to: NAMES[(from + hop) % 3]!, amount };
@@ -101,7 +101,7 @@ test('books are found in order exactly where a naive fold finds every balance ri
   expect(invalidRuns > 100 && invalidRuns < 900).toBe(true);
 });
 
-test('the transfer behind a wrong balance is named, with its events', () => {
+test('names the transfer that explains a wrong balance, with its events', () => {
   const name = 'fail-balance-credited-twice.jsonl';
   const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', name);
   const verdict = runChecker(moneyConservation, parseHistory(readFileSync(file), name));
@@ -109,12 +109,12 @@ test('the transfer behind a wrong balance is named, with its events', () => {
     {
       rule: 'balance',
       summary:
-        'n2 says that account n2 holds 18 at version 1; its transfers make that 14, as if transfer c1-1 (n1 pays n2 4) had been credited twice',
+        'the final read of n2 returned balance 18 for account n2 at version 1. Expected 14, based on the reported transfers. Likely cause: transfer c1-1 (amount 4, account n1 → n2) was credited twice.',
       vantage: 'node',
       events: [4, 9],
       steps: [
-        { why: 'transfer c1-1 (n1 pays n2 4)', events: [4] },
-        { why: 'what n2 tells', events: [9] },
+        { why: 'transfer c1-1 (amount 4, account n1 → n2) is a credit of 4', events: [4] },
+        { why: 'n2 returns balance 18 for account n2', events: [9] },
       ],
     },
   ]);

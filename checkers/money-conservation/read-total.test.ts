@@ -3,7 +3,7 @@ import { type HandWrittenEvent, historyFromEvents, minimalHeader } from '../../s
 import { runChecker } from '../core/run-checker.js';
 import { moneyConservation } from './checker.js';
 
-/** A bank that does one thing after the other, in the words of Jepsen's: transfers, and reads of all accounts. */
+/** A serial bank with the operations of Jepsen's bank test: transfers, and reads of all accounts. */
 const ACCOUNTS = 4;
 const step = fc.oneof(
   fc.record({ from: fc.nat(ACCOUNTS - 1), to: fc.nat(ACCOUNTS - 1), amount: fc.integer({ min: 1, max: 9 }) }),
@@ -11,7 +11,7 @@ const step = fc.oneof(
 );
 type Step = { from: number; to: number; amount: number } | 'read';
 
-/** Its history; `wrong` is what the n-th read adds to the balance of an account. */
+/** Builds its history. If `wrong` is given, that read returns a wrong balance for one account. */
 function historyOf(
   steps: readonly Step[],
   negativeBalances: boolean,
@@ -44,7 +44,7 @@ function historyOf(
 
 const seed = { seed: 11, numRuns: 150 };
 
-test('a bank that loses nothing passes, unless somebody owes it something', () => {
+test('a correct bank passes, unless it has a negative balance that is not allowed', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), fc.boolean(), (steps, negativeBalances) => {
       const { history, isNegative } = historyOf(steps, negativeBalances);
@@ -57,7 +57,7 @@ test('a bank that loses nothing passes, unless somebody owes it something', () =
   );
 });
 
-test('one wrong balance is found, wherever it is', () => {
+test('finds a single wrong balance in any read and any account', () => {
   const wrong = fc.record({
     read: fc.integer({ min: 1, max: 5 }),
     account: fc.nat(ACCOUNTS - 1),
@@ -68,8 +68,8 @@ test('one wrong balance is found, wherever it is', () => {
       const { history, reads } = historyOf(steps, true, error);
       fc.pre(error.read < reads);
       const { violations } = runChecker(moneyConservation, history, {});
-      expect(violations.map(({ rule, summary }) => [rule, summary.slice(0, 40)])).toEqual([
-        ['read-total', `c1 found ${20 + error.by} in all accounts together, ${error.by} too much`.slice(0, 40)],
+      expect(violations.map(({ rule, summary }) => [rule, summary.split('. ')[0]])).toEqual([
+        ['read-total', `c1 read a total of ${20 + error.by} across all accounts, ${error.by} too much`],
       ]);
     }),
     seed,

@@ -67,6 +67,6 @@ function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read |
   bank.tell('read-total', () => [
     `${read.client} read a total of ${read.total} across all accounts, ${difference}. Expected ${total}, ${basis}.`,
     step(`${first?.client} reads a total of ${total}`, first?.row),
-    step(`${read.client} reads ${listed}, a total of ${read.total}`, read.row),
+    step(`${read.client} reads the balances {${listed}}, a total of ${read.total}`, read.row),
   ]);
 }

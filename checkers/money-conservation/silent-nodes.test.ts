@@ -19,30 +19,31 @@ function checkRun(bug: TwoClusterBug | undefined, reportsEvents: boolean, seed: 
   return { verdicts, money: verdicts[0]!, summaries: verdicts[0]!.violations.map(({ summary }) => summary).join('\n') };
 }
 
-test.each(SEEDS)('transfers between two groups keep the money, seed %i', (seed) => {
+test.each(SEEDS)('correct transfers between two clusters pass, seed %i', (seed) => {
   expect(checkRun(undefined, true, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'pass', 'pass']);
-  // Nodes that report nothing are judged by what clients and the harness were told.
+  // Nodes that report no local events are checked through client results and the final read.
   expect(checkRun(undefined, false, seed).verdicts.map(({ verdict }) => verdict)).toEqual(['pass', 'unknown', 'pass']);
 });
 
-/** n4 makes its mistake with the third payment that it is brought: what the report must say of it. */
+/** n4 mishandles the third transfer that it receives. The expected messages, with and without local events. */
 const EXPECTED_MESSAGES: Record<TwoClusterBug, { events: RegExp; silent: RegExp }> = {
   lost: {
-    events: /^transfer (c\d-\d+) \(\d+ pays \d+ \d+\) was debited at n\d and never credited in g2$/m,
-    silent: /as if .*had never been credited\b.*/m,
+    events: /^n\d debited transfer (c\d-\d+) \(amount \d+, account \d+ → \d+\), but no node in g2 credited it\.$/m,
+    silent: /Likely cause: .*was never credited\b.*/m,
   },
   twice: {
-    events: /^transfer (c\d-\d+) was credited twice, at n4: events \d+ and \d+$/m,
-    silent: /as if .*had been credited twice\b.*/m,
+    events: /^transfer (c\d-\d+) was credited twice, by n4 \(events \d+ and \d+\)\.$/m,
+    silent: /Likely cause: .*was credited twice\b.*/m,
   },
   elsewhere: {
-    events: /^transfer (c\d-\d+) \(\d+ pays \d+ \d+\) was credited to \d+ by n4$/m,
-    silent: /as if .*had never been credited\b.*/m,
+    events:
+      /^n4 credited transfer (c\d-\d+) \(amount \d+, account \d+ → \d+\) to account \d+\. Expected account \d+\.$/m,
+    silent: /Likely cause: .*was never credited\b.*/m,
   },
 };
 
 test.each(Object.keys(EXPECTED_MESSAGES) as TwoClusterBug[])(
-  'a transfer that is %s is found and named, with events and without',
+  'names the affected transfer for the bug "%s", with and without local events',
   (bug) => {
     for (const seed of SEEDS) {
       const [reporting, silent] = [checkRun(bug, true, seed), checkRun(bug, false, seed)];
@@ -53,7 +54,7 @@ test.each(Object.keys(EXPECTED_MESSAGES) as TwoClusterBug[])(
         culprit: expect.any(String),
         summaries: reporting.summaries,
       });
-      // Without events, others may have the same amount.
+      // Without local events, other transfers of the same amount may be named as well.
       expect({ seed, culprit, said: EXPECTED_MESSAGES[bug].silent.exec(silent.summaries)?.[0] }).toEqual({
         seed,
         culprit,
@@ -63,7 +64,7 @@ test.each(Object.keys(EXPECTED_MESSAGES) as TwoClusterBug[])(
   },
 );
 
-/** n2 still holds the money of a payment that n1 has carried out, and tells it apart from its balance. */
+/** n1 has applied a transfer. n2's dump lists its half in `held`, separately from the balance. */
 function heldBack(held: object[]): EventLine[] {
   const dump = (at: string, result: object): EventLine[] => [
     { v: 'client', k: 'invoke', node: 'harness', body: JSON.stringify({ do: 'dump', at }) },
@@ -78,7 +79,7 @@ function heldBack(held: object[]): EventLine[] {
   ];
 }
 
-test('money that is held for a transaction that is done elsewhere is there', () => {
+test('counts money that a node still holds for a transfer applied elsewhere', () => {
   const groups = { g1: { nodes: ['n1'], accounts: ['a'] }, g2: { nodes: ['n2'], accounts: ['b'] } };
   const spec = { ...minimalHeader().spec, postings: { post: 'post' } };
   const verdictFor = (held: object[]) =>
@@ -91,20 +92,20 @@ test('money that is held for a transaction that is done elsewhere is there', () 
     );
   expect(verdictFor([{ tx: 't1', account: 'b', change: 3 }])).toMatchObject({ verdict: 'pass' });
   expect(verdictFor([]).violations[0]!.summary).toMatch(
-    /^n2 says .* as if transfer t1 \(a pays b 3\) had never been credited$/,
+    /^the final read of n2 .* Likely cause: transfer t1 \(amount 3, account a → b\) was never credited\.$/,
   );
 });
 
-test('where the log tells of no messages, the transfer that explains a wrong balance is named all the same', () => {
-  const name = 'pass-transit-no-messages-told.jsonl';
+test('names the transfer that explains a wrong balance even if the history has no messages', () => {
+  const name = 'pass-transit-no-messages.jsonl';
   const text = readFileSync(join(PACKAGE_ROOT, 'checkers', 'money-conservation', 'testdata', name), 'utf8');
   const { violations } = runChecker(moneyConservation, parseHistory(Buffer.from(text.replace('14}', '18}')), name));
   expect(violations.map(({ summary }) => summary)).toEqual([
-    expect.stringMatching(/as if transfer t1 \(n1 pays n2 4\) had been credited twice$/),
+    expect.stringMatching(/Likely cause: transfer t1 \(amount 4, account n1 → n2\) was credited twice\.$/),
   ]);
 });
 
-/** Account a goes to the other group and back, and is paid from at each place. */
+/** Account a moves to the other cluster and back, and is debited after each move. */
 function movedAndBack(lastVersion: number): EventLine[] {
   const post = (node: string, tx: string, account: string, change: number, version: number, balance: number) =>
     ({ v: 'node', k: 'post', node, body: JSON.stringify({ tx, account, change, version, balance }) }) as EventLine;
@@ -115,7 +116,7 @@ function movedAndBack(lastVersion: number): EventLine[] {
     body: JSON.stringify({ tx, account: 'a', to }),
   });
   return [
-    // Not yet done.
+    // Only planned, so not a move yet.
     move('n1', 'm1', 'g2', 'plan'),
     post('n1', 't1', 'a', -1, 1, 9),
     post('n2', 't1', 'b', 1, 1, 11),
@@ -124,7 +125,7 @@ function movedAndBack(lastVersion: number): EventLine[] {
     post('n2', 't2', 'a', -2, 2, 7),
     post('n2', 't2', 'b', 2, 2, 13),
     move('n2', 'm2', 'g1'),
-    // Told late: a is back already.
+    // A late report of the first move. The account has already moved back.
     move('n3', 'm1', 'g2'),
     post('n1', 't3', 'a', -3, lastVersion, 4),
     post('n2', 't3', 'b', 3, 3, 16),
@@ -132,7 +133,7 @@ function movedAndBack(lastVersion: number): EventLine[] {
   ];
 }
 
-test('an account that goes to another group is gone on with as it was', () => {
+test('a moved account keeps its version and balance', () => {
   const groups = { g1: { nodes: ['n1'], accounts: ['a'] }, g2: { nodes: ['n2', 'n3'], accounts: ['b'] } };
   const spec = { ...minimalHeader().spec, postings: { post: 'post', move: 'move' } };
   const header: Partial<Header> = { format: 2, spec, groups, accounts: { a: 10, b: 10 }, nodes: ['n1', 'n2', 'n3'] };

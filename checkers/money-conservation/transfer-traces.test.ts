@@ -7,7 +7,7 @@ const NODES = ['n1', 'n2', 'n3'];
 const INITIAL = 50;
 const SPEC = { ...minimalHeader().spec, transit: { message: 'PAY', debit: 'debit', credit: 'credit' } };
 
-/** Mistakes that a node may make with a transfer. */
+/** Ways in which a node may mishandle a transfer. */
 const BUGS = ['not debited', 'debited twice', 'not sent', 'sent twice', 'more sent', 'not credited'] as const;
 const MORE_BUGS = ['credited twice', 'more credited', 'wrong balance', 'credited too early'] as const;
 type Bug = 'none' | (typeof BUGS)[number] | (typeof MORE_BUGS)[number];
@@ -17,7 +17,7 @@ interface PlannedTransfer {
   hop: number;
   amount: number;
   bug: Bug;
-  /** How many messages are delivered before the next payment. */
+  /** How many messages are delivered before the next transfer. */
   delivers: number;
 }
 
@@ -29,7 +29,7 @@ const transfer: fc.Arbitrary<PlannedTransfer> = fc.record({
   delivers: fc.nat(2),
 });
 
-/** What the nodes report and send; everything is delivered in the end, and they come to rest. */
+/** Generates the nodes' events and messages. In the end all messages are delivered and the system settles. */
 function play(transfers: readonly PlannedTransfer[]): EventLine[] {
   const lines: EventLine[] = [];
   const balances = NODES.map(() => INITIAL);
@@ -94,7 +94,10 @@ function play(transfers: readonly PlannedTransfer[]): EventLine[] {
   return lines;
 }
 
-/** The definition: at no event does the sum of all accounts and all that is in flight change, and at rest all arrived. */
+/**
+ * The definition: no event changes the sum of all balances and the money in flight, and in the end all money has
+ * arrived.
+ */
 function conserves(lines: readonly EventLine[]): boolean {
   const balances = new Map(NODES.map((node) => [node, INITIAL]));
   const debited = new Map<string, number>();
@@ -127,7 +130,7 @@ function conserves(lines: readonly EventLine[]): boolean {
   return sent.length === debited.size && credited.length === debited.size;
 }
 
-test('money in transit is found in order exactly where no event changes the sum of all there is', () => {
+test('passes exactly if no event changes the sum of all balances and the money in flight', () => {
   let invalidRuns = 0;
   fc.assert(
     fc.property(fc.array(transfer, { minLength: 2, maxLength: 6 }), (transfers) => {

@@ -15,7 +15,7 @@ import {
   type TransferRequest,
   transferRequestsOf,
 } from '../analysis/transfer-requests.js';
-import { formatTimes } from '../core/counted.js';
+import { formatTimes } from '../core/format-times.js';
 import { step } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';

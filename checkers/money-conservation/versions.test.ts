@@ -12,7 +12,7 @@ const HEADER: Partial<Header> = {
   groups: { g1: { nodes: ['n1'], accounts: ['1'] }, g2: { nodes: ['n2'], accounts: ['2'] } },
 };
 
-/** A node says that c1-1 has changed its account. */
+/** A node's posting for transfer c1-1. */
 function post(node: string, account: string, change: number, version = 1, life = 1): HandWrittenEvent {
   const balance = 10 + version * change;
   const body = JSON.stringify({ tx: 'c1-1', account, change, version, balance });
@@ -35,26 +35,26 @@ const violationsOf = (...events: HandWrittenEvent[]) =>
     .check(historyFromEvents(HEADER, events), {})
     .violations.map(({ rule, summary }) => `${rule}: ${summary}`);
 
-test('a client may be told of what another group is committed to and has not done yet', () => {
+test('a result may include a change that another cluster has committed but not yet applied', () => {
   expect(violationsOf(invoked, debit, acknowledged, credit)).toEqual([]);
   const silent: HandWrittenEvent = { v: 'node', k: 'lead', node: 'n2', life: 1, body: '{"kind":"lead"}' };
   const never = expect.stringMatching(
-    /^balance: c1 was told that .* was done and left 13 in account 2, but g2 never made that change$/,
+    /^balance: transfer c1-1 .* was acknowledged with balance 13 for account 2, but g2 never applied that change\.$/,
   );
   const settled: HandWrittenEvent = { v: 'run', k: 'settled' };
   expect(violationsOf(silent, invoked, debit, acknowledged, settled)).toContainEqual(never);
   expect(violationsOf(silent, invoked, debit, acknowledged)).toEqual([]);
 });
 
-test('a later life may tell again how an account has come to be as it is; the same life may not', () => {
+test('a node may repeat a posting after a restart, but may not apply the transfer again', () => {
   const crash: HandWrittenEvent = { v: 'run', k: 'crash', node: 'n2', life: 1 };
   expect(violationsOf(invoked, debit, credit, acknowledged, crash, post('n2', '2', 3, 1, 2))).toEqual([]);
-  const twice = expect.stringMatching(/^credit: transfer c1-1 was credited twice, at n2/);
+  const twice = expect.stringMatching(/^credit: transfer c1-1 was credited twice, by n2/);
   expect(violationsOf(invoked, debit, credit, post('n2', '2', 3, 2), acknowledged)).toContainEqual(twice);
   expect(violationsOf(invoked, debit, credit, acknowledged, crash, post('n2', '2', 3, 2, 2))).toContainEqual(twice);
 });
 
-test('who asks for one account is not told of another', () => {
+test('a read must return the requested account', () => {
   const request: HandWrittenEvent = {
     ...{ v: 'client', k: 'invoke', node: 'c1', life: 1, op: 1 },
     body: JSON.stringify({ do: 'balance', at: 'n1', account: '1' }),
@@ -64,5 +64,7 @@ test('who asks for one account is not told of another', () => {
     body: JSON.stringify({ result: 'read', account, version: 0, balance: 10 }),
   });
   expect(violationsOf(request, reply('1'))).toEqual([]);
-  expect(violationsOf(request, reply('2'))).toEqual(['balance: c1 asked n1 for account 1, and was told of 2']);
+  expect(violationsOf(request, reply('2'))).toEqual([
+    'balance: c1 asked n1 for account 1, but got the balance of account 2.',
+  ]);
 });

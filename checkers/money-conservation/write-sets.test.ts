@@ -19,7 +19,7 @@ const choice = fc.record({
   error: fc.oneof({ weight: 6, arbitrary: fc.constant(0) }, fc.constantFrom(-1, 1)),
 });
 
-test('books are found in order exactly where each balance is the plain sum of its writes and each withdrawal was covered', () => {
+test('passes exactly if each balance is the sum of its writes and each withdrawal had enough funds', () => {
   let invalidRuns = 0;
   const runs = 600;
   fc.assert(
@@ -27,7 +27,7 @@ test('books are found in order exactly where each balance is the plain sum of it
       const writes: { id: [string, number]; change: number }[] = [];
       const lines: EventLine[] = [];
       let isValid = true;
-      /** By node: up to where it has told that it has the writes of each. */
+      /** For each node: the longest prefix of each stream that it has exposed. */
       const shown: Record<string, Record<string, number>> = { n1: {}, n2: {} };
       const observe = (node: string, { seen }: ReturnType<typeof encodeWriteSet>) => {
         for (const by of NODES) {
@@ -37,7 +37,7 @@ test('books are found in order exactly where each balance is the plain sum of it
       };
       for (const [n, { at, action, amount, lacks, error }] of choices.entries()) {
         const node = NODES[at]!;
-        // A node has all its own writes, and mostly the others'.
+        // A node has all its own writes, and usually those of the other node.
         const set = writes.filter(({ id: [by, seq] }) => by === node || seq % 6 !== lacks);
         const held = set.reduce((sum, { change }) => sum + change, INITIAL);
         const kind = action < 2 ? 'query' : action < 4 ? 'deposit' : 'withdraw';
@@ -89,20 +89,21 @@ function encodeWriteSet(set: readonly { id: [string, number] }[]) {
   return { seen, ...(also.length > 0 && { also }) };
 }
 
-test('a replica below zero through withdrawals elsewhere is a remark, and a violation where one is strict', () => {
+test('a replica overdrawn by concurrent withdrawals gives a warning, or a violation in strict mode', () => {
   const name = 'pass-overdrawn-replica-not-strict.jsonl';
   const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', name);
   const history = parseHistory(readFileSync(file), name);
   const message =
-    'n1 holds -200 in bank: withdrawals that were each covered where they were accepted took it below zero together';
-  expect(moneyConservation.check(history, {}).warnings).toEqual([`${message} (event 5)`]);
+    "n1's replica of account bank fell to -200";
+const cause = 'withdrawals at different nodes each had enough funds, but together they overdrew the account';
+  expect(moneyConservation.check(history, {}).warnings).toEqual([`${message} (event 5): ${cause}`]);
   expect(moneyConservation.check(history, { strict: true }).violations).toEqual([
     {
       rule: 'overdrawn-replica',
-      summary: message,
+      summary: `${message}. Cause: ${cause}.`,
       vantage: 'client',
       events: [5],
-      steps: [{ why: 'n1 tells -200', events: [5] }],
+      steps: [{ why: 'n1 shows balance -200', events: [5] }],
     },
   ]);
 });
@@ -110,13 +111,13 @@ test('a replica below zero through withdrawals elsewhere is a remark, and a viol
 test.each([
   [
     'fail-balance-write-set-lacks',
-    "n2 says that account bank holds 400; the writes that it reflects make that 570, as if c1's deposit c1-3 of 170 had never been credited",
+    "n2 returned balance 400 for account bank. Expected 570, based on the writes in its write set. Likely cause: c1's deposit c1-3 (amount 170) was never credited.",
   ],
   [
     'fail-balance-write-set-wrong-way',
-    "n2 says that account bank holds 470; the writes that it reflects make that 330, as if c1's withdraw c1-3 of 70 had been credited instead",
+    "n2 returned balance 470 for account bank. Expected 330, based on the writes in its write set. Likely cause: c1's withdraw c1-3 (amount 70) was credited instead of debited.",
   ],
-])('%s: the write behind a wrong balance is named', (name, summary) => {
+])('names the write that explains the wrong balance in %s', (name, summary) => {
   const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', `${name}.jsonl`);
   const { violations } = moneyConservation.check(parseHistory(readFileSync(file), name), {});
   expect(violations.map((violation) => violation.summary)).toEqual([summary]);

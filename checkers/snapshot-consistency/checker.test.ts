@@ -15,21 +15,21 @@ interface Message {
   from: number;
   to: number;
   amount: number;
-  /** Positions among the events of the sender and the receiver; -1: not consumed. */
+  /** Positions among the events of the sender and of the receiver. -1 if the message was not consumed. */
   sent: number;
   consumed: number;
 }
 
-/** A tiny run with one snapshot, in which nodes record when they like and may be off by a little. */
+/** A tiny run with one snapshot. Nodes record at arbitrary moments, and sometimes record wrong values. */
 interface Run {
   lines: EventLine[];
   transfers: Message[];
-  /** By node: what happened at it, as `node:position` of what its message came from, or '' for a local event. */
+  /** Each node's events. The consumption of a transfer holds the `node:position` of its send; other events hold ''. */
   events: string[][];
-  /** By node: position of its record or -1, and what it recorded. */
+  /** For each node: the position of its record event or -1, and the balance that it recorded. */
   cuts: number[];
   balances: number[];
-  /** What was recorded of a channel `to<from`: the transfers. */
+  /** The transfers recorded for each channel, keyed as `to<from`. */
   channels: Map<string, number[]>;
 }
 
@@ -117,7 +117,7 @@ function play(script: readonly Choice[]): Run {
   return run;
 }
 
-/** Whether the states recorded are a consistent cut: whatever happened before an event in it is in it as well. */
+/** Returns true if the cut is consistent: it contains everything that happened before any event in it. */
 function isConsistent({ events, cuts }: Run): boolean {
   const isIn = (node: number, position: number) => cuts[node]! < 0 || position <= cuts[node]!;
   return cuts.every((cut, node) =>
@@ -129,7 +129,7 @@ function isConsistent({ events, cuts }: Run): boolean {
   );
 }
 
-/** What is wrong with a run, by the definition: the rule, and the node or the channel. */
+/** Returns a run's violations according to the definition, each as its rule and its node or channel. */
 function bruteForceViolations(run: Run): string[] {
   const { cuts, transfers } = run;
   const found: string[] = isConsistent(run) ? [] : ['cut'];
@@ -155,7 +155,7 @@ function bruteForceViolations(run: Run): string[] {
   return found.sort();
 }
 
-/** The same, as the checker says it. */
+/** Returns the checker's violations in the same form. */
 function checkerViolations(run: Run): string[] {
   const accounts = Object.fromEntries(NODES.map((node) => [node, INITIAL]));
   const history = historyFromEvents({ spec: SPEC, accounts, nodes: NODES, clients: ['c1'] }, run.lines);
@@ -164,13 +164,13 @@ function checkerViolations(run: Run): string[] {
     if (rule === 'cut') return ['cut'];
     if (rule === 'state') return [`state ${summary.slice(0, 2)}`];
     if (rule !== 'channel') return [];
-    const [, to, from] = /^(n\d) recorded the channel from (n\d)/.exec(summary)!;
+    const [, to, from] = /^(n\d)'s recording of the channel from (n\d)/.exec(summary)!;
     return [`channel ${to}<${from}`];
   });
   return [...new Set(found)].sort();
 }
 
-test('cuts, states and channels are found wrong exactly where the definition says so', () => {
+test('the cut, state and channel rules agree with their definitions', () => {
   const seen = { cut: 0, state: 0, channel: 0, none: 0 };
   const script = fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: 20, maxLength: 36 });
   fc.assert(

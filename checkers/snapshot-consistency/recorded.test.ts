@@ -75,7 +75,7 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'snapshot-consistency/fail-complete-nothing-to-tell',
+    'snapshot-consistency/fail-complete-collect-rejected',
     [
       'snapshot s1 was begun and never came to an end: n1 never ended its recording of the channel from n2',
       '  it began: 0',
@@ -240,7 +240,7 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'snapshot-consistency/fail-told-stranger',
+    'snapshot-consistency/fail-told-unknown-sender',
     [
       'of snapshot s1 n1 told a client 0 for the channel from n7, but had recorded nothing, for there is no such channel',
       '  what it had recorded: 3',
@@ -255,23 +255,23 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'snapshot-consistency/fail-total-told',
+    'snapshot-consistency/fail-total-collected',
     [
       'the states and channels of snapshot s1 hold 16 in all, but there were 20 at the start',
       '  what clients were told: 5, 7',
     ],
   ],
-])('tells who recorded what, what is wrong with it, and where that stands: %s', (name, explanation) => {
+])('explains the violation in %s step by step', (name, explanation) => {
   expect(explainTestHistory(name)).toEqual(explanation);
 });
 
-test('warns where no transfer crossed a cut, and leaves open only what the receiver does not tell', () => {
+test('warns if no transfer crossed a cut, and leaves only the ambiguous rules unchecked', () => {
   const coverageOf = (name: string) => {
     const { warnings, unjudged } = findingsForTestHistory(`snapshot-consistency/${name}`);
     return [warnings!.length, unjudged!.map(({ rule }) => rule)];
   };
   expect(coverageOf('pass-in-flight')).toEqual([0, []]);
-  expect(coverageOf('pass-joining-untold')).toEqual([0, []]);
+  expect(coverageOf('pass-join-unreported')).toEqual([0, []]);
   expect(coverageOf('pass-asked-too-early')).toEqual([1, []]);
   expect(coverageOf('unknown-ambiguous')).toEqual([0, ['state', 'channel']]);
   expect(coverageOf('unknown-ambiguous-cut')).toEqual([1, ['cut', 'state', 'channel']]);

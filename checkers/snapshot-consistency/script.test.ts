@@ -6,10 +6,10 @@ import { checkSnapshotScript } from './script.js';
 const NODES = ['n1', 'n2', 'n3'];
 const START = 4;
 
-/** A world of the twin: everything that matters, small enough to be written down as a key. */
+/** The complete state of a brute-force model, small enough to serialize as a map key. */
 interface Model {
   balances: number[];
-  /** By receiver * 3 + sender; -1: a marker. */
+  /** Indexed by receiver * 3 + sender. -1 stands for a marker. */
   queues: number[][];
   recorded: (number | undefined)[];
   contents: number[];
@@ -48,7 +48,7 @@ function receive(model: Model, node: number, from: number): number {
   return message;
 }
 
-/** Every world in which everything has been consumed, in any order. */
+/** Returns every state that results from consuming all messages, in any order. */
 function drained(model: Model): Model[] {
   const ends = new Map<string, Model>();
   const seen = new Set<string>();
@@ -75,7 +75,9 @@ interface Script {
   starter: number;
   within: { kind: number; a: number; b: number; amount: number }[];
   pick: number;
-  /** Changes one number of the told cut; or moves so much between a node's state and a channel into it. */
+  /**
+   * Changes one number of the collected snapshot. With `moves`, shifts that amount between a channel and its receiver.
+   */
   change?: { at: number; by: number; moves: boolean };
 }
 
@@ -101,7 +103,7 @@ const scripts: fc.Arbitrary<Script> = fc.record({
   }),
 });
 
-/** Runs a script with one of the orders that draining may take; the told cut may have one number changed. */
+/** Runs a script with one of the possible drain orders, and optionally corrupts the collected snapshot. */
 function play({ before, starter, within, pick, change }: Script) {
   const model = createModel();
   const lines: object[] = [];
@@ -133,7 +135,7 @@ function play({ before, starter, within, pick, change }: Script) {
   const ends = drained(model);
   const { recorded, contents } = ends[pick % ends.length]!;
   const numbers = [...(recorded as number[]), ...contents];
-  // The diagonal of the channels is no channel.
+  // Skip the diagonal: a node has no channel to itself.
   if (change !== undefined && ![3, 7, 11].includes(change.at)) {
     numbers[change.at]! += change.by;
     if (change.moves && change.at > 2) numbers[Math.floor(change.at / 3) - 1]! -= change.by;
@@ -171,7 +173,7 @@ function checkLines(lines: object[]) {
   };
 }
 
-test('accepts what some order gives, and nothing else', () => {
+test('accepts a collected snapshot exactly if some order of receipts produces it', () => {
   const seen = { possible: 0, impossible: 0, orders: new Set<string>() };
   fc.assert(
     fc.property(scripts, (script) => {
@@ -191,7 +193,7 @@ test('accepts what some order gives, and nothing else', () => {
   expect(seen.possible).toBeGreaterThan(100);
 });
 
-test('the first marker must have come by a channel that was taken whole', () => {
+test('requires that the first marker arrives through a channel that the node had emptied', () => {
   const script = {
     before: [
       { kind: 0, a: 0, b: 1, amount: 3 },
@@ -232,7 +234,7 @@ test('the first marker must have come by a channel that was taken whole', () => 
   expect(checkLines(lines).rules).toEqual(['script-cut']);
 });
 
-/** Commands and what their client was told, one after another. */
+/** Checks a script given as pairs of arguments and results. */
 function checkCommands(...commands: [asked: object, result: object][]) {
   return checkLines(
     commands.flatMap(([args, result]) => [
@@ -251,81 +253,85 @@ const pay = (from: string, amount: number) => ({ from, message: 'PAY', amount })
 
 test.each<[string, string | undefined, [object, object][]]>([
   [
-    'a refusal of all it has',
-    'the send of 4 from n1 to n2 was refused, although it held 4',
+    'refusing to send the whole balance',
+    'the send of 4 from n1 to n2 was refused, but n1 held 4.',
     [sent('n1', 'n2', 4, 'refused')],
   ],
-  ['a refusal of more', undefined, [sent('n1', 'n2', 5, 'refused')]],
-  ['a send of more', 'the send of 5 from n1 to n2 was carried out, although it held only 4', [sent('n1', 'n2', 5)]],
+  ['refusing to send more than the balance', undefined, [sent('n1', 'n2', 5, 'refused')]],
   [
-    'a second send of the same money',
-    'the send of 1 from n1 to n2 was carried out, although it held only 0',
+    'sending more than the balance',
+    'the send of 5 from n1 to n2 was applied, but n1 held only 4.',
+    [sent('n1', 'n2', 5)],
+  ],
+  [
+    'sending the same money twice',
+    'the send of 1 from n1 to n2 was applied, but n1 held only 0.',
     [sent('n1', 'n3', 4), sent('n1', 'n2', 1)],
   ],
-  ['nothing where nothing is under way', undefined, [received({}, {})]],
-  ['nothing from where nothing is under way', undefined, [sent('n1', 'n2', 1), received({ from: 'n3' }, {})]],
-  ['the next one', undefined, [sent('n1', 'n2', 1), received({}, pay('n1', 1))]],
+  ['receiving nothing when all channels are empty', undefined, [received({}, {})]],
+  ['receiving nothing from an empty channel', undefined, [sent('n1', 'n2', 1), received({ from: 'n3' }, {})]],
+  ['receiving the next message', undefined, [sent('n1', 'n2', 1), received({}, pay('n1', 1))]],
   [
-    'the next one from there',
+    'receiving the next message of the requested channel',
     undefined,
     [sent('n3', 'n2', 2), sent('n1', 'n2', 1), received({ from: 'n1' }, pay('n1', 1))],
   ],
   [
-    'nothing, but there is',
-    'n2 is told to have received nothing, but something is under way to it',
+    'receiving nothing although a message is waiting',
+    'n2 received nothing, but a message was waiting for it.',
     [sent('n1', 'n2', 1), received({}, {})],
   ],
   [
-    'nothing, but there is from there',
-    'n2 is told to have received nothing, but next from there comes PAY 1 from n1',
+    'receiving nothing although the requested channel has a message',
+    'n2 received nothing, but the next message in the channel was PAY 1 from n1.',
     [sent('n1', 'n2', 1), received({ from: 'n1' }, {})],
   ],
   [
-    'something, but there is none',
-    'n2 is told to have received PAY 1 from n1, but nothing is under way from n1 to n2',
+    'receiving from an empty channel',
+    'n2 received PAY 1 from n1, but the channel from n1 to n2 was empty.',
     [received({}, pay('n1', 1))],
   ],
   [
-    'from elsewhere than asked',
-    'n2 is told to have received PAY 2 from n3, but next from there comes PAY 1 from n1',
+    'receiving from another channel than the requested one',
+    'n2 received PAY 2 from n3, but the next message in the channel was PAY 1 from n1.',
     [sent('n1', 'n2', 1), sent('n3', 'n2', 2), received({ from: 'n1' }, pay('n3', 2))],
   ],
   [
-    'what was sent later',
-    'n2 is told to have received PAY 2 from n1, but next from there comes PAY 1 from n1: it overtook what was sent before it',
+    'receiving a later message first',
+    'n2 received PAY 2 from n1, but the next message in the channel was PAY 1 from n1. Cause: the message overtook an earlier one.',
     [sent('n1', 'n2', 1), sent('n1', 'n2', 2), received({}, pay('n1', 2))],
   ],
   [
-    'what was never sent',
-    'n2 is told to have received PAY 3 from n1, but next from there comes PAY 1 from n1',
+    'receiving a message that was never sent',
+    'n2 received PAY 3 from n1, but the next message in the channel was PAY 1 from n1.',
     [sent('n1', 'n2', 1), received({}, pay('n1', 3)), sent('n1', 'n2', 4)],
   ],
-])('judges by what was told before: %s', (_, summary, commands) => {
+])('checks a command against the earlier ones: %s', (_, summary, commands) => {
   expect(checkCommands(...commands).summaries).toEqual(summary === undefined ? [] : [summary]);
 });
 
 test.each<[string, [object, object]]>([
-  ['to itself', sent('n1', 'n1', 1)],
-  ['to a stranger', sent('n1', 'n9', 1)],
-  ['from a stranger', sent('n9', 'n1', 1)],
-  ['less than nothing', sent('n1', 'n2', -1)],
-  ['half a coin', sent('n1', 'n2', 0.5)],
-  ['at a stranger', received({ at: 'n9' }, {})],
-])('a command that no node could carry out ends the judgement: %s', (_, command) => {
+  ['a send to itself', sent('n1', 'n1', 1)],
+  ['a send to an unknown node', sent('n1', 'n9', 1)],
+  ['a send from an unknown node', sent('n9', 'n1', 1)],
+  ['a negative amount', sent('n1', 'n2', -1)],
+  ['a fractional amount', sent('n1', 'n2', 0.5)],
+  ['a receive at an unknown node', received({ at: 'n9' }, {})],
+])('stops checking at a command that cannot be replayed: %s', (_, command) => {
   expect(checkCommands(command, sent('n1', 'n2', 9)).summaries).toEqual([]);
   expect(new Set(checkCommands(command).reasons)).toEqual(new Set(['unsupported']));
 });
 
-test('says what there was to compare where no snapshot was told', () => {
-  const some = 'no snapshot was told: only receipts and refusals were compared';
-  const none = 'nothing that was told can be compared: no snapshot, no receipt, no refusal';
+test('says what was checked if no snapshot was collected', () => {
+  const some = 'no snapshot was collected, so only receipts and refusals were checked';
+  const none = 'there is nothing to check: no collected snapshot, no receipt and no refusal';
   expect(checkCommands(sent('n1', 'n2', 0)).details).toEqual([none]);
   expect(checkCommands(received({}, {})).details).toEqual([none]);
   expect(checkCommands(sent('n1', 'n2', 5, 'refused')).details).toEqual([some]);
   expect(checkCommands(sent('n1', 'n2', 1), received({}, pay('n1', 1))).details).toEqual([some]);
 });
 
-test('counts what was compared', () => {
+test('counts the commands and receipts', () => {
   const counts = { commands: 2, receipts: 1, snapshots: 0, crossing: 0 };
   expect(checkCommands(sent('n1', 'n2', 1), received({}, pay('n1', 1))).counts).toEqual(counts);
 });

@@ -6,8 +6,8 @@ import { runChecker } from '../../core/run-checker.js';
 import { monotonicWrites } from '../../monotonic-writes/checker.js';
 import { readYourWrites } from '../../read-your-writes/checker.js';
 
-/** What clients were told, one after another: who, at which node, what was asked and what the answer was. */
-type Exchange = [client: string, at: string, asked: object, result: object];
+/** One successful operation: its client, the node it went to, its arguments and its result. */
+type Exchange = [client: string, at: string, args: object, result: object];
 
 const write = (client: string, at: string, seq: number, seen = {}): Exchange => [
   client,
@@ -32,18 +32,18 @@ function verdictFor(exchanges: readonly Exchange[], checker: Checker = readYourW
   return runChecker(checker, historyFromEvents({ spec, accounts: { bank: 100 }, nodes: ['n1', 'n2'], clients }, lines));
 }
 
-test('counts what was compared, and warns where no session ever moved', () => {
+test('counts the compared operations, and warns if no session switched nodes', () => {
   const staying = [write('c1', 'n1', 1), read('c1', 'n1', { n1: 1 }), read('c2', 'n2', {})];
   const stayed = verdictFor(staying).coverage;
   expect(stayed.counts).toEqual({ pairs: 1, moved: 0, sessions: 2, violations: 0 });
-  expect(stayed.warnings).toEqual(['no session moved to another node in between']);
+  expect(stayed.warnings).toEqual(['no session switched nodes between the operations that were compared']);
   const moved = verdictFor([...staying, read('c1', 'n2', { n1: 1 })]).coverage;
   expect(moved.counts).toEqual({ pairs: 2, moved: 1, sessions: 2, violations: 0 });
   expect(moved.warnings).toEqual([]);
   expect(verdictFor([read('c1', 'n1', {})]).coverage.warnings).toEqual([]);
 });
 
-test('a write that a session misses again and again is one mistake, and each mistake is counted', () => {
+test('reports a missing write once per session, and counts violations beyond the listed ones', () => {
   const clients = Array.from({ length: 25 }, (_, k) => `c${k + 1}`);
   const { coverage, violations } = verdictFor(
     clients.flatMap((client, k) => [write(client, 'n1', k + 1), read(client, 'n2', {}), read(client, 'n2', {})]),
@@ -52,7 +52,7 @@ test('a write that a session misses again and again is one mistake, and each mis
   expect(violations).toHaveLength(20);
 });
 
-test('searches that go too far back are given up, and that is said', () => {
+test('gives an unknown verdict when the search budget runs out', () => {
   const lagging = (reads: number) => [
     write('c1', 'n2', 3),
     write('c1', 'n1', 1, { n2: 3 }),
@@ -75,7 +75,7 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'read-your-writes/fail-stale-refusal-balance-only-untold',
+    'read-your-writes/fail-stale-refusal-balance-only-no-balance',
     [
       'c1 was refused its withdraw c1-2 of 450 at n2, although what it had paid in and drawn itself before leaves enough for it',
       '  the last of them: deposit c1-1 of 50: 1',
@@ -134,6 +134,6 @@ test.each<[string, string[]]>([
       '  the state shown to c3, 451 at n3, contains that only: 9',
     ],
   ],
-])('tells a bank clerk who was told what, and where that stands: %s', (name, explanation) => {
+])('explains the violation in %s step by step', (name, explanation) => {
   expect(explainTestHistory(name)).toEqual(explanation);
 });

@@ -59,7 +59,10 @@ function onlyElsewhere(run: SessionModelRun) {
 
 const RUNS = 700;
 
-/** How often each guarantee was found broken: a comparison in which that never or always happens says nothing. */
+/**
+ * Counts how often each guarantee is violated. The comparison is worthless if that happens almost never or almost
+ * always.
+ */
 function tally() {
   const times: Record<string, number> = {};
   return {
@@ -71,7 +74,7 @@ function tally() {
   };
 }
 
-test('over sets of writes each guarantee is found broken exactly where its definition is', () => {
+test('with write sets, the checkers agree with the definitions of the four guarantees', () => {
   const { note, rare } = tally();
   fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 9 }), (choices) => {
@@ -84,7 +87,7 @@ test('over sets of writes each guarantee is found broken exactly where its defin
   expect(rare()).toEqual([]);
 });
 
-test('over versions each guarantee is found broken exactly where its definition is', () => {
+test('with versions, the checkers agree with the definitions of the four guarantees', () => {
   const { note, rare } = tally();
   fc.assert(
     fc.property(fc.array(choice, { minLength: 2, maxLength: 9 }), (choices) => {
@@ -97,7 +100,7 @@ test('over versions each guarantee is found broken exactly where its definition 
   expect(rare()).toEqual([]);
 });
 
-test('over balances alone each guarantee is found broken where no choice of writes keeps it, and unclear where one may', () => {
+test('with balances only, the checkers fail if no subset of writes keeps a guarantee, and are unsure if one may', () => {
   const { note, rare } = tally();
   const oneWriter = fc
     .array(choice, { maxLength: 9 })
@@ -118,12 +121,12 @@ test('over balances alone each guarantee is found broken where no choice of writ
   expect(rare()).toEqual([]);
 });
 
-test('a client that does not say which account it means proves nothing about any', () => {
+test('a write that names no account makes the verdict unknown instead of fail', () => {
   const operation = (args: object, result: object): EventLine[] => [
     { v: 'client', k: 'invoke', node: 'c1', body: JSON.stringify({ at: 'n1', ...args }) },
     { v: 'client', k: 'ok', node: 'c1', body: JSON.stringify(result) },
   ];
-  const judgedWith = (named: object) => {
+  const verdictWith = (named: object) => {
     const spec = { ...minimalHeader().spec, observation: 'balance-only' as const };
     const history = historyFromEvents({ spec, accounts: { a: 100, b: 100 }, nodes: ['n1'], clients: ['c1'] }, [
       ...operation({ do: 'pay-in', change: 5, tx: 't1', ...named }, { result: 'applied' }),
@@ -131,6 +134,6 @@ test('a client that does not say which account it means proves nothing about any
     ]);
     return runChecker(readYourWrites, history);
   };
-  expect(judgedWith({ account: 'a' })).toMatchObject({ verdict: 'fail' });
-  expect(judgedWith({})).toMatchObject({ verdict: 'unknown', reason: 'ambiguous' });
+  expect(verdictWith({ account: 'a' })).toMatchObject({ verdict: 'fail' });
+  expect(verdictWith({})).toMatchObject({ verdict: 'unknown', reason: 'ambiguous' });
 });

@@ -74,7 +74,9 @@ function formatOwnWrite(log: SessionAnalysis, writer: SessionStep): string {
 
 function formatState(log: SessionAnalysis, { by }: ObservedState): string {
   if (typeof by === 'string') return `${by}'s final state`;
-  return `the state that ${sessionClientOf(log, by)} observed at ${sessionNodeOf(log, by)}, ${formatSessionResult(log, by)},`;
+  const hasBalance = typeof log.operations.result(by.operation).balance === 'number';
+  const detail = hasBalance ? ` (${formatSessionResult(log, by)})` : '';
+  return `the state that ${sessionClientOf(log, by)} observed at ${sessionNodeOf(log, by)}${detail}`;
 }
 
 function describeMissing(log: SessionAnalysis, dependency: SessionDependency, writer: SessionStep, missing: WriteId) {

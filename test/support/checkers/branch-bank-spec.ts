@@ -1,6 +1,6 @@
 import { minimalHeader } from '../../../src/history/io/hand-written.js';
 
-/** Fixture: what the header says of a bank whose branches pass their writes on in sets. */
+/** The header spec of a bank whose branches replicate writes and return write sets. */
 export const BRANCH_BANK_SPEC = {
   ...minimalHeader().spec,
   observation: 'set',

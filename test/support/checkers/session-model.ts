@@ -1,19 +1,19 @@
 import type { EventLine } from '../../../src/history/event.js';
 
-/** The four guarantees read off their definitions, over all pairs of operations and all states: slow and obvious. */
+/** A brute-force model of the four session guarantees, which applies their definitions to all pairs of operations. */
 
-/** One operation that ended `ok`, and what its state is known to contain: true, false, or undefined where untold. */
+/** A successful operation in the model. */
 export interface ModelOperation {
   session: string;
   isWrite: boolean;
-  /** Names of the writes that it made. */
+  /** The ids of the writes that it made. */
   writeIds: string[];
-  /** The state that it met, and that which it left. */
+  /** Whether the state before, and after, the operation contains a write. Undefined if the result does not show it. */
   before(write: string): boolean | undefined;
   after(write: string): boolean | undefined;
 }
 
-/** Which rules are broken, by checker. */
+/** Returns which rules are violated. `ryw`, `mr`, `mw` and `wfr` abbreviate the four checkers. */
 export function brokenGuarantees(operations: readonly ModelOperation[], writes: readonly string[]) {
   const broken = { ryw: false, mr: false, mwOrder: false, mwElsewhere: false, wfrOrder: false, wfrElsewhere: false };
   for (const [n, later] of operations.entries()) {
@@ -41,7 +41,7 @@ export function brokenGuarantees(operations: readonly ModelOperation[], writes: 
   return broken;
 }
 
-/** A tiny history and what is known of it. */
+/** A tiny history and its model. */
 export interface SessionModelRun {
   lines: EventLine[];
   operations: ModelOperation[];
@@ -53,13 +53,13 @@ export interface SessionChoice {
   action: number;
   at: number;
   pick: number;
-  /** What the state lacks, by chance. */
+  /** Selects the writes that the state lacks. */
   lag: number;
 }
 
 const NODES = ['n1', 'n2', 'n3'];
 
-/** Sets of writes: mostly all there are, sometimes fewer, sometimes with gaps, sometimes untold. */
+/** Generates results with write sets. Most contain all writes; some lag or have gaps, and some omit the set. */
 export function playWriteSets(choices: readonly SessionChoice[]): SessionModelRun {
   const run: SessionModelRun = { lines: [], operations: [], writes: [] };
   const accepted = [0, 0, 0];
@@ -67,7 +67,7 @@ export function playWriteSets(choices: readonly SessionChoice[]): SessionModelRu
     const isWrite = action < 5;
     const session = `c${client + 1}`;
     const held = NODES.flatMap((node, k) => Array.from({ length: accepted[k]! }, (_, s) => `${node} ${s + 1}`));
-    // Ten and more: nothing is missing.
+    // A lag of 10 or more means that no write is missing.
     const missing = held.filter((_, k) => lag < 10 && (k + lag) % 5 === 0);
     const state = held.filter((write) => !missing.includes(write));
     const writeIds = isWrite ? [`${NODES[at]} ${++accepted[at]!}`] : [];
@@ -103,7 +103,7 @@ function readResult(action: number) {
   return { result: action === 9 ? 'refused' : 'read', account: 'bank' };
 }
 
-/** Not as compact as could be, where that is the same set. */
+/** Encodes a set of writes as `seen` and `also`. */
 function encodeWriteSet(writes: string[]) {
   const seen: Record<string, number> = {};
   const also: [string, number][] = [];
@@ -119,14 +119,14 @@ function encodeWriteSet(writes: string[]) {
 
 const ACCOUNTS = ['a', 'b', 'd'];
 
-/** Versions of accounts, by transfers and reads: a read may lag, and so may what a transfer finds. */
+/** Generates transfers and reads with account versions. Either may see an old version. */
 export function playVersions(choices: readonly SessionChoice[]): SessionModelRun {
   const run: SessionModelRun = { lines: [], operations: [], writes: [] };
   const newest = [0, 0, 0];
   for (const [n, { client, action, at, pick, lag }] of choices.entries()) {
     const isWrite = action < 5;
     const session = `c${client + 1}`;
-    // Mostly the first account is one of them.
+    // Every operation involves the first account, usually as the source.
     const [from, to] = pick < 7 ? [0, 1 + (pick % 2)] : [1 + (pick % 2), 0];
     const body = { do: isWrite ? 'transfer' : 'balance', at: NODES[at], ...(isWrite && { amount: 1, tx: `t${n}` }) };
     run.lines.push({ v: 'client', k: 'invoke', node: session, body: JSON.stringify(body) });
@@ -161,7 +161,9 @@ export function playVersions(choices: readonly SessionChoice[]): SessionModelRun
   return run;
 }
 
-/** Balances alone: what they contain is known where exactly one choice of the only session's writes makes them. */
+/**
+ * Generates results with balances only. A state is known if exactly one subset of a single session's writes gives it.
+ */
 export function playBalances(
   choices: readonly SessionChoice[],
 ): SessionModelRun & { lacksOwnWrites: boolean; unclearReads: boolean } {

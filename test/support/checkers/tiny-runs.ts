@@ -1,22 +1,22 @@
 import fc from 'fast-check';
 import type { EventLine } from '../../../src/history/event.js';
 
-/** Tiny random runs, for comparing checkers with slow and obvious twins. */
+/** Tiny random runs, for comparing checkers with brute-force models. */
 
-/** One own event of a node. Positions are indices into the node's list. */
+/** A send or local event of a node. A position is an index into that node's list of events. */
 export interface TinyEvent {
   kind: string;
   clock: number;
-  /** Messages consumed before it, as indices into `messages`. */
+  /** The messages that the node consumed just before this event, as indices into `messages`. */
   consumed: number[];
 }
 
 export interface TinyMessage {
   from: number;
-  /** Position of the send at its node. */
+  /** The position of the send event. */
   position: number;
   to: number;
-  /** Position of the first own event of the receiver that comes after the delivery. */
+  /** The position of the receiver's first event after the delivery. */
   deliveredBefore: number;
 }
 
@@ -27,16 +27,16 @@ export interface TinyRun {
   lines: EventLine[];
 }
 
-/** What happens next: at which node, what, and a free number. */
+/** One step of a run: the node, a number that selects the action, and a number for any further choice. */
 type Choice = [node: number, act: number, pick: number];
 
 export const tinyRunChoices = (max: number, min = 0): fc.Arbitrary<Choice[]> =>
   fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: min, maxLength: max });
 
 /**
- * Plays the choices. Acts: send to another node, hand over the oldest message on a link, or a local event of a kind
- * that `kindOf` names by the node's state; own events consume some of what was delivered, in order. `seen` tells
- * whether nodes give order evidence, `clockOf` what they claim.
+ * Generates a run from the choices. Each step sends a message, delivers one that is in flight, or emits a local event whose
+ * kind `kindOf` chooses. Each event of a node first consumes some of its delivered messages, in order. `evidence` sets
+ * whether nodes report what they consumed, and `clockOf` gives the clocks that they claim.
  */
 export function playTinyRun(
   script: readonly Choice[],
@@ -80,7 +80,10 @@ export function playTinyRun(
   return run;
 }
 
-/** For each own event, by node and position, all that happened before it or is it: a set of `node:position`. */
+/**
+ * Returns the causal past of each event, including the event itself, as a set of `node:position`. Indexed by node and
+ * position.
+ */
 export function causalPastsOf(run: TinyRun): Set<string>[][] {
   const known: Set<string>[][] = run.own.map(() => []);
   const past = (node: number, position: number): Set<string> => {
