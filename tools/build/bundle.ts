@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { type BuildOptions, build } from 'esbuild';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** What others import; `exports` in package.json names it. */
+/** The library's entry points, as listed under `exports` in package.json. */
 const LIBRARY = ['src/api/exports.ts', 'src/api/jest.ts'];
 
-/** That, and what runs as a process or a thread of its own: it has to be there at once. */
+/** All entry points: the library, and every file that is started as a process or worker thread. */
 const ENTRIES = [
   ...LIBRARY,
   'src/cli/main.ts',
@@ -24,15 +24,15 @@ const OPTIONS = {
   bundle: true,
   platform: 'node',
   target: 'node20',
-  // TOUCHSTONE_DEBUG shows places in the sources.
+  // Stack traces under TOUCHSTONE_DEBUG point to the TypeScript sources.
   sourcemap: true,
   sourcesContent: false,
   logLevel: 'warning',
 } satisfies BuildOptions;
 
 /**
- * Joins our own modules, some hundreds, into the few files that an entry begins with and those that it reads later: to find
- * and open each of them takes longer than most of what a user asks for.
+ * Bundles our several hundred modules into a few chunks, because loading them one by one takes longer than most
+ * commands.
  */
 const { metafile } = await build({
   ...OPTIONS,
@@ -49,8 +49,8 @@ for (const file of readdirSync(join(PACKAGE_ROOT, 'dist', 'chunks'))) {
 }
 
 /**
- * Jest, and programs that call require(), take the library as CommonJS: one file, which the matcher shares, and with the
- * packages in it, as Jest takes its time over each of their many files.
+ * Builds the CommonJS library for Jest and `require()`. Dependencies are inlined, because Jest loads many small files
+ * slowly.
  */
 await build({
   ...OPTIONS,
@@ -58,13 +58,13 @@ await build({
   outExtension: { '.js': '.cjs' },
   sourcemap: false,
   format: 'cjs',
-  // There is no import() within Jest.
+  // Jest does not support dynamic import().
   supported: { 'dynamic-import': false },
   define: { 'import.meta.url': 'here' },
   banner: { js: "const here = require('node:url').pathToFileURL(__filename).href;" },
   plugins: [
     {
-      name: 'the matcher shares the library',
+      name: 'share one copy of the library with the Jest matcher',
       setup: ({ onResolve }) =>
         onResolve({ filter: /^\.\/exports\.js$/ }, () => ({ path: './exports.cjs', external: true })),
     },

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** Of what the compiler declares, users of the library get what its exports lead to. */
+/** This script keeps only the type declarations that are reachable from the library's exports. */
 const DIST = join(PACKAGE_ROOT, 'dist');
 const ALL = join(DIST, 'declarations');
 
@@ -12,11 +12,11 @@ for (const file of reached) {
     reached.add(`${posix.join(posix.dirname(file), module!)}.d.ts`);
 }
 
-// Whoever has no such package has no matchers to add to, and is not to hear of it. The compiler drops the comment.
+// Users without Jest must not get a type error for its module augmentation. tsc drops this comment, so add it here.
 const matcher = join(ALL, 'src/api/jest.d.ts');
 writeFileSync(matcher, readFileSync(matcher, 'utf8').replace(/^declare module/m, '// @ts-ignore\n$&'));
 
-// The nearest package.json says which kind of module a declaration speaks of, and each kind needs its own.
+// TypeScript takes a declaration's module format from the nearest package.json, so each format needs its own copy.
 for (const [folder, type] of Object.entries({ types: 'module', 'types-commonjs': 'commonjs' })) {
   rmSync(join(DIST, folder), { recursive: true, force: true });
   for (const file of reached) cpSync(join(ALL, file), join(DIST, folder, file));

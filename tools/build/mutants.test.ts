@@ -12,15 +12,15 @@ const DIFFS = Object.entries(SYSTEMS).flatMap(([system, { mutants }]) =>
 const changed = ({ diff }: { diff: string }) =>
   applyMutantDiff(diff, (file) => readFileSync(join(PACKAGE_ROOT, file), 'utf8'));
 
-test.each(DIFFS)('the lines that $name changes are in the reference of $system', (mutant) => {
+test.each(DIFFS)('the diff of $system mutant $name applies to the reference implementation', (mutant) => {
   expect(changed(mutant).size).toBeGreaterThan(0);
 });
 
-/** Changed files lie here as if in a tree of their own; what they import comes from the real one. */
+/** Each mutant's changed files are written below this folder. Their imports resolve to the real sources. */
 const trees = join(PACKAGE_ROOT, 'dist', 'mutant-types');
 afterAll(() => rmSync(trees, { recursive: true, force: true }));
 
-test('a compiler accepts every mutant: its bug is none of types', () => {
+test('every mutant type-checks', () => {
   const roots = [PACKAGE_ROOT];
   for (const mutant of DIFFS) {
     const root = join(trees, mutant.system, mutant.name);
@@ -31,7 +31,7 @@ test('a compiler accepts every mutant: its bug is none of types', () => {
       writeFileSync(path, text);
     }
   }
-  // A bug may well leave something without a use.
+  // A planted bug may leave a variable unused.
   const unused = { noUnusedLocals: false, noUnusedParameters: false };
   const compilerOptions = { noEmit: true, rootDir: PACKAGE_ROOT, rootDirs: roots, ...unused };
   const config = { extends: join(PACKAGE_ROOT, 'tsconfig.json'), compilerOptions, include: ['**/*.ts'], exclude: [] };

@@ -6,7 +6,7 @@ import { mutantBundlePath } from '../../src/systems/mutant.js';
 import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
 import { SYSTEMS } from '../../src/systems/registry.js';
 
-/** Builds the program of every mutant, names those that cannot be built, and leaves none of an earlier build. */
+/** This script builds every mutant, reports those that fail to build, and removes stale files of earlier builds. */
 const began = new Date();
 const folder = join(PACKAGE_ROOT, 'dist', 'mutants');
 mkdirSync(folder, { recursive: true });
@@ -29,13 +29,13 @@ const built = await Promise.all(
 for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
   if (file.endsWith('.cjs') && !built.includes(join(folder, file))) rmSync(join(folder, file));
 }
-// Tests need not build them again while no source is younger than this; one that changed meanwhile is.
+// Tests skip this build if no source is newer than the marker. It has the start time, so edits made meanwhile count.
 if (process.exitCode === undefined) {
   writeFileSync(join(folder, 'built'), '');
   utimesSync(join(folder, 'built'), began, began);
 }
 
-/** The node program of a system and all that it imports as one file, with the diff applied. */
+/** Bundles a system's node program, with the diff applied, into one file. */
 async function programOf(system: string, diff: string): Promise<string> {
   const changed = applyMutantDiff(diff, (file) => readFileSync(join(PACKAGE_ROOT, file), 'utf8'));
   const { outputFiles } = await build({
@@ -60,7 +60,7 @@ async function programOf(system: string, diff: string): Promise<string> {
   return outputFiles[0]!.text;
 }
 
-/** What is there already stays untouched: somebody may be running it. */
+/** Leaves an unchanged file untouched, because another process may be loading it. */
 function write(file: string, text: string): void {
   if (existsSync(file) && readFileSync(file, 'utf8') === text) return;
   mkdirSync(dirname(file), { recursive: true });

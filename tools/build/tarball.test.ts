@@ -6,8 +6,8 @@ import { compiledEntry, PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 
 /**
- * What users have: the package as it is released, in a folder of their own, with the examples of the page about it. Jest and the
- * compiler are those of this checkout.
+ * These tests install the release tarball into an empty project and run the examples from this page there. Jest and the
+ * compiler come from this checkout.
  */
 const PAGE = 'docs/library.md';
 const page = parseCodeBlocks(readFileSync(join(PACKAGE_ROOT, PAGE), 'utf8'));
@@ -25,13 +25,13 @@ beforeAll(async () => {
 afterAll(() => rmSync(home, { recursive: true }));
 
 function shell(command: string): Promise<{ code: number; out: string; err: string }> {
-  // Of the run that this test is part of, nothing is meant for that folder.
+  // Keep the settings of the enclosing npm and Jest run out of the test project.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^(npm_(?!config_(registry|cache)$)|TOUCHSTONE|JEST|NODE_ENV|GITHUB)/.test(name),
     ),
   );
-  // What npx finds there, without the time that npm takes to start.
+  // Call the binary directly, because npx is slow to start.
   const direct = command.replaceAll('npx touchstone', 'node_modules/.bin/touchstone');
   return new Promise((resolve) => {
     execFile('bash', ['-c', direct], { cwd: home, env }, (error, out, err) =>
@@ -40,7 +40,7 @@ function shell(command: string): Promise<{ code: number; out: string; err: strin
   });
 }
 
-test('it holds neither tests nor benches nor what tests build, and asks for no script to be run', () => {
+test('the package contains no tests, benchmarks or build products of tests, and has no install scripts', () => {
   const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
   expect(files.filter((file) => /\.(test|spec|fixture)\.|(^|\/)bench(\/|$)|go\/mutex-ledger$/.test(file))).toEqual([]);
   expect(files).toEqual(
@@ -49,13 +49,13 @@ test('it holds neither tests nor benches nor what tests build, and asks for no s
   expect(JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')).scripts).toBeUndefined();
 });
 
-test('init writes a node, and conform tries one in scenarios that come along', async () => {
+test('init writes a node, and conform finds the shipped scenarios', async () => {
   expect(await shell('npx touchstone init --language javascript')).toMatchObject({ code: 0, err: '' });
   const { code, out } = await shell('npx touchstone conform shard-bank --node false --first 1');
-  expect([code, out]).toEqual([1, expect.stringContaining('Mend next: ')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('Fix next: ')]);
 });
 
-test('commands of the page', async () => {
+test('the commands in docs/library.md work', async () => {
   const commands = page
     .filter(({ info }) => info === 'sh in your project')
     .flatMap(({ text }) => text.trim().split('\n'));
@@ -66,10 +66,10 @@ test('commands of the page', async () => {
   }
 });
 
-test('a plain Jest project: what holds passes, and what does not is explained', async () => {
-  // The histories of the page's checker are recorded runs.
+test('the Jest examples work in a plain project, and the failing one prints the documented explanation', async () => {
+  // Record two runs as test data for the page's custom checker.
   mkdirSync(join(home, 'histories'));
-  const names = Object.entries({ 'pass-small': 5, 'fail-too-much': 6 }).map(([name, amount]) => {
+  const names = Object.entries({ 'pass-small': 5, 'fail-too-large': 6 }).map(([name, amount]) => {
     const step = `{client: c1, at: n1, do: {transfer: {to: n2, amount: ${amount}}}}`;
     writeFileSync(join(home, `${name}.yaml`), `{scenario: ${name}, system: mutex-ledger, steps: [${step}]}`);
     return name;
@@ -82,7 +82,7 @@ test('a plain Jest project: what holds passes, and what does not is explained', 
   expect(err.replace(/^ {4}/gm, '')).toContain(page.find(({ info }) => info === 'text')!.text);
 });
 
-test('its types are checked in an ES module and in a CommonJS one, without those of Node.js', async () => {
+test('the types work in ES modules and CommonJS, without the Node.js types', async () => {
   for (const file of ['use.mts', 'use.cts']) writeFileSync(join(home, file), USE);
   const flags = '--noEmit --strict --module nodenext --target es2022 --lib es2022 --skipLibCheck false';
   const { out } = await shell(

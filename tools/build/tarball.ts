@@ -5,8 +5,8 @@ import { join, resolve } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
 /**
- * Writes the package as it is released, to the folder that is named or else to dist/. Whoever installs from git has to build it,
- * by the script `prepare`; here all is built, and npm need not ask anybody whether scripts may run.
+ * This script writes the release tarball to the given folder (default: dist/). The tarball is prebuilt, so its manifest
+ * omits the `prepare` script, and npm does not have to ask for permission to run install scripts.
  */
 const to = resolve(process.argv[2] ?? join(PACKAGE_ROOT, 'dist'));
 const staged = mkdtempSync(join(tmpdir(), 'tarball-'));

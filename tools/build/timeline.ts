@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** The script of report pages, as one text that every page carries. */
+/** Bundles the timeline script that is embedded in every HTML report. */
 await build({
   absWorkingDir: PACKAGE_ROOT,
   entryPoints: ['src/report/html/timeline/main.ts'],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** Takes the picture of a report page's time line that the README shows. CHROMIUM: the browser's program. */
+/** This script takes the README's screenshot of a report timeline. Set CHROMIUM to use another browser binary. */
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-picture-'));
 const page = join(folder, 'report.html');
 const scenario = 'scenarios/mutex-ledger/mutant-queue-ignored.yaml';

@@ -6,8 +6,8 @@ const SOURCE_FOLDERS = ['src', 'checkers', 'bench', 'test', 'tools'];
 const TESTS = join('dist', 'tests');
 
 /**
- * Compiles the sources as they are now, each by itself, into dist/tests, where Jest finds the tests. Node runs them there as it
- * runs the product; in the sandbox that Jest has otherwise, they took nearly twice as long.
+ * Compiles changed source files one by one into dist/tests, where Jest finds the tests. They then run directly in
+ * Node.js, which is nearly twice as fast as Jest's sandbox.
  */
 export function compileTests(root: string): void {
   const compiled = (file: string) => join(root, TESTS, file.replace(/\.ts$/, '.js'));
@@ -29,7 +29,7 @@ export function compileTests(root: string): void {
   for (const file of filesIn(root, TESTS).map((file) => join(root, file))) if (!kept.has(file)) rmSync(file);
 }
 
-/** Paths from the root. */
+/** Lists the files below `folder` as paths relative to `root`. */
 function filesIn(root: string, folder: string): string[] {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 
-/** Tests run mutants of the sources as they are now. One that cannot be built is named here, and its own tests fail. */
+/** Rebuilds the mutants if a source changed. A mutant that fails to build is reported here, and its tests fail. */
 export default function buildMutants({ rootDir }: { rootDir: string }): void {
   if (areBuilt(rootDir)) return;
   const { outputFiles } = buildSync({
@@ -23,7 +23,7 @@ export default function buildMutants({ rootDir }: { rootDir: string }): void {
   });
 }
 
-/** Whether no source, and no folder of them, has changed since all were built. */
+/** True if no file or folder in src/ has changed since the last complete build of the mutants. */
 function areBuilt(rootDir: string): boolean {
   const built = statSync(join(rootDir, 'dist/mutants/built'), { throwIfNoEntry: false });
   const sources = join(rootDir, 'src');

@@ -2,16 +2,15 @@ import sequencer from '@jest/test-sequencer';
 
 type Sequencer = InstanceType<typeof sequencer.default>;
 
-// Jest has this file as CommonJS, where the import is the class itself.
+// Jest loads this file as CommonJS, where the default import is the class itself.
 const JestSequencer = sequencer as unknown as typeof sequencer.default;
 
-/** Suites that start many processes. */
-const LONG =
-  /\/(example-nodes\.spec|pages\.test|hostile-nodes\.test|tarball\.test|(-bank|-ledger|examples)\.spec)\.js$/;
+/** Slow suites, which start many processes. */
+const LONG = /\/(example-nodes|pages|misbehaving-nodes|tarball|system|examples)\.test\.js$/;
 
 /**
- * The order of the suites. Jest begins with those that took longest the last time, and where there was none, as in a
- * fresh clone, with the largest files. Size does not tell how long a suite takes.
+ * Starts the slowest suites first. Jest does that by itself once it has timings, but in a fresh clone it sorts by file
+ * size, which is a poor predictor.
  */
 export default function longestFirst(...options: ConstructorParameters<typeof JestSequencer>): Sequencer {
   const order = new JestSequencer(...options);

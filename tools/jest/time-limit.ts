@@ -1,11 +1,11 @@
 import { addEventHandler } from 'jest-circus';
 
-/** For what hangs: real processes on a busy machine take their time. */
+/** Catches hanging tests. It is generous because real processes are slow on a busy machine. */
 const LIMIT_MS = 300_000;
 
 type Work = (this: unknown) => unknown;
 
-// The runner has no limits of its own.
+// jest-light-runner has no timeouts of its own.
 addEventHandler((event, { currentDescribeBlock: { children, hooks } }) => {
   const added = event.name === 'add_test' ? children.at(-1) : event.name === 'add_hook' ? hooks.at(-1) : undefined;
   if (added !== undefined && 'fn' in added) added.fn = limited(added.fn as Work);
@@ -15,7 +15,7 @@ function limited(work: Work): () => Promise<unknown> {
   return async () => {
     let timer: NodeJS.Timeout | undefined;
     const limit = new Promise((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`has not ended within ${LIMIT_MS / 1000} s`)), LIMIT_MS);
+      timer = setTimeout(() => reject(new Error(`the test timed out after ${LIMIT_MS / 1000} s`)), LIMIT_MS);
     });
     try {
       return await Promise.race([work.call(undefined), limit]);
@@ -25,5 +25,5 @@ function limited(work: Work): () => Promise<unknown> {
   };
 }
 
-// Errors then name places in the sources.
+// Make stack traces point to the TypeScript sources.
 process.setSourceMapsEnabled(true);

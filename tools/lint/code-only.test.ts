@@ -14,7 +14,7 @@ test.each([
   expect(codeOnly(source).replace(/\s+/g, ' ').trim()).toBe(expected);
 });
 
-test('lines stay where they are', () => {
+test('preserves line numbers', () => {
   const source = "a\n/* b\nc */ d\n'e' // f\n`g\nh`\ni";
   expect(
     codeOnly(source)

@@ -1,10 +1,10 @@
 /**
- * A TypeScript source with comments, strings and regular expressions blanked out, so that a rule about code is not
- * broken by a word in a sentence. Line breaks stay; the code inside `${}` of a template stays.
+ * Replaces comments, strings and regular expressions in a TypeScript source with spaces, so that lint rules match only
+ * code. Line breaks and the code inside a template's `${}` are kept.
  */
 export function codeOnly(source: string): string {
   const out: string[] = [];
-  /** Depth of braces at which each open template goes on. */
+  /** For each open template literal, the brace depth at which its text resumes. */
   const templates: number[] = [];
   let depth = 0;
   let last = '';
@@ -59,5 +59,5 @@ export function codeOnly(source: string): string {
   return out.join('');
 }
 
-/** After these a slash begins a regular expression; elsewhere it divides. */
+/** After these tokens a slash starts a regular expression. After any other it is a division. */
 const BEFORE_A_REGEX = /^[(,=:[!&|?{};+\-*%<>~^]?$/;

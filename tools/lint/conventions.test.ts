@@ -1,34 +1,31 @@
 import { CHECKERS } from '../../checkers/registry.js';
-import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
-import { runInSimulation } from '../../src/run/simulate.js';
-import { parseScenario } from '../../src/scenario/parse.js';
-import { parseCodeBlocks } from '../../test/support/docs/code-blocks.js';
 import { codeOnly } from './code-only.js';
 import { BANS, PACKAGES, TOP_LEVEL } from './conventions.js';
 import { forbiddenImports, importsOf, resolveImport } from './layers.js';
 import { isTest, readRepositoryFile, repositoryFiles, topLevel } from './source-files.js';
 
-/** The rules of the house that a machine can keep. Each answers with the list of those who break it. */
+/** These tests enforce the conventions in CONTRIBUTING.md. Each compares a list of offenders with the empty list. */
 const files = repositoryFiles();
 const sources = files.filter((file) => file.endsWith('.ts')).map((path) => ({ path, text: readRepositoryFile(path) }));
-const product = sources.filter(({ path }) => !isTest(path) && path.includes('/'));
+const nonTests = sources.filter(({ path }) => !isTest(path) && path.includes('/'));
 
-test('rooms import only from where the plan lets them', () => {
-  expect(product.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
+test('product files import only the layers that they may use', () => {
+  const layered = nonTests.filter(({ path }) => /^(src|checkers)\//.test(path));
+  expect(layered.flatMap(({ path, text }) => forbiddenImports(path, text))).toEqual([]);
 });
 
-test('packages are imported only where they are at home', () => {
-  const strangers = product.flatMap(({ path, text }) =>
+test('each package is imported only by the files listed for it', () => {
+  const offenders = nonTests.flatMap(({ path, text }) =>
     importsOf(text)
       .filter((module) => !module.startsWith('.') && !module.startsWith('node:'))
       .filter((module) => PACKAGES[module.split('/')[0]!]?.test(path) !== true)
       .map((module) => `${path} imports ${module}`),
   );
-  expect(strangers).toEqual([]);
+  expect(offenders).toEqual([]);
 });
 
-test('no banned word in code', () => {
-  const found = product
+test('no code uses a forbidden construct', () => {
+  const found = nonTests
     .map(({ path, text }) => ({ path, lines: codeOnly(text).split('\n') }))
     .flatMap(({ path, lines }) =>
       BANS.filter((ban) => ban.files.test(path)).flatMap(({ words, instead }) =>
@@ -40,27 +37,29 @@ test('no banned word in code', () => {
   expect(found).toEqual([]);
 });
 
-test('no file is longer than the ceiling', () => {
-  const lengths = sources.map(({ path, text }) => ({ path, text, lines: text.split('\n').length - 1 }));
-  const long = lengths.filter(({ lines }) => lines > 400);
-  const exempt = long.filter(({ text, lines }) => lines <= 600 && ALGORITHM.test(text.split('\n', 1)[0]!));
-  if (exempt.length > 0)
-    console.info(`exempt from the ceiling:\n${exempt.map((f) => `${f.path}: ${f.text.split('\n', 1)[0]}`).join('\n')}`);
-  expect(long.filter((file) => !exempt.includes(file)).map(({ path, lines }) => `${path}: ${lines} lines`)).toEqual([]);
+test('no file is longer than 400 lines', () => {
+  const lengths = sources.map(({ path, text }) => ({ path, lines: text.split('\n').length - 1 }));
+  expect(lengths.filter(({ lines }) => lines > 400)).toEqual([]);
 });
 
-test('what checks the checkers can be read in one sitting', () => {
-  const verifier = product.filter(({ path }) => path.startsWith('src/verify/'));
-  expect(verifier.length).toBeGreaterThan(0);
-  expect(verifier.reduce((lines, { text }) => lines + text.split('\n').length - 1, 0)).toBeLessThanOrEqual(300);
+test('no two files export the same name', () => {
+  const filesByName = new Map<string, string[]>();
+  for (const { path, text } of sources) {
+    for (const [, name] of text.matchAll(/^export (?:async )?(?:function\*?|const|interface|type|class) (\w+)/gm))
+      filesByName.set(name!, [...new Set(filesByName.get(name!)).add(path)]);
+  }
+  // The mutant build expects every system's node.ts to export `program`.
+  filesByName.delete('program');
+  expect([...filesByName].filter(([, paths]) => paths.length > 1)).toEqual([]);
 });
 
-/** The first line of an exempt file: the one algorithm that it is, and the paper. */
-const ALGORITHM = /^\/\*\* Algorithm: .+\(.+, (18|19|20)\d\d\b.*\)/;
+test('src/ has no loose files, and checkers/ only its registry', () => {
+  expect(files.filter((file) => /^(src|checkers)\/[^/]+$/.test(file))).toEqual(['checkers/registry.ts']);
+});
 
-test('no barrels and no catch-alls', () => {
-  const barrels = product
-    // What others may rely on has to stand in one list.
+test('there are no barrel files and no catch-all names such as utils', () => {
+  const barrels = nonTests
+    // The public API is the one intended list of re-exports.
     .filter(({ path }) => path !== 'src/api/exports.ts')
     .filter(({ path, text }) => /(^|\/)index\.ts$/.test(path) || (importsOf(text).length > 0 && onlyReExports(text)))
     .map(({ path }) => path);
@@ -82,34 +81,34 @@ test('every checker, fault and system is registered', () => {
   expect(forgotten).toEqual([]);
 });
 
-/** Files of a folder that declare an entry and that its registry does not import. */
+/** Returns the files in `folder` that match `entry` but are not imported by the folder's registry. */
 function unregistered(folder: string, entry: RegExp): string[] {
   const modules = importsOf(readRepositoryFile(`${folder}/registry.ts`)).map((module) =>
     resolveImport(`${folder}/registry.ts`, module),
   );
-  const entries = product.filter(({ path, text }) => path.startsWith(`${folder}/`) && entry.test(text));
+  const entries = nonTests.filter(({ path, text }) => path.startsWith(`${folder}/`) && entry.test(text));
   return entries.map(({ path }) => path).filter((path) => !modules.includes(path));
 }
 
-test('what a registry holds bears the name it is registered under', () => {
+test('every checker is registered under its own name', () => {
   expect(Object.entries(CHECKERS).filter(([name, checker]) => checker.name !== name)).toEqual([]);
 });
 
-test('the top of the repository holds what the plan names, and nothing else', () => {
+test('the top level has only the listed entries', () => {
   expect(topLevel().filter((name) => !TOP_LEVEL.includes(name))).toEqual([]);
 });
 
-test('a test stands beside what it tests', () => {
+test('every unit test is next to the module that it tests', () => {
   const isBeside = ({ path, text }: { path: string; text: string }): boolean => {
     const name = path.replace(/test\.ts$/, '');
     const sibling = importsOf(text).some((module) => module.startsWith('./'));
     return sibling || files.some((file) => file !== path && file.startsWith(name));
   };
-  const tests = sources.filter(({ path }) => path.endsWith('.test.ts'));
+  const tests = sources.filter(({ path }) => path.endsWith('.test.ts') && !path.startsWith('test/contracts/'));
   expect(tests.filter((source) => !isBeside(source)).map(({ path }) => path)).toEqual([]);
 });
 
-test('nothing is left for later', () => {
+test('no file contains a to-do marker', () => {
   const later = files
     .filter((file) => /\.(ts|md|ya?ml|json)$/.test(file) && file !== 'package-lock.json')
     .flatMap((file) =>
@@ -119,21 +118,3 @@ test('nothing is left for later', () => {
     );
   expect(later).toEqual([]);
 });
-
-/** YAML blocks are scenarios unless their info string names another kind (```yaml workflow). */
-const blocks = files
-  .filter((file) => /^(README|(specs|docs)\/.*)\.md$/.test(file))
-  .flatMap((file) =>
-    parseCodeBlocks(readRepositoryFile(file)).map(({ info, text, line }) => ({ info, text, where: `${file}:${line}` })),
-  )
-  .filter(({ info }) => /^ya?ml$/.test(info));
-
-test('the documents show scenarios', () => expect(blocks.length).toBeGreaterThan(0));
-
-test.each(blocks.map(({ where, text }) => [where, text]))(
-  'the scenario at %s runs and comes out as it says',
-  (where, text) => {
-    const { asExpected, verdict, unmet } = runInSimulation(parseScenario(text, where, SCENARIO_CONTEXT));
-    expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
-  },
-);

@@ -1,19 +1,19 @@
-/** Words that code may not say, where, and what to say instead. */
+/** A construct that is forbidden in some files, and what to use instead. */
 export interface Ban {
   files: RegExp;
   words: RegExp;
   instead: string;
 }
 
-/** What must give the same bytes for the same seed: no clock, no dice, no order but its own. */
-const DETERMINISTIC = /^(checkers|src\/(systems|replicated|node|faults|relay|workload))\//;
+/** Code that must give the same result for the same seed. It may not use real time, global randomness or promises. */
+const DETERMINISTIC = /^(checkers|src\/(systems|node-api|faults|network|run\/workload))\//;
 
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
   {
     files: DETERMINISTIC,
     words: /\bMath\s*\.\s*random\b|\brandomBytes\b|\brandomUUID\b|\brandomInt\b|\bgetRandomValues\b|\bnanoid\b/,
-    instead: "the context's random(), or chanceOf(seed, ...)",
+    instead: "the context's random(), or a stream from src/node-api/random.ts",
   },
   {
     files: DETERMINISTIC,
@@ -27,32 +27,36 @@ export const BANS: readonly Ban[] = [
     instead: 'exact arithmetic: these functions may differ from one machine to the next',
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
-  { files: /^(?!src\/cli\/|src\/hosts\/nats\/|bench\/).*\.ts$/, words: /\bprocess\s*\.\s*exit\b/, instead: 'an error' },
+  {
+    files: /^(?!src\/cli\/|src\/hosts\/process\/|bench\/|test\/campaigns\/).*\.ts$/,
+    words: /\bprocess\s*\.\s*exit\b/,
+    instead: 'an error',
+  },
   { files: /\.ts$/, words: /\bclass\s+(?!\w+\s+extends\s+\w*Error\b)\w+/, instead: 'functions and records' },
-  { files: /\.ts$/, words: /\bexport\s*\*/, instead: 'imports from the file that has it' },
+  { files: /\.ts$/, words: /\bexport\s*\*/, instead: 'a direct import from the defining file' },
 ];
 
-/** Packages, and the only files that may import them: what may be exchanged is held in one place. */
+/** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, RegExp>> = {
-  '@babel': /^bench\/breaks\//,
-  ajv: /^(checkers\/|src\/(fits\.|history\/files\/|scenario\/|systems\/)|specs\/)/,
-  'ajv-formats': /^(checkers|src\/scenario|specs)\//,
-  commander: /^(src\/cli|bench)\//,
-  '@jest': /^src\/build\//,
-  'jest-circus': /^src\/build\//,
-  esbuild: /^(bench\/breaks|src\/build)\//,
-  expect: /^bench\/breaks\//,
+  '@babel': /^test\/campaigns\/checker-mutation\//,
+  ajv: /^(checkers\/|src\/(support\/schema-fast-path\.|history\/io\/|scenario\/|systems\/))/,
+  commander: /^(src\/cli|bench|test\/campaigns|tools\/docs)\//,
+  '@jest': /^tools\/jest\//,
+  'jest-circus': /^tools\/jest\//,
+  esbuild: /^(test\/campaigns\/checker-mutation|tools)\//,
+  expect: /^test\/campaigns\/checker-mutation\//,
   'js-yaml': /^src\/scenario\//,
-  nanoid: /^src\/(run|wire)\//,
-  tinyglobby: /^src\/requests\//,
-  'playwright-core': /^src\/build\//,
-  nats: /^src\/wire\/nats-client\.ts$/,
+  nanoid: /^src\/(run|nats)\//,
+  tinyglobby: /^src\/app\//,
+  'playwright-core': /^tools\/docs\//,
+  nats: /^src\/nats\/client\.ts$/,
 };
 
-/** What the top of the repository may hold. */
+/** The only entries allowed at the top level of the repository. */
 export const TOP_LEVEL = [
   '.ci',
   '.gitignore',
+  'CONTRIBUTING.md',
   'LICENSE',
   'README.md',
   'bench',
@@ -66,6 +70,8 @@ export const TOP_LEVEL = [
   'scenarios',
   'specs',
   'src',
+  'test',
+  'tools',
   'tsconfig.json',
   'tsconfig.page.json',
   'tsconfig.test.json',

@@ -1,152 +1,72 @@
 import { posix } from 'node:path';
 
-/** One room of the house, and the rooms its files may import from besides its own. DESIGN 2 as data. */
-export interface Layer {
-  name: string;
-  /** Which files are in it; the first room that matches counts. */
-  files: RegExp;
-  mayImport: readonly string[];
+const BASE = ['src/support', 'src/history'];
+const NODE_API = [...BASE, 'src/node-api'];
+const SYSTEMS = [...NODE_API, 'src/run/workload', 'src/systems'];
+const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/run/workload', 'src/hosts'];
+const RUNS = [...SYSTEMS, ...HOSTS, 'src/history/io', 'src/faults', 'src/scenario', 'src/run', 'checkers'];
+const APP = [...RUNS, 'src/report', 'src/app'];
+const PRODUCT = [...APP, 'src/history/import', 'src/verify', 'src/explore', 'src/selftest'];
+
+/**
+ * The layers of the product, each with the other layers that it may import. A file belongs to the layer with the
+ * longest matching path.
+ */
+const LAYERS: Readonly<Record<string, readonly string[]>> = {
+  'src/support': [],
+  'src/history': ['src/support'],
+  'src/history/io': BASE,
+  'src/history/import': [...BASE, 'src/history/io'],
+  // The verifier must not share code with the checkers, or one bug could affect both.
+  'src/verify': ['src/history'],
+  checkers: [...BASE, 'specs'],
+  'src/node-api': BASE,
+  'src/systems/paxos': ['src/node-api'],
+  'src/systems': [...SYSTEMS, 'src/systems/paxos', 'specs'],
+  'src/faults': NODE_API,
+  'src/network': [...NODE_API, 'src/faults'],
+  'src/nats': [...BASE, 'src/network'],
+  'src/run/workload': NODE_API,
+  'src/hosts': HOSTS,
+  // The entry point of a built-in node's process loads the node's program.
+  'src/hosts/process/child.ts': [...HOSTS, 'src/systems'],
+  'src/scenario': [...SYSTEMS, 'src/faults', 'specs'],
+  'src/run': RUNS,
+  'src/explore': RUNS,
+  'src/selftest': RUNS,
+  'src/report': [...BASE, 'checkers'],
+  'src/app': APP,
+  'src/api': PRODUCT,
+  'src/cli': PRODUCT,
+  specs: [],
+};
+
+function layerOf(path: string): string | undefined {
+  return Object.keys(LAYERS)
+    .filter((layer) => path === layer || path.startsWith(`${layer}/`))
+    .sort((a, b) => b.length - a.length)[0];
 }
 
-export const LAYERS: readonly Layer[] = [
-  { name: 'house rules', files: /^src\/house-rules\//, mayImport: ['package root', 'scenario'] },
-  { name: 'package root', files: /^src\/package-root\.ts$/, mayImport: [] },
-  {
-    name: 'small tools',
-    files: /^src\/(nearest|joined|ddmin|plain-text|not-text|fits|ranges|subset-sum)\.ts$/,
-    mayImport: [],
-  },
-  { name: 'history', files: /^src\/history\/(?!files\/|foreign\/)/, mayImport: [] },
-  { name: 'history files', files: /^src\/history\/files\//, mayImport: ['history', 'small tools', 'package root'] },
-  {
-    name: 'foreign logs',
-    files: /^src\/history\/foreign\//,
-    mayImport: ['history', 'history files', 'small tools', 'package root'],
-  },
-  { name: 'verify', files: /^src\/verify\//, mayImport: ['history'] },
-  { name: 'checkers', files: /^checkers\//, mayImport: ['history', 'small tools', 'specs'] },
-  { name: 'node', files: /^src\/node\//, mayImport: ['history'] },
-  { name: 'replicated', files: /^src\/replicated\//, mayImport: ['node'] },
-  { name: 'faults', files: /^src\/faults\//, mayImport: ['history', 'node'] },
-  { name: 'relay', files: /^src\/relay\//, mayImport: ['history', 'node', 'faults'] },
-  { name: 'workload', files: /^src\/workload\//, mayImport: ['history', 'node'] },
-  {
-    name: 'systems',
-    files: /^src\/systems\//,
-    mayImport: ['history', 'small tools', 'node', 'replicated', 'workload', 'package root', 'specs'],
-  },
-  { name: 'build', files: /^src\/build\//, mayImport: ['systems', 'package root'] },
-  { name: 'wire', files: /^src\/wire\//, mayImport: ['history', 'relay', 'package root'] },
-  {
-    name: 'child process',
-    files: /^src\/hosts\/nats\/child\.ts$/,
-    mayImport: ['history', 'node', 'relay', 'wire', 'workload', 'hosts', 'systems', 'package root'],
-  },
-  {
-    name: 'hosts',
-    files: /^src\/hosts\//,
-    mayImport: ['history', 'node', 'relay', 'wire', 'workload', 'package root'],
-  },
-  {
-    name: 'scenario',
-    files: /^src\/scenario\//,
-    mayImport: ['history', 'node', 'faults', 'workload', 'systems', 'small tools', 'package root', 'specs'],
-  },
-  {
-    name: 'run',
-    files: /^src\/run\//,
-    mayImport: [
-      'history',
-      'history files',
-      'node',
-      'faults',
-      'relay',
-      'workload',
-      'systems',
-      'wire',
-      'hosts',
-      'scenario',
-      'checkers',
-      'package root',
-    ],
-  },
-  {
-    name: 'explore',
-    files: /^src\/explore\//,
-    mayImport: [
-      'history',
-      'small tools',
-      'history files',
-      'node',
-      'faults',
-      'workload',
-      'systems',
-      'hosts',
-      'scenario',
-      'run',
-      'checkers',
-      'package root',
-    ],
-  },
-  {
-    name: 'selftest',
-    files: /^src\/selftest\//,
-    mayImport: ['history', 'history files', 'node', 'systems', 'scenario', 'run', 'checkers', 'package root'],
-  },
-  { name: 'report', files: /^src\/report\//, mayImport: ['history', 'checkers'] },
-  {
-    name: 'requests',
-    files: /^src\/requests\//,
-    mayImport: [
-      'history',
-      'history files',
-      'faults',
-      'small tools',
-      'package root',
-      'checkers',
-      'systems',
-      'scenario',
-      'wire',
-      'hosts',
-      'run',
-      'report',
-    ],
-  },
-  { name: 'library', files: /^src\/library\//, mayImport: ['*'] },
-  { name: 'cli', files: /^src\/cli\//, mayImport: ['*'] },
-  { name: 'bench', files: /^bench\//, mayImport: ['*'] },
-  { name: 'specs', files: /^specs\//, mayImport: ['*'] },
-];
-
-export function layerOf(path: string): Layer | undefined {
-  return LAYERS.find((layer) => layer.files.test(path));
-}
-
-/** What a source imports, type-only and dynamic imports included: modules as written. */
+/** Returns the module specifiers that a source imports, including type-only and dynamic imports. */
 export function importsOf(source: string): string[] {
   const pattern =
     /^\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"]+)['"]|^\s*import\s*['"]([^'"]+)['"]|\bimport\(\s*['"]([^'"]+)['"]\s*\)/gm;
   return [...source.matchAll(pattern)].map((match) => (match[1] ?? match[2] ?? match[3])!);
 }
 
-/** The file of the repository that a relative import means; undefined for packages. */
+/** Returns the repository path of a relative import, or undefined for a package. */
 export function resolveImport(from: string, module: string): string | undefined {
   if (!module.startsWith('.')) return undefined;
   return posix.join(posix.dirname(from), module).replace(/\.js$/, '.ts');
 }
 
-/** Every import of a file that its room may not make, in words. */
+/** Returns one message for each import of a product file that the layering forbids. */
 export function forbiddenImports(path: string, source: string): string[] {
   const layer = layerOf(path);
-  if (layer === undefined) return [`${path} is in no room: add it to ROOMS`];
-  const wrong: string[] = [];
-  for (const module of importsOf(source)) {
-    const target = resolveImport(path, module);
-    if (target === undefined) continue;
-    const other = layerOf(target);
-    if (other === undefined) wrong.push(`${path} imports ${target}, which is in no room`);
-    else if (other !== layer && !layer.mayImport.includes(other.name) && !layer.mayImport.includes('*'))
-      wrong.push(`${path} (${layer.name}) imports ${target} (${other.name})`);
-  }
-  return wrong;
+  if (layer === undefined) return [`${path} belongs to no layer: add it to LAYERS in tools/lint/layers.ts`];
+  const allowed = [layer, ...LAYERS[layer]!];
+  return importsOf(source)
+    .flatMap((module) => resolveImport(path, module) ?? [])
+    .filter((target) => !allowed.includes(layerOf(target) ?? ''))
+    .map((target) => `${path} (layer ${layer}) must not import ${target}`);
 }

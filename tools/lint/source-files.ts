@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 
-/** What is in the folder but not in the repository. */
+/** Top-level entries that are not under version control. */
 const UNTRACKED = ['node_modules', 'dist', 'runs', 'coverage', '.git'];
 
-/** Paths, from the package root and with `/`, of all files of the repository. */
+/** Lists all files of the repository as paths relative to its root. */
 export function repositoryFiles(): string[] {
   const found: string[] = [];
   const folders = [''];
@@ -29,5 +29,5 @@ export function readRepositoryFile(path: string): string {
 }
 
 export function isTest(path: string): boolean {
-  return /\.(test|spec|fixture)\.ts$/.test(path);
+  return /\.test\.ts$|^test\/support\//.test(path);
 }

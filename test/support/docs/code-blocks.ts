@@ -1,9 +1,9 @@
-/** A fenced block of a Markdown text. */
+/** A fenced code block in a Markdown document. */
 export interface CodeBlock {
-  /** What stands behind the opening fence: `yaml`, `sh`, `yaml workflow`. */
+  /** The text after the opening fence, such as `yaml`, `sh` or `yaml workflow`. */
   info: string;
   text: string;
-  /** Line of the document on which the text begins, from 1. */
+  /** The 1-based number of the block's first line in the document. */
   line: number;
 }
 

@@ -25,7 +25,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
     /** By node and account. A restarted node reports all of its changes again. */
     const balances = new Map<string, Map<string, number>>(nodes.map((node) => [node, new Map()]));
     const logs = createLogPrinter(config, nodePrefix);
-    const performance = createPerformanceMeter();
+    const meter = createPerformanceMeter();
     /** The transfers of the current set. */
     let counts = { done: 0, failed: 0, queued: 0 };
     const displayName = (node: string) => nodePrefix + node.slice(1);
@@ -85,7 +85,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
         case 'PrintStatus':
           return logs.status(Number(argument));
         case 'Performance':
-          return [...(host === 'sim' ? ['  in simulated time'] : []), ...performance.lines()];
+          return [...(host === 'sim' ? ['  in simulated time'] : []), ...meter.lines()];
         default:
           return undefined;
       }
@@ -94,7 +94,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
     return {
       onStart: () => [],
       onEvent(event: EventLine, time = 0) {
-        performance.observe(event, time);
+        meter.observe(event, time);
         logs.observe(event);
         if (event.v !== 'node' || event.k !== 'post') return;
         const { account, balance } = JSON.parse(String(event.body)) as Record<string, unknown>;
