@@ -39,7 +39,10 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
           pattern: '^\\d{1,6}(\\.\\d{1,6})?/(ms|s|m)$',
           examples: ['2/s', '0.5/s', '10/m'],
         },
-        every: DISTRIBUTION_SCHEMA,
+        every: {
+          ...DISTRIBUTION_SCHEMA,
+          description: 'The time between the starts of two faults. An alternative to "rate".',
+        },
         of: {
           description: 'The kinds of fault to choose from, each with its relative weight.',
           type: 'object',
@@ -49,7 +52,7 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
             eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
           ),
         },
-        for: DISTRIBUTION_SCHEMA,
+        for: { ...DISTRIBUTION_SCHEMA, description: 'How long each fault lasts.' },
       },
     },
     lasting: true,

@@ -14,7 +14,7 @@ export const skew: Fault<{ nodes: string[]; skew: ClockSkew }> = {
     required: ['node'],
     additionalProperties: false,
     properties: {
-      node: { title: 'node', type: 'string' },
+      node: { title: 'node', description: 'The node whose clock is changed.', type: 'string' },
       by: {
         title: 'duration',
         description: 'Clock offset. A positive value sets the clock ahead, and a negative one sets it back.',

@@ -8,7 +8,7 @@ import {
 } from '../../faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
-import { TIMING_KEYS } from '../schema/faults.js';
+import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices } from '../validate/phrases.js';
 import { suggestionField, unknownNameError } from '../validate/unknown-name.js';
@@ -217,7 +217,7 @@ function resolveOptions(
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
   if (!document.isValid([...path, name])) return undefined;
-  const siblings = Object.entries(entry).filter(([key]) => key !== name && !TIMING_KEYS.includes(key));
+  const siblings = Object.entries(entry).filter(([key]) => key !== name && !Object.hasOwn(FAULT_TIMING_SCHEMAS, key));
   try {
     return { value: fault.resolve(entry[name], Object.fromEntries(siblings), { nodes, clients, roles }) };
   } catch (error) {

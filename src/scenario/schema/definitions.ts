@@ -88,7 +88,10 @@ export function listSchema(items: GrammarSchema): GrammarSchema {
 
 /** Adapts the schema of a fault or checker option by replacing each duration distribution with a shared reference. */
 export function embedSchema(schema: object): GrammarSchema {
-  if (isSpanSchema(schema)) return schemaRef('span');
+  if (isSpanSchema(schema)) {
+    const { description } = schema as GrammarSchema;
+    return { ...schemaRef('span'), ...(description !== undefined && { description }) };
+  }
   const { properties, ...rest } = schema as GrammarSchema;
   if (properties === undefined) return schema as GrammarSchema;
   const inner = Object.entries(properties as object).map(([key, part]) => [key, embedSchema(part as object)]);
@@ -96,5 +99,5 @@ export function embedSchema(schema: object): GrammarSchema {
 }
 
 export function isSpanSchema(schema: object): boolean {
-  return schema === (DISTRIBUTION_SCHEMA as object);
+  return (schema as GrammarSchema).oneOf === DISTRIBUTION_SCHEMA.oneOf;
 }

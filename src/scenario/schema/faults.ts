@@ -78,4 +78,4 @@ function faultSchema(
 }
 
 /** The keys that all faults share, as opposed to a fault's own options. */
-export const TIMING_KEYS: readonly string[] = Object.keys({ ...triggerKeys, ...scopeKeys });
+export const FAULT_TIMING_SCHEMAS = { ...triggerKeys, ...scopeKeys };

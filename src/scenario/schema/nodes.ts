@@ -52,6 +52,7 @@ export function nodesSchema(mutants: string[] | undefined): GrammarSchema {
     patternProperties: {
       '^n[1-9][0-9]{0,2}$': {
         title: 'a node name such as n2',
+        examples: ['n2'],
         ...recordSchema({ run }, ['run'], 'Overrides "run" for one node.'),
       },
     },

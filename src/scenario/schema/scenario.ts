@@ -88,6 +88,7 @@ function topLevelSchema(registries: CompleteRegistries, sections: Sections): Gra
 
 const EXTENSION_KEY: GrammarSchema = {
   title: 'x-NAME',
+  examples: ['x-NAME'],
   description: 'Ignored. Use such keys to define YAML anchors.',
 };
 

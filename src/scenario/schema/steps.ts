@@ -124,6 +124,6 @@ const state: GrammarSchema = recordSchema(
 
 export const FINALLY_SCHEMA: GrammarSchema = {
   description: 'The expected final state, or {anyOf: [...]} to allow several.',
-  anyOf: [state, recordSchema({ anyOf: listSchema(state) }, ['anyOf'])],
+  anyOf: [state, recordSchema({ anyOf: listSchema(state) }, ['anyOf'], 'Any one of these states is accepted.')],
   examples: ['{balances: {n1: 10}}', '{anyOf: [{balances: {n1: 10}}, {balances: {n1: 6}}]}'],
 };

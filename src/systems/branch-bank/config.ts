@@ -53,7 +53,11 @@ export const BRANCH_CONFIG_SCHEMA = {
       type: 'object',
       additionalProperties: false,
       required: ['phase', 'customers', 'branches'],
-      properties: { phase: { enum: [1, 2, 3] }, customers: LABELS, branches: LABELS },
+      properties: {
+        phase: { description: 'The phase of the assignment.', enum: [1, 2, 3] },
+        customers: { description: "The assignment's ID of each client.", ...LABELS },
+        branches: { description: "The assignment's ID of each node.", ...LABELS },
+      },
     },
   },
 };
