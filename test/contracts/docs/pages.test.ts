@@ -10,24 +10,33 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
+import { globSync } from 'tinyglobby';
 import { splitCommand } from '../../../src/app/split-command.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 import { type CodeBlock, parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { UPDATE_GOLDEN } from '../../support/golden.js';
 
-/** The README and the pages in docs/ do what they say: their commands run, and print what the page shows. */
-const PAGES = ['README.md', ...readdirSync(join(PACKAGE_ROOT, 'docs')).flatMap((file) => markdownIn('docs', file))];
+/**
+ * These tests run the documentation. Each line of an `sh` block must exit with the code given after `# exit` (default
+ * 0), and a `text` block that follows must equal the last command's output. UPDATE_GOLDEN=1 rewrites those blocks.
+ */
+const PAGES = ['README.md', 'CONTRIBUTING.md', ...markdownIn('docs')];
 
-function markdownIn(folder: string, file: string): string[] {
-  return file.endsWith('.md') ? [`${folder}/${file}`] : [];
+function markdownIn(folder: string): string[] {
+  return readdirSync(join(PACKAGE_ROOT, folder), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => `${folder}/${file}`);
 }
 
-/** A line that is to be typed, how it ends, and what it prints where the page shows that. */
+/** A command line, its expected exit code, and its expected output if the page shows it. */
 interface Command {
   line: string;
   code: number;
   shown?: string;
+  /** Text that the output must contain, ignoring differences in white space. */
+  excerpt?: string;
 }
 
 const isSetUp = ({ line }: Command) => line.startsWith('npm ci');
@@ -43,6 +52,7 @@ function commandsOf(blocks: readonly CodeBlock[]): Command[] {
     }
     const last = commands.at(-1);
     if (info === 'text' && last !== undefined && !isSetUp(last)) last.shown = text;
+    if (info === 'text excerpt') last!.excerpt = text;
   }
   return commands;
 }
@@ -54,18 +64,19 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** Each page is tried by itself, in a folder that has what a checkout has. */
+/** Creates the folder in which a page's commands run. The page's first YAML block is saved there as my-scenario.yaml. */
 function checkoutFor(page: string, blocks: readonly CodeBlock[]): string {
-  const folder = join(home, page.replace('/', '-'));
+  const folder = join(home, page.replaceAll('/', '-'));
   mkdirSync(folder);
-  for (const part of ['specs', 'scenarios', 'examples']) symlinkSync(join(PACKAGE_ROOT, part), join(folder, part));
+  for (const part of ['specs', 'scenarios', 'examples', 'node_modules'])
+    symlinkSync(join(PACKAGE_ROOT, part), join(folder, part));
   const scenario = blocks.find(({ info }) => info === 'yaml');
   if (scenario !== undefined) writeFileSync(join(folder, 'my-scenario.yaml'), scenario.text);
   return folder;
 }
 
 describe.each(PAGES)('%s', (page) => {
-  const text = readFileSync(join(PACKAGE_ROOT, page), 'utf8');
+  const text = readPage(page);
   const blocks = parseCodeBlocks(text);
   const commands = commandsOf(blocks).filter((command) => !isSetUp(command));
   let folder: string;
@@ -73,25 +84,22 @@ describe.each(PAGES)('%s', (page) => {
     folder = checkoutFor(page, blocks);
   });
 
-  test('its links lead somewhere', () => {
-    const links = [...text.matchAll(/\]\(([^)#]+)[^)]*\)/g)].map(([, link]) => link!);
-    const missing = links.filter(
-      (link) => !/^https?:/.test(link) && !existsSync(join(PACKAGE_ROOT, dirname(page), link)),
-    );
-    expect(missing).toEqual([]);
-  });
-
   if (commands.length > 0)
-    test.each(commands)('$line', async ({ line, code, shown }) => {
-      const done = await typed(line, folder);
+    test.each(commands)('$line', async ({ line, code, shown, excerpt }) => {
+      const done = await runLine(line, folder);
       expect(done.code).toBe(code);
-      // The story of an original input, and where a certificate went, is no part of what a command prints.
+      // These two flags print a summary to standard error.
       if (!/ --(input|certificate) /.test(line)) expect(done.err).toBe('');
-      if (shown !== undefined) expect(done.out).toBe(shown);
+      if (excerpt !== undefined) expect(collapseSpace(done.out)).toContain(collapseSpace(excerpt));
+      if (shown === undefined) return;
+      // The page shows paths as they are printed in a checkout.
+      const out = done.out.replaceAll(`${relative(folder, PACKAGE_ROOT)}/`, '');
+      if (UPDATE_GOLDEN) replaceInPage(page, shown, out);
+      else expect(out).toBe(shown);
     });
 
   if (page === 'README.md')
-    test('npm start prints its transcript, but for times and what races decide', async () => {
+    test('npm start prints the documented output, except for numbers and run IDs', async () => {
       const { scripts } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as {
         scripts: { start: string };
       };
@@ -101,19 +109,28 @@ describe.each(PAGES)('%s', (page) => {
     });
 });
 
-test('the README names every page', () => {
-  const readme = readFileSync(join(PACKAGE_ROOT, 'README.md'), 'utf8');
+test.each([...PAGES, ...markdownIn('specs'), ...markdownIn('examples')])('the links in %s resolve', (page) => {
+  const links = [...readPage(page).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)];
+  const broken = links.filter(([, file, anchor]) => {
+    const target = file === '' ? page : join(dirname(page), file!);
+    return !existsSync(join(PACKAGE_ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+  });
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test('the README links to every page', () => {
+  const readme = readPage('README.md');
   expect(PAGES.slice(1).filter((page) => !readme.includes(`](${page})`))).toEqual([]);
 });
 
-/** What a line does in that folder. Our own program runs in this process: to start one takes longer than most commands. */
-async function typed(line: string, folder: string): Promise<{ code: number; out: string; err: string }> {
+/** Runs a command line in `folder`. Touchstone runs in this process, because starting one takes longer than most commands. */
+async function runLine(line: string, folder: string): Promise<{ code: number; out: string; err: string }> {
   const [, words, file] = /^npx touchstone (.*?)(?: > (\S+))?$/.exec(line) ?? [];
   if (words === undefined) return shell(line, folder);
   const before = process.cwd();
   process.chdir(folder);
   try {
-    const done = await runCli(splitCommand(words));
+    const done = await runCli(splitCommand(words).flatMap((word) => (word.includes('*') ? globSync(word) : word)));
     if (file === undefined) return done;
     writeFileSync(file, done.out);
     return { ...done, out: '' };
@@ -131,11 +148,36 @@ function shell(command: string, cwd: string): Promise<{ code: number; out: strin
   });
 }
 
-/** What differs from run to run, made the same: numbers, units of time, run ids. */
+/** Masks what differs between runs: numbers, time units and run IDs. */
 function masked(text: string): string {
   return text
     .replace(/-[a-z0-9]{12}(?=\/)/g, '-RUN')
     .replace(/\d[\d,.]*( (ns|µs|ms|s)\b)?/g, 'N')
     .replace(/ +N/g, ' N')
     .trim();
+}
+
+function readPage(page: string): string {
+  return readFileSync(join(PACKAGE_ROOT, page), 'utf8');
+}
+
+function replaceInPage(page: string, before: string, after: string): void {
+  writeFileSync(
+    join(PACKAGE_ROOT, page),
+    readPage(page).replace(`\n${before}\`\`\``, () => `\n${after}\`\`\``),
+  );
+}
+
+/** Returns the anchors that GitHub generates for a page's headings. */
+function anchorsOf(page: string): string[] {
+  return [...readPage(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+function collapseSpace(text: string): string {
+  return text.replace(/\s+/g, ' ').trim();
 }

@@ -1,20 +1,24 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { readRepositoryFile, repositoryFiles } from '../../../tools/lint/source-files.js';
+import { parseCodeBlocks } from '../../support/docs/code-blocks.js';
 
-const SPECS = join(PACKAGE_ROOT, 'specs');
-const pages = readdirSync(SPECS, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'));
-const blocks = pages.flatMap((page) => {
-  const text = readFileSync(join(SPECS, page), 'utf8');
-  return [...text.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, block]) => [page, block!] as const);
+/** A YAML block is a scenario unless its info string has a second word, as in "yaml workflow". */
+const blocks = repositoryFiles()
+  .filter((file) => /^(README|(specs|docs)\/.*)\.md$/.test(file))
+  .flatMap((file) =>
+    parseCodeBlocks(readRepositoryFile(file))
+      .filter(({ info }) => /^ya?ml$/.test(info))
+      .map(({ text, line }) => ({ file, text, where: `${file}:${line}` })),
+  );
+
+test('the documentation contains scenarios', () => {
+  expect(blocks.map(({ file }) => file)).toEqual(expect.arrayContaining(['README.md', 'specs/branch-bank/README.md']));
 });
 
-test('the pages show scenarios', () => expect(blocks.map(([page]) => page)).toContain('branch-bank/README.md'));
-
-test.each(blocks)('every scenario that specs/%s shows passes', (page, text) => {
-  const { verdict } = runInSimulation(parseScenario(text, page, SCENARIO_CONTEXT));
-  expect(verdict.verdict).toBe('pass');
+test.each(blocks)('the scenario at $where meets its expectation', ({ file, text, where }) => {
+  const { asExpected, verdict, unmet } = runInSimulation(parseScenario(text, where, SCENARIO_CONTEXT));
+  expect({ asExpected, because: verdict.because, unmet }).toMatchObject({ asExpected: true, unmet: [] });
+  if (file.startsWith('specs/')) expect(verdict.verdict).toBe('pass');
 });
