@@ -40,7 +40,7 @@ export interface ClientProgram extends OperationBase {
 export type OperationCoroutine<Result = OperationSuccess | DefiniteFailure | undefined> = Generator<
   CoroutineStep,
   Result,
-  ClientReply | undefined
+  ProgramReply | undefined
 >;
 
 /** What a program yields. The requests are sent, and it resumes on the next reply to any of its requests. */
@@ -58,7 +58,7 @@ export interface ClientRequest {
 }
 
 /** The first reply to a request. It may be an error. */
-export interface ClientReply {
+export interface ProgramReply {
   /** The same object that the program yielded, so it can be compared by identity. */
   request: ClientRequest;
   body: Body;

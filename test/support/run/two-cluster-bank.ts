@@ -26,7 +26,7 @@ import type { System } from '../../../src/systems/system.js';
 export type TwoClusterBug = 'lost' | 'twice' | 'elsewhere';
 
 /** Scenario keys to add or replace. */
-export type ScenarioOverrides = Readonly<Record<string, unknown>>;
+type ScenarioKeys = Readonly<Record<string, unknown>>;
 
 /**
  * Simulates a run and returns its history. With a planted bug, n4 (the second cluster's leader) mishandles its third credit
@@ -36,7 +36,7 @@ export function twoClusterHistory(
   plantedBug: TwoClusterBug | undefined,
   events: boolean,
   seed: number,
-  overrides: ScenarioOverrides = {},
+  overrides: ScenarioKeys = {},
 ): History {
   const context = events ? WITH_EVENTS : WITHOUT_EVENTS;
   const bank = context.systems['two-groups'];
