@@ -17,8 +17,8 @@ export const possibleConsumptionOf: (history: History) => Consumption = oncePerH
 
 /**
  * Returns a cursor whose `step` must be called for each event in history order. At each event of a process, it calls
- * `onConsumed` for the deliveries that the process has consumed since its previous event. A delivery is reported once as
- * certain, and before that once as possible if the two bounds differ.
+ * `onConsumed` for the deliveries that the process has consumed since its previous event. A delivery is reported once
+ * as certain, and before that once as possible if the two bounds differ.
  */
 export function createConsumptionCursor(
   history: History,

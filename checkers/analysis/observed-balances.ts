@@ -6,7 +6,7 @@ import { firstAbove } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf } from './operations.js';
 import { ownershipTimelineOf } from './ownership.js';
-import { type ClientReply, type ClientResult, clientRepliesOf, clientResultsOf } from './replies.js';
+import { type ClientResult, clientRepliesOf, clientResultsOf, type ObservedReply } from './replies.js';
 import { transferRequestsOf } from './transfer-requests.js';
 
 /** A balance that a node returned to a client or reported in a local event. */
@@ -76,10 +76,10 @@ function collectBalances(
 
 /**
  * Returns a function that finds the message in which a reply originated. A node may forward a request to another node,
- * which sends the complete reply back nested in a message. Such a reply says nothing about the forwarding node's replica.
- * O(deliveries), plus for each reply the deliveries made while its request was pending.
+ * which sends the complete reply back nested in a message. Such a reply says nothing about the forwarding node's
+ * replica. O(deliveries), plus for each reply the deliveries made while its request was pending.
  */
-export const replyOriginsOf = oncePerHistory((history): ((reply: ClientReply) => number) => {
+export const replyOriginsOf = oncePerHistory((history): ((reply: ObservedReply) => number) => {
   const { process, processes, ref, type } = history;
   const nestedMessages = (row: number) =>
     Object.values(history.body(row)).filter((part) => typeof (part as Fields | null)?.type === 'string') as Fields[];

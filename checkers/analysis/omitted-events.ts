@@ -27,8 +27,9 @@ export function nodesOmittingEvent(history: History, kind = '', { sent, received
 }
 
 /**
- * Removes from `nodes` those that run the same program as some node that reports `kind`. Use this when messages show only
- * that an action was required, not that it happened: if the program reports the action, a missing event means it was skipped.
+ * Removes from `nodes` those that run the same program as some node that reports `kind`. Use this when messages show
+ * only that an action was required, not that it happened: if the program reports the action, a missing event means it
+ * was skipped.
  */
 export function excludeIfPeersReport(history: History, kind: string, nodes: ReadonlySet<string>): Set<string> {
   const scenario = history.header.scenario as { nodes?: Record<string, { run?: unknown }> & { run?: unknown } } | null;

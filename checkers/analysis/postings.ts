@@ -98,8 +98,8 @@ function findReportingNodes(history: History, all: readonly ReportedPosting[], m
 }
 
 /**
- * The same for systems that send money in messages. A node omits postings if its messages show that it reports no debits
- * or no credits, and its account's version is higher than the number of postings it reported.
+ * The same for systems that send money in messages. A node omits postings if its messages show that it reports no
+ * debits or no credits, and its account's version is higher than the number of postings it reported.
  */
 function findReportingNodesInTransit(
   history: History,

@@ -5,7 +5,7 @@ import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from './operations.js';
 
 /** A node's reply to one of the requests of a client operation. */
-export interface ClientReply {
+export interface ObservedReply {
   /** The send events of the reply and of its request. */
   row: number;
   request: number;
@@ -24,7 +24,7 @@ export interface ClientReply {
 }
 
 /** All replies to clients other than the harness, in send order. */
-export const clientRepliesOf: (history: History) => readonly ClientReply[] = oncePerHistory((history) => {
+export const clientRepliesOf: (history: History) => readonly ObservedReply[] = oncePerHistory((history) => {
   const { kind, process, processes, ref } = history;
   const { invoke, end, count, isHarness } = clientOperationsOf(history);
   const [send, deliver] = [history.kindOf('relay', 'send'), history.kindOf('relay', 'deliver')];
@@ -37,7 +37,7 @@ export const clientRepliesOf: (history: History) => readonly ClientReply[] = onc
   const isAnswered = new Uint8Array(history.length);
   /** For the send event of each undelivered reply: its index in `replies`. */
   const replyIndexOf = new Int32Array(history.length).fill(-1);
-  const replies: ClientReply[] = [];
+  const replies: ObservedReply[] = [];
   let next = 0;
   for (let row = 0; send >= 0 && row < history.length; row++) {
     const request = ref[row];
@@ -65,12 +65,12 @@ export const clientRepliesOf: (history: History) => readonly ClientReply[] = onc
 });
 
 /** Returns true if the reply is an error that guarantees that the request had no effect and never will. */
-export function isDefiniteErrorReply(history: History, { row }: ClientReply): boolean {
+export function isDefiniteErrorReply(history: History, { row }: ObservedReply): boolean {
   return history.types[history.type[row]] === 'error' && isDefiniteError(history.body(row).code);
 }
 
 /** Maps the completion event of each operation to the last reply that its client had received by then. */
-export const lastRepliesOf: (history: History) => ReadonlyMap<number, ClientReply> = oncePerHistory((history) => {
+export const lastRepliesOf: (history: History) => ReadonlyMap<number, ObservedReply> = oncePerHistory((history) => {
   const { end } = clientOperationsOf(history);
   const received = clientRepliesOf(history).filter(
     ({ delivered, operation }) => delivered >= 0 && delivered < end[operation],
@@ -78,7 +78,7 @@ export const lastRepliesOf: (history: History) => ReadonlyMap<number, ClientRepl
   return new Map(received.sort((a, b) => a.delivered - b.delivered).map((reply) => [end[reply.operation], reply]));
 });
 
-/** A result returned to a client: in the operation's completion, or in an extra reply (see `ClientReply.isExtra`). */
+/** A result returned to a client: in the operation's completion, or in an extra reply (see `ObservedReply.isExtra`). */
 export interface ClientResult {
   operation: number;
   row: number;

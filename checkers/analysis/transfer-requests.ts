@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate } from './collections.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
-import { type ClientReply, clientRepliesOf, isDefiniteErrorReply } from './replies.js';
+import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from './replies.js';
 
 /** The arguments of a transfer, deposit or withdrawal. */
 export interface TransferTerms {
@@ -20,8 +20,8 @@ export interface TransferTerms {
 }
 
 /**
- * A transfer that a client requested under one transaction id, with its results. `applied`, `refused`, `failed` and `info`
- * are the events at which it ended that way. A retried transfer may have several of them.
+ * A transfer that a client requested under one transaction id, with its results. `applied`, `refused`, `failed` and
+ * `info` are the events at which it ended that way. A retried transfer may have several of them.
  */
 export interface TransferRequest extends TransferTerms {
   client: string;
@@ -81,8 +81,8 @@ export function rejectedAt({ refused, failed, info }: TransferRequest): number |
  * - a late definite error, once every request of the operation has got one;
  * - an abort in a system with atomic commit. It applies to the whole transaction, whenever it arrives.
  */
-function findLateReplies(history: History): ReadonlyMap<number, ClientReply> {
-  const late = new Map<number, ClientReply>();
+function findLateReplies(history: History): ReadonlyMap<number, ObservedReply> {
+  const late = new Map<number, ObservedReply>();
   const rejected = new Map<number, Set<number>>();
   for (const reply of clientRepliesOf(history)) {
     const { isExtra, request, requests, operation, row } = reply;

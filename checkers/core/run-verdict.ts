@@ -2,8 +2,8 @@ import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
-import { formatTimes } from './format-times.js';
 import { endSentence, truncateMessage } from './findings.js';
+import { formatTimes } from './format-times.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import {
@@ -152,8 +152,9 @@ function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): stri
 }
 
 /**
- * Returns the system's properties that could not be checked, and warnings about the others. A property counts as checked
- * if all its rules were. Properties whose checkers did not run are skipped, and so are all properties of an imported history.
+ * Returns the system's properties that could not be checked, and warnings about the others. A property counts as
+ * checked if all its rules were. Properties whose checkers did not run are skipped, and so are all properties of an
+ * imported history.
  */
 function checkProperties(history: History, verdicts: readonly Verdict[], promises: readonly PromiseSpec[]) {
   const { host, scenario } = history.header;

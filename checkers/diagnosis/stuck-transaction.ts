@@ -13,8 +13,8 @@ import {
   firstCommitAction,
 } from '../atomic-commit/two-phase-commit.js';
 import { formatBallot, quorumStep, type VoteTally } from '../consensus/state.js';
-import { formatTimes } from '../core/format-times.js';
 import { type Explanation, step } from '../core/findings.js';
+import { formatTimes } from '../core/format-times.js';
 import { extendCause } from './extend-cause.js';
 import {
   lockHeldAt,

@@ -50,7 +50,8 @@ const MAX_CANDIDATE_CAUSES = 1000;
  *
  * A balance must include the writes completed at the same replica, and all writes completed before the system last
  * settled. It may include any other write requested so far. Deciding whether some choice gives the balance is the
- * subset-sum problem. Small cases are solved exactly. Larger ones are tested against bounds, and are ambiguous within them.
+ * subset-sum problem. Small cases are solved exactly. Larger ones are tested against bounds, and are ambiguous within
+ * them.
  */
 export function checkBalanceOnlyBank(bank: MoneyContext): void {
   const { history, counts } = bank;

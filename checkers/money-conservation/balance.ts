@@ -105,7 +105,8 @@ export function reportWrongBalance(
 }
 
 /**
- * Common ways to mishandle a change, in tiers from more to less likely. Each leaves the balance off by `times` the change.
+ * Common ways to mishandle a change, in tiers from more to less likely. Each leaves the balance off by `times` the
+ * change.
  */
 const LIKELY_ERRORS: readonly (readonly [isExcluded: boolean, times: number, how: (verb: string) => string][])[] = [
   [

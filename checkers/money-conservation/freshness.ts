@@ -20,8 +20,8 @@ export function checkFreshness(bank: MoneyContext): void {
 }
 
 /**
- * No read, whatever its consistency level, may reflect a transfer before a client requests it. If several transfers claim
- * the same version, the earliest request counts. O(postings + observed balances).
+ * No read, whatever its consistency level, may reflect a transfer before a client requests it. If several transfers
+ * claim the same version, the earliest request counts. O(postings + observed balances).
  */
 function checkNotBeforeRequest(bank: MoneyContext, changes: ChangeIndex): void {
   const { history, ownership, suspects } = bank;

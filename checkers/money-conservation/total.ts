@@ -43,7 +43,8 @@ export function checkFinalTotals(bank: MoneyContext): void {
     bank.count('totals');
     const missing = missingAccounts(bank, accounts);
     const total = sum([...accounts.values()].map(({ balance }) => balance));
-    // With write sets, replicas may reflect different writes. Each balance is checked on its own, so only look for missing accounts.
+    // With write sets, replicas may reflect different writes. Each balance is checked on its own, so only look for
+    // missing accounts.
     const isRight = observation === 'set' ? missing.length === 0 : total === initial;
     if (isRight || bank.suspects.has(node)) continue;
     bank.tell('total', () => [

@@ -15,8 +15,8 @@ import {
   type TransferRequest,
   transferRequestsOf,
 } from '../analysis/transfer-requests.js';
-import { formatTimes } from '../core/format-times.js';
 import { step } from '../core/findings.js';
+import { formatTimes } from '../core/format-times.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';

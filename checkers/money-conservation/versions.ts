@@ -232,7 +232,8 @@ function applyBlock(bank: MoneyContext, replica: Replica, posting: ReportedPosti
 
 /**
  * Records a posting's block in the ledger. Returns false if the node already has the block, as when it learns it again
- * after a restart, or if earlier blocks are missing. A block at an occupied height replaces that block and all above it.
+ * after a restart, or if earlier blocks are missing. A block at an occupied height replaces that block and all above
+ * it.
  */
 function reserveHeight(bank: MoneyContext, replica: Replica, { node, seq: height, tx, row }: ReportedPosting): boolean {
   const { ledger, accounts } = replica;
@@ -305,7 +306,8 @@ function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: Obs
   bank.count('balances');
   const versions = replica.versionsOf(account);
   const newest = versions.length - 1;
-  // The final read must return the newest version. An earlier read must be at least as new as the replica at its request.
+  // The final read must return the newest version. An earlier read must be at least as new as the replica at its
+  // request.
   const isFinal = source === 'dump' && bank.settledAt >= 0 && row > bank.settledAt;
   const isKnown = (one: Version) =>
     one.process < 0 || (one.row < observed.requestedAt && isAlive(bank.history, one.process, row));

@@ -93,9 +93,8 @@ test('a replica overdrawn by concurrent withdrawals gives a warning, or a violat
   const name = 'pass-overdrawn-replica-not-strict.jsonl';
   const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', name);
   const history = parseHistory(readFileSync(file), name);
-  const message =
-    "n1's replica of account bank fell to -200";
-const cause = 'withdrawals at different nodes each had enough funds, but together they overdrew the account';
+  const message = "n1's replica of account bank fell to -200";
+  const cause = 'withdrawals at different nodes each had enough funds, but together they overdrew the account';
   expect(moneyConservation.check(history, {}).warnings).toEqual([`${message} (event 5): ${cause}`]);
   expect(moneyConservation.check(history, { strict: true }).violations).toEqual([
     {

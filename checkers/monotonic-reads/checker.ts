@@ -12,8 +12,8 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
 /**
- * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that write.
- * A write's result counts as an observation of the state that it was applied to. That state itself is checked by
+ * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that
+ * write. A write's result counts as an observation of the state that it was applied to. That state itself is checked by
  * monotonic-writes and writes-follow-reads.
  */
 export const monotonicReads: Checker = {

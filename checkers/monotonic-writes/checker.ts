@@ -2,8 +2,9 @@ import { checkSessionWriteOrder, ELSEWHERE_RULE, ORDER_RULE } from '../analysis/
 import { type Checker, safetyRules } from '../core/checker.js';
 
 /**
- * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write precedes
- * another in a session, every state that contains the second must contain the first, even if their accounts differ.
+ * Monotonic writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): if one write
+ * precedes another in a session, every state that contains the second must contain the first, even if their accounts
+ * differ.
  */
 export const monotonicWrites: Checker = {
   name: 'monotonic-writes',

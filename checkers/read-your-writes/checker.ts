@@ -14,8 +14,8 @@ import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { step } from '../core/findings.js';
 
 /**
- * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): a read must contain
- * all earlier writes of its session. A write with an unknown outcome is not required.
+ * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994): a read must
+ * contain all earlier writes of its session. A write with an unknown outcome is not required.
  */
 export const readYourWrites: Checker = {
   name: 'read-your-writes',

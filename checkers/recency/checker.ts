@@ -9,9 +9,9 @@ import { createFindings, type FindingsBuilder, step, unsupportedFindings, withCa
 import { explainStaleRead } from '../diagnosis/stale-read.js';
 
 /**
- * Checks reads that guarantee how recent their result is, by comparing account versions. A linearizable read must not be
- * older than any version that any client observed before the read began (Herlihy and Wing 1990, restricted to reads). A
- * session read must not be older than any version that its own client observed. O(operations).
+ * Checks reads that guarantee how recent their result is, by comparing account versions. A linearizable read must not
+ * be older than any version that any client observed before the read began (Herlihy and Wing 1990, restricted to
+ * reads). A session read must not be older than any version that its own client observed. O(operations).
  */
 export const recency: Checker = {
   name: 'recency',

@@ -299,8 +299,9 @@ export function createSnapshotContext(
 
 /**
  * Determines which nodes take part in a snapshot. A node that joined before the first client request does. A node that
- * joined later does if all others had heard from it when they recorded, and does not if none had; otherwise membership is
- * unclear. A node that reports nothing counts as a member, so that the remaining nodes are not mistaken for the whole system.
+ * joined later does if all others had heard from it when they recorded, and does not if none had; otherwise membership
+ * is unclear. A node that reports nothing counts as a member, so that the remaining nodes are not mistaken for the
+ * whole system.
  */
 function membersOf({ history, nodes, spec, channels }: SnapshotAnalysis, { parts, last, name }: ObservedSnapshot) {
   let unclear: string | undefined;

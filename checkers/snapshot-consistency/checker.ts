@@ -26,8 +26,8 @@ import { checkSnapshotScript, SCRIPT_RULES } from './script.js';
  * A node's cut is the position of its `record` event. The expected state is replayed from the transfers that the relay
  * saw and from when nodes consumed them, never from the debits and credits that nodes report.
  *
- * Whether a message was sent before or after the cut (white or red in Lai and Yang 1987) follows from the cut's position
- * in its channel. Concurrent snapshots therefore add no cost per message: O(events + snapshots x channels).
+ * Whether a message was sent before or after the cut (white or red in Lai and Yang 1987) follows from the cut's
+ * position in its channel. Concurrent snapshots therefore add no cost per message: O(events + snapshots x channels).
  */
 export const snapshotConsistency: Checker = {
   name: 'snapshot-consistency',

@@ -146,8 +146,8 @@ function findUnbackedPostings(
 }
 
 /**
- * Rule `channel`: a channel's recording must contain exactly the transfers that cross the cut, that is, those sent before
- * the sender recorded and consumed after the receiver recorded.
+ * Rule `channel`: a channel's recording must contain exactly the transfers that cross the cut, that is, those sent
+ * before the sender recorded and consumed after the receiver recorded.
  */
 function checkChannelContent(context: SnapshotContext, link: SnapshotLink): void {
   const { analysis, snapshot } = context;
@@ -226,8 +226,8 @@ function whyNotInChannel(
 }
 
 /**
- * Rules `initiation`, `initiator` and `first-marker`: a node must record when it is asked to begin or when its first marker
- * arrives, and must not send or consume a transfer in between.
+ * Rules `initiation`, `initiator` and `first-marker`: a node must record when it is asked to begin or when its first
+ * marker arrives, and must not send or consume a transfer in between.
  */
 export function checkRecordTiming(
   { snapshot, report }: SnapshotContext,
@@ -263,9 +263,9 @@ export function checkRecordTiming(
 }
 
 /**
- * Checks every channel of a snapshot. The sender must send one marker between recording and its next transfer (`marker`).
- * The receiver must stop recording the channel only after that marker (`closing`), and record everything once (`once`).
- * A channel's content is checked only if its marker was correct.
+ * Checks every channel of a snapshot. The sender must send one marker between recording and its next transfer
+ * (`marker`). The receiver must stop recording the channel only after that marker (`closing`), and record everything
+ * once (`once`). A channel's content is checked only if its marker was correct.
  */
 export function checkSnapshotLinks(context: SnapshotContext): void {
   const { snapshot, report } = context;

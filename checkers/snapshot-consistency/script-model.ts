@@ -22,8 +22,8 @@ interface ModelSnapshot {
   name: string;
   members: readonly string[];
   /**
-   * Each node's balance and channel positions when it recorded. If the node recorded during a drain, the exact moment is
-   * unknown: `isKnown` is false, and the values are those at the start of the drain.
+   * Each node's balance and channel positions when it recorded. If the node recorded during a drain, the exact moment
+   * is unknown: `isKnown` is false, and the values are those at the start of the drain.
    */
   cuts: Map<string, { row: number; balance: number; received: ReadonlyMap<string, number>; isKnown: boolean }>;
 }
@@ -91,8 +91,8 @@ interface Mismatch {
  *
  * - Before a node records, it consumes a prefix of each channel. So a channel's collected amount must be the sum of a
  *   suffix, and the node's balance must include exactly the remaining prefixes.
- * - Its first marker must come through a channel that it had emptied, from a node that had already recorded. So one order
- *   fits all nodes exactly if every node is reachable through such channels.
+ * - Its first marker must come through a channel that it had emptied, from a node that had already recorded. So one
+ *   order fits all nodes exactly if every node is reachable through such channels.
  *
  * See the marker rules in section 3.1 of Chandy and Lamport, "Distributed Snapshots" (1985).
  */

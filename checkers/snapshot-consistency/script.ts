@@ -47,7 +47,8 @@ interface Replay {
 
 /**
  * Checks a sequential script of commands using only their results. Replays each command on a model, and checks that its
- * result is possible. Returns undefined if the history is not such a script. O(commands + messages + nodes^2 x snapshots).
+ * result is possible. Returns undefined if the history is not such a script. O(commands + messages + nodes^2 x
+ * snapshots).
  */
 export function checkSnapshotScript(history: History, findings: FindingsBuilder): Replay['counts'] | undefined {
   const { spec, accounts, nodes } = history.header;

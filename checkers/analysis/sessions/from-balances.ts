@@ -134,9 +134,9 @@ const MAX_SEARCH_STEPS = 2_000_000;
 const MAX_CHANGES = 4096;
 
 /**
- * Returns a solver that finds the subset of the first `count` changes that adds up to `shortfall`, as ascending indices.
- * It returns undefined if there is no such subset, more than one, or too many to try. This is the subset-sum problem;
- * the search prunes a branch when the remaining changes cannot make up the difference.
+ * Returns a solver that finds the subset of the first `count` changes that adds up to `shortfall`, as ascending
+ * indices. It returns undefined if there is no such subset, more than one, or too many to try. This is the subset-sum
+ * problem; the search prunes a branch when the remaining changes cannot make up the difference.
  */
 function createSubsetSolver(): (changes: readonly number[], count: number, shortfall: number) => number[] | undefined {
   let budget = MAX_SEARCH_STEPS;

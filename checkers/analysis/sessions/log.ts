@@ -64,7 +64,8 @@ function knownWrites(history: History, streams: readonly string[], steps: readon
   for (const { writes } of steps) for (const write of writes) known[write.stream].push(write);
   return known.map((all) => {
     all.sort((a, b) => a.seq - b.seq);
-    // In a write set, ids must be unique. If several transactions share one, it is unknown which a state contains, so drop it.
+    // In a write set, ids must be unique. If several transactions share one, it is unknown which a state contains, so
+    // drop it.
     const clashes = all.filter((one, k) => k > 0 && one.seq === all[k - 1].seq && txOf(one) !== txOf(all[k - 1]));
     const shared = new Set(history.header.spec.observation === 'set' ? clashes.map(({ seq }) => seq) : []);
     const writes = all.filter(({ seq }) => !shared.has(seq));

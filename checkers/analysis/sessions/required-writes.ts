@@ -45,7 +45,8 @@ export interface SessionCoverage {
  * O(steps x streams per state).
  *
  * The combinations of `dependency` and `at` are the four guarantees of Terry, Demers, Petersen, Spreitzer, Theimer and
- * Welch, "Session Guarantees for Weakly Consistent Replicated Data" (1994), as far as the session itself can observe them:
+ * Welch, "Session Guarantees for Weakly Consistent Replicated Data" (1994), as far as the session itself can observe
+ * them:
  *
  *              reads              writes
  *     own      read your writes   monotonic writes

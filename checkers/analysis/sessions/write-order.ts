@@ -105,8 +105,8 @@ const MAX_SEARCH_STEPS = 5_000_000;
 
 /**
  * Checks every observed state: if it contains a write, it must contain what that write's session required before it.
- * The requirements of each stream prefix are computed once, so a correct state costs O(streams^2). `onViolation` is called
- * for a state that contains a write of `writer` but lacks a write that it required.
+ * The requirements of each stream prefix are computed once, so a correct state costs O(streams^2). `onViolation` is
+ * called for a state that contains a write of `writer` but lacks a write that it required.
  */
 function createStateChecker(
   log: SessionAnalysis,
@@ -195,8 +195,8 @@ function lastUpTo(seqs: readonly number[], seq: number): number {
 }
 
 /**
- * Returns the writes of a stream that the session's next write requires. With write sets, a state covers all streams, so
- * the session's last own write is enough: it requires the earlier ones in turn.
+ * Returns the writes of a stream that the session's next write requires. With write sets, a state covers all streams,
+ * so the session's last own write is enough: it requires the earlier ones in turn.
  */
 function requiredIn(
   { model }: SessionAnalysis,
@@ -208,8 +208,8 @@ function requiredIn(
 }
 
 /**
- * Returns the required writes for each write operation and stream; for own writes, only the last one. This takes a second
- * pass, so it runs only when a state may be in violation.
+ * Returns the required writes for each write operation and stream; for own writes, only the last one. This takes a
+ * second pass, so it runs only when a state may be in violation.
  */
 function copyRequired(
   log: SessionAnalysis,

@@ -34,9 +34,9 @@ export const tinyRunChoices = (max: number, min = 0): fc.Arbitrary<Choice[]> =>
   fc.array(fc.tuple(fc.nat(2), fc.nat(99), fc.nat(9)), { minLength: min, maxLength: max });
 
 /**
- * Generates a run from the choices. Each step sends a message, delivers one that is in flight, or emits a local event whose
- * kind `kindOf` chooses. Each event of a node first consumes some of its delivered messages, in order. `evidence` sets
- * whether nodes report what they consumed, and `clockOf` gives the clocks that they claim.
+ * Generates a run from the choices. Each step sends a message, delivers one that is in flight, or emits a local event
+ * whose kind `kindOf` chooses. Each event of a node first consumes some of its delivered messages, in order. `evidence`
+ * sets whether nodes report what they consumed, and `clockOf` gives the clocks that they claim.
  */
 export function playTinyRun(
   script: readonly Choice[],
