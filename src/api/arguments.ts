@@ -1,4 +1,4 @@
-import { UsageError, unknownNameError } from '../app/usage-error.js';
+import { UsageError, unknownValueError } from '../app/usage-error.js';
 
 /** Throws UsageError for an unknown option. Ignoring a misspelled option would silently check something else. */
 export function validateOptionNames(options: unknown, functionName: string, known: readonly string[]): void {
@@ -7,7 +7,7 @@ export function validateOptionNames(options: unknown, functionName: string, know
       `${functionName} expects its options as an object, such as {${known[0]}: ...}, but got ${describeArgument(options)}.`,
     );
   for (const name of Object.keys(options))
-    if (!known.includes(name)) throw unknownNameError(`${functionName} option`, name, known);
+    if (!known.includes(name)) throw unknownValueError(`${functionName} option`, name, known);
 }
 
 /** Describes an invalid argument in a few words, for an error message. */

@@ -4,7 +4,7 @@ import { type IsolationLevel, LEVEL_ALIASES } from '../../checkers/serializabili
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
 import { adaptCustomChecker, type CustomChecker } from '../app/custom-checker.js';
 import { buildHistoryReport, runSelectedChecks, withImportWarnings } from '../app/history-report.js';
-import { UsageError, unknownNameError } from '../app/usage-error.js';
+import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import { importWarningsOf } from '../history/import/warnings.js';
 import { describeArgument, validateOptionNames } from './arguments.js';
@@ -81,7 +81,7 @@ function toCheckOptions(property: Property): CheckOptions {
   }
   if (Object.hasOwn(CHECKERS, property)) return { checkers: [property] };
   if (Object.hasOwn(LEVEL_ALIASES, property)) return { level: property as IsolationLevel };
-  throw unknownNameError('checker or isolation level', property, [
+  throw unknownValueError('checker or isolation level', property, [
     ...Object.keys(CHECKERS),
     ...Object.keys(LEVEL_ALIASES),
   ]);
@@ -118,7 +118,7 @@ export function resolveCheckerOption(given: readonly (string | CustomChecker)[])
   const checkers = given.map((checker, i) => {
     if (typeof checker !== 'string') return adaptCustomChecker(checker, `checker ${checker?.name ?? i + 1}`);
     if (Object.hasOwn(CHECKERS, checker)) return checker;
-    throw unknownNameError(
+    throw unknownValueError(
       'checker',
       checker,
       Object.keys(CHECKERS),

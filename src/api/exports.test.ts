@@ -16,7 +16,7 @@ import { toSatisfy } from './jest.js';
 const folder = mkdtempSync(join(tmpdir(), 'library-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Two transactions that each read what the other one changes. */
+/** Write skew: each of two transactions reads the key that the other one writes. */
 const skew: Operation[] = [
   {
     process: 0,
@@ -75,23 +75,27 @@ const skew: Operation[] = [
 ];
 
 const smallTransfers: Checker = {
-  name: 'small-payments',
-  says: 'no payment is above 3',
-  rules: { 'too-much': { says: 'a payment is at most 3', kind: 'safety' } },
-  needs: { payments: 'a payment' },
+  name: 'small-transfers',
+  says: 'no transfer is larger than 3',
+  rules: { 'too-much': { says: 'a transfer is at most 3', kind: 'safety' } },
+  needs: { transfers: 'a transfer' },
   check(history) {
     const invoked = history.kindOf('client', 'invoke');
     const rows = Array.from(history.kind.keys()).filter((row) => history.kind[row] === invoked);
-    const payments = rows.filter((row) => history.body(row).do === 'transfer');
-    const violations = payments
+    const transfers = rows.filter((row) => history.body(row).do === 'transfer');
+    const violations = transfers
       .filter((row) => Number(history.body(row).amount) > 3)
-      .map((row) => ({ rule: 'too-much', summary: `${history.body(row).amount} were paid at once`, events: [row] }));
-    return { violations, counts: { payments: payments.length } };
+      .map((row) => ({
+        rule: 'too-much',
+        summary: `a transfer has the amount ${history.body(row).amount}`,
+        events: [row],
+      }));
+    return { violations, counts: { transfers: transfers.length } };
   },
 };
 
 const overdrawn = {
-  scenario: 'paid twice',
+  scenario: 'a transfer that should be refused',
   system: 'mutex-ledger',
   steps: [{ client: 'c1', at: 'n1', do: { transfer: { to: 'n2', amount: 4 } }, expect: 'refused' }],
 };
@@ -102,52 +106,49 @@ test.each<[Property, string]>([
   [{ level: 'strict-snapshot-isolation' }, 'pass'],
   ['read-your-writes', 'unknown'],
   [{}, 'fail'],
-])('a write skew and %j: %s', (property, verdict) => expect(check(skew, property).verdict).toBe(verdict));
+])('checks write skew against %j and returns %s', (property, verdict) =>
+  expect(check(skew, property).verdict).toBe(verdict),
+);
 
-test('a failure is explained with its events', () => {
+test('explains a failure with its events', () => {
   const explanation = check(skew, 'serializable').explain();
   expect(explanation).toMatch(/^FAIL {2}serializability\/write-skew: /);
   expect(explanation).toContain('#2      0.000 ms  p0     ok f=txn value=[["append","x",1],["r","y",[]]]');
 });
 
 test.each<[string, Log, Property, RegExp]>([
-  ['a promise', Promise.resolve(skew) as unknown as Log, {}, /nothing to judge in a promise: await it first/],
-  ['nothing', undefined as unknown as Log, {}, /nothing to judge in undefined: expected the path of a log/],
-  ['no such file', join(folder, 'none.jsonl'), {}, /none\.jsonl: there is no such file/],
+  ['a promise', Promise.resolve(skew) as unknown as Log, {}, /but got a promise \(await it first\)/],
+  ['undefined', undefined as unknown as Log, {}, /expects the path of a log, .* but got undefined/],
+  ['a missing file', join(folder, 'none.jsonl'), {}, /none\.jsonl: no such file/],
   [
-    'a misspelt level',
+    'a misspelled level',
     skew,
     'serialisable',
-    /no checker or isolation level is called "serialisable"\. Did you mean serializable\?/,
+    /unknown checker or isolation level "serialisable"\. Did you mean serializable\?/,
   ],
+  ['a misspelled option', skew, { levle: 'strict' } as Property, /unknown check option "levle"\. Did you mean level\?/],
   [
-    'a misspelt option',
-    skew,
-    { levle: 'strict' } as Property,
-    /no option of check is called "levle"\. Did you mean level\?/,
-  ],
-  [
-    'a checker that is none',
+    'an incomplete checker',
     skew,
     { checkers: [{ name: 'mine' } as Checker] },
-    /^checker mine is no whole checker\. It lacks\n {2}says: /,
+    /^checker mine has missing or invalid fields:\n {2}says: /,
   ],
   [
-    'a second question before the answer',
+    'a second invocation before the first completes',
     [skew[0]!, skew[0]!],
     {},
-    /^operation 2 given to historyOf: process 0 invokes while its operation number 1 is open/,
+    /^historyOf: operation 2: process 0 invokes an operation while its operation 1 is still open/,
   ],
   [
-    'what JSON does not know',
+    'a value that JSON cannot represent',
     [{ ...skew[0]!, value: new Map() }],
     {},
-    /^operation 1 given to historyOf: value is a Map or a Set/,
+    /^historyOf: operation 1: value is a Map or a Set/,
   ],
-])('%s is answered with what was expected, at the line that asked', (_, log, property, message) => {
+])('rejects %s, with a stack that starts at the caller', (_, log, property, message) => {
   const error = thrownBy(() => check(log, property));
   expect(error.message).toMatch(message);
-  expect(error.stack!.split('\n').find((line) => /^ {4}at /.test(line))).toContain('library.test');
+  expect(error.stack!.split('\n').find((line) => /^ {4}at /.test(line))).toContain('exports.test');
 });
 
 function thrownBy(action: () => unknown): Error {
@@ -159,11 +160,11 @@ function thrownBy(action: () => unknown): Error {
   throw new Error('nothing was thrown');
 }
 
-test('a scenario is run, judged by a checker of somebody else as well, and its record can be judged again', async () => {
+test('runs a scenario with a custom checker, checks its history again and writes reports', async () => {
   const result = await run('mutex-ledger/reference-contention', { sim: true, out: folder, checkers: [smallTransfers] });
   expect([result.verdict, result.asExpected]).toEqual(['fail', false]);
   expect(result.checks.filter(({ verdict }) => verdict === 'fail').map(({ checker }) => checker)).toEqual([
-    'small-payments',
+    'small-transfers',
   ]);
   expect(check(result, 'money-conservation').verdict).toBe('pass');
   const [path] = /\S+history\.jsonl/.exec(result.explain())!;
@@ -182,30 +183,32 @@ test('a scenario is run, judged by a checker of somebody else as well, and its r
   expect(() => writeReport(result, '/proc/none/r.json')).toThrow('writeReport cannot write /proc/none/r.json: ');
 });
 
-test('a step that does not come out as its scenario says is no pass', async () => {
+test('fails a run whose step does not have the expected result', async () => {
   const result = await run(overdrawn, { sim: true, out: folder });
   expect([result.verdict, result.asExpected]).toEqual(['fail', false]);
-  expect(result.explain()).toContain("c1's transfer at n1 should have come to refused, but came to ok");
+  expect(result.explain()).toContain(
+    "c1's transfer at n1 returned ok with result applied, tx c1-1, account n1; expected refused",
+  );
 });
 
-test('what cannot be run is said, at the line that asked', async () => {
+test('rejects a scenario that cannot be run, with a stack that includes the caller', async () => {
   await expect(run({ ...overdrawn, system: 'mutex-leger' })).rejects.toThrow('did you mean mutex-ledger?');
-  await expect(run('mutex-ledger')).rejects.toThrow(/^run takes one scenario, and there are \d+ in mutex-ledger/);
+  await expect(run('mutex-ledger')).rejects.toThrow(/^run expects one scenario, but mutex-ledger matches \d+/);
   await expect(run(overdrawn, { node: './no-such-program' })).rejects.toThrow('no-such-program');
-  await expect(run(overdrawn, { minOk: 90 })).rejects.toThrow('minOk is 90: it is a share, from 0 to 1');
+  await expect(run(overdrawn, { minOk: 90 })).rejects.toThrow('minOk must be a number from 0 to 1, but got 90');
   const error: Error = await run(overdrawn, { sim: true, out: '/dev/null/runs' }).catch((thrown) => thrown);
   expect(error.message).toMatch(/^cannot write \/dev\/null\/runs/);
-  expect(error.stack).toMatch(/^ {4}at .*library\.test/m);
+  expect(error.stack).toMatch(/^ {4}at .*exports\.test/m);
 });
 
-test('toSatisfy: what is unknown satisfies neither it nor its opposite', () => {
+test('toSatisfy and not.toSatisfy both fail for an unknown verdict', () => {
   const passes = (property: Property, isNot = false) => toSatisfy.call({ isNot }, skew, property).pass !== isNot;
   expect([passes('snapshot-isolation'), passes('snapshot-isolation', true)]).toEqual([true, false]);
   expect([passes('serializable'), passes('serializable', true)]).toEqual([false, true]);
   expect([passes('read-your-writes'), passes('read-your-writes', true)]).toEqual([false, false]);
   const { message } = toSatisfy.call({ isNot: true }, skew, 'read-your-writes');
   expect(message()).toMatch(
-    /^expect\(received\)\.not\.toSatisfy\("read-your-writes"\)\n\nUNKNOWN {2}read-your-writes is undecided/,
+    /^expect\(received\)\.not\.toSatisfy\("read-your-writes"\)\n\nUNKNOWN {2}the verdict of read-your-writes is unknown/,
   );
   expect(skew).toSatisfy('snapshot-isolation');
   expect(toSatisfy.call({}, skew, (operations) => (operations as Operation[]).length === 6).pass).toBe(true);

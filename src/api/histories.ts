@@ -1,4 +1,4 @@
-import { UsageError, unknownNameError } from '../app/usage-error.js';
+import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import { LOG_FORMATS, readLog } from '../history/import/formats.js';
 import { readJepsen } from '../history/import/jepsen/read.js';
@@ -55,7 +55,7 @@ export function readHistory(file: string, options: ReadOptions = {}): History {
     validateOptionNames(options, 'readHistory', READ_OPTIONS);
     const { format, total, negativeBalances, preloaded } = options;
     if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
-      throw unknownNameError('format', format, Object.keys(LOG_FORMATS));
+      throw unknownValueError('format', format, Object.keys(LOG_FORMATS));
     const history = readLog(file, format, {
       ...(total !== undefined && { totalAmount: total }),
       ...(negativeBalances !== undefined && { negativeBalances }),

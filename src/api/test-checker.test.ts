@@ -10,24 +10,24 @@ const HISTORIES = join(PACKAGE_ROOT, 'checkers', 'recency', 'testdata');
 const folder = mkdtempSync(join(tmpdir(), 'test-checker-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('one of ours keeps what it asks of others', () => expect(testChecker(recency, HISTORIES)).toBeUndefined());
+test('accepts a built-in checker', () => expect(testChecker(recency, HISTORIES)).toBeUndefined());
 
-test('one that finds nothing, and one that finds everything, are told what they owe', () => {
+test('rejects a checker that never fails and one that always fails', () => {
   const findsNothing = { ...recency, check: () => ({ violations: [], counts: { promised: 1 } }) };
   expect(() => testChecker(findsNothing, HISTORIES)).toThrow(
-    /an empty history does not come to unknown.*fail-latest.*: comes to pass\n.*no history breaks latest: add fail-latest\.jsonl/s,
+    /an empty history must be unknown.*fail-latest.*: the verdict is pass\n.*no history violates latest: add fail-latest\.jsonl/s,
   );
   const findsEverything = {
     ...recency,
     check: () => ({ violations: [{ rule: 'latest', summary: 'stale', events: [0] }], counts: { promised: 1 } }),
   };
-  expect(() => testChecker(findsEverything, HISTORIES)).toThrow(/pass-.*: comes to fail \(latest: stale\)/);
+  expect(() => testChecker(findsEverything, HISTORIES)).toThrow(/pass-.*: the verdict is fail \(latest: stale\)/);
 });
 
-test('one that remembers, and one that changes what it reads', () => {
+test('rejects a checker that keeps state and one that modifies the history', () => {
   let calls = 0;
   const stateful = { ...recency, check: () => ({ violations: [], counts: { promised: calls++ % 2 } }) };
-  expect(() => testChecker(stateful, HISTORIES)).toThrow('judged twice, it comes to two verdicts');
+  expect(() => testChecker(stateful, HISTORIES)).toThrow('two runs of the checker gave different verdicts');
   const mutating = {
     ...recency,
     check: (history: Parameters<typeof recency.check>[0]) => ({
@@ -35,12 +35,12 @@ test('one that remembers, and one that changes what it reads', () => {
       counts: { promised: (history.time[0] = calls++) },
     }),
   };
-  expect(() => testChecker(mutating, HISTORIES)).toThrow('the checker changes the history');
+  expect(() => testChecker(mutating, HISTORIES)).toThrow('the checker modified the history');
 });
 
-test('a folder that is none, or whose names say nothing', () => {
-  expect(() => testChecker(progress, join(folder, 'none'))).toThrow('there is no folder of histories');
+test('rejects a missing directory and a file name without a verdict', () => {
+  expect(() => testChecker(progress, join(folder, 'none'))).toThrow('cannot read the directory of histories');
   mkdirSync(join(folder, 'odd'));
   cpSync(join(PACKAGE_ROOT, 'LICENSE'), join(folder, 'odd', 'mine.jsonl'));
-  expect(() => testChecker(progress, join(folder, 'odd'))).toThrow('expected the name to say what it must come to');
+  expect(() => testChecker(progress, join(folder, 'odd'))).toThrow('the file name must give the expected verdict');
 });

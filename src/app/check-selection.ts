@@ -5,7 +5,7 @@ import { CHECKERS } from '../../checkers/registry.js';
 import { LEVEL_ALIASES } from '../../checkers/serializability/levels.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
-import { UsageError, unknownNameError } from './usage-error.js';
+import { UsageError, unknownValueError } from './usage-error.js';
 
 /** The checks that the user selected. If no field is set, the history's header decides. */
 export interface CheckSelection {
@@ -56,9 +56,9 @@ export function validateCheckSelection({
   model?: string | undefined;
 }): void {
   if (level !== undefined && !Object.hasOwn(LEVEL_ALIASES, level))
-    throw unknownNameError('level', level, Object.keys(LEVEL_ALIASES));
+    throw unknownValueError('level', level, Object.keys(LEVEL_ALIASES));
   if (model !== undefined && !Object.hasOwn(OBJECT_MODELS, model))
-    throw unknownNameError('model', model, Object.keys(OBJECT_MODELS));
+    throw unknownValueError('model', model, Object.keys(OBJECT_MODELS));
   if (model !== undefined && level !== undefined)
     throw new UsageError('a level (for transactions) cannot be combined with a model (for single objects).');
 }

@@ -5,52 +5,52 @@ import { join } from 'node:path';
 import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
 import { loadCheckers } from './checker-files.js';
 
-/** Files are imported by Node.js itself, so that the program is tried as a process. `npm test` builds it first. */
+/** These tests start the built CLI as a process, so that Node.js itself imports the checker files. */
 const folder = mkdtempSync(join(tmpdir(), 'checker-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const RULES = "rules: { last: { says: 'the last word is ok', kind: 'safety' } }, needs: { words: 'a word' }";
+const RULES = "rules: { last: { says: 'the last event is ok', kind: 'safety' } }, needs: { events: 'an event' }";
 const findings = (event: string) =>
-  `{ violations: [{ rule: 'last', summary: 'the last word was another one', events: [${event}] }], counts: { words: 1 } }`;
+  `{ violations: [{ rule: 'last', summary: 'the last event is not ok', events: [${event}] }], counts: { events: 1 } }`;
 const FILES = {
-  'whole.mjs': `export default { name: 'last-word', says: 'who has it', ${RULES}, check: (history) => (${findings('history.length - 1')}) };`,
-  'whole.cjs': `module.exports = { name: 'last-word', says: 'who has it', ${RULES}, check: (history) => (${findings('0')}) };`,
-  'transpiled.cjs': `exports.__esModule = true; exports.default = require('./whole.cjs');`,
-  'throws.mjs': `export default { name: 'last-word', says: 'who has it', ${RULES}, check: (history) => history.last.word };`,
-  'half.mjs': `export default { name: 'last-word', says: 'who has it', ${RULES} };`,
-  'none.mjs': 'export const answer = 42;',
+  'valid.mjs': `export default { name: 'last-ok', says: 'an example', ${RULES}, check: (history) => (${findings('history.length - 1')}) };`,
+  'valid.cjs': `module.exports = { name: 'last-ok', says: 'an example', ${RULES}, check: (history) => (${findings('0')}) };`,
+  'transpiled.cjs': `exports.__esModule = true; exports.default = require('./valid.cjs');`,
+  'throws.mjs': `export default { name: 'last-ok', says: 'an example', ${RULES}, check: (history) => history.last.event };`,
+  'incomplete.mjs': `export default { name: 'last-ok', says: 'an example', ${RULES} };`,
+  'none.mjs': 'export const value = 42;',
   'broken.mjs': 'export default {',
-  'ours.mjs': `export default { name: 'protocol', says: 'who has it', ${RULES}, check: () => ({}) };`,
+  'duplicate.mjs': `export default { name: 'protocol', says: 'an example', ${RULES}, check: () => ({}) };`,
 };
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
 
-function check(...checkers: string[]): Promise<{ code: number; said: string }> {
+function check(...checkers: string[]): Promise<{ code: number; output: string }> {
   const log = join(PACKAGE_ROOT, 'examples', 'transactions', 'write-skew.edn');
   const args = [compiledEntry('src/cli/main.ts'), 'check', log, ...checkers.flatMap((name) => ['--checker', name])];
   return new Promise((resolve) => {
     execFile(process.execPath, args, { cwd: folder }, (error, out, err) =>
-      resolve({ code: error === null ? 0 : Number(error.code), said: out + err }),
+      resolve({ code: error === null ? 0 : Number(error.code), output: out + err }),
     );
   });
 }
 
 test.each([
-  ['./whole.mjs', 1, 'last-word/last: the last word was another one'],
-  ['./whole.cjs', 1, 'last-word/last: the last word was another one'],
-  ['./transpiled.cjs', 1, 'last-word/last: the last word was another one'],
-  ['./throws.mjs', 3, 'last-word is undecided (broken-checker): ./throws.mjs threw TypeError: '],
-  ['./half.mjs', 2, './half.mjs is no whole checker. It lacks\n  check: '],
-  ['./none.mjs', 2, './none.mjs is no checker. It takes an object with\n  name: '],
+  ['./valid.mjs', 1, 'last-ok/last: the last event is not ok'],
+  ['./valid.cjs', 1, 'last-ok/last: the last event is not ok'],
+  ['./transpiled.cjs', 1, 'last-ok/last: the last event is not ok'],
+  ['./throws.mjs', 3, 'the verdict of last-ok is unknown (broken-checker): ./throws.mjs threw TypeError: '],
+  ['./incomplete.mjs', 2, './incomplete.mjs has missing or invalid fields:\n  check: '],
+  ['./none.mjs', 2, './none.mjs is not a checker. A checker is an object with these fields:\n  name: '],
   ['./broken.mjs', 2, '--checker cannot load ./broken.mjs: '],
-  ['./missing.mjs', 2, 'there is no file ./missing.mjs'],
-  ['./ours.mjs', 2, 'a checker of yours has the name "protocol", and one of Touchstone is called so'],
-  ['whole', 2, 'One of your own is named by its file, ./whole.js.'],
+  ['./missing.mjs', 2, './missing.mjs does not exist'],
+  ['./duplicate.mjs', 2, 'the custom checker "protocol" has the same name as a built-in checker'],
+  ['valid', 2, 'To load a custom checker, give its path, such as ./valid.js.'],
 ])(
-  '--checker %s: exit code %d',
+  '--checker %s exits with %d',
   async (name, code, output) => {
-    expect(await check(name)).toEqual({ code, said: expect.stringContaining(output) });
+    expect(await check(name)).toEqual({ code, output: expect.stringContaining(output) });
   },
   30_000,
 );
 
-test('ours by their names', async () => expect(await loadCheckers(['protocol'])).toEqual(['protocol']));
+test('resolves a built-in checker by name', async () => expect(await loadCheckers(['protocol'])).toEqual(['protocol']));

@@ -5,7 +5,7 @@ import type { Checker } from '../../checkers/core/checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { validateCheckerNames } from './check-selection.js';
 import { adaptCustomChecker } from './custom-checker.js';
-import { UsageError, unknownNameError } from './usage-error.js';
+import { UsageError, unknownValueError } from './usage-error.js';
 
 /**
  * Resolves the values of `--checker`: built-in checkers by name, and custom checkers by the file that exports them.
@@ -17,7 +17,7 @@ export async function loadCheckers(names: readonly string[], hint = ''): Promise
     if (Object.hasOwn(CHECKERS, name)) checkers.push(name);
     else if (/[/\\]|\.[cm]?[jt]s$/.test(name)) checkers.push(adaptCustomChecker(await importChecker(name), name));
     else
-      throw unknownNameError(
+      throw unknownValueError(
         'checker',
         name,
         Object.keys(CHECKERS),

@@ -49,7 +49,10 @@ export function buildHistoryReport(
     expected: 'pass',
     asExpected: verdict === 'pass' && unmet.length === 0,
     verdict,
-    because: ruledOut === undefined ? because : `${because}; ${ruledOut}`,
+    because:
+      ruledOut === undefined
+        ? because
+        : `${because.replace(/\.?$/, '.')} ${ruledOut[0]!.toUpperCase()}${ruledOut.slice(1)}.`,
     checks,
     notExercised,
     remarks: recorded.warning === undefined ? remarks : [...remarks, recorded.warning],

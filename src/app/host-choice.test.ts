@@ -14,74 +14,74 @@ const withFault = (fault: string, value: unknown) => {
 const external = scenario({ nodes: [{ id: 'n1', run: { command: ['./node'] } }] });
 
 test.each([
-  ['the embedded broker unless told otherwise', any, {}, {}, { kind: 'nats', broker: 'embedded' }],
-  ['the environment', any, {}, { TOUCHSTONE_NATS_URL: 'nats://h:1' }, { kind: 'nats', broker: 'nats://h:1' }],
-  ['an empty environment', any, {}, { TOUCHSTONE_NATS_URL: '' }, { kind: 'nats', broker: 'embedded' }],
+  ['uses the embedded broker by default', any, {}, {}, { kind: 'nats', broker: 'embedded' }],
+  ['uses TOUCHSTONE_NATS_URL', any, {}, { TOUCHSTONE_NATS_URL: 'nats://h:1' }, { kind: 'nats', broker: 'nats://h:1' }],
+  ['ignores an empty TOUCHSTONE_NATS_URL', any, {}, { TOUCHSTONE_NATS_URL: '' }, { kind: 'nats', broker: 'embedded' }],
   [
-    'a flag before the environment',
+    'prefers --nats to the environment',
     any,
     { nats: 'server' },
     { TOUCHSTONE_NATS_URL: 'nats://h:1' },
     { kind: 'nats', broker: 'server' },
   ],
-  ['--sim before the environment', any, { sim: true }, { TOUCHSTONE_NATS_URL: 'nonsense' }, { kind: 'sim' }],
-  ['a scenario for the simulator', scenario({ host: 'sim' }), {}, {}, { kind: 'sim' }],
-  ['a foreign node', external, { nats: 'embedded' }, {}, { kind: 'nats', broker: 'embedded' }],
+  ['prefers --sim to the environment', any, { sim: true }, { TOUCHSTONE_NATS_URL: 'nonsense' }, { kind: 'sim' }],
+  ['simulates a scenario with host: sim', scenario({ host: 'sim' }), {}, {}, { kind: 'sim' }],
+  ['runs an external node on a broker', external, { nats: 'embedded' }, {}, { kind: 'nats', broker: 'embedded' }],
 ] as const)('%s', (_, given, options, env, host) => expect(chooseHost(given, options, env)).toEqual(host));
 
 test.each([
-  ['both', any, { sim: true, nats: 'server' }, {}, '--sim runs without a broker, so it goes without --nats.'],
+  ['--sim with --nats', any, { sim: true, nats: 'server' }, {}, '--sim cannot be combined with --nats'],
+  ['a misspelled broker', any, { nats: 'embeded' }, {}, 'invalid broker "embeded" in --nats. Did you mean embedded?'],
+  ['a URL with another scheme', any, { nats: 'http://h' }, {}, 'a URL such as nats://127.0.0.1:4222'],
   [
-    'a misspelt broker',
+    'an invalid TOUCHSTONE_NATS_URL',
     any,
-    { nats: 'embeded' },
     {},
-    '--nats is "embeded", which is no broker. Did you mean embedded?',
+    { TOUCHSTONE_NATS_URL: 'h:1' },
+    'invalid broker "h:1" in TOUCHSTONE_NATS_URL',
   ],
-  ['a URL of something else', any, { nats: 'http://h' }, {}, 'a URL such as nats://127.0.0.1:4222'],
-  ['a bad environment', any, {}, { TOUCHSTONE_NATS_URL: 'h:1' }, 'TOUCHSTONE_NATS_URL is "h:1"'],
-  ['a broker for the simulator', scenario({ host: 'sim' }), { nats: 'server' }, {}, 'x.yaml says host: sim'],
-  ['a simulation of processes', scenario({ host: 'nats' }), { sim: true }, {}, 'x.yaml says host: nats'],
+  ['--nats for host: sim', scenario({ host: 'sim' }), { nats: 'server' }, {}, 'x.yaml sets host: sim'],
+  ['--sim for host: nats', scenario({ host: 'nats' }), { sim: true }, {}, 'x.yaml sets host: nats'],
   [
-    'a foreign node in simulation',
+    'an external node in simulation',
     external,
     { sim: true },
     {},
-    'node n1 is a program of its own, which cannot run in simulation: leave out --sim',
+    'node n1 is an external program, which cannot run in simulation. Remove --sim',
   ],
   [
-    'a fault that no broker can do',
+    'a simulation-only fault on a broker',
     withFault('skew', { node: 'n1', by: '5ms' }),
     {},
     {},
-    "x.yaml: fault 1, skew, cannot be done on a broker: all processes of a machine share one clock, so that a node's cannot be set by itself; run it in simulation, with --sim.",
+    "x.yaml: fault 1 (skew) is not supported on a broker: all processes on a machine share one clock, so a single node's clock cannot be changed. Run the scenario with --sim.",
   ],
   [
-    'a restart of a broker that there is not',
+    'a broker restart in simulation',
     withFault('broker', 'restart'),
     { sim: true },
     {},
-    'x.yaml: fault 1, broker, cannot be done in simulation: there is no broker there; run it on a broker.',
+    'x.yaml: fault 1 (broker) is not supported in simulation: the simulator has no broker. Run the scenario on a broker.',
   ],
   [
-    "a restart of somebody else's broker",
+    'a restart of an external broker',
     withFault('broker', 'restart'),
     {},
     { TOUCHSTONE_NATS_URL: 'nats://h:1' },
-    'x.yaml: fault 1, broker, cannot be done on this broker: it needs the embedded broker',
+    'x.yaml: fault 1 (broker) is not supported on this broker: Touchstone can only restart its embedded broker',
   ],
   [
-    'such a fault at random',
+    'a random fault that includes a simulation-only one',
     withFault('random', { every: '5ms', of: { delay: 1, skew: 1 }, for: '5ms' }),
     { nats: 'server' },
     {},
-    'x.yaml: fault 1, random, cannot be done on a broker',
+    'x.yaml: fault 1 (random) is not supported on a broker',
   ],
-] as const)('refuses %s', (_, given, options, env, message) =>
+] as const)('rejects %s', (_, given, options, env, message) =>
   expect(() => chooseHost(given, options, env)).toThrow(message),
 );
 
-test('in words and flags, without passwords', () => {
+test('describes a host and formats its flags without the password', () => {
   const hosts = [
     { kind: 'sim' },
     ...['embedded', 'server', 'nats://u:secret@h:1'].map((broker) => ({ kind: 'nats', broker })),

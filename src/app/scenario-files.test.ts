@@ -7,15 +7,15 @@ const folder = mkdtempSync(join(tmpdir(), 'scenario-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, 'deep'));
 for (const file of ['b.yaml', 'a.yml', 'notes.txt', 'deep/c.yaml']) writeFileSync(join(folder, file), '');
-const resolveRelative = (words: string[]) => resolveScenarioFiles(words).map((file) => file.replace(`${folder}/`, ''));
+const resolveRelative = (args: string[]) => resolveScenarioFiles(args).map((file) => file.replace(`${folder}/`, ''));
 
-test('files, folders and patterns', () => {
+test('expands files, directories and globs', () => {
   expect(resolveRelative([join(folder, 'notes.txt')])).toEqual(['notes.txt']);
   expect(resolveRelative([folder])).toEqual(['a.yml', 'b.yaml', 'deep/c.yaml']);
   expect(resolveRelative([`${folder}/*.yaml`, `${folder}/**/c.*`])).toEqual(['b.yaml', 'deep/c.yaml']);
 });
 
-test('scenarios that come with us, by name from anywhere', () => {
+test('finds bundled scenarios by name', () => {
   expect(resolveScenarioFiles(['reference-contention'])).toEqual([
     expect.stringMatching(/mutex-ledger\/reference-contention.yaml$/),
   ]);
@@ -24,15 +24,15 @@ test('scenarios that come with us, by name from anywhere', () => {
 });
 
 test.each([
-  [`${folder}/*.json`, 'no file fits the pattern'],
-  [tmpdir() === folder ? '' : join(folder, 'deep', '..', 'deep', 'none'), 'no scenario is called'],
+  [`${folder}/*.json`, 'no file matches the pattern'],
+  [tmpdir() === folder ? '' : join(folder, 'deep', '..', 'deep', 'none'), 'unknown scenario'],
   ['refrence-contention', 'Did you mean reference-contention?'],
   [
     'reference-payments',
-    'several systems have a scenario reference-payments: paxos-bank/reference-payments, shard-bank',
+    'the scenario name reference-payments is ambiguous. Use one of: paxos-bank/reference-payments, shard-bank',
   ],
-])('%s means nothing', (word, message) => expect(() => resolveScenarioFiles([word])).toThrow(message));
+])('rejects %s', (arg, message) => expect(() => resolveScenarioFiles([arg])).toThrow(message));
 
-test('a file that is not there is for the reader of scenarios to tell', () => {
+test('returns a missing file unchanged, for the scenario loader to report', () => {
   expect(resolveScenarioFiles(['nope.yaml'])).toEqual(['nope.yaml']);
 });

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { UsageError, unknownNameError } from './usage-error.js';
+import { UsageError, unknownValueError } from './usage-error.js';
 
 const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');
 
@@ -47,5 +47,5 @@ function resolveBundled(arg: string): string[] {
     throw new UsageError(
       `the scenario name ${arg} is ambiguous. Use one of: ${matches.map((file) => file.replace('.yaml', '')).join(', ')}.`,
     );
-  throw unknownNameError('scenario', arg, [...names, ...names.map((name) => name.split('/')[1]!)]);
+  throw unknownValueError('scenario', arg, [...names, ...names.map((name) => name.split('/')[1]!)]);
 }

@@ -3,7 +3,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { splitCommand } from './split-command.js';
 
 /** The settings that a user can override when running a scenario, from the CLI or the API. */
-export interface ScenarioOverrides {
+export interface RunOverrides {
   seed?: number | undefined;
   /** The command line that starts every node. */
   node?: string | undefined;
@@ -12,7 +12,7 @@ export interface ScenarioOverrides {
 }
 
 /** Returns a function that applies the overrides to a scenario. Throws UsageError at once if a command is malformed. */
-export function createScenarioOverride({ seed, node, client }: ScenarioOverrides): (scenario: Scenario) => Scenario {
+export function createScenarioOverride({ seed, node, client }: RunOverrides): (scenario: Scenario) => Scenario {
   const nodeCommand = node === undefined ? undefined : splitCommand(node);
   const clientCommand = client === undefined ? undefined : splitCommand(client, '--client');
   return (scenario) => {

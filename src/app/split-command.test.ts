@@ -7,8 +7,8 @@ test.each([
   [`"my node" 'a "b"' c\\ d`, ['my node', 'a "b"', 'c d']],
   ['node -e "console.log(\\"x\\")" \'\'', ['node', '-e', 'console.log("x")', '']],
   ["'back\\slash' $HOME *", ['back\\slash', '$HOME', '*']],
-])('%s', (command, words) => expect(splitCommand(command)).toEqual(words));
+])('splits %s', (command, words) => expect(splitCommand(command)).toEqual(words));
 
-test.each(['', '   ', '"open', "it's"])('refuses %j', (command) =>
+test.each(['', '   ', '"open', "it's"])('rejects %j', (command) =>
   expect(() => splitCommand(command)).toThrow(UsageError),
 );

@@ -12,7 +12,7 @@ export class UsageError extends Error {
 const MAX_LISTED = 30;
 
 /** Builds an error such as `unknown checker "lamport-clok"`, with a suggestion and the valid names. */
-export function unknownNameError(kind: string, name: string, known: readonly string[], hint = ''): UsageError {
+export function unknownValueError(kind: string, name: string, known: readonly string[], hint = ''): UsageError {
   const suggestion = didYouMean(name, known);
   const guess = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
   const more = known.length > MAX_LISTED ? ` and ${known.length - MAX_LISTED} more` : '';

@@ -9,7 +9,7 @@ function fakeConsole(columns: number | undefined, env = {}): { console: CliConso
   };
 }
 
-test('colours only for somebody who looks, and wants them', () => {
+test('uses colors only on a capable terminal without NO_COLOR', () => {
   const usesColor = (columns?: number, env = {}) =>
     layoutFor(fakeConsole(columns, env).console, 'out').palette.bad('x') !== 'x';
   expect([usesColor(80), usesColor(), usesColor(80, { NO_COLOR: '1' }), usesColor(80, { TERM: 'dumb' })]).toEqual([
@@ -20,7 +20,7 @@ test('colours only for somebody who looks, and wants them', () => {
   ]);
 });
 
-test('on a terminal, progress is one line, which fits and goes away', () => {
+test('on a terminal, cuts the progress line to the width and clears it once', () => {
   const { console, written } = fakeConsole(40);
   const progress = createProgressLine(console);
   progress.show('a scenario with a long title, and a\nbreak', '122 of 600 operations, and more');
@@ -29,7 +29,7 @@ test('on a terminal, progress is one line, which fits and goes away', () => {
   expect(written).toEqual(['\r\u001b[Ka scenario with a l…: 122 of 600 opera…', '\r\u001b[K']);
 });
 
-test('elsewhere it is a plain line once in a while', () => {
+test('in a log, prints a progress line once a minute', () => {
   for (const fake of [fakeConsole(undefined), fakeConsole(80, { TERM: 'dumb' })]) {
     let now = 0;
     const progress = createProgressLine(fake.console, () => now);

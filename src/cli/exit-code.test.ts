@@ -4,17 +4,17 @@ import { exitCodeOf, worstExitCode } from './exit-code.js';
 const unmet = [{ where: 'step 1', summary: 'was refused', events: [] }];
 
 test.each([
-  ['as expected', { asExpected: true, verdict: 'pass', unmet: [] }, 0],
-  ['fails as expected', { asExpected: true, verdict: 'fail', unmet: [] }, 0],
-  ['unknown as expected', { asExpected: true, verdict: 'unknown', unmet: [] }, 0],
-  ['violated', { asExpected: false, verdict: 'fail', unmet: [] }, 1],
-  ['an expected failure is missing', { asExpected: false, verdict: 'pass', unmet: [] }, 1],
-  ['a step went another way', { asExpected: false, verdict: 'unknown', unmet }, 1],
-  ['undecided', { asExpected: false, verdict: 'unknown', unmet: [] }, 3],
-  ['broken', { asExpected: false, verdict: 'unknown', unmet: [], broken: 'n1 never answered' }, 4],
-  ['broken before a verdict that was expected', { asExpected: true, verdict: 'unknown', unmet: [], broken: 'x' }, 4],
-  ['violated, then broken', { asExpected: false, verdict: 'fail', unmet: [], broken: 'the broker died' }, 1],
-] as const)('%s', (_, report, code) => expect(exitCodeOf({ ...sampleReport(), ...report })).toBe(code));
+  ['an expected pass', 0, { asExpected: true, verdict: 'pass', unmet: [] }],
+  ['an expected failure', 0, { asExpected: true, verdict: 'fail', unmet: [] }],
+  ['an expected unknown verdict', 0, { asExpected: true, verdict: 'unknown', unmet: [] }],
+  ['a violation', 1, { asExpected: false, verdict: 'fail', unmet: [] }],
+  ['a pass instead of an expected failure', 1, { asExpected: false, verdict: 'pass', unmet: [] }],
+  ['an unmet step', 1, { asExpected: false, verdict: 'unknown', unmet }],
+  ['an undecided run', 3, { asExpected: false, verdict: 'unknown', unmet: [] }],
+  ['a broken run', 4, { asExpected: false, verdict: 'unknown', unmet: [], broken: 'n1 never replied' }],
+  ['a broken run with the expected verdict', 4, { asExpected: true, verdict: 'unknown', unmet: [], broken: 'x' }],
+  ['a violation before the run broke', 1, { asExpected: false, verdict: 'fail', unmet: [], broken: 'the broker died' }],
+] as const)('%s exits with %d', (_, code, report) => expect(exitCodeOf({ ...sampleReport(), ...report })).toBe(code));
 
 test.each([
   [[], 0],
@@ -24,4 +24,4 @@ test.each([
   [[3, 4, 1], 1],
   [[1, 2, 4], 2],
   [[1, 130, 2], 130],
-])('of %j the worst is %d', (codes, worst) => expect(worstExitCode(codes)).toBe(worst));
+])('the worst of %j is %d', (codes, worst) => expect(worstExitCode(codes)).toBe(worst));

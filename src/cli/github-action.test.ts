@@ -6,7 +6,7 @@ import { load } from 'js-yaml';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { EXIT } from './exit-code.js';
 
-/** The step for workflows on GitHub: its form is what GitHub documents for composite actions, and its last command does run. */
+/** The structure that GitHub documents for a composite action. */
 interface Action {
   name: string;
   description: string;
@@ -29,17 +29,17 @@ const { name, description, inputs, runs } = load(text) as Action;
 const workDirectory = mkdtempSync(join(tmpdir(), 'action-'));
 afterAll(() => rmSync(workDirectory, { recursive: true }));
 
-test('it has all that a composite action must have, and asks for no input that it does not declare', () => {
+test('has the required fields of a composite action and uses only declared inputs', () => {
   expect([name, description, runs.using]).toEqual([expect.any(String), expect.any(String), 'composite']);
   for (const input of Object.values(inputs)) expect(input.description).toMatch(/\S/);
   for (const step of runs.steps) expect(step).toMatchObject({ run: expect.any(String), shell: 'bash' });
   const expressions = [...text.matchAll(/\$\{\{\s*(.*?)\s*\}\}/g)].map(([, expression]) => expression);
   expect(expressions).toEqual(['github.action_path', ...Object.keys(inputs).map((input) => `inputs.${input}`)]);
-  // An expression within a script would be executed as a part of it.
+  // GitHub pastes an expression into the script, so an input there would be executed.
   for (const { run } of runs.steps) expect(run).not.toContain('${{');
 });
 
-test('its last step tries the node, and what it is given stays text', async () => {
+test('the last step runs conform without expanding or executing its inputs', async () => {
   const rejected = await runLastStep({ system: 'shard-bank', node: 'false', flags: '--out runs\n*' });
   expect([rejected.code, rejected.err]).toEqual([EXIT.badInput, expect.stringContaining('too many arguments')]);
   const executed = await runLastStep({
@@ -47,7 +47,7 @@ test('its last step tries the node, and what it is given stays text', async () =
     node: 'false $(touch made)',
     flags: '--out runs\n--black-box',
   });
-  expect([executed.code, executed.out]).toEqual([EXIT.notAsExpected, expect.stringContaining('Mend next: ')]);
+  expect([executed.code, executed.out]).toEqual([EXIT.notAsExpected, expect.stringContaining('Fix next: ')]);
   expect(readdirSync(workDirectory)).toEqual(['runs']);
 });
 
@@ -59,7 +59,7 @@ function runLastStep(inputValues: Record<string, string>): ReturnType<typeof run
   return runBash(run, { ...Object.fromEntries(values), GITHUB_ACTION_PATH: ACTION_DIRECTORY });
 }
 
-/** As GitHub runs a step of this shell. */
+/** Runs a script with the flags that GitHub uses for `shell: bash`. */
 function runBash(script: string, env: Record<string, string>): Promise<{ code: number; out: string; err: string }> {
   return new Promise((resolve) => {
     const options = { cwd: workDirectory, env: { PATH: process.env.PATH!, ...env } };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { detectInvocation } from './invocation.js';
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'called-as-')));
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'invocation-')));
 const entry = join(root, 'opt', 'main.js');
 
 beforeAll(() => {
@@ -18,18 +18,18 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-test('in a clone', () => {
+test('uses npx in a clone', () => {
   expect(detectInvocation(PACKAGE_ROOT, '', entry)).toEqual(['npx', 'touchstone']);
   expect(detectInvocation(join(PACKAGE_ROOT, 'src', 'cli'), '', entry)).toEqual(['npx', 'touchstone']);
 });
 
-test('in a project that installed it', () =>
+test('uses npx in a project that installed the package', () =>
   expect(detectInvocation(join(root, 'project', 'deep'), '', entry)).toEqual(['npx', 'touchstone']));
 
-test('where the PATH has it', () =>
+test('uses the bare command if it is on the PATH', () =>
   expect(detectInvocation(root, `/nowhere:${join(root, 'bin')}`, entry)).toEqual(['touchstone']));
 
-test('elsewhere, also where the PATH has another program of that name', () => {
+test('uses node and the entry file otherwise, even if another program on the PATH has the same name', () => {
   expect(detectInvocation(root, join(root, 'other'), entry)).toEqual(['node', 'opt/main.js']);
   expect(detectInvocation(join(root, 'other'), undefined, entry)).toEqual(['node', entry]);
 });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
 
-/** The program as a process: what only shows there. `npm test` builds it first. */
+/** These tests start the built CLI as a process, to cover pipes, signals and exit codes. */
 const MAIN = compiledEntry('src/cli/main.ts');
 const folder = mkdtempSync(join(tmpdir(), 'main-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -19,39 +19,52 @@ function shell(command: string, env: Record<string, string> = {}): Promise<{ cod
   });
 }
 
-test('a reader who goes away is no crash', async () => {
+test('refuses to start on native Windows and advises WSL', async () => {
+  const fakeWindows = join(folder, 'fake-windows.cjs');
+  writeFileSync(fakeWindows, "Object.defineProperty(process, 'platform', { value: 'win32' });");
+  expect(await shell(`node --require ${fakeWindows} ${MAIN} list systems`)).toEqual({
+    code: 2,
+    out: '',
+    err: expect.stringMatching(/^Touchstone does not run on native Windows.*\nUse WSL instead/),
+  });
+});
+
+test('exits normally if the reader closes the pipe', async () => {
   expect(await shell('$T list scenarios | head -n 1 | wc -l')).toEqual({ code: 0, out: '1\n', err: '' });
 });
 
 const testWithDevFull = existsSync('/dev/full') ? test : test.skip;
 
-testWithDevFull.each(['list scenarios', '--help'])('results that cannot be written are an error: %s', async (args) => {
-  const { code, err } = await shell(`$T ${args} > /dev/full`);
-  expect([code, err]).toEqual([2, expect.stringContaining('cannot write standard output: there is no space left')]);
-});
+testWithDevFull.each(['list scenarios', '--help'])(
+  'exits with 2 if the output of %s cannot be written',
+  async (args) => {
+    const { code, err } = await shell(`$T ${args} > /dev/full`);
+    expect([code, err]).toEqual([2, expect.stringContaining('cannot write standard output: no space left on device')]);
+  },
+);
 
-test('large output is whole, also through a pipe', async () => {
+test('writes large output to a pipe completely', async () => {
   const scenario = join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml');
   const { code, out } = await shell(`$T run ${scenario} --sim --json --out json | cat`);
   expect(code).toBe(0);
   expect(JSON.parse(out).runs).toHaveLength(1);
 }, 30_000);
 
-test('an original input from standard input', async () => {
+test('reads an assignment input from standard input', async () => {
   const { code, out } = await shell("printf 'balance 1\\n' | $T run --system mutex-ledger --input - --sim --out input");
   expect([code, out.trimEnd().split('\n').at(-1)]).toEqual([0, 'Balance: $10.0']);
 }, 30_000);
 
-test('a broker that does not answer, from the environment: 4, and no stack', async () => {
+test('exits with 4, without a stack or password, if the broker in TOUCHSTONE_NATS_URL is unreachable', async () => {
   const scenario = join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml');
   const env = { TOUCHSTONE_NATS_URL: 'nats://user:secret@127.0.0.1:1' };
   const { code, out, err } = await shell(`$T run ${scenario} --out broken`, env);
   expect({ code, err }).toEqual({ code: 4, err: '' });
-  expect(out).toMatch(/\nBROKEN {2}.*nats:\/\/127\.0\.0\.1:1/);
+  expect(out).toMatch(/^BROKEN {2}.*nats:\/\/127\.0\.0\.1:1/);
   expect(out).not.toContain('secret');
 }, 30_000);
 
-test('interrupted: 130, what is recorded is sealed and judged, and nothing stays behind', async () => {
+test('exits with 130 on an interrupt and leaves a history that can be checked', async () => {
   const scenario = join(folder, 'long.yaml');
   writeFileSync(scenario, 'scenario: long\nsystem: mutex-ledger\nworkload: {operations: 1000000}\n');
   const child = spawn(process.execPath, [MAIN, 'run', scenario, '--out', 'long'], { cwd: folder });
@@ -63,8 +76,8 @@ test('interrupted: 130, what is recorded is sealed and judged, and nothing stays
   while (!isRecording(join(folder, 'long'))) await new Promise((resolve) => setTimeout(resolve, 20));
   child.kill('SIGINT');
   expect(await ended).toBe(130);
-  expect(err).toContain('Interrupted: ending the run.');
-  expect(out).toContain('\nBROKEN  interrupted\n');
+  expect(err).toContain('Interrupted: stopping the run.');
+  expect(out).toMatch(/^BROKEN {2}interrupted$/m);
   const { code } = await shell('$T check long/*/history.jsonl');
   expect([0, 3]).toContain(code);
 }, 60_000);

@@ -20,7 +20,7 @@ const console: CliConsole = {
   err: createWriter(process.stderr, 'standard error'),
   columns(stream) {
     const { isTTY, columns } = stream === 'out' ? process.stdout : process.stderr;
-    // A terminal may not know how wide it is.
+    // Some terminals report a width of 0.
     return isTTY === true ? columns || 80 : undefined;
   },
   env: process.env,

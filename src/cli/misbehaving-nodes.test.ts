@@ -10,18 +10,18 @@ import { guardFolder, removeGuardedFolder } from '../nats/process-groups.js';
 import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
 import { EXIT } from './exit-code.js';
 
-/** Nodes, brokers and runners that misbehave or die: the program ends by itself, names who it was, and leaves nothing behind. */
+/** When a node, broker or runner misbehaves or dies, the CLI must exit, name the culprit and leave nothing behind. */
 
 const MAIN = compiledEntry('src/cli/main.ts');
 const HARNESS = join(PACKAGE_ROOT, 'scenarios/harness');
 const folder = mkdtempSync(join(tmpdir(), 'hostile-'));
-// What looks after this process's groups and folders lives as long as it does, and begins here: it is no trace of a run.
+// Starts this process's cleanup watchdog now, so that it is not mistaken for a leftover of a run.
 guardFolder(folder);
 afterAll(() => removeGuardedFolder(folder));
 
-/** What a run leaves, as long as it leaves it. */
+/** The places where a run can leave something behind. */
 interface RunArtifacts {
-  /** Stands in the environment of every process that comes of this run. */
+  /** A value in the environment of every process that the run starts. */
   marker: string;
   temporary: string;
   runs: string;
@@ -30,7 +30,7 @@ interface RunArtifacts {
 interface Run extends RunArtifacts {
   child: ChildProcess;
   out: string;
-  /** Its exit code, or the signal that it died of. */
+  /** Resolves to the exit code, or to the signal that killed the runner. */
   ended: Promise<number | string>;
 }
 
@@ -43,7 +43,7 @@ function newArtifacts(): RunArtifacts {
   return { marker, temporary, runs: join(folder, `runs-${count}`) };
 }
 
-/** The runner as a process of its own, which can die. */
+/** Starts the runner as a separate process, so that it can be killed. */
 function startRunner(...args: string[]): Run {
   const artifacts = newArtifacts();
   const { TOUCHSTONE_NATS_URL: _url, ...inherited } = process.env;
@@ -58,7 +58,7 @@ function startRunner(...args: string[]): Run {
   return run;
 }
 
-/** The runner in this process: its nodes and its broker are processes all the same. */
+/** Runs the CLI in this process. Its nodes and broker are still separate processes. */
 async function runInProcess(...args: string[]): Promise<RunArtifacts & { code: number; out: string }> {
   const artifacts = newArtifacts();
   const { TMPDIR, HOSTILE_MARK } = process.env;
@@ -74,7 +74,7 @@ async function runInProcess(...args: string[]): Promise<RunArtifacts & { code: n
   }
 }
 
-/** Ids and command lines of the processes that come of a run and are alive. */
+/** Returns the live processes that a run started. */
 function processesOf({ marker }: RunArtifacts): { pid: number; command: string }[] {
   const listed = spawnSync('ps', ['axeww', '-o', 'pid=,stat=,command='], { encoding: 'utf8', maxBuffer: 2 ** 26 });
   return listed.stdout.split('\n').flatMap((line) => {
@@ -83,7 +83,7 @@ function processesOf({ marker }: RunArtifacts): { pid: number; command: string }
   });
 }
 
-/** Waits until nothing is left of a run: no process, no temporary file. Never resolves where something stays. */
+/** Waits until a run has no processes and no temporary files left. If any remain, the test times out. */
 async function waitForCleanup(run: RunArtifacts): Promise<void> {
   while (readdirSync(run.temporary).length > 0 || processesOf(run).length > 0)
     await new Promise((resolve) => setTimeout(resolve, 20));
@@ -97,7 +97,7 @@ function historyPathOf({ runs }: RunArtifacts): string | undefined {
 
 const historyOf = (run: RunArtifacts): History => readHistoryFile(historyPathOf(run)!);
 
-/** Waits until so much of the history is on disk, and gives its path. */
+/** Waits until the history file has at least `bytes` bytes, and returns its path. */
 async function waitForHistory(run: Run, bytes: number): Promise<string> {
   for (;;) {
     const path = historyPathOf(run);
@@ -106,38 +106,47 @@ async function waitForHistory(run: Run, bytes: number): Promise<string> {
   }
 }
 
-/** Every scenario of the folder that is about a misdeed: exit code, what is said of whom, and whether broker matters. */
-const EXPECTED_RESULTS: Record<string, [code: number, said: RegExp, where?: 'both']> = {
-  'garbage-bytes': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is no message: not UTF-8\.$/m],
-  'deep-json': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is no message: nested deeper than 64\.$/m],
+/** For each scenario with a misbehaving node: the exit code, the expected output, and whether to test it on both brokers. */
+const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 'both']> = {
+  'garbage-bytes': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is not a valid message: not UTF-8\.$/m],
+  'deep-json': [
+    0,
+    /^FAIL {2}protocol\/garbled: n2 sent n1 a payload that is not a valid message: nested deeper than 64\.$/m,
+  ],
   'large-message': [0, /^FAIL {2}protocol\/garbled: n2 sent n1 .*: 2097\d+ bytes; the limit is 1048576\.$/m],
   'enormous-message': [0, /^FAIL {2}protocol\/misbehaved: n2 announced a payload above the limit/m, 'both'],
   'forged-subject': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "ts\.\w+\.out\.n3\.1\.n1"\.$/m, 'both'],
   'forged-envelope': [
     0,
-    /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type RELEASE, but its src says "n3"\.$/m,
+    /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type RELEASE, but its src field is "n3"\.$/m,
   ],
   'endless-flood': [
     0,
-    /^FAIL {2}protocol\/misbehaved: n2 was cut off: it published over \d+ bytes, when \w+ had/m,
+    /^FAIL {2}protocol\/misbehaved: n2 was killed for publishing more than \d+ bytes after receiving \w+ message/m,
     'both',
   ],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
   'hostile-words': [0, /^ +n2 sent n1 a message of type \\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
-  'death-inside': [0, /^FAIL {2}protocol\/died: n3 ended by itself: code 3: I die while I have the ledger; /m],
-  'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 ended by itself: SIGKILL\.$/m],
+  'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly: code 3: exiting while holding the lock\. /m],
+  'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly: SIGKILL\.$/m],
   'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
   'much-output': [0, /^PASS {2}1 check passed\.$/m],
-  'never-ready': [4, /^BROKEN {2}n1 did not answer init within 1 s$/m],
+  'never-ready': [4, /^BROKEN {2}n1 did not reply to init within 1 s$/m],
   'exit-at-start': [
     1,
-    /^FAIL {2}protocol\/died: n2 ended by itself: code 3: I will not\.\nBROKEN {2}n2 exited before/m,
+    /^FAIL {2}protocol\/died: n2 exited unexpectedly: code 3: startup failed\.\nBROKEN {2}n2 exited before/m,
   ],
 };
 
-test('every scenario of the folder that promises an exit code is tried', () => {
+/** Returns the exit code that the comment at the top of a harness scenario gives. */
+function documentedExitCode(file: string): string | undefined {
+  const text = readFileSync(join(HARNESS, file), 'utf8').replaceAll('\n# ', ' ');
+  return /\bexit code is (\d+)/.exec(text)?.[1];
+}
+
+test('covers every harness scenario that documents an exit code', () => {
   const files = readdirSync(HARNESS).filter((file) => file.endsWith('.yaml'));
-  const documented = files.filter((file) => readFileSync(join(HARNESS, file), 'utf8').includes('\n# Exit code'));
+  const documented = files.filter((file) => documentedExitCode(file) !== undefined);
   expect(documented.sort()).toEqual(
     Object.keys(EXPECTED_RESULTS)
       .map((name) => `${name}.yaml`)
@@ -145,20 +154,20 @@ test('every scenario of the folder that promises an exit code is tried', () => {
   );
 });
 
-test.each(Object.entries(EXPECTED_RESULTS))('%s says its exit code', (name, [code]) => {
-  expect(readFileSync(join(HARNESS, `${name}.yaml`), 'utf8')).toMatch(new RegExp(`^# Exit code ${code}\\b`, 'm'));
+test.each(Object.entries(EXPECTED_RESULTS))('%s documents its exit code', (name, [code]) => {
+  expect(documentedExitCode(`${name}.yaml`)).toBe(String(code));
 });
 
-/** Where a nats-server is named, as .ci/run does, what the broker matters for is tried on that, too. */
+/** If NATS_SERVER_BIN is set, as in CI, the broker-dependent cases also run on a real nats-server. */
 const BROKERS = process.env.NATS_SERVER_BIN === undefined ? ['embedded'] : ['embedded', 'server'];
 
 const cases = Object.entries(EXPECTED_RESULTS).flatMap(([name, [code, pattern, where]]) => {
   const brokers = where === 'both' ? BROKERS : ['embedded'];
-  return brokers.map((broker) => ({ name, code, said: pattern, broker }));
+  return brokers.map((broker) => ({ name, code, pattern, broker }));
 });
 
-// The contract of the brokers insists on a nats-server in CI.
-test.each(cases)('$name on $broker', async ({ name, code, said: pattern, broker }) => {
+// The broker contract tests fail in CI if nats-server is missing, so these cases cannot be skipped there unnoticed.
+test.each(cases)('reports $name and cleans up, on broker $broker', async ({ name, code, pattern, broker }) => {
   const run = await runInProcess(join('scenarios/harness', `${name}.yaml`), '--nats', broker);
   expect([run.code, run.out]).toEqual([code, expect.stringMatching(pattern)]);
   expect(run.out).not.toMatch(/[^\P{C}\n]|^\s*::|##\w*\[/mu);
@@ -170,7 +179,7 @@ test.each(cases)('$name on $broker', async ({ name, code, said: pattern, broker 
   expect(existsSync(output) ? statSync(output).size : 0).toBeLessThan(2 ** 22 + 100);
 });
 
-test('where no scenario expects it, a node that misbehaves is exit code 1', async () => {
+test('exits with 1 for a misbehaving node that the scenario does not expect', async () => {
   const scenario = 'scenarios/mutex-ledger/reference-contention.yaml';
   const run = startRunner(scenario, '--node', 'node scenarios/harness/nodes/hostile.js garbage');
   expect(await run.ended).toBe(EXIT.notAsExpected);
@@ -178,7 +187,7 @@ test('where no scenario expects it, a node that misbehaves is exit code 1', asyn
   await waitForCleanup(run);
 });
 
-/** A run that would go on for an hour. */
+/** Starts a run that would take about an hour. */
 function startLong(broker: string): Run {
   const scenario = join(folder, 'long.yaml');
   writeFileSync(scenario, 'scenario: long\nsystem: mutex-ledger\nworkload: {operations: 10000000}\n');
@@ -186,7 +195,7 @@ function startLong(broker: string): Run {
 }
 
 test.each(BROKERS)(
-  'the runner is killed, on %s: its history is torn and readable, and nothing else stays',
+  'a killed runner leaves a truncated but readable history and nothing else, on broker %s',
   async (broker) => {
     const run = startLong(broker);
     await waitForHistory(run, 100_000);
@@ -200,7 +209,7 @@ test.each(BROKERS)(
   },
 );
 
-test.each(BROKERS)('the runner is interrupted, on %s: its history is sealed', async (broker) => {
+test.each(BROKERS)('an interrupted runner seals its history, on broker %s', async (broker) => {
   const run = startLong(broker);
   await waitForHistory(run, 100_000);
   run.child.kill('SIGINT');
@@ -210,7 +219,7 @@ test.each(BROKERS)('the runner is interrupted, on %s: its history is sealed', as
   expect([history.ending, kindsOf(history).includes('run/unsettled')]).toEqual(['sealed', true]);
 });
 
-test('the broker is killed: it is named, and its nodes are not to blame', async () => {
+test('blames a killed broker and not the nodes', async () => {
   if (findNatsServer() === undefined) return;
   const run = startLong('server');
   await waitForHistory(run, 100_000);

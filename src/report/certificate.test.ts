@@ -14,7 +14,7 @@ const verdict = (transactions: number): Verdict => ({
   },
 });
 
-test('a short certificate is printed, a long one only named', () => {
+test('keeps a short certificate and replaces the lists of a long one with a note', () => {
   const short = verdict(10_000);
   expect(withShortCertificate(short)).toBe(short);
   expect(withShortCertificate(verdict(10_001))).toEqual({
@@ -22,7 +22,7 @@ test('a short certificate is printed, a long one only named', () => {
     certificate: {
       kind: 'order',
       level: 'serializable',
-      omitted: '10001 entries; check --certificate FILE writes them',
+      omitted: '10001 entries; use check --certificate FILE to write them',
     },
   });
 });

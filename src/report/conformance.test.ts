@@ -11,7 +11,7 @@ const runs: ConformanceRun[] = [
   { number: 3, report: { ...PASSED, notExercised: ['hash-chain'] } },
 ];
 
-test('what holds in which scenario, and the reason for every gap', () => {
+test('marks each check in each scenario and gives the reason for every gap', () => {
   expect(formatConformanceTable(runs).split('\n')).toEqual([
     '                  1  2  3',
     'hash-chain        +  +  .',
@@ -19,27 +19,33 @@ test('what holds in which scenario, and the reason for every gap', () => {
     'progress          .  ?  .',
     '',
     'mutual-exclusion: contention',
-    'progress: contention; it would show in a run without that',
+    'progress: contention; rerun without crashes',
     '',
   ]);
 });
 
-test('what ran by default is a gap where a node tells too little, and none where there was nothing to judge', () => {
+test('marks a default check as undecided if evidence is missing, but not if it was not exercised', () => {
   const tableFor = (reason: 'ambiguous' | 'vacuous') => {
-    const check = { ...sampleVerdict('unknown', 'n1 does not tell'), reason };
+    const check = { ...sampleVerdict('unknown', 'n1 reports no events'), reason };
     const report = { ...PASSED, checks: [check], notExercised: ['progress'] };
     return formatConformanceTable([{ number: 1, report }]).split('\n');
   };
-  expect(tableFor('ambiguous').slice(1, 4)).toEqual(['progress  ?', '', expect.stringContaining('n1 does not tell')]);
+  expect(tableFor('ambiguous').slice(1, 4)).toEqual([
+    'progress  ?',
+    '',
+    expect.stringContaining('n1 reports no events'),
+  ]);
   expect(tableFor('vacuous')[1]).toBe('progress  .');
 });
 
-test('gaps have names that stay the same from run to run', () => {
+test("identifies a gap by the scenario's file name and the rule or outcome", () => {
+  const report = { ...FAILED, file: 'scenarios/mutex-ledger/reference-contention.yaml' };
+  expect(conformanceGaps([{ number: 1, report }])).toEqual(['reference-contention: mutual-exclusion/safety']);
   expect(conformanceGaps(runs)).toEqual(['contention: mutual-exclusion/safety']);
   const undecided = { ...PASSED, asExpected: false, verdict: 'unknown' as const };
   expect(conformanceGaps([{ number: 1, report: undecided }])).toEqual(['contention: unknown']);
 });
 
-test('a picture says in how many scenarios all runs were right', () => {
+test('the badge counts the scenarios in which every run was as expected', () => {
   expect(renderBadge(runs)).toContain('aria-label="mutex-ledger: 2 of 3"');
 });

@@ -2,18 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { HOSTILE_STRINGS } from '../../test/support/report/hostile-strings.js';
 import { escapeTerminal, escapeXml, quoteShellWord, stringifySafely } from './escape.js';
 
-/** Everything a terminal or a build server could obey, or an eye could not see. */
+/** Matches anything that a terminal or CI server could execute, and invisible characters. */
 const DANGEROUS = /[\p{Cc}\p{Zl}\p{Zp}\p{NChar}\p{Bidi_Control}\u200b-\u200f\u2060\ufeff\u00ad]|##\w*\[|^\s*::/u;
 const hostile = Object.entries(HOSTILE_STRINGS);
 
-describe('forTerminal', () => {
-  test.each(hostile)('%s', (_, text) => {
+describe('escapeTerminal', () => {
+  test.each(hostile)('neutralizes %s', (_, text) => {
     const shown = escapeTerminal(text);
     expect(shown).not.toMatch(DANGEROUS);
     expect(shown).not.toMatch(/\p{Cs}/u);
   });
 
-  test('spells out what it cannot show, and leaves the rest', () => {
+  test('escapes unprintable characters and keeps all others', () => {
     expect(escapeTerminal('Zoë 金 → \u001b[2J\n\u202e\u{e0041}\ud800')).toBe(
       'Zoë 金 → \\x1b[2J\\n\\u202e\\u{e0041}\\ud800',
     );
@@ -21,23 +21,23 @@ describe('forTerminal', () => {
   });
 });
 
-describe('forXml', () => {
-  test.each(hostile)('%s', (_, text) => {
+describe('escapeXml', () => {
+  test.each(hostile)('neutralizes %s', (_, text) => {
     const shown = escapeXml(text);
     expect(shown).not.toMatch(/[<>"'\p{Cc}\p{NChar}]/u);
     expect(shown.replace(/&(amp|lt|gt|quot|#39|#9|#10|#13);/g, '')).not.toContain('&');
   });
 
-  test('an XML reader gets the text back', () => {
+  test('uses entities for markup and backslash escapes for characters that XML forbids', () => {
     expect(escapeXml('a<b> & "c" \'d\'\n\u0000')).toBe('a&lt;b&gt; &amp; &quot;c&quot; &#39;d&#39;&#10;\\x00');
   });
 });
 
-describe('forShell', () => {
+describe('quoteShellWord', () => {
   test.each(hostile)('bash reads one word: %s', (_, text) => {
     const word = quoteShellWord(text);
     expect(word).not.toMatch(DANGEROUS);
-    // Bash has no word for NUL or half a character: those never come out of a file name or an argument.
+    // Bash cannot represent NUL or a lone surrogate. Neither can occur in a file name or an argument.
     if (/\0|\p{Cs}/u.test(text)) return;
     const read = execFileSync('bash', ['-c', `printf %s ${word}`.replace(/^printf %s --/, 'printf %s "" --')], {
       env: { ...process.env, LC_ALL: 'C.UTF-8' },
@@ -45,7 +45,7 @@ describe('forShell', () => {
     expect(read.toString()).toBe(text);
   });
 
-  test('leaves plain words bare', () => {
+  test('does not quote plain words', () => {
     expect(['scenarios/a-b.yaml', '--seed', '7', 'nats://h:4222', 'two words', "it's"].map(quoteShellWord)).toEqual([
       'scenarios/a-b.yaml',
       '--seed',
@@ -57,8 +57,8 @@ describe('forShell', () => {
   });
 });
 
-describe('forJson', () => {
-  test.each(hostile)('the same value comes back, and a terminal may see it: %s', (_, text) => {
+describe('stringifySafely', () => {
+  test.each(hostile)('round-trips and is safe for a terminal: %s', (_, text) => {
     const shown = stringifySafely({ text, [text]: [text] });
     expect(shown).not.toMatch(DANGEROUS);
     expect(JSON.parse(shown)).toEqual({ text, [text]: [text] });

@@ -8,14 +8,14 @@ import {
   truncateText,
 } from './format.js';
 
-test('durations', () => {
+test('formats durations and timestamps', () => {
   expect(
     [0, 850, 12_345, 12_345_678, 999_900_000, 4_214_000_000, 59_000_000_000, 200_000_000_000].map(formatElapsed),
   ).toEqual(['0 ns', '850 ns', '12.3 µs', '12.3 ms', '1000 ms', '4.21 s', '59 s', '3 min 20 s']);
   expect(formatTimestamp(31_204_500)).toBe('31.204 ms');
 });
 
-test('names and lists', () => {
+test('splits identifiers and joins lists', () => {
   expect(['criticalSections', 'blocks-appended', 'ok'].map(splitIdentifier)).toEqual([
     'critical sections',
     'blocks appended',
@@ -24,7 +24,7 @@ test('names and lists', () => {
   expect([[], ['a'], ['a', 'b'], ['a', 'b', 'c']].map(joinWithAnd)).toEqual(['', 'a', 'a and b', 'a, b and c']);
 });
 
-test('what a check counted', () => {
+test('formats coverage counters in the singular and plural', () => {
   expect([
     formatCounter(1, 'criticalSections'),
     formatCounter(1, 'replies'),
@@ -33,7 +33,7 @@ test('what a check counted', () => {
   ]).toEqual(['1 critical section', '1 reply', '1 applied', '1,204 blocks']);
 });
 
-test('data is cut, and made harmless', () => {
+test('truncates and escapes event data', () => {
   expect(formatFields({ to: 'n2', amount: 4, note: 'a b', list: [1, { x: null }] }, 80)).toBe(
     'to=n2 amount=4 note="a b" list=[1,{"x":null}]',
   );

@@ -2,7 +2,7 @@ import { HOSTILE_STRINGS } from '../../test/support/report/hostile-strings.js';
 import { sampleReport } from '../../test/support/report/sample-report.js';
 import { renderJsonReport } from './json.js';
 
-test('one document with the fixed keys', () => {
+test('renders one document with the documented keys', () => {
   const report = sampleReport();
   expect(JSON.parse(renderJsonReport('1.2.3', [report, { ...report, broken: 'the broker died' }]))).toEqual({
     version: '1.2.3',
@@ -27,13 +27,13 @@ test('one document with the fixed keys', () => {
   });
 });
 
-test('what is not there is null', () => {
+test('uses null for a missing history or scenario', () => {
   const { history: _history, scenario: _scenario, ...report } = sampleReport();
   const [run] = JSON.parse(renderJsonReport('1.2.3', [report])).runs;
   expect([run.history, run.scenario]).toEqual([null, null]);
 });
 
-test.each(Object.entries(HOSTILE_STRINGS))('comes back whole: %s', (_, text) => {
+test.each(Object.entries(HOSTILE_STRINGS))('round-trips hostile text: %s', (_, text) => {
   const report = sampleReport(text);
   const [run] = JSON.parse(renderJsonReport('1.2.3', [report])).runs;
   expect(run).toMatchObject({ scenario: text, checks: report.checks, unmet: report.unmet });

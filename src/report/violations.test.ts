@@ -5,26 +5,40 @@ import { sampleReport, sampleVerdict } from '../../test/support/report/sample-re
 import { renderJunit } from './ci/junit.js';
 import { formatHistoryOverview } from './terminal/history-overview.js';
 import { renderTerminalReport } from './terminal/terminal-report.js';
-import { firstViolationPerRule } from './violations.js';
+import { firstViolationPerRule, numberViolations } from './violations.js';
 
 const history = sampleHistory();
 
-/** What a check says that found rules broken so often. */
+/** Builds a failing verdict with the given number of violations of each rule. */
 function verdictWith(times: Record<string, number>): Verdict {
   const findings = createFindings(history);
   for (const [rule, count] of Object.entries(times))
-    for (let i = 0; i < count; i++) findings.violation(rule, `${rule} number ${i + 1}`, step('it is so', 1));
+    for (let i = 0; i < count; i++) findings.violation(rule, `${rule} number ${i + 1}`, step('n2 starts', 1));
   const { violations, counts, warnings = [], unjudged = [] } = findings.done({});
   return { ...sampleVerdict('fail'), violations, coverage: { counts, warnings, unjudged } };
 }
 
-test('violations that a check found and did not list are counted', () => {
+test('numbers the first violation of each rule before all repeats', () => {
+  const checks = [verdictWith({ lost: 2, ghost: 2 }), { ...verdictWith({ lost: 1 }), checker: 'progress' }];
+  expect(
+    numberViolations(checks).map(({ number, checker, violation }) => `${number} ${checker} ${violation.summary}`),
+  ).toEqual([
+    '1 mutual-exclusion lost number 1',
+    '2 mutual-exclusion ghost number 1',
+    '3 progress lost number 1',
+    '4 mutual-exclusion lost number 2',
+    '5 mutual-exclusion ghost number 2',
+  ]);
+  expect(firstViolationPerRule(checks).map(({ number }) => number)).toEqual([1, 2, 3]);
+});
+
+test('counts the violations that a check found but did not list', () => {
   const check = verdictWith({ lost: 30, 'credit-twice': 45, ghost: 20, overlap: 1 });
   const more = firstViolationPerRule([check]).map(({ violation, more }) => [violation.rule, more]);
   expect(Object.fromEntries(more)).toEqual({ lost: 29, 'credit-twice': 44, ghost: 19, overlap: 0 });
 });
 
-test('so they are in every report', () => {
+test('includes unlisted violations in the counts of every report', () => {
   const report = { ...sampleReport(), checks: [verdictWith({ lost: 30 })] };
   expect(renderTerminalReport(report, history)).toContain('mutual-exclusion/lost  and 29 more like it');
   expect(renderJunit([report])).toContain('<system-err>29 further violations</system-err>');
@@ -33,7 +47,7 @@ test('so they are in every report', () => {
   expect(lines).toContain('and 29 more like it');
 });
 
-test('a run without violations that did not pass says why', () => {
+test('the overview explains why a history without violations did not pass', () => {
   const lines = [...formatHistoryOverview(history, [], ['show'], undefined, 'n1 did not answer init')].join('\n');
-  expect(lines).toContain('No violations.\n  It did not pass all the same: n1 did not answer init\n');
+  expect(lines).toContain('No violations.\n  The history still did not pass: n1 did not answer init\n');
 });

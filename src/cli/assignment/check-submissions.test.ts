@@ -29,34 +29,34 @@ const EMPTY = write('empty.txt', '');
 
 const check = (...args: string[]) => runCli(['check', '--system', 'paxos-bank', '--input', INPUT, ...args]);
 
-test('a line for each, whatever form it has, and the same as a table', async () => {
+test('prints one line per submission and writes the same table as CSV', async () => {
   const csv = join(folder, 'new/marks.csv');
   const { code, out } = await check(join(folder, 'all'), UTF16_OUTPUT, EMPTY, '--csv', csv);
   expect(code).toBe(1);
   expect(out.split('\n').map((line) => line.replace(/\s+/g, ' ').slice(0, 38))).toEqual([
     'anna pass',
-    'berta fail n1 says that 1 holds 4, and',
+    'berta fail a read of account 1 at n1 r',
     'wide.txt pass',
     expect.stringMatching(/^empty.txt unreadable /),
     '',
-    '2 of 4 pass.',
+    '2 of 4 passed.',
     '',
   ]);
   expect(readFileSync(csv, 'utf8')).toContain('berta,fail,linearizability/no-order,');
 });
 
-test('what is judged in none of them is said once', async () => {
+test('prints a warning that applies to all submissions once', async () => {
   const input = write('status.csv', '1,"(1, 2, 3)",\n,PrintStatus(1),\n');
   const { err } = await runCli(['check', '--system', 'paxos-bank', '--input', input, join(folder, 'all')]);
-  expect(err).toBe('Of all: what PrintStatus should print is not judged, nor whether it is there.\n');
+  expect(err).toBe('All submissions: the output of PrintStatus is not checked and may be absent.\n');
 });
 
-test('an input that cannot be read is nobody else’s fault', async () => {
+test('exits with 2 if the assignment input cannot be read', async () => {
   const { code, err } = await runCli(['check', '--system', 'paxos-bank', '--input', EMPTY, UTF16_OUTPUT]);
-  expect([code, err]).toEqual([2, expect.stringContaining('no payment in it')]);
+  expect([code, err]).toEqual([2, expect.stringContaining('the input has no transfers')]);
 });
 
-test('thirty submissions in a folder: one command, and the right table', async () => {
+test('checks a directory of thirty submissions', async () => {
   const [input, all, csv] = [write('thirty.json', THIRTY_INPUT), join(folder, 'thirty'), join(folder, 'thirty.csv')];
   mkdirSync(all);
   for (const [name, [file]] of Object.entries(THIRTY_SUBMISSIONS)) writeFileSync(join(all, name), file);
@@ -69,7 +69,7 @@ test('thirty submissions in a folder: one command, and the right table', async (
     Object.entries(THIRTY_SUBMISSIONS).map(([name, [, verdict]]) => [name, verdict]),
   );
   for (const [name, , description = ''] of rows) expect(description).toMatch(THIRTY_SUBMISSIONS[name!]![2]);
-  expect([code, out]).toEqual([1, expect.stringContaining('\n13 of 30 pass.\n')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('\n13 of 30 passed.\n')]);
   expect(readFileSync(csv, 'utf8')).toContain('25-empty.json,unreadable,,the output is empty');
 });
 
@@ -79,23 +79,19 @@ test.each<[string, Record<string, string>, string[]]>([
     { 'customers.json': '[{"id": 1, "recv": []}]', 'more.json': '[{"id": 2, "recv": []}]' },
     ['x'],
   ],
+  ['one output among source files', { 'out.json': CORRECT_OUTPUT, 'main.py': 'print(1)', 'src/a.py': '' }, ['x']],
   [
-    'an output among sources and a copy that lies deeper',
-    { 'out.json': CORRECT_OUTPUT, 'main.py': 'print(1)', 'src/a.py': '' },
-    ['x'],
-  ],
-  [
-    'a packed one among outputs',
+    'an archive among outputs',
     { 'a.json': CORRECT_OUTPUT, 'b.json': CORRECT_OUTPUT, 'c.zip': 'PK\u0003\u0004', 'd.py': '' },
     ['a.json', 'b.json', 'c.zip'],
   ],
-  ['two whole outputs', { 'a.json': CORRECT_OUTPUT, 'b.json': CORRECT_OUTPUT }, ['a.json', 'b.json']],
+  ['two complete outputs', { 'a.json': CORRECT_OUTPUT, 'b.json': CORRECT_OUTPUT }, ['a.json', 'b.json']],
   [
-    'folders, of which one is empty, and a note',
+    'a note and two subdirectories, one of them empty',
     { 'ana/o.json': CORRECT_OUTPUT, 'bo/.keep': '', 'read.txt': 'hi' },
     ['ana', 'bo'],
   ],
-])('a folder with %s', async (_, files, names) => {
+])('finds the submissions in a directory with %s', async (_, files, names) => {
   const input = write('thirty.json', THIRTY_INPUT);
   const directory = join(mkdtempSync(join(folder, 'case-')), 'x');
   for (const [name, text] of Object.entries(files)) {
@@ -111,12 +107,12 @@ test.each<[string, Record<string, string>, string[]]>([
   ).toEqual(names);
 });
 
-test('two whole outputs are no parts of one', async () => {
+test('rejects two complete outputs given as parts of one', async () => {
   const [input, one, two] = [
     write('thirty.json', THIRTY_INPUT),
     write('one.json', CORRECT_OUTPUT),
     write('two.json', CORRECT_OUTPUT),
   ];
   const { code, err } = await runCli(['check', '--system', 'branch-bank', '--input', input, '--output', one, two]);
-  expect([code, err]).toEqual([2, expect.stringContaining('these are two whole outputs')]);
+  expect([code, err]).toEqual([2, expect.stringContaining('they are separate outputs')]);
 });

@@ -1,4 +1,4 @@
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { setImportWarnings } from '../../history/import/warnings.js';
 import { HistoryError } from '../../history/io/errors.js';
@@ -28,7 +28,7 @@ export function wantsAssignmentOutput({ system, input, output }: AssignmentFlags
  * this or a file is missing, and AssignmentInputError if a file cannot be parsed.
  */
 export function readAssignmentOutput({ system: name, input, output }: AssignmentFlags): History {
-  if (!Object.hasOwn(SYSTEMS, name!)) throw unknownNameError('system', name!, Object.keys(SYSTEMS));
+  if (!Object.hasOwn(SYSTEMS, name!)) throw unknownValueError('system', name!, Object.keys(SYSTEMS));
   const { readOutput } = SYSTEMS[name!]!;
   if (readOutput === undefined) {
     const supported = Object.values(SYSTEMS).filter((system) => system.readOutput !== undefined);

@@ -1,6 +1,6 @@
 import { chooseHost } from '../../app/host-choice.js';
 import { ensureProgramsRunnable } from '../../app/node-programs.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
@@ -32,7 +32,7 @@ export async function runAssignmentInput(
     throw new UsageError(
       "--input cannot be combined with --json, because it prints the assignment output on stdout. Read verdict.json in the run's directory instead.",
     );
-  if (!Object.hasOwn(SYSTEMS, name)) throw unknownNameError('system', name, Object.keys(SYSTEMS));
+  if (!Object.hasOwn(SYSTEMS, name)) throw unknownValueError('system', name, Object.keys(SYSTEMS));
   const system = SYSTEMS[name]!;
   if (system.readInput === undefined)
     throw new UsageError(`${name} has no assignment input format. Run a scenario instead.`);

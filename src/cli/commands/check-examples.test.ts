@@ -3,15 +3,16 @@ import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
-/** The commands of examples/transactions/README.md come to what it says. */
+/** Runs the commands in examples/transactions/README.md and compares their exit codes with the documented ones. */
 const README = readFileSync(join(PACKAGE_ROOT, 'examples/transactions/README.md'), 'utf8');
 const COMMANDS = [...README.matchAll(/^npx touchstone (.*?) +# exit (\d)$/gm)].map(([, args, code]) => ({
-  words: args!.split(' ').map((word) => (word.startsWith('examples/') ? join(PACKAGE_ROOT, word) : word)),
+  args: args!.split(' ').map((arg) => (arg.startsWith('examples/') ? join(PACKAGE_ROOT, arg) : arg)),
   code: Number(code),
 }));
 
-test('there are some', () => expect(COMMANDS.length).toBe(README.split('npx touchstone').length - 1));
+test('every command in the README has a documented exit code', () =>
+  expect(COMMANDS.length).toBe(README.split('npx touchstone').length - 1));
 
-test.each(COMMANDS)('touchstone $words', async ({ words: args, code }) => {
+test.each(COMMANDS)('touchstone $args', async ({ args, code }) => {
   expect((await runCli(args)).code).toBe(code);
 });

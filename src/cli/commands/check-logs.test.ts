@@ -6,7 +6,7 @@ import { runCli } from '../../../test/support/cli/run-cli.js';
 import { minimalHeader } from '../../history/io/hand-written.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 
-/** `touchstone check` and `show` on logs of other tools, and on what other programs printed. */
+/** Tests `touchstone check` and `show` on imported logs and on assignment outputs. */
 const folder = mkdtempSync(join(tmpdir(), 'check-logs-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -26,7 +26,7 @@ const SKEW = writeLog(
 {:process 1, :type :ok, :f :txn, :value [[:r :y [1]] [:r :x [1]]]}
 `,
 );
-/** Long fork: two writes that two others see in different orders. */
+/** Long fork: two readers see two writes in opposite orders. */
 const FORK = writeLog(
   'fork.json',
   [
@@ -85,7 +85,7 @@ const BANK = writeLog(
 `,
 );
 
-/** Exit code, and the rules that were broken. */
+/** Returns the exit code and the violated rules. */
 async function checkRules(...args: string[]): Promise<[number, string[]]> {
   const { code, out } = await runCli(['check', ...args, '--json']);
   const checks = JSON.parse(out).runs.flatMap((run: { checks: unknown[] }) => run.checks);
@@ -98,16 +98,21 @@ function rulesOf({ checker, violations }: { checker: string; violations: { rule:
 
 test.each<[string, string[], number, string[]]>([
   ['write skew is not serializable', [SKEW], 1, ['serializability/write-skew']],
-  ['but snapshot isolation', [SKEW, '--level', 'snapshot-isolation'], 0, []],
-  ['a long fork is no snapshot isolation', [FORK, '--level', 'snapshot-isolation'], 1, ['serializability/long-fork']],
-  ['but causal', [FORK, '--level', 'causal'], 0, []],
-  ['a stale read is not causal', [STALE, '--level', 'causal'], 1, ['serializability/G-single']],
-  ['but read atomic', [STALE, '--level', 'read-atomic', '--format', 'awdit'], 0, []],
-  ['an aborted read is nothing', [DBCOP, '--level', 'read-committed'], 1, ['serializability/G1a']],
-  ['a bank that lends', [BANK], 1, ['money-conservation/negative-balance']],
-  ['may', [BANK, '--negative-balances'], 0, []],
+  ['write skew is allowed by snapshot isolation', [SKEW, '--level', 'snapshot-isolation'], 0, []],
   [
-    'a bank with less than it should have',
+    'a long fork violates snapshot isolation',
+    [FORK, '--level', 'snapshot-isolation'],
+    1,
+    ['serializability/long-fork'],
+  ],
+  ['a long fork is causal', [FORK, '--level', 'causal'], 0, []],
+  ['a stale read is not causal', [STALE, '--level', 'causal'], 1, ['serializability/G-single']],
+  ['a stale read is allowed by read atomic', [STALE, '--level', 'read-atomic', '--format', 'awdit'], 0, []],
+  ['an aborted read violates read committed', [DBCOP, '--level', 'read-committed'], 1, ['serializability/G1a']],
+  ['a negative balance is a violation by default', [BANK], 1, ['money-conservation/negative-balance']],
+  ['--negative-balances allows a negative balance', [BANK, '--negative-balances'], 0, []],
+  [
+    'a sum that differs from --total is a violation',
     [BANK, '--negative-balances', '--total', '101'],
     1,
     ['money-conservation/read-total', 'money-conservation/read-total'],
@@ -116,27 +121,27 @@ test.each<[string, string[], number, string[]]>([
   expect(await checkRules(...args)).toEqual([code, rules]);
 });
 
-test('several logs of several formats, one of them packed', async () => {
+test('checks several logs in different formats, one of them gzipped', async () => {
   const compressed = writeLog('skew.edn.gz', gzipSync(readFileSync(SKEW)));
   expect(await checkRules(compressed, FORK, '--level', 'read-committed')).toEqual([0, []]);
 });
 
-test('what to do next says the level and the format', async () => {
+test('repeats the level and format in the suggested commands', async () => {
   const { out } = await runCli(['check', STALE, '--level', 'causal', '--format', 'plume']);
-  expect(out).toContain(`\nlook     npx touchstone show ${STALE} --violation 1 --level causal --format plume\n`);
-  expect(out).toContain(`\nagain    npx touchstone check ${STALE} --level causal --format plume\n`);
-  expect(out).toContain('\nplume (imported)\n\n  3 operations: 3 answered\n  6 events\n');
+  expect(out).toContain(`\ninspect  npx touchstone show ${STALE} --violation 1 --level causal --format plume\n`);
+  expect(out).toContain(`\nrerun    npx touchstone check ${STALE} --level causal --format plume\n`);
+  expect(out).toContain('\nplume (imported)\n\n  3 operations: 3 completed\n  6 events\n');
 });
 
-test('the certificate of a verdict, as one line', async () => {
+test('writes the certificate as one line of JSON', async () => {
   const path = join(folder, 'certificate.json');
   const { code, err } = await runCli(['check', SKEW, '--level', 'snapshot-isolation', '--certificate', path]);
-  expect({ code, err }).toEqual({ code: 0, err: `The certificate of serializability is in ${path}.\n` });
+  expect({ code, err }).toEqual({ code: 0, err: `Wrote the serializability certificate to ${path}.\n` });
   const lines = readFileSync(path, 'utf8').split('\n');
   expect([lines.length, JSON.parse(lines[0]!).certificate.kind]).toEqual([2, 'begin-commit-order']);
 });
 
-describe('a verdict of every kind of log is proved, and the proof verified', () => {
+describe('certifies and verifies a verdict for every log format', () => {
   const logs: [format: string, name: string, text: string][] = [
     [
       'touchstone',
@@ -180,98 +185,106 @@ describe('a verdict of every kind of log is proved, and the proof verified', () 
       const isFail = name.startsWith('f') && !(format === 'json' && level === 'causal');
       expect([level, code]).toEqual([level, isFail ? 1 : 0]);
       const { code: verified, out } = await runCli(['verify', proof, log]);
-      expect([verified, out.slice(0, 5)]).toEqual([0, 'HOLDS']);
+      expect([verified, out.slice(0, 5)]).toEqual([0, 'VALID']);
     }
   });
 });
 
-test('what is left out is said, and stands in the verdict', async () => {
+test('warns about ignored operations on stderr and in the verdict', async () => {
   const log = writeLog('beside.edn', `${readFileSync(SKEW, 'utf8')}{:process 7, :type :invoke, :f :drain}\n`);
-  const warning = 'left out what is no transaction: 1 :drain (in line 7)';
+  const warning = 'skipped operations that are not transactions: 1 :drain (line 7)';
   const { out, err } = await runCli(['check', log, '--level', 'snapshot-isolation', '--json']);
   expect(err).toContain(`${log}: ${warning}.\n`);
   expect(JSON.parse(out).runs[0].checks[0].coverage.warnings).toContain(warning);
 });
 
-test('a verdict says at which level', async () => {
+test('names the isolation level in the verdict', async () => {
   const { out } = await runCli(['check', SKEW, '--level', 'causal']);
   expect(out).toMatch(/\n {2}pass {5}serializability \(causal\) {2}3 transactions, /);
-  expect(out).toContain('\nPASS  causal holds.\n');
+  expect(out).toMatch(/^PASS {2}causal holds\.\n/);
   const { out: json } = await runCli(['check', SKEW, '--json']);
   expect(JSON.parse(json).runs[0].checks[0].options).toEqual({ level: 'serializable' });
 });
 
-test('the last line says which levels are ruled out, or why nobody knows', async () => {
+test('the headline names the levels that are ruled out, or why the verdict is unknown', async () => {
   const { out } = await runCli(['check', SKEW]);
   expect(out).toMatch(
-    /\nFAIL {2}serializability\/write-skew: .*; what was found rules out serializable and all that is stronger; .* still holds\.\n/,
+    /^FAIL {2}serializability\/write-skew: .*\. This failure rules out serializable and all stronger levels; .* still holds\.\n/,
   );
   const bank = await runCli(['check', BANK, '--level', 'strict']);
   expect(bank.out).toContain(
-    '\nUNKNOWN  serializability is undecided (unsupported): no read of a bank of transfers and balances says which transfers it has seen; without --level its money is judged.\n',
+    "UNKNOWN  the verdict of serializability is unknown (unsupported): reads in Jepsen's bank workload do not show which transfers they reflect; omit --level to check the balances.\n",
   );
   expect(bank.code).toBe(3);
 });
 
-test('no certificate, no file', async () => {
+test('writes no file if there is no certificate', async () => {
   const path = join(folder, 'none.json');
   const { err } = await runCli(['check', BANK, '--certificate', path]);
-  expect(err).toBe('--certificate: no check gave a certificate, so that there is no file.\n');
+  expect(err).toBe('--certificate: no checker produced a certificate, so no file was written.\n');
   expect(() => readFileSync(path)).toThrow('ENOENT');
 });
 
 test.each([
-  ['a level that is none', [SKEW, '--level', 'serialisable'], 'Did you mean serializable?'],
-  ['a format that is none', [SKEW, '--format', 'edm'], 'Did you mean edn?'],
-  ['a model that is none', [SKEW, '--model', 'registre'], 'Did you mean register?'],
-  ['a model and a level', [SKEW, '--model', 'map', '--level', 'strict'], 'give one of them'],
-  [
-    'the wrong format',
-    [SKEW, '--format', 'plume'],
-    'skew.edn:1:1: this is no operation: it begins with neither r( nor w(',
-  ],
+  ['an unknown level', [SKEW, '--level', 'serialisable'], 'Did you mean serializable?'],
+  ['an unknown format', [SKEW, '--format', 'edm'], 'Did you mean edn?'],
+  ['an unknown model', [SKEW, '--model', 'registre'], 'Did you mean register?'],
+  ['a model together with a level', [SKEW, '--model', 'map', '--level', 'strict'], 'cannot be combined with a model'],
+  ['the wrong format', [SKEW, '--format', 'plume'], 'skew.edn:1:1: invalid operation: it does not start with r( or w('],
   [
     'a scenario',
     [join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml')],
-    'reference-contention.yaml: this is a scenario; "run" takes it',
+    'reference-contention.yaml: this file is a scenario, not a history; pass it to "touchstone run"',
   ],
   [
-    'an unclear log',
+    'a log whose format cannot be detected',
     [writeLog('unclear.txt', 'hello')],
-    'say --format touchstone, edn, text, json, plume, awdit, dbcop',
+    'pass --format with one of: touchstone, edn, text, json, plume, awdit, dbcop',
   ],
   [
-    'a log that cannot be',
+    'a log that writes the same value twice',
     [writeLog('twice.txt', 'w(1,5,0,0)\nw(1,5,1,1)')],
-    'twice.txt:2:1: value 5 is written to key 1 again',
+    'twice.txt:2:1: value 5 is written to key 1 twice',
   ],
-  ['one certificate for two', [SKEW, FORK, '--certificate', 'c.json'], 'it goes with one history'],
-  ['a file below a file', [SKEW, '--certificate', join(SKEW, 'c.json')], '--certificate cannot write'],
-  ['a total of no bank', [SKEW, '--total', '5'], "--total is for Jepsen's bank, transfers and reads of all accounts"],
-  ['debts at no bank', [SKEW, '--negative-balances'], '--negative-balances is for'],
-  ['a total that is none', [BANK, '--total', 'all'], '--total takes a whole number from 0'],
-  ['half of an output', ['--system', 'branch-bank', '--input', 'i'], '--system, --input and --output go together'],
-  ['an output of no system', ['--system', 'bank', '--input', SKEW, '--output', SKEW], 'no system is called "bank"'],
-  ['an input of another kind', ['--system', 'mutex-ledger', '--input', SKEW, '--output', SKEW], 'is no command'],
-  ['an output and a history', [SKEW, '--system', 'x', '--input', 'i', '--output', 'o'], 'give one or the other'],
-  ['an output of a format', ['--system', 'x', '--input', 'i', '--output', 'o', '--format', 'edn'], '--format is for'],
+  ['--certificate with two histories', [SKEW, FORK, '--certificate', 'c.json'], 'requires exactly one history'],
+  ['an unwritable certificate path', [SKEW, '--certificate', join(SKEW, 'c.json')], '--certificate cannot write'],
+  ['--total for a log that is not a bank', [SKEW, '--total', '5'], '--total applies only to a Jepsen bank test'],
   [
-    'an output that is not there',
-    ['--system', 'branch-bank', '--input', 'no', '--output', 'o'],
-    '--input cannot read no',
+    '--negative-balances for a log that is not a bank',
+    [SKEW, '--negative-balances'],
+    '--negative-balances applies only to',
   ],
-])('refuses %s: 2, in one line', async (_, args, message) => {
+  ['a total that is not a number', [BANK, '--total', 'all'], '--total must be an integer from 0'],
+  [
+    '--system and --input without an output',
+    ['--system', 'branch-bank', '--input', 'i'],
+    '--system, --input and --output must be given together',
+  ],
+  ['an output of an unknown system', ['--system', 'bank', '--input', SKEW, '--output', SKEW], 'unknown system "bank"'],
+  ['an input in the wrong format', ['--system', 'mutex-ledger', '--input', SKEW, '--output', SKEW], 'unknown command'],
+  [
+    'an output together with a history',
+    [SKEW, '--system', 'x', '--input', 'i', '--output', 'o'],
+    '--output cannot be combined with history files',
+  ],
+  [
+    'an output together with --format',
+    ['--system', 'x', '--input', 'i', '--output', 'o', '--format', 'edn'],
+    '--format cannot be combined with --output',
+  ],
+  ['a missing input file', ['--system', 'branch-bank', '--input', 'no', '--output', 'o'], '--input cannot read no'],
+])('rejects %s with exit code 2 and a one-line error', async (_, args, message) => {
   const { code, out, err } = await runCli(['check', ...args]);
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toContain(message);
   expect(err.trim().split('\n')).toHaveLength(1);
 });
 
-test('what a program printed: as it should be, and with other money', async () => {
+test('passes a correct assignment output and fails one with a wrong balance', async () => {
   const golden = join(PACKAGE_ROOT, 'specs/branch-bank/golden');
   const args = ['--system', 'branch-bank', '--input', join(golden, 'phase-1.json'), '--output'];
   const right = await runCli(['check', ...args, join(golden, 'phase-1.out')]);
-  expect([right.code, right.out.split('\n')[0]]).toEqual([0, `output ${join(golden, 'phase-1.out')}`]);
+  expect([right.code, right.out]).toEqual([0, expect.stringContaining(`\n\noutput ${join(golden, 'phase-1.out')}\n`)]);
   expect(right.out).not.toContain('\nhistory ');
   const wrong = writeLog(
     'wrong.out',
@@ -281,15 +294,15 @@ test('what a program printed: as it should be, and with other money', async () =
 });
 
 describe('show', () => {
-  test('what is in a log, and its violations at a level', async () => {
+  test('summarizes an imported log and its violations at a level', async () => {
     const { code, out } = await runCli(['show', STALE, '--level', 'causal']);
     expect(code).toBe(0);
-    expect(out).toContain('clients s0, s1 and s2\n  3 operations: 3 answered\n  6 events\n\n1 violation:\n');
+    expect(out).toContain('clients s0, s1 and s2\n  3 operations: 3 completed\n  6 events\n\n1 violation:\n');
     expect(out).toContain(`  npx touchstone show ${STALE} --level causal --violation 1\n`);
     expect((await runCli(['show', STALE, '--level', 'read-committed'])).out).toContain('\nNo violations.\n');
   });
 
-  test('the story of a violation, in the words of the log', async () => {
+  test("prints a violation with the log's own operations", async () => {
     const { out } = await runCli(['show', SKEW, '--violation', '1']);
     expect(out).toMatch(/^Violation 1 of 1: serializability\/write-skew\n/);
     expect(out).toContain(' p0     ok f=txn value=[["append","x",1],["r","y",[]]] ');

@@ -1,12 +1,13 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CHECKERS } from '../../../checkers/registry.js';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 import { FAULTS } from '../../faults/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { SYSTEMS } from '../../systems/registry.js';
 
-/** `touchstone check`, `show` and `list`, on histories of two simulated runs: one that passes and one that fails. */
+/** Tests `touchstone check`, `show` and `list`, using the histories of one passing and one failing simulated run. */
 const folder = mkdtempSync(join(tmpdir(), 'check-'));
 let good: string;
 let bad: string;
@@ -26,14 +27,13 @@ async function recordHistory(name: string, nodes: unknown): Promise<string> {
   return join(folder, readdirSync(folder).find((entry) => entry.startsWith(`${name}-`))!, 'history.jsonl');
 }
 
-/** A copy of a history with its bytes changed. */
 function copyWithChange(history: string, name: string, change: (bytes: Buffer) => Buffer): string {
   const path = join(folder, name);
   writeFileSync(path, change(readFileSync(history)));
   return path;
 }
 
-/** The same with other words in one place: without its seal, which would tell. */
+/** Copies a history with one string replaced. The seal is removed, because it would reveal the change. */
 function copyUnsealedWithReplacement(history: string, name: string, from: string, to: string): string {
   return copyWithChange(history, name, (bytes) => {
     const lines = bytes.toString().replace('"sealed":true', '"sealed":false').split('\n');
@@ -43,19 +43,19 @@ function copyUnsealedWithReplacement(history: string, name: string, from: string
 }
 
 describe('check', () => {
-  test('all hold: 0', async () => {
+  test('exits with 0 if all checks pass', async () => {
     const { code, out, err } = await runCli(['check', good]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(out).toContain('\nPASS  8 checks passed.\n');
+    expect(out).toMatch(/^PASS {2}8 checks passed\.\n/);
   });
 
-  test('one is violated: 1, whatever the scenario expected', async () => {
+  test('exits with 1 on a violation', async () => {
     const { code, out } = await runCli(['check', bad]);
     expect(code).toBe(1);
-    expect(out).toContain(`\nagain    npx touchstone check ${bad}\n`);
+    expect(out).toContain(`\nrerun    npx touchstone check ${bad}\n`);
   });
 
-  test('only the checks that are named', async () => {
+  test('runs only the checkers given with --checker', async () => {
     const { code, out } = await runCli(['check', bad, '--checker', 'lamport-clock', 'hash-chain', '--json']);
     const [run] = JSON.parse(out).runs;
     expect([code, run.verdict]).toEqual([0, 'pass']);
@@ -66,7 +66,7 @@ describe('check', () => {
     ['pass', 0],
     ['fail', 1],
     ['unknown', 3],
-  ])('histories written by hand: %s is %d', async (verdict, code) => {
+  ])('a handwritten history with the verdict %s exits with %d', async (verdict, code) => {
     const fixtures = join(PACKAGE_ROOT, 'checkers/lamport-clock/testdata');
     const files = readdirSync(fixtures).filter((name) => name.startsWith(verdict));
     for (const file of files) {
@@ -76,7 +76,7 @@ describe('check', () => {
     expect(files.length).toBeGreaterThan(0);
   });
 
-  test('steps and final balances that are not as the scenario says: 1, as for run, also when replayed', async () => {
+  test('run, check and replay all exit with 1 if a step or final balance is not as expected', async () => {
     const file = join(folder, 'steps.yaml');
     const steps = [
       { client: 'c1', at: 'n1', do: { transfer: { to: 'n2', amount: 4 } }, expect: 'ok' },
@@ -86,25 +86,26 @@ describe('check', () => {
     writeFileSync(file, JSON.stringify({ scenario: 'steps', system: 'mutex-ledger', steps, finally: last }));
     const run = await runCli(['run', file, '--sim', '--out', folder]);
     const history = join(folder, 'steps-seed-1', 'history.jsonl');
-    const missed = "c1's balance at n1 should have come to balance: 11, but came to ok";
-    expect([run.code, run.out]).toEqual([1, expect.stringMatching(`\nNOT AS EXPECTED  \\S+: ${missed}`)]);
+    const missed =
+      "c1's balance at n1 returned ok with result read, account n1, version 1, balance 6; expected balance: 11";
+    expect([run.code, run.out]).toEqual([1, expect.stringMatching(`^NOT AS EXPECTED  \\S+: ${missed}`)]);
     for (const command of ['check', 'replay']) {
       const { code, out } = await runCli([command, history]);
-      expect([code, out]).toEqual([1, expect.stringContaining(`\nNOT AS EXPECTED  step 2: ${missed}`)]);
-      expect(out).toContain('finally: at the end account n1 holds 6 on n1, n2 and n3; 12 was expected');
+      expect([code, `\n${out}`]).toEqual([1, expect.stringContaining(`\nNOT AS EXPECTED  step 2: ${missed}`)]);
+      expect(out).toContain('finally: the final balance of account n1 is 6 on n1, n2 and n3; expected 12');
     }
     expect((await runCli(['check', history, '--checker', 'money-conservation'])).code).toBe(0);
     const unknownOperation = await runCli([
       'check',
-      copyUnsealedWithReplacement(history, 'foreign.jsonl', '"do":"balance"', '"do":"audit"'),
+      copyUnsealedWithReplacement(history, 'unknown-operation.jsonl', '"do":"balance"', '"do":"audit"'),
     ]);
     expect(unknownOperation).toMatchObject({
       code: 0,
-      out: expect.stringContaining('Note: steps and final balances were not held against '),
+      out: expect.stringContaining('Note: the expected steps and final balances were not checked'),
     });
   });
 
-  test('a run that was interrupted does not pass, whatever its checks say: 3', async () => {
+  test('exits with 3 for an interrupted run, even if its checks pass', async () => {
     const interrupted = copyUnsealedWithReplacement(
       good,
       'interrupted.jsonl',
@@ -112,23 +113,26 @@ describe('check', () => {
       '"k":"unsettled","why":"interrupted"',
     );
     const { code, out } = await runCli(['check', interrupted]);
-    expect([code, out]).toEqual([3, expect.stringContaining('\nUNKNOWN  the run ended early: interrupted.\n')]);
+    expect([code, out]).toEqual([3, expect.stringMatching(/^UNKNOWN {2}the run ended early: interrupted\.\n/)]);
   });
 
-  test('torn, without a violation before the tear: 3', async () => {
+  test('exits with 3 for a truncated history without violations', async () => {
     const torn = copyWithChange(good, 'torn.jsonl', (bytes) => bytes.subarray(0, bytes.length / 2 - 7));
     const { code, out } = await runCli(['check', torn]);
     expect(code).toBe(3);
-    expect(out).toContain('the history is torn');
-    expect(out).toContain('(the history stops before its end; it would show');
+    expect(out).toMatch(/events in .*, the history is truncated\n/);
+    const { checks } = JSON.parse((await runCli(['check', torn, '--json'])).out).runs[0];
+    expect(checks).toContainEqual(
+      expect.objectContaining({ reason: 'incomplete-history', remedy: expect.any(String) }),
+    );
   });
 
-  test('torn, with a violation before the tear: 1', async () => {
+  test('exits with 1 for a truncated history that contains a violation', async () => {
     const torn = copyWithChange(bad, 'torn.jsonl', (bytes) => bytes.subarray(0, bytes.length / 2 - 7));
     expect((await runCli(['check', torn])).code).toBe(1);
   });
 
-  test('damaged: 2, with the lines of the bad block', async () => {
+  test('exits with 2 for a corrupted history and names the lines of the bad block', async () => {
     const damaged = copyWithChange(good, 'damaged.jsonl', (bytes) => {
       bytes[bytes.length >> 1]! ^= 1;
       return bytes;
@@ -140,13 +144,13 @@ describe('check', () => {
   });
 
   test.each([
-    ['no file', 'none.jsonl', undefined],
-    ['a folder', '.', undefined],
+    ['a missing file', 'none.jsonl', undefined],
+    ['a directory', '.', undefined],
     ['an empty file', 'empty.jsonl', ''],
-    ['no history', 'text.jsonl', 'hello\n'],
-    ['another JSON', 'other.jsonl', '{"a":1}\n'],
-    ['half a header', 'half.jsonl', '{"touchstone":"history","for'],
-  ])('%s: 2', async (_, name, text) => {
+    ['plain text', 'text.jsonl', 'hello\n'],
+    ['JSON that is not a history', 'other.jsonl', '{"a":1}\n'],
+    ['a truncated header', 'half.jsonl', '{"touchstone":"history","for'],
+  ])('exits with 2 for %s', async (_, name, text) => {
     if (text !== undefined) writeFileSync(join(folder, name), text);
     const { code, out, err } = await runCli(['check', join(folder, name)]);
     expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -154,18 +158,18 @@ describe('check', () => {
     expect(err.trim().split('\n')).toHaveLength(1);
   });
 
-  test('of several, the others are judged all the same and the worst decides', async () => {
+  test('checks the remaining histories if one is unreadable, and returns the worst exit code', async () => {
     const { code, out, err } = await runCli(['check', good, join(folder, 'none.jsonl'), bad, '--json']);
     expect(code).toBe(2);
     expect(JSON.parse(out).runs.map((run: { verdict: string }) => run.verdict)).toEqual(['pass', 'fail']);
-    expect(err).toContain('there is no such file');
+    expect(err).toContain('no such file');
   });
 
   test.each([
-    ['nothing', ['check'], 'check takes the path of at least one history'],
-    ['a misspelt checker', ['check', 'h.jsonl', '--checker', 'lamport-clok'], 'Did you mean lamport-clock?'],
-    ['a history behind --checker', ['check', '--checker', 'progress', 'h.jsonl'], 'Histories go before --checker.'],
-  ])('refuses %s: 2', async (_, args, message) => {
+    ['no arguments', ['check'], 'check needs at least one history'],
+    ['a misspelled checker', ['check', 'h.jsonl', '--checker', 'lamport-clok'], 'Did you mean lamport-clock?'],
+    ['a history after --checker', ['check', '--checker', 'progress', 'h.jsonl'], 'Put histories before --checker.'],
+  ])('rejects %s with exit code 2', async (_, args, message) => {
     const { code, out, err } = await runCli(args);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(message);
@@ -175,7 +179,7 @@ describe('check', () => {
 describe('show', () => {
   const show = (...args: string[]) => runCli(['show', ...args]);
 
-  test('what is in a history, and how to see more', async () => {
+  test('summarizes a history and suggests commands for details', async () => {
     const { code, out } = await show(bad);
     expect(code).toBe(0);
     expect(out).toMatch(/^Run sim-3 of mutex-ledger, seed 3\nnodes n1, n2 and n3; clients c1, c2 and c3\n/);
@@ -184,16 +188,25 @@ describe('show', () => {
     expect((await show(good)).out).toContain('\nNo violations.\n');
   });
 
-  test('the story of a violation', async () => {
+  test("accepts the violation numbers of check's report, which are 1, 2, 3", async () => {
+    const listed = [...(await runCli(['check', bad])).out.matchAll(/^ {2}(\d+)\. (\S+)/gm)];
+    expect(listed.map(([, number]) => number)).toEqual(['1', '2', '3', '4']);
+    for (const [, number, rule] of listed)
+      expect((await show(bad, '--violation', number!)).out).toMatch(
+        new RegExp(`^Violation ${number} of \\d+: ${rule}\\n`),
+      );
+  });
+
+  test('prints a violation with its steps and surrounding events', async () => {
     const { code, out } = await show(bad, '--violation', '1');
     expect(code).toBe(0);
     expect(out).toMatch(/^Violation 1 of \d+: mutual-exclusion\/\S+\n\S.*\n/);
     expect(out).toMatch(/\n1\. \S.*\n +#\d+ /);
-    expect(out).toMatch(/\nAround it, for n\d.*:\n/);
+    expect(out).toMatch(/\nSurrounding events at n\d.*:\n/);
     expect(out).toMatch(/\n ▶ +#\d+ /);
   });
 
-  test('ranges, nodes and transactions', async () => {
+  test('selects events by range, node and transaction', async () => {
     const lines = async (...args: string[]) => (await show(good, ...args)).out.trimEnd().split('\n');
     expect(await lines('--events', '5..9')).toHaveLength(5);
     expect(await lines('--events', '100')).toHaveLength(21);
@@ -204,26 +217,26 @@ describe('show', () => {
     expect(transfer.at(-1)).toMatch(/ (c1|n\d) /);
   });
 
-  test('a torn history is shown up to the tear', async () => {
+  test('prints the events of a truncated history, with a warning', async () => {
     const torn = copyWithChange(good, 'torn.jsonl', (bytes) => bytes.subarray(0, bytes.length / 2 - 7));
     const { code, out, err } = await show(torn, '--events', '0..3');
     expect([code, out.split('\n').length]).toEqual([0, 5]);
-    expect(err).toBe('This history is torn: it stops before its seal.\n');
+    expect(err).toBe('This history is truncated: it ends before its seal.\n');
   });
 
   test.each([
+    ['an unknown node', ['--node', 'n9'], 'unknown node or client "n9". Available: n1, n2, n3, c1, c2, c3'],
+    ['an unknown transaction', ['--txn', 'zz'], 'no events for transaction "zz"'],
+    ['--violation for a passing history', ['--violation', '1'], 'this history has no violations'],
+    ['a rule name as a violation number', ['--violation', 'overlap'], '--violation must be an integer'],
     [
-      'a node that is not there',
-      ['--node', 'n9'],
-      'no node or client is called "n9". There are: n1, n2, n3, c1, c2, c3',
+      '--violation together with --node',
+      ['--violation', '1', '--node', 'n1'],
+      'cannot be combined with --events, --node or --txn',
     ],
-    ['a transaction that is not there', ['--txn', 'zz'], 'no events of a transaction "zz"'],
-    ['a violation that is not there', ['--violation', '1'], 'this history has no violations'],
-    ['a violation by name', ['--violation', 'overlap'], '--violation takes a whole number'],
-    ['a violation and a node', ['--violation', '1', '--node', 'n1'], 'goes without --events, --node and --txn'],
-    ['events beyond the end', ['--events', '99999..'], 'the last event is'],
-    ['events backwards', ['--events', '9..5'], 'runs backwards'],
-  ])('refuses %s: 2', async (_, args, message) => {
+    ['a range beyond the last event', ['--events', '99999..'], 'the last event is'],
+    ['a reversed range', ['--events', '9..5'], 'is reversed'],
+  ])('rejects %s with exit code 2', async (_, args, message) => {
     const { code, out, err } = await show(good, ...args);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(message);
@@ -233,7 +246,7 @@ describe('show', () => {
 describe('list', () => {
   const list = async (...what: string[]) => (await runCli(['list', ...what])).out.trimEnd().split('\n');
 
-  test('one line an item, name first', async () => {
+  test('prints one line per entry, starting with its name', async () => {
     expect((await list('systems')).map((line) => line.split(' ')[0])).toEqual(Object.keys(SYSTEMS));
     expect((await list('checkers')).map((line) => line.split(' ')[0])).toContain('mutual-exclusion');
     expect((await list('faults')).map((line) => line.split(' ')[0])).toEqual(Object.keys(FAULTS));
@@ -251,7 +264,30 @@ describe('list', () => {
     expect((await list('mutants')).map(split)).toEqual(known);
   });
 
-  test('the mutants and the scenarios of a system', async () => {
+  test('lists every rule as checker/rule with its description', async () => {
+    const rules = Object.values(CHECKERS).flatMap(({ name, rules }) =>
+      Object.entries(rules).map(([rule, { says }]) => [`${name}/${rule}`, says]),
+    );
+    expect((await list('rules')).map((line) => /^(\S+) +(.*)$/.exec(line)?.slice(1))).toEqual(rules);
+  });
+
+  test('lists the rules of one checker, and suggests a name for an unknown checker', async () => {
+    const names = (await list('rules', 'hash-chain')).map((line) => line.split(' ')[0]);
+    expect(names).toEqual(Object.keys(CHECKERS['hash-chain']!.rules).map((rule) => `hash-chain/${rule}`));
+    expect(await list('rules', 'hash-chain/hash')).toHaveLength(1);
+    expect(await runCli(['list', 'rules', 'hash-chian'])).toEqual({
+      code: 2,
+      out: '',
+      err: expect.stringContaining('unknown checker "hash-chian". Did you mean hash-chain?'),
+    });
+  });
+
+  test('accepts "mistakes" as an alias of "mutations"', async () => {
+    expect(await list('mutations')).toContainEqual(expect.stringMatching(/^block-altered /));
+    expect(await list('mistakes')).toEqual(await list('mutations'));
+  });
+
+  test('filters mutants and scenarios by system', async () => {
     const mutants = await list('mutants', 'paxos-bank');
     expect(mutants.map((line) => line.split(' ')[0])).toEqual(Object.keys(SYSTEMS['paxos-bank']!.mutants));
     for (const line of await list('scenarios', 'branch-bank')) expect(line).toMatch(/^\S*branch-bank\/\S+\.yaml /);
@@ -259,10 +295,10 @@ describe('list', () => {
     expect([code, err.length < 1500, err]).toEqual([2, true, expect.stringMatching(/ and \d+ more\.\n$/)]);
   });
 
-  test('a mutant as the lines of the reference that it changes', async () => {
+  test('prints a mutant as a diff against the reference implementation', async () => {
     expect((await runCli(['list', 'mutants', 'tie-by-arrival', '--diff'])).out).toBe(`mutex-ledger/tie-by-arrival
-  requests with equal stamps go in the order of arrival instead of by node
-  breaks exactly-once/everywhere, mutual-exclusion/overlap, replica-agreement/fork
+  requests with equal stamps are ordered by arrival instead of by node ID
+  violates exactly-once/everywhere, mutual-exclusion/overlap, replica-agreement/fork
 
   src/systems/mutex-ledger/mutex.ts
   - return a.stamp < b.stamp || (a.stamp === b.stamp && a.node < b.node);
@@ -270,17 +306,17 @@ describe('list', () => {
 `);
     const { out } = await runCli(['list', 'mutants', '--diff']);
     const mutants = Object.values(SYSTEMS).flatMap((system) => Object.keys(system.mutants));
-    expect(out.match(/^ {2}breaks /gm)).toHaveLength(mutants.length);
+    expect(out.match(/^ {2}violates /gm)).toHaveLength(mutants.length);
     const wrong = [await runCli(['list', 'mutants', 'tie-by-arival']), await runCli(['list', 'faults', '--diff'])];
     expect(wrong.map(({ code, err }) => [code, err.split('?')[0]!.trim()])).toEqual([
-      [2, 'no mutant is called "tie-by-arival". Did you mean tie-by-arrival'],
-      [2, '--diff is for mutants: touchstone list mutants --diff'],
+      [2, 'unknown mutant "tie-by-arival". Did you mean tie-by-arrival'],
+      [2, '--diff applies only to mutants: touchstone list mutants --diff'],
     ]);
   });
 
-  test('refuses what there is not: 2', async () => {
+  test('rejects an unknown list with exit code 2', async () => {
     const { code, err } = await runCli(['list', 'sytems']);
     expect(code).toBe(2);
-    expect(err).toContain('systems, checkers, faults, scenarios, mutants');
+    expect(err).toContain('systems, checkers, rules, faults, scenarios, mutants');
   });
 });

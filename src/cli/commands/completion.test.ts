@@ -7,7 +7,7 @@ import { runCli } from '../../../test/support/cli/run-cli.js';
 const folder = mkdtempSync(join(tmpdir(), 'completion-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** What bash offers once these words have been typed. */
+/** Returns the completions that bash offers for the given words. */
 async function completions(...args: string[]): Promise<string[]> {
   const { out } = await runCli(['completion', 'bash']);
   const script = `${out}\nCOMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _touchstone; printf '%s\\n' "\${COMPREPLY[@]}"`;
@@ -21,17 +21,23 @@ test.each([
   [['run', 'mutex-ledger/reference-cont'], ['mutex-ledger/reference-contention']],
   [['check', 'history.jsonl', '--checker', 'monotonic-r'], ['monotonic-reads']],
   [['run', '--system', 'sn'], ['snapshot-bank']],
-  [['list', 'mu'], ['mutants']],
+  [
+    ['list', 'mu'],
+    ['mutants', 'mutations'],
+  ],
+  [['list', 'ru'], ['rules']],
+  [['list', 'rules', 'hash'], ['hash-chain']],
+  [['selftest', '--ma'], ['--max']],
   [['run', 'my-scen'], []],
-])('%j', async (args, expected) => expect(await completions(...args)).toEqual(expected));
+])('completes %j', async (args, expected) => expect(await completions(...args)).toEqual(expected));
 
-test('what is typed is compared, and neither expanded nor executed', async () => {
+test('neither expands nor executes the typed text', async () => {
   for (const typed of ['$(touch made)', '`touch made`', '*', '"; touch made; "'])
     expect(await completions('run', typed)).toEqual([]);
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test.each(['zsh', 'fish'])('%s gets every command, and can read it where it is installed', async (shell) => {
+test.each(['zsh', 'fish'])('the %s script contains commands, flags and names, and is valid syntax', async (shell) => {
   const { code, out } = await runCli(['completion', shell]);
   expect(code).toBe(0);
   for (const known of ['selftest', 'black-box', 'mutex-ledger/reference-contention']) expect(out).toContain(known);
@@ -40,7 +46,7 @@ test.each(['zsh', 'fish'])('%s gets every command, and can read it where it is i
   if (existsSync(`/usr/bin/${shell}`)) expect(execFileSync(shell, ['-n', script], { encoding: 'utf8' })).toBe('');
 });
 
-test('a shell that it does not know', async () => {
+test('rejects an unsupported shell', async () => {
   expect(await runCli(['completion', 'tcsh'])).toMatchObject({
     code: 2,
     err: expect.stringContaining('bash, zsh, fish'),

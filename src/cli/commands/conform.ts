@@ -3,7 +3,7 @@ import { chooseHost } from '../../app/host-choice.js';
 import { ensureProgramsRunnable } from '../../app/node-programs.js';
 import { bundledScenarioFiles } from '../../app/scenario-files.js';
 import { createScenarioOverride } from '../../app/scenario-overrides.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { type ConformanceRun, conformanceGaps, formatConformanceTable } from '../../report/conformance.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
@@ -80,7 +80,7 @@ Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenari
 `;
 
 async function conform(system: string, options: Options, console: CliConsole): Promise<number> {
-  if (!Object.hasOwn(SYSTEMS, system)) throw unknownNameError('system', system, Object.keys(SYSTEMS));
+  if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
   const seeds = parseIntegerFlag('--seeds', options.seeds, 1);
   if (options.mix === true && options.node === undefined)
     throw new UsageError('--mix requires --node, the command that starts your node.');

@@ -24,24 +24,22 @@ afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true });
 });
 
-test('what holds on every seed', async () => {
+test('reports the coverage of a scenario that passes on every seed', async () => {
   const { code, out } = await runExplore(scenario('reference-original-example'), '--seeds', '12');
-  expect(
-    out.replace(/; \d+\.\d s, [\d,]+ a second/, '; TIME'),
-  ).toBe(`the original's example: 12 seeds from 3 on, in simulation
-covered  48 operations, 168 messages, 4 delivery orders, 1,248 events; 12 of 12 runs passed; TIME
+  expect(out.replace(/; \d+\.\d s, [\d,]+ per second/, '; TIME')).toBe(`AS EXPECTED  pass on 12 of 12 seeds
 
-as expected: pass on all of 12 seeds
+example from the assignment: 12 seeds starting at 3, in simulation
+covered  48 operations, 168 messages, 4 delivery orders, 1,248 events; 12 of 12 runs passed; TIME
 `);
   expect(code).toBe(EXIT.asExpected);
 });
 
-test('what fails is grouped by rule, its first histories are kept, and it is shrunk to a file that runs by itself', async () => {
+test('groups failures by rule, saves their first histories, and shrinks one to a runnable scenario', async () => {
   const file = scenario('mutant-stale-replies');
   const { code, out } = await runExplore(file, '--seeds', '8', '--shrink', '--json');
   const report = JSON.parse(out);
   expect(report).toMatchObject({
-    scenario: 'replies of an older request count',
+    scenario: openScenario(file).name,
     firstSeed: 3,
     seeds: 8,
     runs: 8,
@@ -55,25 +53,25 @@ test('what fails is grouped by rule, its first histories are kept, and it is shr
   expect(report.violated[0].again).toBe(`npx touchstone run ${file} --sim --seed 3`);
   const { path } = report.shrunk[0];
   expect(openScenario(path).expect).toEqual({ fail: ['mutual-exclusion/stale-reply'] });
-  expect(readFileSync(path, 'utf8')).toMatch(/^# mutual-exclusion\/stale-reply: n\d entered its critical section/);
+  expect(readFileSync(path, 'utf8')).toMatch(/^# mutual-exclusion\/stale-reply: n\d entered the critical section/);
   const run = await runCli(['run', path, '--out', newFolder()]);
   expect(run.code).toBe(EXIT.asExpected);
 });
 
-test('a failure that the scenario does not expect', async () => {
+test('exits with 1 for a failure that the scenario does not expect', async () => {
   const file = join(newFolder(), 'unexpected.yaml');
   writeFileSync(file, readFileSync(scenario('mutant-stale-replies'), 'utf8').replace(/^expect:.*$/m, ''));
   const { code, out } = await runExplore(file, '--seeds', '2');
   expect(code).toBe(EXIT.notAsExpected);
   expect(out).toContain(`
-mutual-exclusion/stale-reply  on 2 seeds, first 3
-  n1 entered its critical section before it had heard from n2 and n3 about this request
-  again    npx touchstone run ${file} --sim --seed 3
+mutual-exclusion/stale-reply  on 2 seeds, first on seed 3
+  n1 entered the critical section without a reply to its current request from n2 and n3.
+  rerun    npx touchstone run ${file} --sim --seed 3
 `);
-  expect(out).toContain('\nnot as expected: violated: mutual-exclusion/stale-reply\n');
+  expect(out).toMatch(/^NOT AS EXPECTED {2}violated: mutual-exclusion\/stale-reply\n/);
 });
 
-test('what most seeds never put to the test is said, though all pass', async () => {
+test('prints the warnings that occur on most seeds, even if all seeds pass', async () => {
   const file = join(newFolder(), 'late.yaml');
   const late = 'faults: [{partition: [[n1], [n2, n3]], at: 100s, for: 1s}]';
   const alone = 'faults: [{partition: [[n1], [n2, n3]], at: 5ms, for: 100s}]\nchecks: [money-conservation]';
@@ -82,7 +80,7 @@ test('what most seeds never put to the test is said, though all pass', async () 
   const { code, out } = await runExplore(file, '--seeds', '2');
   expect(code).toBe(EXIT.asExpected);
   expect(out).toMatch(
-    /\nas expected: pass on all of 2 seeds\n {2}on 2 of 2 seeds: fault 1 \(partition\) never struck\n$/,
+    /^AS EXPECTED {2}pass on 2 of 2 seeds\n {2}on 2 of 2 seeds: fault 1 \(partition\) never fired\n\n/,
   );
   writeFileSync(file, `${start}${alone}\n`);
   const { remarks: warnings } = JSON.parse((await runExplore(file, '--seeds', '2', '--json')).out);
@@ -94,16 +92,18 @@ test('what most seeds never put to the test is said, though all pass', async () 
   });
 });
 
-test('steps that fail are not shrunk, and it says why', async () => {
+test('explains that an unmet step cannot be shrunk', async () => {
   const file = join(newFolder(), 'step.yaml');
   const step = '{client: c1, at: n1, do: balance, expect: {balance: 11}}';
   writeFileSync(file, `scenario: a step\nsystem: mutex-ledger\nsteps: [${step}]\n`);
   const { code, out } = await runExplore(file, '--seeds', '1', '--shrink');
   expect(code).toBe(EXIT.notAsExpected);
-  expect(out).toContain('\nnothing was shrunk: no check found a violation; steps and final states ');
+  expect(out).toContain(
+    '\nnothing was shrunk: no check found a violation; unmet expectations about steps and final states',
+  );
 });
 
-test('flags that make no sense', async () => {
+test('rejects invalid flags', async () => {
   const file = scenario('mutant-stale-replies');
   const errors = [];
   for (const flags of [
@@ -118,32 +118,32 @@ test('flags that make no sense', async () => {
     errors.push(`${code} ${err.split('. ')[0]!.trim()}`);
   }
   expect(errors).toEqual([
-    '2 --seeds takes a whole number from 1 to 9007199254740991; it was given "many".',
-    '2 --seeds takes a whole number from 1 to 9007199254740991; it was given "0".',
-    '2 --jobs takes a whole number from 1 to 9007199254740991; it was given "0".',
-    '2 --jobs takes at most 256 processes; it was given 1000.',
-    '2 --rule says what to shrink, so it goes with --shrink.',
-    '2 no rule is called "mutual-exclusion/stale"',
+    '2 --seeds must be an integer from 1 to 9007199254740991, but got "many".',
+    '2 --seeds must be an integer from 1 to 9007199254740991, but got "0".',
+    '2 --jobs must be an integer from 1 to 9007199254740991, but got "0".',
+    '2 --jobs must be at most 256, but got 1000.',
+    '2 --rule selects what to shrink, so it requires --shrink.',
+    '2 unknown rule "mutual-exclusion/stale"',
   ]);
 });
 
-test('what only real processes can run', async () => {
-  const file = join(newFolder(), 'foreign.yaml');
-  const text = 'scenario: foreign\nsystem: mutex-ledger\nworkload: {}\n';
+test('rejects a scenario that cannot be simulated', async () => {
+  const file = join(newFolder(), 'external.yaml');
+  const text = 'scenario: external\nsystem: mutex-ledger\nworkload: {}\n';
   const errors = [];
   for (const more of ['nodes: {n2: {run: {command: [python3, node.py]}}}', 'host: nats']) {
     writeFileSync(file, `${text}${more}\n`);
     const { code, err } = await runCli(['explore', file]);
     errors.push(`${code} ${err.replace(file, 'FILE')}`);
   }
-  const rest = 'explore takes a scenario whose nodes are built in, with host: any or host: sim.\n';
+  const rest = 'explore requires built-in nodes and host: any or host: sim.\n';
   expect(errors).toEqual([
-    `2 FILE runs a program of its own as n2, which cannot be simulated; ${rest}`,
-    `2 FILE says host: nats; ${rest}`,
+    `2 FILE runs an external program as n2, which cannot be simulated. ${rest}`,
+    `2 FILE sets host: nats. ${rest}`,
   ]);
 });
 
-test('a node that is not deterministic is named before any seed is believed', async () => {
+test('reports a nondeterministic node before exploring', async () => {
   let calls = 0;
   const reference = mutexLedger.program as NodeProgram<never>;
   const nondeterministic: NodeProgram<never> = (node, config) =>
@@ -162,22 +162,22 @@ test('a node that is not deterministic is named before any seed is believed', as
   }
 });
 
-test('interrupted, it tells what it covered', async () => {
+test('reports its coverage so far when interrupted', async () => {
   const args = ['explore', scenario('reference-contention'), '--seeds', '1000000', '--first-seed', '1'];
   const { code, out } = await runCli([...args, '--out', newFolder()], {
     interruptible: (work) => work(AbortSignal.abort()),
   });
   expect(code).toBe(EXIT.interrupted);
-  expect(out).toContain(': 0 of 1,000,000 seeds from 1 on');
-  expect(out).toContain('\ninterrupted: nothing failed so far\n');
+  expect(out).toContain(': 0 of 1,000,000 seeds starting at 1');
+  expect(out).toMatch(/^INTERRUPTED {2}nothing failed so far\n/);
   expect(out).toContain('reference-contention.yaml --first-seed 1 --seeds 1000000\n');
 });
 
-test('scenarios that come with Touchstone are called by their names, one at a time', async () => {
+test('accepts the name of one bundled scenario, but not of a whole system', async () => {
   const args = ['--seeds', '2', '--first-seed', '1', '--out', newFolder()];
   expect((await runCli(['explore', 'mutex-ledger/reference-who-comes-first', ...args])).code).toBe(EXIT.asExpected);
   expect(await runCli(['explore', 'mutex-ledger', ...args])).toMatchObject({
     code: EXIT.badInput,
-    err: expect.stringContaining('name one of them'),
+    err: expect.stringContaining('Name one of them'),
   });
 });

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 import { SYSTEMS } from '../../systems/registry.js';
@@ -124,8 +124,8 @@ Examples:
 
 /** Returns the contents of the starter files, keyed by relative path. */
 function generateFiles({ system, language: name }: Options): Record<string, string> {
-  if (!Object.hasOwn(SYSTEMS, system)) throw unknownNameError('system', system, Object.keys(SYSTEMS));
-  if (!Object.hasOwn(LANGUAGES, name)) throw unknownNameError('language', name, Object.keys(LANGUAGES));
+  if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
+  if (!Object.hasOwn(LANGUAGES, name)) throw unknownValueError('language', name, Object.keys(LANGUAGES));
   const examples = join(PACKAGE_ROOT, 'examples');
   const available = Object.keys(LANGUAGES).filter((other) => existsSync(join(examples, system, other)));
   if (!available.includes(name)) {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { Argument } from 'commander';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { FAULTS } from '../../faults/registry.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { truncateText } from '../../report/format.js';
@@ -33,9 +33,10 @@ export const addListCommand: AddCommand = (program, console, finish) => {
       const all = LISTS[kind]();
       const rows = wanted === undefined ? all : all.filter((row) => row[0] === wanted || ownerOf(kind, row) === wanted);
       if (rows.length === 0 && wanted !== undefined) {
-        if (kind === 'rules' && !wanted.includes('/')) throw unknownNameError('checker', wanted, Object.keys(CHECKERS));
+        if (kind === 'rules' && !wanted.includes('/'))
+          throw unknownValueError('checker', wanted, Object.keys(CHECKERS));
         const singular = kind === 'mistakes' ? 'mutation' : kind.slice(0, -1);
-        throw unknownNameError(singular, wanted, [...new Set(all.map(([name]) => name!))]);
+        throw unknownValueError(singular, wanted, [...new Set(all.map(([name]) => name!))]);
       }
       if (diff) {
         if (kind !== 'mutants') throw new UsageError('--diff applies only to mutants: touchstone list mutants --diff');

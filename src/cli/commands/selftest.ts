@@ -143,7 +143,7 @@ function testHistory(
 }
 
 /**
- * Rejects a history that does not pass, because a detected mutation could not be told apart from an existing violation.
+ * Rejects a history that does not pass, because a detected mutation could not be distinguished from an existing violation.
  */
 function requirePassing(
   { asExpected, verdict, because, unmet, program }: Report,

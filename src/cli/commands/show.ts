@@ -1,6 +1,6 @@
 import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { readLog } from '../../history/import/formats.js';
 import { escapeTerminal } from '../../report/escape.js';
@@ -112,7 +112,7 @@ function showViolation(
 function showEvents(history: History, filter: EventFilter, console: CliConsole): Iterable<string> {
   const { node, txn, events } = filter;
   if (node !== undefined && !history.participants.includes(node))
-    throw unknownNameError('node or client', node, history.participants);
+    throw unknownValueError('node or client', node, history.participants);
   if (events !== undefined && events[0] >= history.length)
     throw new UsageError(
       history.length === 0

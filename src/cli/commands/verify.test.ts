@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
 
-/** `touchstone verify`, on what `touchstone check --certificate` writes about logs of Jepsen's. */
+/** Tests `touchstone verify` on the certificates that `touchstone check --certificate` writes for Jepsen logs. */
 const folder = mkdtempSync(join(tmpdir(), 'verify-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -18,7 +18,7 @@ const HISTORY = writeFile(
     committed(0, '[:append :x 2]') +
     committed(1, '[:r :x [1 2]]'),
 );
-/** The same, but that the last read is stale. */
+/** The same history with a stale last read. */
 const STALE = writeFile('stale.edn', readFileSync(HISTORY, 'utf8').replaceAll('[1 2]', '[1]'));
 const SKEWED = writeFile(
   'skewed.edn',
@@ -41,21 +41,21 @@ async function certificateOf(history: string, level: string): Promise<string> {
   return path;
 }
 
-test('what proves a pass holds: 0', async () => {
+test('accepts the certificate of a pass', async () => {
   const proof = await certificateOf(HISTORY, 'strict-serializable');
   const { code, out, err } = await runCli(['verify', proof, HISTORY]);
   expect({ code, out, err }).toEqual({
     code: 0,
-    out: `HOLDS  the certificate (order) that strict-serializable holds: 4 transactions in ${HISTORY}.\n`,
+    out: `VALID  the order certificate proves that strict-serializable holds (4 transactions in ${HISTORY}).\n`,
     err: '',
   });
 });
 
-test('what proves a violation holds: 0', async () => {
+test('accepts the certificate of a violation', async () => {
   const { code, out } = await runCli(['verify', await certificateOf(SKEWED, 'serializable'), SKEWED]);
   expect([code, out]).toEqual([
     0,
-    `HOLDS  the certificate (cycle) that serializable is violated: 3 transactions in ${SKEWED}.\n`,
+    `VALID  the cycle certificate proves that serializable is violated (3 transactions in ${SKEWED}).\n`,
   ]);
 });
 
@@ -64,7 +64,7 @@ interface Document {
   certificate: { kind?: string; transactions?: unknown };
 }
 
-/** The certificate's file with something changed. */
+/** Writes a certificate, modifies it and returns the modified file's path. */
 async function tamperedCertificate(
   history: string,
   level: string,
@@ -75,82 +75,82 @@ async function tamperedCertificate(
   return writeFile('changed.json', JSON.stringify(document));
 }
 
-test('one that was tampered with does not: 1', async () => {
+test('exits with 1 for a tampered certificate', async () => {
   const proof = await tamperedCertificate(HISTORY, 'strict-serializable', ({ certificate }) =>
     (certificate.transactions as number[]).reverse(),
   );
   const { code, out } = await runCli(['verify', proof, HISTORY]);
   expect(code).toBe(1);
   expect(out).toBe(
-    'DOES NOT HOLD  the certificate (order) that strict-serializable holds: transaction 1 begins before transaction 0 commits: that had ended before it was invoked.\n',
+    'INVALID  the order certificate does not prove that strict-serializable holds: transaction 1 begins before transaction 0 commits, but it was invoked after that transaction completed.\n',
   );
 });
 
-test('a verdict that its proof does not bear out: 1', async () => {
+test('exits with 1 if the certificate contradicts the recorded verdict', async () => {
   const proof = await tamperedCertificate(SKEWED, 'serializable', (document) => (document.verdict = 'pass'));
   const { code, out } = await runCli(['verify', proof, SKEWED]);
   expect([code, out]).toEqual([
     1,
-    'DOES NOT HOLD  the certificate (cycle) that serializable is violated is right, but the verdict that it comes with is pass.\n',
+    'INVALID  the cycle certificate proves that serializable is violated, but the recorded verdict is pass.\n',
   ]);
 });
 
-test('where the check had none to give: 3', async () => {
+test('exits with 3 if the checker produced no certificate', async () => {
   const none = { kind: 'none', level: 'serializable', why: 'too many orders' };
   const proof = await tamperedCertificate(HISTORY, 'serializable', (document) => (document.certificate = none));
   const { code, out } = await runCli(['verify', proof, HISTORY]);
   expect([code, out]).toEqual([
     3,
-    'NOTHING TO VERIFY  the check gave no certificate for serializable: too many orders\n',
+    'NOTHING TO VERIFY  the checker produced no certificate for serializable: too many orders\n',
   ]);
 });
 
-test('a certificate of a level that does not imply the one asked for: 1', async () => {
+test('exits with 1 if the certified level does not imply the requested one', async () => {
   const weaker = await tamperedCertificate(HISTORY, 'causal', (document) => {
     Object.assign(document, { options: { level: 'strict' } });
   });
   const { code, out } = await runCli(['verify', weaker, HISTORY]);
   expect([code, out]).toEqual([
     1,
-    'DOES NOT HOLD  the certificate (commit-order) that causal holds is right, but the verdict that it comes with, pass, is about strict-serializable.\n',
+    'INVALID  the commit-order certificate proves that causal holds, but the recorded verdict (pass) is for strict-serializable.\n',
   ]);
 });
 
 test.each<[string, () => Promise<string[]>, string]>([
-  ['no file', async () => ['nowhere.json', HISTORY], 'cannot read the certificate nowhere.json: '],
-  ['no JSON', async () => [HISTORY, HISTORY], 'is no certificate: it is not one JSON document. '],
+  ['a missing file', async () => ['nowhere.json', HISTORY], 'cannot read the certificate nowhere.json: '],
+  ['a file that is not JSON', async () => [HISTORY, HISTORY], 'is not a certificate: the file is not valid JSON. '],
   [
-    'no certificate',
+    'JSON that is not a certificate',
     async () => [writeFile('other.json', '{"kind":"order"}'), HISTORY],
-    'is no certificate: it has no "touchstone": "certificate"',
+    'is not a certificate: the file must have "touchstone": "certificate"',
   ],
   [
     'another history',
     async () => [await certificateOf(HISTORY, 'causal'), SKEWED],
-    'is about another history: that had 8 events, and ',
+    'belongs to a different history, which had 8 events; ',
   ],
   [
     'another history of the same size',
     async () => [await certificateOf(HISTORY, 'causal'), STALE],
-    'is about another history: that had as many transactions as ',
+    'belongs to a different history, which had as many transactions as ',
   ],
   [
-    'nonsense',
+    'a certificate that violates its schema',
     async () => [
       await tamperedCertificate(HISTORY, 'causal', ({ certificate }) => (certificate.transactions = 'all')),
       HISTORY,
     ],
-    'is no certificate: certificate.transactions must be array (specs/certificate.schema.json).',
+    'is not a certificate: certificate.transactions must be array (see specs/certificate.schema.json).',
   ],
-  ['no such format', async () => [HISTORY, HISTORY, '--format', 'edm'], 'no format is called "edm". Did you mean edn?'],
-])('bad input: %s: 2', async (_, args, message) => {
+  ['an unknown format', async () => [HISTORY, HISTORY, '--format', 'edm'], 'unknown format "edm". Did you mean edn?'],
+])('rejects %s with exit code 2', async (_, args, message) => {
   const { code, out, err } = await runCli(['verify', ...(await args())]);
   expect([code, out]).toEqual([2, '']);
   expect(err).toContain(message);
 });
 
-describe('of a log that began with data in it', () => {
-  // Nobody wrote x = 700, and whoever comes after x = 1 must not find it.
+describe('a log that starts with existing data', () => {
+  // No transaction writes x = 700, and no transaction after the write x = 1 may read it.
   const preloaded = writeFile(
     'kept.edn',
     committed(0, '[:r :x 700] [:w :x 1]') + committed(1, '[:r :x 1] [:r :y 701]'),
@@ -160,39 +160,38 @@ describe('of a log that began with data in it', () => {
   const check = (log: string, ...flags: string[]) =>
     runCli(['check', log, '--level', 'strict', '--certificate', proof, ...flags]);
 
-  test('nobody says so: undecided, unless it is violated in any case', async () => {
+  test('is undecided without a flag, unless it is a violation either way', async () => {
     const { code, out } = await check(preloaded);
-    expect([code, out]).toEqual([3, expect.stringContaining('if it was there before the log began, say --preloaded')]);
-    expect((await check(stale)).code).toBe(1);
-    expect((await runCli(['verify', proof, stale])).out).toMatch(/^HOLDS .* is violated: 2 transactions/);
-  });
-
-  test('the same as single objects', async () => {
-    const codes = ['--preloaded', '--no-preloaded'].map((flag) => [
-      'check',
-      preloaded,
-      '--model',
-      'multi-register',
-      flag,
+    expect([code, out]).toEqual([
+      3,
+      expect.stringContaining('pass --preloaded if keys had values before the log began'),
     ]);
-    expect((await runCli(codes[0]!.slice(0, -1))).code).toBe(3);
-    expect([(await runCli(codes[0]!)).code, (await runCli(codes[1]!)).code]).toEqual([0, 1]);
+    expect((await check(stale)).code).toBe(1);
+    expect((await runCli(['verify', proof, stale])).out).toMatch(/^VALID .* is violated \(2 transactions/);
   });
 
-  test('with --preloaded the proof says what it takes for granted', async () => {
+  test('gets the same verdicts from the linearizability checker', async () => {
+    const exitCode = async (...flags: string[]) =>
+      (await runCli(['check', preloaded, '--model', 'multi-register', ...flags])).code;
+    expect([await exitCode(), await exitCode('--preloaded'), await exitCode('--no-preloaded')]).toEqual([3, 0, 1]);
+  });
+
+  test('passes with --preloaded, and verify states that assumption', async () => {
     expect((await check(preloaded, '--preloaded')).code).toBe(0);
     const { code, out } = await runCli(['verify', proof, preloaded]);
     expect([code, out]).toEqual([
       0,
-      expect.stringContaining('strict-serializable holds if what nobody wrote was there before the log began'),
+      expect.stringContaining(
+        'strict-serializable holds, assuming that values with no writer existed before the log began',
+      ),
     ]);
   });
 
-  test('with --no-preloaded it is thin air', async () => {
+  test('has a thin-air read with --no-preloaded', async () => {
     const { code, out } = await check(preloaded, '--no-preloaded');
     expect([code, out]).toEqual([1, expect.stringContaining('thin-air')]);
-    expect((await runCli(['verify', proof, preloaded])).out).toMatch(/^HOLDS .* is violated/);
+    expect((await runCli(['verify', proof, preloaded])).out).toMatch(/^VALID .* is violated/);
     const timedOut = await runCli(['verify', proof, preloaded, '--budget', '0s']);
-    expect([timedOut.code, timedOut.out]).toEqual([3, expect.stringMatching(/^UNDECIDED {2}it would take too long/)]);
+    expect([timedOut.code, timedOut.out]).toEqual([3, expect.stringMatching(/^UNDECIDED {2}the budget ran out/)]);
   });
 });

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { LEVEL_ALIASES, levelImplies } from '../../../checkers/serializability/levels.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
 import { CertificateFileError, parseCertificate } from '../../history/io/certificate-file.js';
 import { digestTransactions } from '../../history/transactions/digest.js';
@@ -30,7 +30,7 @@ export const addVerifyCommand: AddCommand = (program, console, finish) => {
     .action((file: string, log: string, { format, budget }: { format?: string; budget?: string }) => {
       const timeBudget = startTimeBudget({ ...(budget !== undefined && { budget }) });
       if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
-        throw unknownNameError('format', format, Object.keys(LOG_FORMATS));
+        throw unknownValueError('format', format, Object.keys(LOG_FORMATS));
       const document = readCertificate(file);
       const { certificate, history: recorded } = document;
       const history = readLog(log, format, { preloaded: false });

@@ -1,6 +1,6 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { CHECKERS } from '../../../checkers/registry.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { runTwice } from '../../explore/determinism.js';
 import { isReproducible, writeShrunkScenario } from '../../explore/shrink/scenario-file.js';
 import { shrink } from '../../explore/shrink/shrink.js';
@@ -19,7 +19,7 @@ export function rulesToShrink(
   const knownRules = checks.flatMap(({ name }) => Object.keys(CHECKERS[name]!.rules).map((rule) => `${name}/${rule}`));
   for (const rule of rules)
     if (!knownRules.includes(rule))
-      throw unknownNameError('rule', rule, knownRules, ' Put the scenario before --rule.');
+      throw unknownValueError('rule', rule, knownRules, ' Put the scenario before --rule.');
   return rules;
 }
 

@@ -1,7 +1,7 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
 import { type CheckSelection, validateCheckSelection } from '../../app/check-selection.js';
 import { loadCheckers } from '../../app/checker-files.js';
-import { UsageError, unknownNameError } from '../../app/usage-error.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { LOG_FORMATS } from '../../history/import/formats.js';
 import type { ImportOptions } from '../../history/import/options.js';
@@ -43,7 +43,7 @@ export const CHECK_OPTIONS = {
 export function validateCheckFlags({ level, model, format, total }: CheckFlags): void {
   validateCheckSelection({ level, model });
   if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
-    throw unknownNameError('format', format, Object.keys(LOG_FORMATS));
+    throw unknownValueError('format', format, Object.keys(LOG_FORMATS));
   if (total !== undefined) parseIntegerFlag('--total', total, 0);
 }
 

@@ -1,16 +1,16 @@
 import { parseEventRange, parseIntegerFlag } from './numbers.js';
 
-test('whole numbers', () => {
+test('parses safe integers and rejects everything else', () => {
   expect(parseIntegerFlag('--seed', '0', 0)).toBe(0);
   expect(parseIntegerFlag('--seed', '9007199254740991', 0)).toBe(Number.MAX_SAFE_INTEGER);
   for (const text of ['', '-1', '1.5', '1e3', '0x10', ' 7', 'seven', '9007199254740992'])
     expect(() => parseIntegerFlag('--seed', text, 0)).toThrow(
-      `--seed takes a whole number from 0 to 9007199254740991; it was given "${text}".`,
+      `--seed must be an integer from 0 to 9007199254740991, but got "${text}".`,
     );
   expect(() => parseIntegerFlag('--violation', '0', 1)).toThrow('from 1');
 });
 
-test('ranges of rows', () => {
+test('parses event ranges and rejects malformed or reversed ones', () => {
   expect(
     ['120..140', '#120..#140', '120..', '..140', '120', '3'].map((text) => parseEventRange('--events', text)),
   ).toEqual([
@@ -22,6 +22,6 @@ test('ranges of rows', () => {
     [0, 13],
   ]);
   for (const text of ['', '..', 'a..b', '1...2', '1-2', '-1..2', '1..2..3'])
-    expect(() => parseEventRange('--events', text)).toThrow('takes a range of events such as 120..140');
-  expect(() => parseEventRange('--events', '140..120')).toThrow('runs backwards');
+    expect(() => parseEventRange('--events', text)).toThrow('must be a range such as 120..140');
+  expect(() => parseEventRange('--events', '140..120')).toThrow('is reversed');
 });

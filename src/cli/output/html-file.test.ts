@@ -14,11 +14,11 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('a page about a run, about its history, and about one violation', async () => {
+test('writes a report for a run, for its history, and for one violation', async () => {
   const [htmlPath, runs] = [join(folder, 'run.html'), join(folder, 'runs')];
   expect((await runCli(['run', SCENARIO, '--sim', '--out', runs, '--html', htmlPath])).code).toBe(0);
-  expect(readFileSync(htmlPath, 'utf8')).toContain('although n1 held only 4');
-  const run = join(runs, 'the-balance-is-checked-too-early-seed-1');
+  expect(readFileSync(htmlPath, 'utf8')).toContain('but account n1 held only 4');
+  const run = join(runs, readdirSync(runs)[0]!);
   expect(await runCli(['report', join(run, 'history.jsonl')])).toMatchObject({
     code: 0,
     out: `${join(run, 'report.html')}\n`,
@@ -27,60 +27,68 @@ test('a page about a run, about its history, and about one violation', async () 
   expect((await runCli(['report', join(run, 'history.jsonl'), '--violation', '1', '-o', small])).code).toBe(0);
   expect(statSync(small).size).toBeLessThan(statSync(join(run, 'report.html')).size);
   const { code, err } = await runCli(['report', join(run, 'history.jsonl'), '--violation', '2']);
-  expect([code, err]).toEqual([2, expect.stringContaining('--violation 2: this history has 1')]);
+  expect([code, err]).toEqual([
+    2,
+    expect.stringContaining('--violation 2 is out of range: this history has 1 listed violation'),
+  ]);
 });
 
-test('an expectation that was missed is what a page says first, though every check passes', async () => {
+test('leads with an unmet expectation, even if every check passes', async () => {
   const [scenario, htmlPath] = [join(folder, 'missed.yaml'), join(folder, 'missed.html')];
   const step = '{client: c1, at: n1, do: {transfer: {to: n2, amount: 5}}}';
   const last = 'finally: {balances: {n1: 6}}';
-  writeFileSync(scenario, `scenario: a missed end\nsystem: mutex-ledger\nsteps:\n  - ${step}\n${last}\n`);
+  writeFileSync(
+    scenario,
+    `scenario: an unexpected final balance\nsystem: mutex-ledger\nsteps:\n  - ${step}\n${last}\n`,
+  );
   const out = join(folder, 'missed');
   expect((await runCli(['run', scenario, '--sim', '--out', out, '--html', htmlPath])).code).toBe(1);
   const history = join(out, readdirSync(out)[0]!, 'history.jsonl');
   expect((await runCli(['report', history])).code).toBe(0);
   for (const file of [htmlPath, join(out, readdirSync(out)[0]!, 'report.html')]) {
     const text = readFileSync(file, 'utf8');
-    expect(text).toContain('MISSED');
-    expect(text).toContain('account n1 holds 5');
+    expect(text).toContain('<p class="verdict">NOT AS EXPECTED</p>');
+    expect(text).toContain('the final balance of account n1 is 5');
   }
 });
 
-test('where two runs come apart', async () => {
+test('shows where two histories first differ', async () => {
   const run = async (file: string, out: string) => {
     expect((await runCli(['run', file, '--sim', '--seed', '7', '--out', join(folder, out)])).code).toBe(0);
     return join(folder, out, readdirSync(join(folder, out))[0]!, 'history.jsonl');
   };
   const reference = 'scenarios/mutex-ledger/reference-contention.yaml';
   const [one, same] = [await run(reference, 'one'), await run(reference, 'same')];
-  expect((await runCli(['report', one, same])).out).toMatch(/^everybody did the same in both\n/);
+  expect((await runCli(['report', one, same])).out).toMatch(
+    /^every participant has the same events in both histories\n/,
+  );
   const broken = await run('scenarios/mutex-ledger/mutant-queue-ignored.yaml', 'broken');
   const { code, out } = await runCli(['report', one, broken, '-o', join(folder, 'difference.html')]);
   expect([code, out]).toEqual([
     0,
-    expect.stringMatching(/^\w+ comes apart after \d+ events? that are the same: first /),
+    expect.stringMatching(/^\w+ diverges after \d+ identical events?\. First history: /),
   ]);
   expect(readFileSync(join(folder, 'difference.html'), 'utf8')).toContain('DIFFERENT');
 });
 
-test('a page about a log of another tool', async () => {
+test('writes a report for an imported log', async () => {
   const [log, htmlPath] = [join(folder, 'history.edn'), join(folder, 'log.html')];
   writeFileSync(log, STALE_READ_LOG);
   expect((await runCli(['check', log, '--html', htmlPath])).code).toBe(1);
-  expect(readFileSync(htmlPath, 'utf8')).toContain('p0 reads 1, and the register was 2');
+  expect(readFileSync(htmlPath, 'utf8')).toContain('p0 reads 1, but the register was 2');
 });
 
-test('several verdicts on one page', async () => {
+test('writes one overview for several runs', async () => {
   const [htmlPath, runs] = [join(folder, 'many.html'), join(folder, 'many')];
   const reference = 'scenarios/mutex-ledger/reference-contention.yaml';
   expect((await runCli(['run', SCENARIO, reference, '--sim', '--out', runs, '--html', htmlPath])).code).toBe(0);
   const text = readFileSync(htmlPath, 'utf8');
-  expect(text).toContain('1 of 2 pass');
-  expect(text).toContain('although n1 held only 4');
+  expect(text).toContain('1 of 2 passed');
+  expect(text).toContain('but account n1 held only 4');
   expect(text).not.toContain('href="#e');
 });
 
-test('submissions, of which one cannot be read', async () => {
+test('includes an unreadable submission in the overview', async () => {
   const [input, htmlPath] = [join(folder, 'input.csv'), join(folder, 'marks.html')];
   const [right, wrong, empty] = ['right.txt', 'wrong.txt', 'empty.txt'].map((name) => join(folder, name));
   writeFileSync(input, '1,"(5, 6, 4)"\n,PrintBalance(5)\n');
@@ -90,6 +98,10 @@ test('submissions, of which one cannot be read', async () => {
   const args = ['check', '--system', 'paxos-bank', '--input', input, right!, wrong!, empty!, '--html', htmlPath];
   expect((await runCli(args)).code).toBe(1);
   const text = readFileSync(htmlPath, 'utf8');
-  for (const part of ['1 of 3 pass', 'as if the payment (5, 6, 4) had never reached it', 'nothing in it is a payment'])
+  for (const part of [
+    '1 of 3 passed',
+    'appears to miss a transfer (amount 4, account 5 → 6)',
+    'the output has no transfers',
+  ])
     expect(text).toContain(part);
 });

@@ -12,7 +12,7 @@ const scenario = JSON.stringify({
   workload: { clients: 2, operations: 4, mix: { transfer: 1 } },
 });
 
-test('what may have led to an event, and what it may have led to, agree with vector clocks', () => {
+test('the causal past and future of every event agree with vector clocks', () => {
   const history = runInSimulation(parseScenario(scenario, 'x.yaml', RECORDED_SCENARIO_CONTEXT)).log!;
   const { length, process, position, ref } = history;
   const orderedRows = Array.from({ length }, (_, row) => row).filter((row) => position[row]! >= 0);

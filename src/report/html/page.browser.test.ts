@@ -13,7 +13,7 @@ import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { renderHtmlReport } from './page.js';
 
-/** The page in a real browser. Where there is none these are skipped, but not by a build server. */
+/** These tests open the HTML report in Chromium. Without Chromium they are skipped locally, but fail in CI. */
 const browserPath = (process.env.PATH ?? '')
   .split(delimiter)
   .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
@@ -30,7 +30,7 @@ const script = buildSync({
   write: false,
 }).outputFiles[0]!.text;
 
-inBrowser('a page in a browser', () => {
+inBrowser('the HTML report in a browser', () => {
   let browser: Browser;
   let folder: string;
   const browserErrors: string[] = [];
@@ -58,7 +58,7 @@ inBrowser('a page in a browser', () => {
     return tab;
   }
 
-  test('from a violation to its event, on to the next, to a text, and to what one node did', async () => {
+  test('selects events by link, arrow key and search, and filters by participant and type', async () => {
     const tab = await openPage(failedRun());
     const waitForSelected = (hasText: string | RegExp) => tab.locator('[aria-current]', { hasText }).waitFor();
     const [first, second] = await tab.locator('.steps a').allInnerTexts();
@@ -71,35 +71,38 @@ inBrowser('a page in a browser', () => {
     await tab.fill('#text', 'RELEASE request=1');
     await tab.keyboard.press('Enter');
     await waitForSelected('RELEASE request=1');
-    await tab.selectOption('#who', 'n2');
-    await tab.selectOption('#what', 'REPLY');
+    await tab.selectOption('#participant', 'n2');
+    await tab.selectOption('#type', 'REPLY');
     const others = tab.locator('#events a:not([aria-current])', { hasNotText: 'REPLY' });
     await others.first().waitFor({ state: 'detached' });
     const lines = await tab.locator('#events li:not(:has([aria-current])) a').allInnerTexts();
     expect(lines.length).toBeGreaterThan(0);
     expect(lines.filter((line) => !/ ms +n2 .*REPLY/.test(line))).toEqual([]);
-    await tab.fill('#text', 'nobody says this');
+    await tab.fill('#text', 'text that never occurs');
     await tab.keyboard.press('Enter');
-    await tab.locator('#found', { hasText: 'no event has it' }).waitFor();
+    await tab.locator('#found', { hasText: 'no matching event' }).waitFor();
     await tab.close();
   });
 
-  test.each(['light', 'dark'] as const)('it is painted, and no wider than a phone: %s', async (colorScheme) => {
-    const tab = await openPage(failedRun(), { colorScheme, viewport: { width: 390, height: 800 } });
-    expect(await tab.locator('html').evaluate((root) => root.scrollWidth)).toBeLessThanOrEqual(390);
-    const background = await tab
-      .locator('body')
-      .evaluate((body) => body.ownerDocument.defaultView.getComputedStyle(body).backgroundColor);
-    expect(background).toBe(colorScheme === 'light' ? 'rgb(255, 255, 255)' : 'rgb(23, 24, 27)');
-    const colors = await tab.locator('#lanes').evaluate((canvas) => {
-      const { data } = canvas.getContext('2d')!.getImageData(0, 0, canvas.width, canvas.height);
-      return new Set(new Uint32Array(data.buffer)).size;
-    });
-    expect(colors).toBeGreaterThan(10);
-    await tab.close();
-  });
+  test.each(['light', 'dark'] as const)(
+    'draws the timeline and fits a phone screen in %s mode',
+    async (colorScheme) => {
+      const tab = await openPage(failedRun(), { colorScheme, viewport: { width: 390, height: 800 } });
+      expect(await tab.locator('html').evaluate((root) => root.scrollWidth)).toBeLessThanOrEqual(390);
+      const background = await tab
+        .locator('body')
+        .evaluate((body) => body.ownerDocument.defaultView.getComputedStyle(body).backgroundColor);
+      expect(background).toBe(colorScheme === 'light' ? 'rgb(255, 255, 255)' : 'rgb(23, 24, 27)');
+      const colors = await tab.locator('#lanes').evaluate((canvas) => {
+        const { data } = canvas.getContext('2d')!.getImageData(0, 0, canvas.width, canvas.height);
+        return new Set(new Uint32Array(data.buffer)).size;
+      });
+      expect(colors).toBeGreaterThan(10);
+      await tab.close();
+    },
+  );
 
-  test('what nodes say stays text', async () => {
+  test('hostile text from nodes creates no elements', async () => {
     const countElements = async (texts: readonly string[]) => {
       const tab = await openPage(pageWithTexts(texts));
       const count = await tab.locator('body *').count();
@@ -111,7 +114,7 @@ inBrowser('a page in a browser', () => {
   });
 });
 
-/** Without what a browser does for itself on the network. */
+/** Flags that turn off the browser's own network traffic. */
 const OFFLINE_FLAGS = [
   '--disable-background-networking',
   '--disable-component-update',

@@ -8,7 +8,7 @@ import { ANSI_COLORS } from './palette.js';
 
 const history = sampleHistory();
 
-test('one readable line an event', () => {
+test('formats one line per event', () => {
   expect([...formatEventList(history, filterEvents(history, {}))]).toEqual([
     '   #0      0.000 ms  n1     start',
     '   #1      1.000 ms  n2     start',
@@ -35,12 +35,12 @@ test.each([
   ['a range beyond the end', { events: [15, 99] }, [15, 16]],
   ['a node', { node: 'n2' }, [1, 6, 7]],
   ['a client', { node: 'c1' }, [2, 3, 14, 15]],
-  ['a transaction, with all that answers it', { txn: 'c1-1' }, [2, 3, 4, 13, 14, 15]],
-  ['all together', { txn: 'c1-1', node: 'n1', events: [0, 10] }, [4]],
-  ['a transaction that is not there', { txn: 'c1-10' }, []],
+  ['a transaction and the replies to it', { txn: 'c1-1' }, [2, 3, 4, 13, 14, 15]],
+  ['the intersection of all filters', { txn: 'c1-1', node: 'n1', events: [0, 10] }, [4]],
+  ['nothing for an unknown transaction', { txn: 'c1-10' }, []],
 ] as const)('selects %s', (_, selection, rows) => expect(filterEvents(history, selection)).toEqual(rows));
 
-test('a transaction is found within messages that carry it, and with what becomes of them', () => {
+test('selects messages that mention a transaction in a nested field, and their drops', () => {
   const send = (seq: number, body: string) =>
     ({ v: 'relay', k: 'send', node: 'n1', seq, to: 'n2', type: 'M', body }) as const;
   const lines = [
@@ -52,19 +52,19 @@ test('a transaction is found within messages that carry it, and with what become
   expect(filterEvents(historyFromEvents({ nodes: ['n1', 'n2'] }, lines), { txn: 'c1-1' })).toEqual([0, 2, 3]);
 });
 
-test('the story of a violation: the argument, then what happened around it', () => {
+test('formats a violation as its summary, its steps and the surrounding events', () => {
   const violation = sampleReport('n3 entered before n1 had left.').checks[1]!.violations[0]!;
   const lines = [...formatViolationDetails(history, { checker: 'mutual-exclusion', violation, number: 1, of: 2 })];
   expect(lines).toEqual([
     'Violation 1 of 2: mutual-exclusion/safety',
     'n3 entered before n1 had left.',
-    "The proof rests on the nodes' own reports.",
+    "The evidence comes from the nodes' local events.",
     '',
     '1. n3 entered before n1 had left.',
     '   #1      1.000 ms  n2     start',
     '   #3      3.000 ms  c1     → n1  transfer to=n2 amount=4 tx=c1-1',
     '',
-    'Around it, for c1, n2:',
+    'Surrounding events at c1, n2:',
     ' ▶ #1      1.000 ms  n2     start',
     '   #2      2.000 ms  c1     invoke do=transfer at=n1 to=n2 amount=4',
     ' ▶ #3      3.000 ms  c1     → n1  transfer to=n2 amount=4 tx=c1-1',
@@ -76,11 +76,11 @@ test('the story of a violation: the argument, then what happened around it', () 
   ]);
 });
 
-test('of a violation that the harness alone bears witness to, it tells what all did around it', () => {
+test('shows the events of all participants around a witness that has no participant', () => {
   const harnessEvent = { v: 'run', k: 'healed' } as const;
   const witnessed = sampleHistory([...SAMPLE_EVENTS.slice(0, 5), harnessEvent]);
   const row = witnessed.length - 1;
-  const why = 'the system did not come to rest';
+  const why = 'the system did not settle';
   const violation = {
     rule: 'unsettled',
     summary: why,
@@ -89,18 +89,18 @@ test('of a violation that the harness alone bears witness to, it tells what all 
     steps: [{ why, events: [row] }],
   };
   const lines = [...formatViolationDetails(witnessed, { checker: 'progress', violation, number: 1, of: 1 })];
-  const around = lines.slice(lines.indexOf('Around it:') + 1);
+  const around = lines.slice(lines.indexOf('Surrounding events:') + 1);
   expect(around.map((line) => /#\d+/.exec(line)?.[0])).toEqual([3, 2, 1, 0].map((before) => `#${row - before}`));
 });
 
-test('colours only when asked for', () => {
+test('uses colors only if the layout has them', () => {
   expect([...formatEventList(history, [9])].join('')).not.toContain('\u001b');
   expect([...formatEventList(history, [9], { ...PLAIN_LAYOUT, palette: ANSI_COLORS })].join('')).toContain(
     '\u001b[2m  after #7\u001b[0m',
   );
 });
 
-test.each(Object.entries(HOSTILE_STRINGS))('a node cannot speak for the story: %s', (_, text) => {
+test.each(Object.entries(HOSTILE_STRINGS))('hostile text from a node cannot add or alter a line: %s', (_, text) => {
   const body = JSON.stringify({ kind: 'enter', [text]: text, deep: { [text]: [text] } });
   const message = JSON.stringify({ type: text, msg_id: 1, note: text });
   const events = [

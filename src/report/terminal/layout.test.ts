@@ -1,10 +1,10 @@
 import { displayWidth, PLAIN_LAYOUT, padToWidth, truncateToWidth, wrapOnTerminal, wrapText } from './layout.js';
 
-test('counts the columns that a text takes', () => {
+test('measures the display width of wide and combining characters', () => {
   expect(['', 'n1', '銀行', 'Ａ', 'e\u0301', '🏦', '🇩🇪', '→ …'].map(displayWidth)).toEqual([0, 2, 4, 2, 1, 2, 2, 3]);
 });
 
-test('fills and cuts by columns', () => {
+test('pads and truncates by display width', () => {
   expect([padToWidth('銀行', 6), padToWidth('銀行', 3)]).toEqual(['銀行  ', '銀行']);
   expect(['abcdef', 'abcdefg', '銀行口座', ''].map((text) => truncateToWidth(text, 6))).toEqual([
     'abcdef',
@@ -14,10 +14,10 @@ test('fills and cuts by columns', () => {
   ]);
 });
 
-describe('a sentence', () => {
+describe('wrapping', () => {
   const text = 'n3 entered before n1 had left the critical section';
 
-  test('is broken between words, and further lines are indented', () => {
+  test('breaks between words and indents later lines', () => {
     expect(wrapText('FAIL  ', 2, text, { width: 30 }, 6)).toEqual([
       'FAIL  n3 entered before n1 had',
       '  left the critical section',
@@ -28,17 +28,17 @@ describe('a sentence', () => {
     ]);
   });
 
-  test('keeps a path whole, and is no wider than one can read', () => {
+  test('keeps a long path whole and limits the width on a wide terminal', () => {
     const path = `/home/${'x'.repeat(40)}/history.jsonl`;
     expect(wrapText('', 0, `see ${path} for more`, { width: 30 })).toEqual(['see', path, 'for more']);
     expect(wrapText('', 0, `${text}, ${text}, ${text}`, { width: 300 })).toHaveLength(2);
   });
 
-  test('gives a build server no command where it is broken', () => {
+  test('escapes a CI command that wrapping moves to the start of a line', () => {
     expect(wrapText('', 0, `${'x'.repeat(20)} ::error::pwned`, { width: 24 })[1]).toBe('\\x3a:error::pwned');
   });
 
-  test('stays in one line where no terminal is, if tools look for it', () => {
+  test('wrapOnTerminal wraps only on a terminal', () => {
     const long = `${text} ${text} ${text}`;
     expect(wrapOnTerminal('FAIL  ', 6, long, PLAIN_LAYOUT)).toEqual([`FAIL  ${long}`]);
     expect(wrapOnTerminal('FAIL  ', 6, long, { ...PLAIN_LAYOUT, isTerminal: true })).toHaveLength(2);

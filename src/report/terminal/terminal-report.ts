@@ -144,7 +144,7 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
   const messages = `${pluralize(stats.messages, 'message')}${undelivered.length > 0 ? ` (${undelivered.join(', ')})` : ''}`;
   const clusters = Object.entries(history.header.groups ?? {}).map(
     ([name, { nodes, accounts }]) =>
-      `${name} (${nodes.join(', ')}) holds ${accounts.length === 1 ? 'account' : 'accounts'} ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
+      `${name} (${nodes.join(', ')}) holds accounts ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
   );
   const lines = [
     ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),

@@ -1,7 +1,7 @@
 import type { CliConsole } from '../../../src/cli/console.js';
 import { runCommandLine } from '../../../src/cli/program.js';
 
-/** Fixture: runs a command line in this process and returns all that a user would see of it. */
+/** Runs a command line in this process and returns its exit code, stdout and stderr. */
 export async function runCli(
   args: readonly string[],
   overrides: Partial<CliConsole> = {},

@@ -1,4 +1,4 @@
-/** Fixture: an input of branch-bank, and what thirty people hand in for it. */
+/** A branch-bank assignment input and thirty outputs submitted for it. */
 
 export const SUBMISSION_INPUT = `[
  {"id": 1, "type": "customer", "events": [{"id": 1, "interface": "deposit", "money": 50}, {"id": 2, "interface": "query"}]},
@@ -18,9 +18,9 @@ export const CORRECT_OUTPUT = `[\n${CUSTOMER_1},\n${CUSTOMER_2},\n${CUSTOMER_3}\
 
 const withReplacement = (from: string | RegExp, to: string): string => CORRECT_OUTPUT.replace(from, to);
 
-/** By the name of the file: what is in it, its verdict, and how the sentence on it begins. */
+/** For each file name: its contents, the expected verdict, and a pattern for the explanation. */
 export const THIRTY_SUBMISSIONS: Readonly<
-  Record<string, readonly [file: string | Uint8Array, verdict: string, says: RegExp]>
+  Record<string, readonly [file: string | Uint8Array, verdict: string, explanation: RegExp]>
 > = {
   '01-right.json': [CORRECT_OUTPUT, 'pass', /^$/],
   '02-bom.json': [`\ufeff${CORRECT_OUTPUT}`, 'pass', /^$/],
@@ -30,34 +30,38 @@ export const THIRTY_SUBMISSIONS: Readonly<
   '06-chat.txt': [`Here is my output:\n\`\`\`json\n${CORRECT_OUTPUT}\`\`\`\nHope that helps!\n`, 'pass', /^$/],
   '07-python.txt': [CORRECT_OUTPUT.replaceAll('"', "'"), 'pass', /^$/],
   '08-lines.jsonl': [`${CUSTOMER_1}\n${CUSTOMER_2}\n${CUSTOMER_3}\n`, 'pass', /^$/],
-  '09-colours.log': [`\u001b[32m${CORRECT_OUTPUT}\u001b[0m`, 'pass', /^$/],
+  '09-colors.log': [`\u001b[32m${CORRECT_OUTPUT}\u001b[0m`, 'pass', /^$/],
   '10-all-at-once.json': [CORRECT_OUTPUT.replace(/450/, '420'), 'pass', /^$/],
   '11-old-mac.txt': [CORRECT_OUTPUT.replaceAll('\n', '\r'), 'pass', /^$/],
   '12-texts.json': [CORRECT_OUTPUT.replace(/: (\d+)}/g, ': "$1.00"}'), 'pass', /^$/],
-  '13-lost-deposit.json': [withReplacement('450', '400'), 'fail', /^customer-1 was told at branch-1 .* holds 400/],
-  '14-deposit-twice.json': [withReplacement('450', '500'), 'fail', /holds 500/],
-  '15-withdrawal-adds.json': [CORRECT_OUTPUT.replaceAll('420', '480'), 'fail', /holds 480/],
+  '13-lost-deposit.json': [
+    withReplacement('450', '400'),
+    'fail',
+    /^customer-1's request to branch-1 returned balance 400/,
+  ],
+  '14-deposit-twice.json': [withReplacement('450', '500'), 'fail', /returned balance 500/],
+  '15-withdrawal-adds.json': [CORRECT_OUTPUT.replaceAll('420', '480'), 'fail', /returned balance 480/],
   '16-not-yet-propagated.json': [withReplacement(/420(?=.*\n\])/, '370'), 'pass', /^$/],
-  '17-overdrawn.json': [CORRECT_OUTPUT.replace('"fail"', '"success"'), 'fail', /was carried out, although/],
-  '18-refused.json': [withReplacement(/success(.*420)/, 'fail$1'), 'fail', /was refused, although/],
-  '19-deposit-fails.json': [withReplacement('success', 'fail'), 'fail', /: a deposit always succeeds/],
+  '17-overdrawn.json': [CORRECT_OUTPUT.replace('"fail"', '"success"'), 'fail', /was applied, but/],
+  '18-refused.json': [withReplacement(/success(.*420)/, 'fail$1'), 'fail', /was refused, but/],
+  '19-deposit-fails.json': [withReplacement('success', 'fail'), 'fail', /but a deposit always succeeds/],
   '20-customer-missing.json': [
     `[${CUSTOMER_1}, ${CUSTOMER_2}]`,
     'fail',
-    /^the output has 0 answers for the 2 events of customer-3/,
+    /^the output has 0 replies for the 2 events of customer-3/,
   ],
-  '21-answer-missing.json': [
+  '21-reply-missing.json': [
     withReplacement(/, {"interface": "query", "balance": 450}/, ''),
     'fail',
-    /has 1 answers? for the 2 events/,
+    /has 1 reply for the 2 events/,
   ],
   '22-balance-and-spelling.json': [
     withReplacement('450', '400').replace('"deposit"', '"deposits"'),
     'fail',
-    /holds 400/,
+    /returned balance 400/,
   ],
-  '23-negative.json': [withReplacement(/420(?=.*\n\])/, '-480'), 'fail', /^customer-3 .* holds -480/],
-  '24-garbled.json': ['{"id": 1, "recv": [{"inter\u0001face" deposit}}}', 'unreadable', /^expected/],
+  '23-negative.json': [withReplacement(/420(?=.*\n\])/, '-480'), 'fail', /^customer-3's .* returned balance -480/],
+  '24-malformed.json': ['{"id": 1, "recv": [{"inter\u0001face" deposit}}}', 'unreadable', /^expected/],
   '25-empty.json': ['', 'unreadable', /^the output is empty/],
   '26-blank.txt': ['\n  \n', 'unreadable', /^the output is empty/],
   '27-cut.json': [CORRECT_OUTPUT.slice(0, 150), 'unreadable', /is never closed|closing quote/],
@@ -69,7 +73,7 @@ export const THIRTY_SUBMISSIONS: Readonly<
   '29-latin-1.txt': [
     Buffer.from(`Gerät bereit\n${CORRECT_OUTPUT}`, 'latin1'),
     'unreadable',
-    /^this is neither UTF-8 nor UTF-16/,
+    /^the text is not valid UTF-8 or UTF-16/,
   ],
-  '30-picture.txt': [Buffer.from([0x89, 0x50, 0x4e, 0x47, 13, 10, 26, 10]), 'unreadable', /^this is a picture/],
+  '30-picture.txt': [Buffer.from([0x89, 0x50, 0x4e, 0x47, 13, 10, 26, 10]), 'unreadable', /^the file is an image/],
 };

@@ -5,7 +5,7 @@ import { parseHistory } from '../../../src/history/io/read.js';
 import { createRecorder } from '../../../src/history/io/recorder/jsonl-recorder.js';
 import { memorySink } from '../../../src/history/io/recorder/sinks.js';
 
-/** Fixture: a small history, in which a client's transfer at n1 makes n1 ask n2, whose answer is held for a while. */
+/** A small history: c1 sends a transfer to n1, n1 sends a request to n2, and a partition delays n2's reply. */
 export const SAMPLE_EVENTS: readonly EventLine[] = [
   { v: 'run', k: 'start', node: 'n1', life: 1 },
   { v: 'run', k: 'start', node: 'n2', life: 1 },

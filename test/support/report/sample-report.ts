@@ -1,7 +1,7 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { Report } from '../../../src/report/report.js';
 
-/** Fixtures: a report with one check of each verdict, in which every text that comes from outside is `text`. */
+/** Returns a report with one check of each verdict. Every field that can hold untrusted text contains `text`. */
 export function sampleReport(text = 'contention'): Report {
   return {
     scenario: text,
@@ -36,7 +36,7 @@ export function sampleVerdict(verdict: Verdict['verdict'], text = 'n3 entered be
     ...(verdict === 'unknown' && {
       reason: 'precondition' as const,
       why: text,
-      remedy: 'it would show in a run without that',
+      remedy: 'rerun without crashes',
     }),
     violations:
       verdict === 'fail'
