@@ -27,7 +27,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
 };
 
 const HELP = `
-For the transactions benchmark, --only selects rows by these tags:
+For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
 Examples:
@@ -44,7 +44,7 @@ Only a run without --only writes bench/results/transactions-bench.json.
  */
 await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
-  .option('--only <tags...>', 'transactions: run only the rows that have all these tags')
+  .option('--only <keywords...>', 'transactions: run only the rows that have all these keywords')
   .option(
     '--beside <folder>',
     'runs, sessions, simulating, snapshots: compare with another built checkout that has the same source layout',
