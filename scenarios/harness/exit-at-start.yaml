@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node exits before replying to init. That is a violation (protocol/died), and the run cannot proceed without the
-# node. The exit code is 1.
+# node.
+# Exit code 1.
 scenario: node exits at startup
 system: mutex-ledger
 host: nats
