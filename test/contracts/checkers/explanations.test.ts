@@ -52,7 +52,7 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'causal-delivery/fail-total-in-a-circle',
+    'causal-delivery/fail-total-cycle',
     [
       'the delivery orders of 3 nodes form a cycle, so no total order is consistent with all of them.',
       '  n3 delivers PAY t3 from n3: 16',
@@ -138,7 +138,7 @@ test.each<[string, string[]]>([
     ],
   ],
   [
-    'lamport-clock/fail-receive-told-by-event',
+    'lamport-clock/fail-receive-reported-by-event',
     [
       'n2 consumed a message with clock 5 and then reported clock 1. Expected more than 5.',
       "  n1's M to n2 has clock 5: 0",
