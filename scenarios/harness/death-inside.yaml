@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node requests the lock, enters the critical section, and dies there. No other node can enter afterward, because this
-# protocol does not tolerate crashes.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# protocol does not tolerate crashes. The scenario expects the violation, so the exit code is 0; without the "expect"
+# line it is 1.
 scenario: node dies inside the critical section
 system: mutex-ledger
 host: nats

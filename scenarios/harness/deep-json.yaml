@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends JSON that is nested 10,000 levels deep. No reader of the message may overflow its stack.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# A node sends JSON that is nested 10,000 levels deep. No reader of the message may overflow its stack. The scenario
+# expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node sends deeply nested JSON
 system: mutex-ledger
 host: nats

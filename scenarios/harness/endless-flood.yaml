@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node publishes messages without end. The harness kills it when it exceeds the publish quota, which is far above what
-# a correct node needs.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# a correct node needs. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node floods the broker with messages
 system: mutex-ledger
 host: nats

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes to a forbidden subject without end. The harness kills it after 100 attempts.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# A node publishes to a forbidden subject without end. The harness kills it after 100 attempts. The scenario expects the
+# violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node keeps publishing to a forbidden subject
 system: mutex-ledger
 host: nats

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends a 9 MiB message. The broker's limit is 8 MiB, so the broker disconnects the node.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# A node sends a 9 MiB message. The broker's limit is 8 MiB, so the broker disconnects the node. The scenario expects
+# the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node exceeds the broker's payload limit
 system: mutex-ledger
 host: nats

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node exits before replying to init. That is a violation (protocol/died), and the run cannot proceed without the
-# node.
-# Exit code 1.
+# node. The exit code is 1.
 scenario: node exits at startup
 system: mutex-ledger
 host: nats

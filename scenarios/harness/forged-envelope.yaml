@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node puts another node's ID in the src field. The NATS subject determines the sender, so the receiver gets the true
-# one.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# one. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node forges the sender in the envelope
 system: mutex-ledger
 host: nats

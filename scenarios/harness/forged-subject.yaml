@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node publishes on another node's subject. The broker rejects the message and reports which node sent it.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# A node publishes on another node's subject. The broker rejects the message and reports which node sent it. The
+# scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node publishes on another node's subject
 system: mutex-ledger
 host: nats

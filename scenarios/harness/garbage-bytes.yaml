@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node sends 1,000 random bytes. They are recorded verbatim and count as a protocol violation by that node.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# A node sends 1,000 random bytes. They are recorded verbatim and count as a protocol violation by that node. The
+# scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node sends random bytes
 system: mutex-ledger
 host: nats

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node puts text into its messages and stderr that a terminal, a CI server or an XML parser would interpret, and then
-# dies. Reports must escape that text.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# dies. Reports must escape that text. The scenario expects the violation, so the exit code is 0; without the "expect"
+# line it is 1.
 scenario: node emits terminal and CI control sequences
 system: mutex-ledger
 host: nats

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node runs under a shell, and the shell is killed. That ends the incarnation, so the harness must also kill the
-# shell's children rather than leave them running.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# shell's children rather than leave them running. The scenario expects the violation, so the exit code is 0; without
+# the "expect" line it is 1.
 scenario: node's wrapper shell is killed
 system: mutex-ledger
 host: nats

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node sends a 2 MiB message. The harness's limit is 1 MiB. The broker allows more, so that the harness can identify
-# the sender.
-# Exit code 0, because the scenario expects the violation. Without the "expect" line it is 1.
+# the sender. The scenario expects the violation, so the exit code is 0; without the "expect" line it is 1.
 scenario: node exceeds the harness's payload limit
 system: mutex-ledger
 host: nats

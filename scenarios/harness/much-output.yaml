@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node writes 128 MiB to stdout. The harness reads all of it, so the node never blocks, and keeps the first 4 MiB.
-# That is not a violation.
-# Exit code 0.
+# That is not a violation, so the exit code is 0.
 scenario: node writes 128 MiB to stdout
 system: mutex-ledger
 host: nats

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node starts and subscribes but never replies to init. The run cannot proceed without it, so nothing is tested.
-# Exit code 4.
+# A node starts and subscribes but never replies to init. The run cannot proceed without it, so nothing is tested and
+# the exit code is 4.
 scenario: node never replies to init
 system: mutex-ledger
 host: nats

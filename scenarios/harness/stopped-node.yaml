@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
 # A node is suspended (SIGSTOP) during the workload and resumed (SIGCONT) one second later. It then receives everything
-# that was delivered in the meantime. No node is disconnected and no violation is reported.
-# Exit code 0.
+# that was delivered in the meantime. No node is disconnected and no violation is reported, so the exit code is 0.
 scenario: node is paused for one second
 system: mutex-ledger
 host: nats
