@@ -49,16 +49,16 @@ export const finalReadsOf = oncePerHistory((history) => {
     /** Replies to `outcome`, in history order. */
     outcomes: [] as OutcomeReply[],
     /** Requests that got no reply, not even an error. `row` is the request event, and `asked` is its operation. */
-    unanswered: [] as { row: number; node: string; asked: string; why: string }[],
+    unanswered: [] as { row: number; node: string; requestType: string; why: string }[],
   };
   const dumps = new Map<string, FinalDump>();
   for (let i = 0; i < operations.count; i++) {
     if (!operations.isHarness(i)) continue;
-    const { do: asked, at: node } = operations.args(i);
-    if (typeof node !== 'string' || (asked !== 'dump' && asked !== 'outcome')) continue;
+    const { do: requestType, at: node } = operations.args(i);
+    if (typeof node !== 'string' || (requestType !== 'dump' && requestType !== 'outcome')) continue;
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;
-    if (asked === 'dump' && !isNextPage)
+    if (requestType === 'dump' && !isNextPage)
       dumps.set(node, { node, rows: [], isComplete: false, accounts: new Map(), held: [] });
 
     const [row, end] = [operations.invoke[i], operations.end[i]];
@@ -66,8 +66,8 @@ export const finalReadsOf = oncePerHistory((history) => {
     if (operations.ending[i] === ENDED_FAIL) continue;
     if (operations.ending[i] !== ENDED_OK) {
       const why = end < 0 ? 'no reply' : history.why(end) || 'info';
-      final.unanswered.push({ row, node, asked, why });
-    } else if (asked === 'dump') addPage(history, dumps.get(node)!, operations.result(i), end);
+      final.unanswered.push({ row, node, requestType, why });
+    } else if (requestType === 'dump') addPage(history, dumps.get(node)!, operations.result(i), end);
     else {
       const { tx, outcome } = operations.result(i);
       const normalized = outcome === 'applied' || outcome === 'never' ? outcome : 'unknown';

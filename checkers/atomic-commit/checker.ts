@@ -86,7 +86,7 @@ function checkDecision(findings: FindingsBuilder, transaction: CrossClusterTrans
   const [commit, abort] = [firstCommitAction(transaction, 'commit'), firstCommitAction(transaction, 'abort')];
   if (commit === undefined || abort === undefined) return;
   const summary = `${tx} has conflicting decisions: ${commit.node} sent a commit to ${commit.to}, and ${abort.node} sent an abort to ${abort.to}.`;
-  findings.tell('decision', () =>
+  findings.lazyViolation('decision', () =>
     withCause(
       explainConflictingDecisions(findings.history, transaction, commit, abort),
       summary,
@@ -138,7 +138,7 @@ function checkEffects(findings: FindingsBuilder, { tx, actions }: CrossClusterTr
           `${post.node} applied ${tx}, but ${release.node} aborted it. Only half of the transaction took effect.`,
         ]
       : ['reversal', `${after.node} ${verb} ${tx} after it had already ${earlierVerb} it.`];
-  findings.tell(rule, () =>
+  findings.lazyViolation(rule, () =>
     withCause(
       reversed && explainLogState(findings.history, tx, before),
       summary,
@@ -204,7 +204,7 @@ function checkBothApplied(findings: FindingsBuilder): void {
       findings.unjudged('half', 'unsupported', `not every node of ${names[missingGroup]} reports its balance changes`);
       continue;
     }
-    findings.tell('half', () =>
+    findings.lazyViolation('half', () =>
       withCause(
         explainStuckTransaction(history, tx),
         `${names[applied.group]} applied ${tx}, but ${names[missingGroup]} never did. Only half of the transaction took effect.`,

@@ -54,7 +54,7 @@ function checkDuplicates(history: History, deliveries: ApplicationDeliveries, fi
       continue;
     }
     const message = formatSentMessage(history, sent);
-    findings.tell('duplicate', () => [
+    findings.lazyViolation('duplicate', () => [
       `${receiver} delivered ${message} to its application twice.`,
       sendStep(history, sent),
       step(`${receiver} delivers ${message}`, before),

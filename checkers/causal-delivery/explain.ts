@@ -27,7 +27,7 @@ export function reportLateDelivery(
   const receiver = formatIncarnation(history, history.process[row]);
   const [lateName, firstName] = [formatSentMessage(history, late), formatSentMessage(history, first)];
   const path = isFifo ? [] : pathBetween(history, deliveries, late, first);
-  findings.tell(rule, () => [
+  findings.lazyViolation(rule, () => [
     isFifo
       ? `${receiver} delivered ${firstName} before ${lateName}, which was sent first.`
       : `${receiver} delivered ${firstName} before ${lateName}, on which it causally depends.`,

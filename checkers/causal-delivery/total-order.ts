@@ -87,7 +87,7 @@ function reportCycle(
   const receiverOf = (k: number) => formatIncarnation(history, history.process[at[k]]);
   const messageOf = (k: number) => formatSentMessage(history, sent[k]);
   const [{ early, late }, other] = cycle;
-  findings.tell('total', () => [
+  findings.lazyViolation('total', () => [
     cycle.length === 2
       ? `${receiverOf(late)} delivered ${messageOf(early)} before ${messageOf(late)}, but ${receiverOf(other.late)} delivered them in the opposite order.`
       : `the delivery orders of ${cycle.length} nodes form a cycle, so no total order is consistent with all of them.`,

@@ -27,8 +27,8 @@ export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEve
   const [cluster, name] = [state.formatCluster(group), formatBallot(ballot)];
   if (leader?.node === node) return;
   if (leader !== undefined) {
-    if (!addIfAbsent(state.told, `two leaders ${group} ${ballot.key}`)) return;
-    return state.tell('leader', () => [
+    if (!addIfAbsent(state.reportedKeys, `two leaders ${group} ${ballot.key}`)) return;
+    return state.lazyViolation('leader', () => [
       `${leader.node} and ${node} both led ${cluster} in ${name}. A ballot must have one leader, or votes in it are ambiguous.`,
       step(`${leader.node} leads ${name}`, leader.row),
       step(`${node} leads the same ballot`, row),
@@ -39,7 +39,7 @@ export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEve
   // A leader promises its own ballot without sending a message.
   const promised = promises.size + Number(!promises.has(node));
   if (state.isMajority(promised, group)) return;
-  state.tell('leader', () => [
+  state.lazyViolation('leader', () => [
     `${node} led ${cluster} in ${name} without a quorum of promises (${state.formatFraction(promised, group)}).`,
     quorumStep(
       state,
@@ -75,11 +75,11 @@ function checkSingleValue(
 ): boolean {
   const { group, instance, ballot, votes, proposal } = tally;
   if (!valuesDiffer(tally.value, value)) return true;
-  if (!addIfAbsent(state.told, `${pastVerb} ${group} ${instance.key} ${ballot.key}`)) return false;
+  if (!addIfAbsent(state.reportedKeys, `${pastVerb} ${group} ${instance.key} ${ballot.key}`)) return false;
   const [first, second] = formatDifferingValues(tally.value, value);
   const name = formatBallot(ballot);
   const source = proposal === undefined ? '' : ` (sent in ${state.history.types[state.history.type[proposal.row]]})`;
-  state.tell('value', () => [
+  state.lazyViolation('value', () => [
     `${node} ${pastVerb} ${second} in ${state.formatSlot(group, instance)}, but ${name} already had the value ${first} there${source}.`,
     step(
       proposal === undefined
@@ -105,11 +105,11 @@ export function onVotes(state: PaxosState, event: PaxosEvent, leader: string): v
     if (!checkSingleValue(state, event, tally, value, ['voted for', 'votes for'])) continue;
     // A vote that was cast before the promise, and is reported in it, may be sent after the promise.
     const breaksPromise = isLate && !promiseReportsVote(promise, instance, ballot);
-    if (breaksPromise && addIfAbsent(state.told, `late ${node} ${promise.row}`)) {
+    if (breaksPromise && addIfAbsent(state.reportedKeys, `late ${node} ${promise.row}`)) {
       const higher = formatBallot(promise.ballot);
       const when = history.process[promise.row] === history.process[row] ? '' : ' before it restarted';
       const vote = `${formatPaxosValue(value)} in ${state.formatSlot(leaderGroup, instance)} under ${formatBallot(ballot)}`;
-      state.tell('promise', () => [
+      state.lazyViolation('promise', () => [
         `${formatIncarnation(history, history.process[row])} voted for ${vote}, but it had promised the higher ${higher}${when}.`,
         step(`${node} promises ${promise.to} not to vote below ${higher}`, promise.row),
         step(`${node} votes in ${formatBallot(ballot)}`, row),

@@ -109,7 +109,7 @@ function reportUnchosen(
   offense: ViolationStep,
   chosenName?: string,
 ): void {
-  if (!addIfAbsent(state.told, `unchosen ${group} ${instance.key}`)) return;
+  if (!addIfAbsent(state.reportedKeys, `unchosen ${group} ${instance.key}`)) return;
   const why =
     value === undefined
       ? `the slot had no quorum (votes from ${state.formatFraction(votes.size, group)})`
@@ -125,14 +125,15 @@ function checkExecutionOrder(state: PaxosState, row: number, group: number, { nu
   const last = executed.get(process);
   executed.set(process, { number, row });
   if (last !== undefined && last.number >= number)
-    return state.tell('order', () => [
+    return state.lazyViolation('order', () => [
       `${node} executed slot ${number} ${last.number === number ? 'twice' : `after slot ${last.number}`}. Slots must be executed once each, in ascending order.`,
       step(`${node} executes slot ${last.number}`, last.row),
       step(`${node} then executes slot ${number}`, row),
     ]);
   const upTo = state.chosenUpTo(group);
-  if (upTo >= number - 1 || state.silentLeaders.has(group) || !addIfAbsent(state.told, `gap ${group} ${upTo}`)) return;
-  state.tell('order', () => [
+  if (upTo >= number - 1 || state.silentLeaders.has(group) || !addIfAbsent(state.reportedKeys, `gap ${group} ${upTo}`))
+    return;
+  state.lazyViolation('order', () => [
     `${node} executed slot ${number} before a value was chosen for slot ${upTo + 1}. That slot can no longer be executed in order.`,
     step(`${node} executes slot ${last?.number}, its last before the gap`, last?.row),
     step(`${node} executes slot ${number}`, row),
@@ -151,7 +152,7 @@ export function checkPaxosAgreement(state: PaxosState): void {
     const others = tallies.slice(first + 1).filter(({ value }) => valuesDiffer(value, tallies[first].value));
     const conflicting = others.find(isChosen) ?? others[0];
     if (conflicting !== undefined)
-      state.tell('agreement', () => explainDisagreement(state, tallies[first], conflicting));
+      state.lazyViolation('agreement', () => explainDisagreement(state, tallies[first], conflicting));
   }
 }
 
@@ -231,7 +232,7 @@ export function checkChosenEffects(state: PaxosState, upTo: number): void {
     summary: string,
     offense: ViolationStep,
   ): void {
-    if (!addIfAbsent(state.told, `effect ${group} ${tx}`)) return;
+    if (!addIfAbsent(state.reportedKeys, `effect ${group} ${tx}`)) return;
     const steps = [
       step(`${proposal?.node} proposes ${tx} for ${state.formatSlot(group, instance)}`, proposal?.row),
       quorumStep(state, 'vote', votes.values()),

@@ -32,7 +32,7 @@ export function checkNewLeaderProposal(state: PaxosState, { row, node }: PaxosEv
     required.voter === node
       ? ['it had itself voted', `${node} votes`]
       : [`${required.voter}'s promise reported a vote`, `${required.voter} promises and reports a vote`];
-  state.tell('new-view', () => [
+  state.lazyViolation('new-view', () => [
     `new leader ${node} proposed ${proposed} for ${state.formatSlot(group, instance)} in its ${message} for ${formatBallot(ballot)}, but ${evidence} for ${voted} in ${formatBallot(required.ballot)}. That value may have been chosen, so it must be proposed again.`,
     step(`${voteStep} for ${voted}`, required.at),
     step(`${node} proposes ${proposed}`, row),

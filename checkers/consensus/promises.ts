@@ -60,7 +60,7 @@ function checkLatestVote(
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
   if (!isOther && (mayBeChosen || !isLowerBallot(ballot, latest.ballot))) return true;
   const vote = formatPaxosValue(latest.value);
-  state.tell('promise', () => [
+  state.lazyViolation('promise', () => [
     `${node}'s promise to ${to} reported a vote for ${formatPaxosValue(value)} in ${state.formatSlot(group, instance)} under ${formatBallot(ballot)}, but its latest vote was for ${vote} under ${formatBallot(latest.ballot)}.`,
     step(`${node} votes for ${vote} in ${formatBallot(latest.ballot)}`, latest.votes.get(node)),
     step(`${node} promises and reports a different vote`, row),
@@ -85,13 +85,16 @@ function checkInventedVote(state: PaxosState, group: number, promise: PaxosPromi
     return;
   const mayBeLed =
     isLowerBallot(reported.ballot, promise.ballot) || state.ballotStateOf(group, reported.ballot).leader !== undefined;
-  if ((mayBeLed && state.mayBeChosen(group, instance, reported.value)) || !addIfAbsent(state.told, `invented ${row}`))
+  if (
+    (mayBeLed && state.mayBeChosen(group, instance, reported.value)) ||
+    !addIfAbsent(state.reportedKeys, `invented ${row}`)
+  )
     return;
   const [claimed, proposed] =
     tally === undefined
       ? [formatPaxosValue(reported.value), 'nothing']
       : formatDifferingValues(reported.value, tally.value);
-  state.tell('promise', () => [
+  state.lazyViolation('promise', () => [
     `${node}'s promise to ${to} reported a vote for ${claimed} in ${state.formatSlot(group, instance)} under ${formatBallot(reported.ballot)}, but that ballot proposed ${proposed} for the slot.`,
     step(`${tally?.proposal?.node} proposes ${proposed}`, tally?.proposal?.row),
     step(`${node} promises and reports a vote for ${claimed}`, row),
@@ -117,9 +120,9 @@ function checkOmittedVotes(
   ]) {
     const vote = reportedVotes.has(instance.key) ? undefined : latestVoteOf(state.talliesOf(group, instance), node);
     if (vote === undefined || !isLowerBallot(vote.ballot, ballot)) continue;
-    if (!addIfAbsent(state.told, `omitted ${node} ${ballot.key}`)) return;
+    if (!addIfAbsent(state.reportedKeys, `omitted ${node} ${ballot.key}`)) return;
     const proposal = `${formatPaxosValue(vote.value)} in ${state.formatSlot(group, instance)}`;
-    state.tell('promise', () => [
+    state.lazyViolation('promise', () => [
       `${formatIncarnation(history, history.process[row])} promised ${formatBallot(ballot)}, but its ${history.types[history.type[row]]} omitted its vote for ${proposal}. ${to} may therefore propose a different value.`,
       step(`${node} votes for ${formatPaxosValue(vote.value)} in ${formatBallot(vote.ballot)}`, vote.votes.get(node)),
       step(`${node} promises and omits that vote`, row),

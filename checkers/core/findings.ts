@@ -50,7 +50,7 @@ export function createFindings(history: History) {
   const unjudged: UncheckedRule[] = [];
   const warnings: string[] = [];
 
-  function tell(rule: string, explain: () => Explanation): void {
+  function lazyViolation(rule: string, explain: () => Explanation): void {
     const count = (perRule.get(rule) ?? 0) + 1;
     perRule.set(rule, count);
     if (count > MAX_LISTED_VIOLATIONS) return;
@@ -74,11 +74,12 @@ export function createFindings(history: History) {
     /**
      * Keys of problems that were already reported. A checker chooses its own keys, to report each problem only once.
      */
-    told: new Set<string>(),
+    reportedKeys: new Set<string>(),
     /** Reports a violation. Its witness is the union of the events of its steps. */
-    violation: (rule: string, summary: string, ...steps: ViolationStep[]) => tell(rule, () => [summary, ...steps]),
+    violation: (rule: string, summary: string, ...steps: ViolationStep[]) =>
+      lazyViolation(rule, () => [summary, ...steps]),
     /** Like `violation`, but builds the text lazily: `explain` is not called for violations that are only counted. */
-    tell,
+    lazyViolation,
     /** Marks rules as not checked. If called again with the same rule and reason, the first `why` is kept. */
     unjudged(rules: string | readonly string[], reason: UnknownReason, why: string): void {
       for (const rule of [rules].flat())

@@ -90,7 +90,7 @@ function createAcknowledgmentCheck(
     const since = Math.max(...receivedRows);
     if (disks.diskOf(node).lastDurable > since) return;
     const [reply, request] = type === vote ? ['vote', 'proposal'] : ['promise', 'ballot'];
-    findings.tell('unsafe', () => {
+    findings.lazyViolation('unsafe', () => {
       const { cause, writeStep } = explainUnsynced(node, disks.diskOf(node), since);
       const to = history.participants[history.to[row]];
       return [
@@ -147,7 +147,7 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
       const before = known.get(`${account} ${tx}`);
       known.set(`${account} ${tx}`, posting).set(account, posting);
       if (before === undefined) continue;
-      return findings.tell('again', () => [
+      return findings.lazyViolation('again', () => [
         `${name} applied ${tx} to account ${account} twice while replaying its log.`,
         step(`${name} applies ${tx}`, before.row),
         step(`${name} applies ${tx} again`, posting.row),
@@ -159,7 +159,7 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
         .movesOf(account)
         .some((move) => move.row > at && move.row < row);
       if (hasMoved || !(version > (found?.version ?? 0))) continue;
-      return findings.tell('lost', () => [
+      return findings.lazyViolation('lost', () => [
         `${name} did not recover ${tx}, which it had applied and synced before the restart.`,
         step(`${participant} applies ${tx}`, at),
         step(`${participant} syncs its log`, disks.diskOf(participant).sync),
@@ -174,7 +174,7 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
     const at = Number(history.body(row).at);
     if (!(at < syncedLength)) return;
     const name = formatIncarnation(history, process);
-    findings.tell('lost', () => [
+    findings.lazyViolation('lost', () => [
       `${name} truncated ${syncedLength - at} synced bytes from its log during recovery, losing the records in them.`,
       step(`${history.processes[process].participant} syncs the first ${syncedLength} bytes of its log`, sync),
       step(`${name} truncates the log to ${at} bytes`, row),

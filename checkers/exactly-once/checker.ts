@@ -110,7 +110,7 @@ type AppliedByNode = ReadonlyMap<string, Map<string, { row: number; process: num
 
 /** Reads what each node applied. Reports transfers that were applied twice or do not match a client request. */
 function readApplied(findings: FindingsBuilder): AppliedByNode {
-  const { history, told } = findings;
+  const { history, reportedKeys } = findings;
   const appliedByNode: AppliedByNode = new Map(history.header.nodes.map((node) => [node, new Map()]));
   const requests = transferRequestsOf(history);
   for (const posting of reportedPostingsOf(history).all) {
@@ -124,8 +124,8 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
     const isDuplicate =
       before !== posting && (before.process === process || postingKeyOf(before) !== postingKeyOf(posting));
     if (!isDuplicate) known.parts[position < 0 ? known.parts.length : position] = posting;
-    else if (addIfAbsent(told, `twice ${tx}`))
-      findings.tell('twice', () =>
+    else if (addIfAbsent(reportedKeys, `twice ${tx}`))
+      findings.lazyViolation('twice', () =>
         withCause(
           explainFollowerDuplicate(history, posting),
           `${formatIncarnation(history, process)} applied ${request === undefined ? tx : formatTransferTerms(request)} twice (events ${before.row} and ${row}).`,
@@ -134,8 +134,8 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
         ),
       );
     const why = describeMismatch(posting, request);
-    if (why === undefined || !addIfAbsent(told, `uninvited ${tx}`)) continue;
-    findings.tell('uninvited', () => {
+    if (why === undefined || !addIfAbsent(reportedKeys, `uninvited ${tx}`)) continue;
+    findings.lazyViolation('uninvited', () => {
       const invoke = request?.row ?? invokeOf(history, tx);
       const mismatch = request === undefined && invoke >= 0 ? 'the client request had no "amount"' : why;
       return [
@@ -174,12 +174,12 @@ function describeMismatch(
 }
 
 /** Write ids and transactions must map one to one, across all local events and replies. */
-function checkWriteIds({ history, told, tell }: FindingsBuilder): void {
+function checkWriteIds({ history, reportedKeys, lazyViolation }: FindingsBuilder): void {
   const known = new Map<string, { value: string; row: number }>();
   const bind = (key: string, value: string, row: number) => {
     const before = getOrCreate(known, key, () => ({ value, row }));
-    if (before.value === value || !addIfAbsent(told, `identity ${key}`)) return;
-    tell('identity', () => [
+    if (before.value === value || !addIfAbsent(reportedKeys, `identity ${key}`)) return;
+    lazyViolation('identity', () => [
       `${key} is identified as both ${before.value} and ${value}. Write ids and transactions must map one to one.`,
       step(`${nodeAt(history, before.row)} identifies ${key} as ${before.value}`, before.row),
       step(`${nodeAt(history, row)} identifies ${key} as ${value}`, row),
@@ -204,7 +204,7 @@ function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, r
   if (denied === undefined || node === undefined) return;
   const outcome = denied === refused ? 'refused' : 'reported as failed';
   const why = history.why(denied);
-  findings.tell('ghost', () =>
+  findings.lazyViolation('ghost', () =>
     withCause(
       explainLogState(history, tx, { node, row: denied }),
       `${formatTransferRequest(request)} was ${outcome}, but ${node} applied it.`,
@@ -223,7 +223,7 @@ function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, r
  * acknowledged it, so the requirement is only that some node has applied it by the time the system settles.
  */
 function checkAcknowledged(
-  { history, tell }: FindingsBuilder,
+  { history, lazyViolation }: FindingsBuilder,
   appliedByNode: AppliedByNode,
   request: TransferRequest,
   applied: number,
@@ -240,7 +240,7 @@ function checkAcknowledged(
   const first = Math.min(...reports);
   if (first < by) return;
   const problem = groups === undefined ? `${request.appliedAt} had not applied it` : 'no node applied it';
-  tell('lost', () =>
+  lazyViolation('lost', () =>
     withCause(
       explainStuckTransaction(history, request.tx),
       `${formatTransferRequest(request)} was acknowledged, but ${problem}.`,
@@ -258,7 +258,7 @@ function checkAcknowledged(
  * therefore follow at least one request that was not rejected. The check is skipped if the network duplicates messages,
  * because a copy of a rejected request may have succeeded.
  */
-function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
+function checkDefiniteErrors({ history, lazyViolation }: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const errors = clientRepliesOf(history).filter((reply) => isDefiniteErrorReply(history, reply));
   if (errors.length === 0 || history.header.conditions.duplication) return;
   const errorTo = new Map(errors.map(({ request, row }) => [request, row]));
@@ -276,7 +276,7 @@ function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: 
     const before = requests.filter((row) => row < appliedRow);
     if (appliedRow === Infinity || before.length === 0 || !before.every((row) => errorTo.has(row))) continue;
     const error = errorTo.get(before.at(-1)!)!;
-    tell('ghost', () => [
+    lazyViolation('ghost', () => [
       `${nodeAt(history, appliedRow)} applied ${formatTransferRequest(request)}, but every earlier request for it got a definite error, which guarantees no effect. The last was error ${history.body(error).code} from ${nodeAt(history, error)}.`,
       step(`${request.client} requests ${request.tx}`, before.at(-1)),
       step(`${nodeAt(history, error)} replies with a definite error`, error),
@@ -286,7 +286,7 @@ function checkDefiniteErrors({ history, tell }: FindingsBuilder, appliedByNode: 
 }
 
 /** A node must not refuse a retry of a transfer that it has already applied. */
-function checkRetries({ history, told, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
+function checkRetries({ history, reportedKeys, lazyViolation }: FindingsBuilder, appliedByNode: AppliedByNode): void {
   const { args, client, invoke } = clientOperationsOf(history);
   for (const { operation, row, node, result } of clientResultsOf(history)) {
     const request =
@@ -300,9 +300,9 @@ function checkRetries({ history, told, tell }: FindingsBuilder, appliedByNode: A
     // A restarted node may not have relearned the transfer yet.
     const mustRemember =
       isGrouped || (history.processes[known.process].life === 1 && isAlive(history, known.process, row));
-    if (!mustRemember || !addIfAbsent(told, `denied ${request.tx}`)) continue;
+    if (!mustRemember || !addIfAbsent(reportedKeys, `denied ${request.tx}`)) continue;
     const why = isGrouped ? 'the transfer had already been acknowledged' : 'it had already applied the transfer';
-    tell('ghost', () => [
+    lazyViolation('ghost', () => [
       `${node || 'a node'} refused a retry of ${formatTransferRequest(request)}, but ${why}.`,
       step(isGrouped ? `${request.client} gets the reply "applied"` : `${node} applies ${request.tx}`, known.row),
       step(`${client(operation)} retries ${request.tx}`, invoke[operation]),
@@ -312,7 +312,10 @@ function checkRetries({ history, told, tell }: FindingsBuilder, appliedByNode: A
 }
 
 /** Replies to the harness's final outcome queries must agree with each other and with what was applied. */
-function checkFinalOutcomes({ history, told, tell }: FindingsBuilder, appliedByNode: AppliedByNode): void {
+function checkFinalOutcomes(
+  { history, reportedKeys, lazyViolation }: FindingsBuilder,
+  appliedByNode: AppliedByNode,
+): void {
   const first = new Map<string, OutcomeReply>();
   for (const reply of finalReadsOf(history).outcomes) {
     const { tx, node, outcome, row } = reply;
@@ -326,9 +329,9 @@ function checkFinalOutcomes({ history, told, tell }: FindingsBuilder, appliedByN
             step(`${other.node} replies "${other.outcome}" to the final outcome query`, other.row),
           ];
     const contradiction = contradictionTo(history, reply, appliedByNode) ?? disagreement;
-    if (contradiction === undefined || !addIfAbsent(told, `outcome ${tx}`)) continue;
+    if (contradiction === undefined || !addIfAbsent(reportedKeys, `outcome ${tx}`)) continue;
     const [clause, evidence] = contradiction;
-    tell('outcome', () => [
+    lazyViolation('outcome', () => [
       `at the end of the run, ${node} reported that ${tx} was ${outcome === 'applied' ? 'applied' : 'never applied'}, but ${clause}.`,
       evidence,
       step(`${node} replies "${outcome}" to the final outcome query`, row),
@@ -380,7 +383,7 @@ function checkAppliedEverywhere(findings: FindingsBuilder, appliedByNode: Applie
     );
     if (first === undefined) continue;
     const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
-    findings.tell('everywhere', () =>
+    findings.lazyViolation('everywhere', () =>
       withCause(
         explainLaggingReplica(history, node, first.tx),
         `${formatTransferRequest(first)} was acknowledged, but ${node} never applied it.${more}`,

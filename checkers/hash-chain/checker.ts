@@ -94,24 +94,24 @@ function checkPosition(findings: FindingsBuilder, node: string, chain: Chain, bl
   if (blocks.length === 0 ? !resumed : resumed && height === 1) {
     if (height === 1 && prev === GENESIS_HASH) return;
     const wrong = height === 1 ? `links to ${prev}` : `has height ${height}`;
-    findings.tell('genesis', () => [
+    findings.lazyViolation('genesis', () => [
       `${node}'s first block ${wrong}. A ledger must start at height 1 and link to the genesis hash.`,
       step(`${node} appends its first block (${tx})`, row),
     ]);
   } else if (!resumed && height <= tip) {
-    findings.tell('append-only', () => [
+    findings.lazyViolation('append-only', () => [
       `${node} appended a block at height ${height}, but its ledger already had one there.`,
       step(`${node} appends block ${height}`, rowAt(height)),
       step(`${node} appends another block (${tx}) at the same height`, row),
     ]);
   } else if (!resumed && height > tip + 1) {
-    findings.tell('height', () => [
+    findings.lazyViolation('height', () => [
       `${node} appended block ${height}, but the next height was ${tip + 1}.`,
       step(`${node} appends block ${tip}`, rowAt(tip)),
       step(`${node} appends block ${height} (${tx})`, row),
     ]);
   } else if (before !== undefined && prev !== before.hash) {
-    findings.tell('link', () => [
+    findings.lazyViolation('link', () => [
       `${node}'s block ${height} (${tx}) does not link to block ${height - 1} of the same ledger.`,
       step(`${node} appends block ${height - 1} with hash ${before.hash}`, before.row),
       step(`${node} appends block ${height}, which links to ${prev}`, row),

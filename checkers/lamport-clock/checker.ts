@@ -174,7 +174,7 @@ function checkStep({ history, findings }: State, incarnation: Incarnation, row: 
   const isStuck = ticks && incarnation.tick >= 0 && clock <= history.clock[incarnation.tick];
   if (!isStuck && clock >= incarnation.clock) return;
   const before = isStuck ? incarnation.tick : incarnation.last;
-  findings.tell('program-order', () => [
+  findings.lazyViolation('program-order', () => [
     `${formatIncarnation(history, history.process[row])}'s clock did not increase: it went from ${history.clock[before]} to ${clock}.`,
     step(`${formatNodeEvent(history, before)} has clock ${history.clock[before]}`, before),
     step(`${formatNodeEvent(history, row)} comes later and has clock ${clock}`, row),
@@ -189,7 +189,7 @@ function checkRestart({ history, latest, mayRestart, findings }: State, incarnat
   const [before, clock] = [history.clock[incarnation.highest], history.clock[row]];
   if (mayRestart || !(clock <= before)) return;
   const earlier = incarnation.highest;
-  findings.tell('restart', () => [
+  findings.lazyViolation('restart', () => [
     `${formatIncarnation(history, history.process[row])} started with clock ${clock}, but it had reported clock ${before} before the restart.`,
     step(`${participant} reports clock ${before} before the restart`, earlier),
     step(`${participant} reports clock ${clock} after the restart`, row),
@@ -202,7 +202,7 @@ function reportReceive({ history, findings }: State, incarnation: Incarnation, r
   const clock = history.clock[row];
   const message = history.ref[delivery];
   const receiver = formatIncarnation(history, history.process[row]);
-  findings.tell('receive', () => [
+  findings.lazyViolation('receive', () => [
     `${receiver} consumed a message with clock ${highestReceived} and then reported clock ${clock}. Expected more than ${highestReceived}.`,
     step(`${formatNodeEvent(history, message)} has clock ${highestReceived}`, message),
     step(`${receiver} receives the message and consumes it before the next step`, delivery),
@@ -212,7 +212,7 @@ function reportReceive({ history, findings }: State, incarnation: Incarnation, r
 }
 
 function reportMissing({ history, findings }: State, row: number): void {
-  findings.tell('missing-clock', () => [
+  findings.lazyViolation('missing-clock', () => [
     `${formatNodeEvent(history, row)} has no clock, but the spec requires one.`,
     step(`${formatIncarnation(history, history.process[row])} publishes it without an integer "clock" field`, row),
   ]);

@@ -96,7 +96,9 @@ function checkMultiRegister(findings: FindingsBuilder, budget: SearchBudget): Fi
     findings.unjudged('no-order', 'ambiguous', describeAmbiguousInitialValue(log.assumedInitialValue));
   const { anomalies, unknown } = checkUnknownOrder(log, 'strict-serializable', budget);
   for (const anomaly of anomalies)
-    reportAnomaly(anomaly, history, log, { tell: (_, explain) => findings.tell('no-order', explain) });
+    reportAnomaly(anomaly, history, log, {
+      lazyViolation: (_, explain) => findings.lazyViolation('no-order', explain),
+    });
   if (unknown !== undefined) findings.unjudged('no-order', unknown.reason, unknown.why);
   const operations = log.outcome.reduce((count, outcome) => count + Number(outcome === TX_OUTCOME.ok), 0);
   return findings.done({ operations, objects: log.keys });

@@ -77,7 +77,7 @@ function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, 
   if (action === 'release' && owner === undefined && nodesOmittingEvent(history, hold).has(holding.node))
     return findings.unjudged('owner', 'unsupported', `${holding.node} does not report its locks`);
   if (action === 'release' && owner?.tx !== tx)
-    return findings.tell('owner', () => [
+    return findings.lazyViolation('owner', () => [
       owner === undefined
         ? `${node} released the lock on account ${account} for ${tx}, but the account was not locked.`
         : `${node} released the lock on account ${account} for ${tx}, but the lock belonged to ${owner.tx}.`,
@@ -90,7 +90,7 @@ function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, 
     const ms = Math.round((history.time[row] - history.time[owner.row]) / 1e6);
     const since = ms > 0 ? ` ${ms} ms earlier` : '';
     const sameClient = one !== undefined && one === other ? ' Both transactions came from the same client.' : '';
-    return findings.tell('exclusive', () => [
+    return findings.lazyViolation('exclusive', () => [
       `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}, which had been prepared${since} and was still undecided on that node.${sameClient}`,
       step(`${node} locks account ${account} for ${owner.tx}`, owner.row),
       step(`${node} ${does} account ${account} for ${tx}`, row),
@@ -105,7 +105,7 @@ function checkLockEvent(findings: FindingsBuilder, { owners, released }: Locks, 
   const before = released.get(tx);
   if (before === undefined) return;
   const [did, does] = before.action === 'post' ? ['changed', 'changes'] : ['aborted and released', 'releases'];
-  findings.tell('two-phase', () => [
+  findings.lazyViolation('two-phase', () => [
     `${node} locked account ${account} for ${tx} after ${tx} had ${did} account ${before.account}. A transaction must take all its locks first.`,
     step(`${node} ${does} account ${before.account} for ${tx}`, before.row),
     step(`${node} then locks account ${account} for ${tx}`, row),
@@ -124,7 +124,7 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
   const reported = new Set<string>();
   const report = (node: string, name: string, { tx, account }: Pick<AccountAction, 'tx' | 'account'>, row: number) => {
     if (blocked.has(tx) || !addIfAbsent(reported, `${node} ${tx} ${account}`)) return;
-    findings.tell('left', () =>
+    findings.lazyViolation('left', () =>
       withCause(
         explainUndecided(history, tx) ?? explainLaggingReplica(history, node, tx),
         `${name} still held the lock on account ${account} for ${tx} after the system settled.`,

@@ -62,7 +62,7 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
       changes: () => [],
     });
   if (isRight !== false) {
-    if (isRight) bank.told.delete(`balance ${node} ${account}`);
+    if (isRight) bank.reportedKeys.delete(`balance ${node} ${account}`);
     else {
       const why = `too many transfers were in flight to determine which of them ${node}'s balance of ${balance} includes (event ${row})`;
       bank.unjudged('balance', 'ambiguous', why);
@@ -101,7 +101,7 @@ export function reportWrongBalance(
   buildExplanation: () => Explanation,
 ): void {
   bank.suspects.add(node);
-  if (addIfAbsent(bank.told, `balance ${node} ${account}`)) bank.report('balance', [], buildExplanation);
+  if (addIfAbsent(bank.reportedKeys, `balance ${node} ${account}`)) bank.report('balance', [], buildExplanation);
 }
 
 /**

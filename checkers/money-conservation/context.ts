@@ -38,7 +38,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
       const [, ...steps] = crashedAt < 0 ? [''] : explain();
       if (steps.some(({ events }) => events.some((row) => row >= crashedAt)))
         findings.unjudged(rule, 'precondition', formatUntoleratedCrash(history, crashedAt));
-      else findings.tell(rule, explain);
+      else findings.lazyViolation(rule, explain);
     },
   };
 }

@@ -32,7 +32,7 @@ export function checkTransferIsValid(
   if (unknown === undefined && Number.isSafeInteger(amount) && amount > 0) return true;
   bank.suspects.add(node);
   const why = unknown === undefined ? `${amount} is not a positive integer` : `account ${unknown} does not exist`;
-  if (addIfAbsent(bank.told, `impossible ${tx}`))
+  if (addIfAbsent(bank.reportedKeys, `impossible ${tx}`))
     bank.report('impossible-transfer', [], () => [
       `${node} applied ${bank.formatTransfer(tx)}, but ${why}.`,
       step(`${node} applies ${tx}`, row),

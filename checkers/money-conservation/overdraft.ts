@@ -11,7 +11,7 @@ export function checkSufficientFunds(
   bank: MoneyContext,
   { node, tx, account, amount, min, max, row, before }: TransferDecision,
 ): void {
-  if (max >= amount || !addIfAbsent(bank.told, `overdraft ${tx}`)) return;
+  if (max >= amount || !addIfAbsent(bank.reportedKeys, `overdraft ${tx}`)) return;
   const amountHeld = min === max ? `only ${max}` : `at most ${max}`;
   bank.report('overdraft', [], () => [
     `${bank.formatTransfer(tx)} was applied, but account ${account} held ${amountHeld}${formatDecidingNode(bank, node)}.`,
@@ -52,8 +52,8 @@ export function reportOverdrawnReplicas(
   }
 }
 
-function hasReportedOverdraft({ told }: MoneyContext): boolean {
-  return [...told].some((key) => key.startsWith('overdraft '));
+function hasReportedOverdraft({ reportedKeys }: MoneyContext): boolean {
+  return [...reportedKeys].some((key) => key.startsWith('overdraft '));
 }
 
 /**
@@ -62,7 +62,10 @@ function hasReportedOverdraft({ told }: MoneyContext): boolean {
 export function checkNotNegative(bank: MoneyContext, observations: readonly ObservedBalance[]): void {
   if (bank.suspects.size > 0 || hasReportedOverdraft(bank)) return;
   for (const { node, account, balance, row } of observations) {
-    if (!(balance < 0 && bank.history.header.accounts[account] >= 0) || !addIfAbsent(bank.told, `below ${account}`))
+    if (
+      !(balance < 0 && bank.history.header.accounts[account] >= 0) ||
+      !addIfAbsent(bank.reportedKeys, `below ${account}`)
+    )
       continue;
     bank.report('overdraft', [], () => [
       `${node} returned the negative balance ${balance} for account ${account}, so a transfer took more than the account held.`,

@@ -64,7 +64,7 @@ function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read |
   const difference = read.total > total ? `${read.total - total} too much` : `${total - read.total} too little`;
   const basis = first === undefined ? 'the configured total' : `the total that ${first.client} read first`;
   const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
-  bank.tell('read-total', () => [
+  bank.lazyViolation('read-total', () => [
     `${read.client} read a total of ${read.total} across all accounts, ${difference}. Expected ${total}, ${basis}.`,
     step(`${first?.client} reads a total of ${total}`, first?.row),
     step(`${read.client} reads the balances {${listed}}, a total of ${read.total}`, read.row),

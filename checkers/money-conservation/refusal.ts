@@ -9,7 +9,7 @@ import { formatDecidingNode, type MoneyContext, type TransferDecision } from './
 
 /** Checks that a refused transfer was for more than its source account held. */
 export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, min, max, row }: TransferDecision): void {
-  if (!(amount > 0) || !addIfAbsent(bank.told, `refusal ${tx}`)) return;
+  if (!(amount > 0) || !addIfAbsent(bank.reportedKeys, `refusal ${tx}`)) return;
   bank.count('refusals');
   if (min < amount) return;
   const held = min === max ? `held ${min}` : `held at least ${min}`;
@@ -39,8 +39,8 @@ export function checkStaleRefusals(bank: MoneyContext): void {
     if (request?.account !== account || balance >= request.amount) continue;
     const credited = credits(account, requestedAt);
     const min = history.header.accounts[account] + credited.sum + debits(account, row).sum;
-    if (!(min >= request.amount) || !addIfAbsent(bank.told, `stale ${tx}`)) continue;
-    bank.tell('refusal', () =>
+    if (!(min >= request.amount) || !addIfAbsent(bank.reportedKeys, `stale ${tx}`)) continue;
+    bank.lazyViolation('refusal', () =>
       withCause(
         explainStaleRead(history, row),
         `${bank.formatTransfer(tx)} was refused on a stale balance of ${balance}. Account ${account} held at least ${min} from the request until the reply.`,

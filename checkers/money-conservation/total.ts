@@ -47,7 +47,7 @@ export function checkFinalTotals(bank: MoneyContext): void {
     // missing accounts.
     const isRight = observation === 'set' ? missing.length === 0 : total === initial;
     if (isRight || bank.suspects.has(node)) continue;
-    bank.tell('total', () => [
+    bank.lazyViolation('total', () => [
       missing.length > 0
         ? `the final read of ${node} is missing ${formatMissing(bank, missing)}.`
         : `the final balances of ${node} add up to ${total}. Expected the initial total, ${initial}.`,
@@ -143,7 +143,7 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   if (unread.length > 0) bank.unjudged('grand-total', ...whyNoFinalBalances(bank, dumps, unread));
   else if (settledAt < 0) bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
   else if (missing.length > 0)
-    bank.tell('grand-total', () => [
+    bank.lazyViolation('grand-total', () => [
       `the final reads of all nodes are missing ${formatMissing(bank, missing)}.`,
       step('the nodes return their final balances', ...complete.flatMap(({ rows }) => rows)),
     ]);
@@ -161,7 +161,7 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   // The cause was already reported as a violation, so its effect on the total is only a warning.
   else if (unaccounted !== 0 && bank.suspects.size > 0) bank.warn(summary);
   else if (unaccounted !== 0)
-    bank.tell('grand-total', () => [
+    bank.lazyViolation('grand-total', () => [
       `${summary}.`,
       ...[...listed].map(([account, { balance, row }]) => step(`account ${account} ends with balance ${balance}`, row)),
     ]);

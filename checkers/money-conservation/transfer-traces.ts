@@ -325,7 +325,7 @@ function checkFinalOutcomes(bank: MoneyContext): void {
     if (
       outcome !== (departure === undefined ? 'applied' : 'never') ||
       isAlreadyReported ||
-      !addIfAbsent(bank.told, `outcome ${tx}`)
+      !addIfAbsent(bank.reportedKeys, `outcome ${tx}`)
     )
       continue;
     const [was, but] =

@@ -128,7 +128,7 @@ function checkRequestedAccount(bank: MoneyContext): void {
     const expected = String(account ?? (to === undefined ? at : (from ?? at)));
     if (!Object.hasOwn(history.header.accounts, expected) || [expected, undefined].includes(result.account as string))
       continue;
-    if (!addIfAbsent(bank.told, `asked ${node} ${expected}`)) continue;
+    if (!addIfAbsent(bank.reportedKeys, `asked ${node} ${expected}`)) continue;
     bank.report('balance', [node], () => [
       `${operations.client(operation)} asked ${node} for account ${expected}, but got the balance of account ${result.account}.`,
       step(`${operations.client(operation)} asks for account ${expected}`, operations.invoke[operation]),
@@ -146,7 +146,7 @@ function checkPreviousVersions(bank: MoneyContext): void {
     for (const leg of Array.isArray(result.legs) ? result.legs : [result]) {
       const { account, previous, version } = leg ?? {};
       if (!Number.isInteger(previous) || !Number.isInteger(version) || previous === version - 1) continue;
-      if (bank.suspects.has(node) || !addIfAbsent(bank.told, `previous ${account}`)) continue;
+      if (bank.suspects.has(node) || !addIfAbsent(bank.reportedKeys, `previous ${account}`)) continue;
       bank.report('balance', [], () => [
         `the result of ${bank.formatTransfer(request.tx)} takes account ${account} from version ${previous} to version ${version}. Expected consecutive versions.`,
         step(`${request.tx} returns version ${version} and previous version ${previous}`, row),
@@ -318,7 +318,7 @@ function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: Obs
   const { balance, tx: createdBy, row: createdAt } = versions[at];
   if (!checkObservedBalance(bank, observed, { balance, version: at, basis: 'the reported transfers', changes })) return;
   replica.lastCorrect.set(account, version);
-  if (source !== 'made' || createdBy === tx || !addIfAbsent(bank.told, `made ${tx} ${account}`)) return;
+  if (source !== 'made' || createdBy === tx || !addIfAbsent(bank.reportedKeys, `made ${tx} ${account}`)) return;
   bank.report('balance', [], () => [
     `${formatBalanceSource(bank, observed)} version ${version} of account ${account} for transfer ${tx}, but ${createdBy || 'no transfer'} created that version.`,
     step(`${createdBy} creates version ${version} of account ${account}`, createdAt),

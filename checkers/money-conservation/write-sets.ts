@@ -111,7 +111,7 @@ function checkFinalBalances(bank: MoneyContext): void {
   >();
   for (const { node, accounts } of finalReadsOf(history).dumps) {
     for (const [account, { balance, row }] of accounts) {
-      if (row < settledAt || bank.told.has(`balance ${node} ${account}`)) continue;
+      if (row < settledAt || bank.reportedKeys.has(`balance ${node} ${account}`)) continue;
       const expected = expectedFor({ node, account });
       const uncertain = [
         ...(expected.uncertain ?? []),
@@ -131,7 +131,7 @@ function checkFinalBalances(bank: MoneyContext): void {
     }
   }
   for (const { account, balance, expected, by } of wrong.values())
-    bank.tell('balance', () => [
+    bank.lazyViolation('balance', () => [
       `the final read of ${by.map(({ node }) => node).join(', ')} returned balance ${balance} for account ${account}. Expected ${formatExpectedRange(expected)}, based on the acknowledged transfers.`,
       ...by.map(({ node, row }) => step(`${node} returns balance ${balance} for account ${account}`, row)),
     ]);

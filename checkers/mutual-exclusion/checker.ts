@@ -148,7 +148,7 @@ function checkExclusion(state: State, second: CriticalSection): void {
     const why = `without order evidence, it is unknown whether ${b} had learned by event ${second.entered} that ${a} had left`;
     return state.unjudged('overlap', 'ambiguous', why);
   }
-  state.tell('overlap', () => [
+  state.lazyViolation('overlap', () => [
     first.left === undefined
       ? `${b} entered the critical section, but ${a} had crashed inside it and never left.`
       : `${b} entered the critical section without having learned that ${a} had left it.`,
@@ -158,9 +158,13 @@ function checkExclusion(state: State, second: CriticalSection): void {
   ]);
 }
 
-function reportPhysicalOverlap({ history, tell }: State, first: CriticalSection, second: CriticalSection): void {
+function reportPhysicalOverlap(
+  { history, lazyViolation }: State,
+  first: CriticalSection,
+  second: CriticalSection,
+): void {
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
-  tell('physical-overlap', () => [
+  lazyViolation('physical-overlap', () => [
     `${a} and ${b} were in the critical section at the same time.`,
     step(`${a} enters`, first.entered),
     step(`${b} enters while ${a} is still inside`, second.entered),
@@ -173,7 +177,7 @@ function reportPhysicalOverlap({ history, tell }: State, first: CriticalSection,
  * have entered it since the client's request.
  */
 function checkGuardedWork(state: State, row: number): void {
-  const { history, reader, latest, requestedAt, tell } = state;
+  const { history, reader, latest, requestedAt, lazyViolation } = state;
   const process = history.process[row];
   const { role, participant } = history.processes[process];
   const tx = history.tx[row];
@@ -189,13 +193,13 @@ function checkGuardedWork(state: State, row: number): void {
     const kind = history.kinds[history.kind[row]].k;
     const [did, does] =
       type !== undefined ? [`sent ${type}`, `sends ${type}`] : [`reported "${kind}"`, `reports "${kind}"`];
-    tell('outside', () => [
+    lazyViolation('outside', () => [
       `${name} ${did} outside the critical section.`,
       step(`${name} leaves the critical section`, last?.left),
       step(`${name} ${does}`, row),
     ]);
   } else if (since !== undefined && !(last !== undefined && last.entered! > since)) {
-    tell('outside', () => [
+    lazyViolation('outside', () => [
       `${name} decided ${history.txName(tx)} without entering the critical section for it.`,
       step(`${nodeAt(history, since)} requests ${history.txName(tx)}`, since),
       step(`${name} replies without having entered since the request`, row),
@@ -217,7 +221,7 @@ function checkGrantOrder(state: State, section: CriticalSection): void {
   }
   if (!isSameNode && !must.knows(section.process, granted.process, history.position[granted.entered!])) return;
   const before = formatIncarnation(history, granted.process);
-  state.tell('request-order', () => [
+  state.lazyViolation('request-order', () => [
     `${before} entered the critical section before ${name}, but ${name}'s request had the earlier timestamp.`,
     step(`${name} requests the critical section at clock ${section.clock}`, section.requested),
     step(`${before} requests the critical section at clock ${granted.clock}`, granted.requested),
@@ -234,7 +238,7 @@ function isAfter(a: CriticalSection, b: CriticalSection): boolean {
 /**
  * After the system settles, no live node may be waiting or inside. Returns the number of requests that never finished.
  */
-function checkStuck({ history, reader, unreported, tell, unjudged }: State): number {
+function checkStuck({ history, reader, unreported, lazyViolation, unjudged }: State): number {
   const { settled } = runMilestonesOf(history);
   const outstanding = reader.sections.filter(
     ({ node, entered, left }) => left === undefined && !(entered !== undefined && unreported.leave.has(node)),
@@ -244,7 +248,7 @@ function checkStuck({ history, reader, unreported, tell, unjudged }: State): num
   for (const { process, requested, entered, request } of notFinal === undefined ? outstanding : []) {
     if ((entered ?? requested!) > settled || !isAlive(history, process)) continue;
     const node = formatIncarnation(history, process);
-    tell('stuck', () => [
+    lazyViolation('stuck', () => [
       `${node} ${entered === undefined ? 'requested the critical section but never entered it' : 'entered the critical section but never left it'}.`,
       step(`${node} makes request ${request}`, requested),
       step(`${node} enters`, entered),

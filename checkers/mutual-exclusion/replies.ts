@@ -17,7 +17,10 @@ interface Request {
  * node with a timestamp later than its request. A direct reply to the request also qualifies, whatever its clock, because
  * it proves that the request was received. The lamport-clock checker reports the wrong clock.
  */
-export function createReplyTracker({ history, tell, unjudged }: FindingsBuilder, { messages }: MutualExclusionSpec) {
+export function createReplyTracker(
+  { history, lazyViolation, unjudged }: FindingsBuilder,
+  { messages }: MutualExclusionSpec,
+) {
   const { processes, process, ref, type, clock } = history;
   const request = history.typeOf(messages.request);
   const { exact } = consumptionOf(history);
@@ -60,7 +63,7 @@ export function createReplyTracker({ history, tell, unjudged }: FindingsBuilder,
       const unsure = history.header.nodes.filter((node) => node !== section.node && !pending.certain.has(node));
       const never = unsure.filter((node) => !pending.possible.has(node) && !mayHave(node));
       if (never.length > 0) {
-        tell('stale-reply', () => [
+        lazyViolation('stale-reply', () => [
           `${name} entered the critical section without a reply to its current request from ${never.join(' and ')}.`,
           step(`${name} requests the critical section at clock ${section.clock}`, section.requested),
           ...never.map((node) => {

@@ -44,7 +44,7 @@ export function findUnreportedSectionEvents(findings: FindingsBuilder, spec: Mut
  * in the order request, enter, leave (`request-enter-leave`).
  */
 export function createSectionReader(
-  { history, tell }: FindingsBuilder,
+  { history, lazyViolation }: FindingsBuilder,
   spec: MutualExclusionSpec,
   unreported: ReturnType<typeof findUnreportedSectionEvents>,
 ) {
@@ -58,7 +58,7 @@ export function createSectionReader(
     const node = formatIncarnation(history, history.process[row]);
     const stepAt = (at: number) =>
       step(`${node} reports "${history.kinds[history.kind[at]].k}" for request ${history.body(at).request}`, at);
-    tell('request-enter-leave', () => [
+    lazyViolation('request-enter-leave', () => [
       `${node} ${problem}.`,
       ...(before === undefined ? [] : [stepAt(before)]),
       stepAt(row),

@@ -89,7 +89,7 @@ function reportSilentClient({ history, violation }: FindingsBuilder, operation: 
 }
 
 /** `replyRow` is the delivery of a reply that arrived after the timeout, or -1. */
-function reportUnanswered({ history, tell }: FindingsBuilder, operation: number, replyRow = -1): void {
+function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation: number, replyRow = -1): void {
   const { args, session, ...rows } = clientOperationsOf(history);
   const [invoke, end] = [rows.invoke[operation], rows.end[operation]];
   const { do: name, at = 'the node' } = args(operation);
@@ -99,7 +99,7 @@ function reportUnanswered({ history, tell }: FindingsBuilder, operation: number,
   const waited = (row: number) => formatDuration(history.time[row] - history.time[invoke]);
   const isScenarioTimeout = history.header.scenario !== null && why === 'timeout';
   const hint = isScenarioTimeout ? " The scenario's limits.timeout sets this timeout." : '';
-  tell('unanswered', () =>
+  lazyViolation('unanswered', () =>
     withCause(
       explainWaitingOperation(history, operation, end < 0 ? history.length : end),
       replyRow < 0
@@ -135,8 +135,8 @@ function checkEndOfRun({ history, violation }: FindingsBuilder): void {
       ),
     );
   }
-  for (const { row, node, asked, why } of finalReadsOf(history).unanswered) {
-    const what = asked === 'dump' ? 'read of its balances' : "query for a transfer's outcome";
+  for (const { row, node, requestType, why } of finalReadsOf(history).unanswered) {
+    const what = requestType === 'dump' ? 'read of its balances' : "query for a transfer's outcome";
     violation(
       'silent',
       `${node} did not reply to the final ${what}.`,

@@ -87,7 +87,7 @@ function reportStaleRead(
   const [reader, observer] = [sessionClientOf(log, read), sessionClientOf(log, before)];
   // In a cluster, the reply may come from another node than the one that the client contacted first.
   const where = log.history.header.groups === undefined ? ` at ${sessionNodeOf(log, read)}` : '';
-  findings.tell(rule, () =>
+  findings.lazyViolation(rule, () =>
     withCause(
       explainStaleRead(log.history, end[read.operation]),
       `${reader} read ${formatSessionResult(log, read)}${where}, which is stale. ${observer} had observed a newer version before the read began.`,

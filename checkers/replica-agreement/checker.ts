@@ -91,7 +91,7 @@ function checkForks(findings: FindingsBuilder) {
     if (known.hash === hash) continue;
     forked.add(node);
     const [one, other] = [process, history.process[known.row]].map((p) => formatIncarnation(history, p));
-    findings.tell('fork', () => [
+    findings.lazyViolation('fork', () => [
       `${one} and ${other} have different blocks at height ${height}.`,
       step(`${other} appends block ${height} with hash ${known.hash}`, known.row),
       step(`${one} appends block ${height} (${tx}) with hash ${hash}`, row),
@@ -150,7 +150,7 @@ function checkMissingEntries(
     missing.add(node);
     const request = transferRequestsOf(history).get(entry.tx);
     const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
-    findings.tell(rule, () => [
+    findings.lazyViolation(rule, () => [
       `${node} never applied ${request === undefined ? entry.tx : formatTransferRequest(request)}, but ${entry.node} did.${more}`,
       step(`${entry.node} applies ${entry.tx} as ${entry.by === '' ? 'block' : 'write'} ${name}`, entry.row),
       step(`${node} returns a final write set without it`, finalSet?.row),
@@ -197,7 +197,7 @@ function checkFinalWriteSets(
     const { stream, seq } = lacking[0].write;
     const names = lacking.map(({ node }) => node).join(', ');
     const write = `write ${history.header.nodes[stream]} ${seq}`;
-    findings.tell('missing-writes', () => [
+    findings.lazyViolation('missing-writes', () => [
       `${one.node}'s final write set contains ${write}, but it is missing on ${names}.`,
       step(`${one.node} returns a final write set with ${write}`, one.row),
       ...lacking.map(({ node, row }) => step(`${node} returns a final write set without it`, row)),
@@ -225,7 +225,7 @@ function checkFinalBalances(
     );
     if (difference === undefined) continue;
     const [a, b] = [first.accounts.get(difference), dump.accounts.get(difference)];
-    findings.tell('final-balances', () => [
+    findings.lazyViolation('final-balances', () => [
       `the final balance of account ${difference} is ${a?.balance ?? 'missing'} on ${first.node} but ${b?.balance ?? 'missing'} on ${dump.node}.`,
       step(`${first.node} returns its final balances`, a?.row ?? first.rows.at(-1)!),
       step(`${dump.node} returns its final balances`, b?.row ?? dump.rows.at(-1)!),

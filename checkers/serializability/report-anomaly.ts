@@ -13,10 +13,10 @@ export function reportAnomaly(
   anomaly: IsolationAnomaly,
   history: History,
   transactions: Transactions,
-  { tell }: Pick<FindingsBuilder, 'tell'>,
+  { lazyViolation }: Pick<FindingsBuilder, 'lazyViolation'>,
 ): void {
   const rule = 'cycle' in anomaly ? classifyCycle(anomaly.cycle, transactions) : anomaly.rule;
-  tell(rule, () => {
+  lazyViolation(rule, () => {
     const format = createFormatter(history, transactions);
     if ('cycle' in anomaly) return explainCycle(rule, anomaly, history, format, transactions);
     return 'operations' in anomaly ? explainDirect(anomaly, format) : explainNoOrder(anomaly, format);

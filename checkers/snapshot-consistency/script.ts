@@ -131,7 +131,7 @@ function checkSend({ model, findings }: Replay, { node, args, result, row, end }
   }
   if (mustRefuse === isRefused) return;
   const [outcome, balance] = isRefused ? ['refused', `${held}`] : ['applied', `only ${held}`];
-  findings.tell('script-refusal', () => [
+  findings.lazyViolation('script-refusal', () => [
     `the send of ${amount} from ${node} to ${to} was ${outcome}, but ${node} held ${balance}.`,
     step(`${node} holds ${held} when it is asked to send ${amount}`, row),
     step(`the send is ${outcome}`, end),
@@ -163,7 +163,7 @@ function checkReceipt({ model, counts, findings }: Replay, command: Command): 'l
         ? `the channel from ${result.from} to ${node} was empty`
         : 'a message was waiting for it';
   const cause = later.includes(found) ? ' Cause: the message overtook an earlier one.' : '';
-  findings.tell('script-receipt', () => [
+  findings.lazyViolation('script-receipt', () => [
     `${node} received ${found}, but ${expected}.${cause}`,
     step(`${node} is asked to receive a message`, row),
     step(`${node} receives ${found}`, end),
@@ -199,7 +199,7 @@ function checkCollect(
   for (const { channels } of collected.values())
     for (const amount of channels.values()) if (amount > 0) counts.crossing++;
   for (const mismatch of findSnapshotMismatches(model, snapshot, collected)) {
-    findings.tell(mismatch.rule, () => [
+    findings.lazyViolation(mismatch.rule, () => [
       `${mismatch.why}${formatHints(model, collected, mismatch)}`,
       step(`${mismatch.node} records its state for snapshot ${name}`, mismatch.row),
       step(`the client collects snapshot ${name}`, row, end),

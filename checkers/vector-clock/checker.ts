@@ -196,7 +196,7 @@ function checkComponent(
     return findings.unjudged(rule, 'precondition', formatUntoleratedCrash(history, incarnationEnd));
   const name = history.header.nodes[k];
   const [bound, limit] = claimed < expected ? ['at least', expected] : ['at most', upperBound];
-  findings.tell(rule, () => [
+  findings.lazyViolation(rule, () => [
     `${formatNodeEvent(history, row)} has vector clock component ${name} = ${claimed}. Expected ${bound} ${limit}, the highest value that the node had received.`,
     step(
       expected === 0 ? '' : `${formatNodeEvent(history, incarnation.by[k])} has ${name} = ${expected}`,
@@ -223,7 +223,7 @@ function reportOwnComponent(state: State, row: number, own: number, before: numb
     return findings.unjudged('own', 'precondition', formatUntoleratedCrash(history, incarnationEnd));
   const event = formatNodeEvent(history, row);
   const name = history.processes[history.process[row]].participant;
-  findings.tell('own', () => [
+  findings.lazyViolation('own', () => [
     before < 0
       ? `${event} has ${own} as the sender's own vector clock component. Expected at least 1, because sending ticks the clock.`
       : `${name}'s own vector clock component did not increase: it went from ${last} to ${own}.`,

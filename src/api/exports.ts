@@ -1,10 +1,11 @@
 /** The public API of the `touchstone` package. Other projects depend on these names. */
 export type { Findings, Rule } from '../../checkers/core/checker.js';
-export { createFindings, step } from '../../checkers/core/findings.js';
+export { step } from '../../checkers/core/findings.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomChecker as Checker } from '../app/custom-checker.js';
 export type { History } from '../history/history.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
+export { createPublicFindings as createFindings } from './findings.js';
 export { historyOf, type Operation, type ReadOptions, readHistory } from './histories.js';
 export type { Result } from './result.js';
 export { type RunOptions, run } from './run.js';

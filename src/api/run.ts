@@ -67,7 +67,7 @@ async function runUnwrapped(given: string | object, options: RunOptions): Promis
   const hostChoice = chooseHost(scenario, options, process.env);
   ensureProgramsRunnable([scenario]);
   const demands = { blackBox, minOk, checkers: resolveCheckerOption(checkers) };
-  const result = await runScenario(scenario, { host: hostChoice, out, demands });
+  const result = await runScenario(scenario, { host: hostChoice, out, checkOverrides: demands });
   if (result.log === undefined) throw new UsageError(`${scenario.name} could not be run: ${result.broken}`);
   if (result.history !== undefined) rememberSourceFile(result.log, result.history);
   return createApiResult(buildRunReport(result, describeHostChoice(hostChoice), [], DEFAULT_INVOCATION), result.log);

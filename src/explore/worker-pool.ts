@@ -16,7 +16,7 @@ export interface WorkerPoolOptions<Task, TaskResult> {
    * The process signal sent to workers on abort. With SIGINT their results are still accepted. By default they are
    * killed at once.
    */
-  abortSignal?: 'SIGINT';
+  killSignal?: 'SIGINT';
 }
 
 /**
@@ -60,7 +60,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
   const killAll = (exitSignal: NodeJS.Signals): void => {
     for (const child of children) child.kill(exitSignal);
   };
-  const interrupt = (): void => killAll(options.abortSignal ?? 'SIGKILL');
+  const interrupt = (): void => killAll(options.killSignal ?? 'SIGKILL');
   signal?.addEventListener('abort', interrupt);
   try {
     await Promise.all(children.map((child) => driveWorker(child, options)));
@@ -82,7 +82,7 @@ function driveWorker<Task, TaskResult>(
       else child.send(task as object, () => {});
     };
     child.on('message', (reply: WorkerReply<TaskResult>) => {
-      if (options.signal?.aborted && options.abortSignal === undefined) return;
+      if (options.signal?.aborted && options.killSignal === undefined) return;
       if ('error' in reply) return reject(new Error(reply.error));
       options.onResult(reply.result);
       sendNextTask();

@@ -23,7 +23,7 @@ export interface ScenarioRunOptions {
   /** The folder in which the run's own folder is created. */
   out: string;
   /** Checking options that apply in addition to the scenario's. */
-  demands?: CheckOverrides;
+  checkOverrides?: CheckOverrides;
   /** Receives one-line status updates. */
   onProgress?(text: string): void;
   /** Aborts the run. Its history is sealed as unsettled. */
@@ -55,7 +55,7 @@ export async function runScenario(scenario: Scenario, options: ScenarioRunOption
       history: path,
       log,
       stepRows,
-      ...checkRun(scenario, log, broken ?? silent, options.demands, options.onProgress),
+      ...checkRun(scenario, log, broken ?? silent, options.checkOverrides, options.onProgress),
       broken,
       silent,
     };

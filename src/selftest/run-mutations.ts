@@ -6,17 +6,13 @@ import { parseHistory } from '../history/io/read.js';
 import { keyedRandom } from '../node-api/random.js';
 import { createHistoryEditor } from './history-editor.js';
 import { buildHistoryIndex, type HistoryIndex } from './history-index.js';
-import {
-  HISTORY_MUTATIONS,
-  type HistoryMutation,
-  type HistoryMutationName,
-  SPEC_SECTION_BY_RULE,
-} from './mutations/catalog.js';
+import { HISTORY_MUTATIONS, type HistoryMutationName, SPEC_SECTION_BY_RULE } from './mutations/catalog.js';
 import { CLOCK_MUTATIONS } from './mutations/clocks.js';
 import { CLUSTER_MUTATIONS } from './mutations/clusters.js';
 import { CRITICAL_SECTION_MUTATIONS } from './mutations/critical-sections.js';
 import { LEDGER_MUTATIONS } from './mutations/ledgers.js';
 import { TRANSIT_MUTATIONS } from './mutations/money-in-transit.js';
+import type { HistoryMutation } from './mutations/mutation.js';
 import { PROTOCOL_MUTATIONS } from './mutations/protocol.js';
 import { REPLICA_MUTATIONS } from './mutations/replicas.js';
 import { REPLY_MUTATIONS } from './mutations/replies.js';

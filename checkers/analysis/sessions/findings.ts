@@ -11,15 +11,16 @@ export function createSessionFindings({ history, model }: SessionAnalysis) {
   const findings = createFindings(history);
   return {
     unjudged: findings.unjudged,
-    report: findings.tell,
+    report: findings.lazyViolation,
     /** Reports a missing write once per rule and session, however many steps lack it. */
     reportMissing(
       rule: string,
       { session }: SessionStep,
       { stream, seq }: WriteId,
-      explain: Parameters<typeof findings.tell>[1],
+      explain: Parameters<typeof findings.lazyViolation>[1],
     ): void {
-      if (addIfAbsent(findings.told, `${rule} ${session} ${stream} ${seq}`)) findings.tell(rule, explain);
+      if (addIfAbsent(findings.reportedKeys, `${rule} ${session} ${stream} ${seq}`))
+        findings.lazyViolation(rule, explain);
     },
     /** Marks rules as not checked if the results of some operations do not show which writes they reflect. */
     markUnclear(rules: string | readonly string[], operations: number): void {

@@ -66,7 +66,7 @@ async function runInParallel(
         entry: 'src/cli/execution/run-worker.ts',
         jobs: Math.min(jobs, tasks.length),
         signal,
-        abortSignal: 'SIGINT',
+        killSignal: 'SIGINT',
         next: () => (signal.aborted ? undefined : waiting.shift()),
         onResult(taskResult) {
           progress.clear();

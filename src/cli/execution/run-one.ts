@@ -72,7 +72,7 @@ export async function runAndReport(
       const result = await runScenario(scenario, {
         host: hostChoice,
         out: options.out,
-        demands: requirements,
+        checkOverrides: requirements,
         onProgress,
         signal,
       });

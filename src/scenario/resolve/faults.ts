@@ -11,7 +11,7 @@ import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import type { FieldError, FieldPath } from '../validate/field-error.js';
 import { describeChoices } from '../validate/phrases.js';
-import { suggestionField, unknownNameError } from '../validate/unknown-name.js';
+import { suggestionField, unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';
 
 type RawMap = Record<string, unknown>;
@@ -170,7 +170,7 @@ function resolveEventTrigger(
   const event = when.event as string;
   const node = when.node as string | undefined;
   if (names.events.length > 0 && !names.events.includes(event)) {
-    document.report({ path: [...path, 'event'], ...unknownNameError('local event', event, names.events) });
+    document.report({ path: [...path, 'event'], ...unknownNameFields('local event', event, names.events) });
   }
   if (node !== undefined && !names.nodes.includes(node)) {
     document.report({ path: [...path, 'node'], ...unknownParticipant('node', node, names.nodes) });
@@ -204,7 +204,7 @@ function unknownParticipant(noun: string, word: string, valid: readonly string[]
   const isRole = /^[\w-]+ of /.test(word);
   return isRole
     ? { message: `a pattern cannot name a role such as "${word}"`, expected: describeChoices(valid) }
-    : unknownNameError(noun, word, valid);
+    : unknownNameFields(noun, word, valid);
 }
 
 function resolveOptions(

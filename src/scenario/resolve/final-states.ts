@@ -1,7 +1,7 @@
 import type { ScenarioDocument } from '../document.js';
 import type { ExpectedFinalState } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';
-import { unknownNameError } from '../validate/unknown-name.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveValueRule } from './value-rules.js';
 
 interface RawState {
@@ -32,7 +32,7 @@ function resolveState(
   const balances = Object.entries(state.balances).map(([account, rule]) => {
     const place = [...path, 'balances', account];
     if (accounts !== undefined && !accounts.includes(account)) {
-      document.report({ path: place, key: true, ...unknownNameError('account', account, accounts) });
+      document.report({ path: place, key: true, ...unknownNameFields('account', account, accounts) });
     }
     return [account, resolveValueRule(document, place, rule)];
   });

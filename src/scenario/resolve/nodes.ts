@@ -1,7 +1,7 @@
 import type { ScenarioDocument } from '../document.js';
 import type { PlannedNode } from '../scenario.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';
-import { unknownNameError } from '../validate/unknown-name.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
 
 type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun }>;
 type RawRun = 'reference' | { mutant: string } | { command: string[] };
@@ -17,7 +17,7 @@ export function resolveNodes(document: ScenarioDocument, ids: readonly string[])
   const raw = (document.value.nodes ?? {}) as RawNodes;
   for (const id of Object.keys(raw)) {
     if (id === 'count' || id === 'run' || ids.includes(id)) continue;
-    document.report({ path: ['nodes', id], key: true, ...unknownNameError('node', id, ids) });
+    document.report({ path: ['nodes', id], key: true, ...unknownNameFields('node', id, ids) });
   }
   const runs = [['run'], ...ids.map((id) => [id, 'run'])];
   for (const path of runs) checkCommand(document, ['nodes', ...path]);

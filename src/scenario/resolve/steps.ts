@@ -7,7 +7,7 @@ import { STEP_OUTCOMES } from '../schema/steps.js';
 import { MAX_SCENARIO_CLIENTS } from '../schema/workload.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { joinWithOr } from '../validate/phrases.js';
-import { unknownNameError } from '../validate/unknown-name.js';
+import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
 import { possibleResults } from './possible-results.js';
@@ -83,7 +83,7 @@ function resolveHealStep({ document, faults }: StepContext, name: string, path: 
   const known = [...faults.keys()].filter((key) => typeof key === 'string');
   const expected = 'the name of an earlier step {fault: ..., as: NAME}';
   const unknown = known.length === 0 ? { message: `no earlier step starts a fault "${name}"`, expected } : undefined;
-  document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameError('fault', name, known)) });
+  document.report({ path: [...path, 'heal'], ...(unknown ?? unknownNameFields('fault', name, known)) });
   return 0;
 }
 
@@ -107,7 +107,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     });
   }
   if (step.at !== undefined && !nodes.includes(step.at as string))
-    document.report({ path: [...path, 'at'], ...unknownNameError('node', String(step.at), nodes) });
+    document.report({ path: [...path, 'at'], ...unknownNameFields('node', String(step.at), nodes) });
   if (step.as !== undefined) registerName(context, step.as as string, path);
 
   const [operation, raw] =
@@ -184,7 +184,7 @@ function resolveArguments(
       const word = String(one);
       const isKnown = names.length === 0 || names.includes(word);
       if (!isKnown)
-        document.report({ path: [...path, operation, name, ...place], ...unknownNameError(noun, word, names) });
+        document.report({ path: [...path, operation, name, ...place], ...unknownNameFields(noun, word, names) });
       return word;
     };
     resolved[name] = Array.isArray(value) ? value.map((one, i) => checked(one, i)) : checked(value);
@@ -223,7 +223,7 @@ function checkResult(
   if (rule === undefined || results.length === 0 || 'between' in rule) return;
   for (const word of ('oneOf' in rule ? rule.oneOf : [rule.equals]).map(String)) {
     if (results.includes(word)) continue;
-    const unknown = unknownNameError('result', word, results);
+    const unknown = unknownNameFields('result', word, results);
     const isOutcome = (STEP_OUTCOMES as readonly string[]).includes(word);
     document.report({ path, ...unknown, ...(isOutcome && { expected: `${unknown.expected}; or expect: ${word}` }) });
   }

@@ -4,7 +4,7 @@ import type { GrammarSchema } from '../schema/definitions.js';
 import { coerceString } from './coerce.js';
 import type { FieldError, FieldPath, FractionAt } from './field-error.js';
 import { describeChoices, describeSchema, explainBadDuration, quoteYamlValue } from './phrases.js';
-import { suggestionField, unknownNameError } from './unknown-name.js';
+import { suggestionField, unknownNameFields } from './unknown-name.js';
 
 /**
  * Translates an Ajv error into a message for the scenario's author. Returns undefined if another error already covers
@@ -94,7 +94,7 @@ function missingKey(
 function invalidEnumValue({ keyword, data }: ErrorObject, schema: GrammarSchema, path: FieldPath): FieldError {
   const words = (keyword === 'enum' ? (schema.enum as unknown[]) : [schema.const]).map(String);
   if (typeof data === 'string' && schema.title !== undefined) {
-    return { path, ...unknownNameError(String(schema.title), data, words) };
+    return { path, ...unknownNameFields(String(schema.title), data, words) };
   }
   const message = `${nameOf(path)} cannot be ${quoteYamlValue(data)}`;
   const corrected = words.find((word) => word.toLowerCase() === String(data).toLowerCase());

@@ -2,7 +2,7 @@ import { didYouMean } from '../../support/did-you-mean.js';
 import { describeChoices, quoteYamlValue } from './phrases.js';
 
 /** Builds the error for an unknown name, with the valid names and a "did you mean" suggestion. */
-export function unknownNameError(
+export function unknownNameFields(
   noun: string,
   word: string,
   valid: readonly string[],

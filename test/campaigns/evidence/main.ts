@@ -48,7 +48,7 @@ async function run(options: Options): Promise<void> {
         const result = await runScenario(level.scenario(seed), {
           host: { kind: 'nats', broker: options.nats },
           out,
-          demands: { blackBox: level.blackBox },
+          checkOverrides: { blackBox: level.blackBox },
         });
         count(counts, result);
         const problems = problemsOf(result, level);

@@ -1,4 +1,4 @@
-import { runVault, type VaultKind } from '../../test/support/run/vault.js';
+import { runVault, type VaultKind } from '../../support/run/vault.js';
 
 /** Returns the first seed from 1 to `count` that loses an acknowledged write. */
 function firstLoss(kind: VaultKind, count: number): number | undefined {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCli } from '../../../test/support/cli/run-cli.js';
-import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
 
 /** Runs the commands in examples/transactions/README.md and compares their exit codes with the documented ones. */
 const README = readFileSync(join(PACKAGE_ROOT, 'examples/transactions/README.md'), 'utf8');

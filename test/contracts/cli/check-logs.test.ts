@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runCli } from '../../../test/support/cli/run-cli.js';
-import { minimalHeader } from '../../history/io/hand-written.js';
-import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { minimalHeader } from '../../../src/history/io/hand-written.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
 
 /** Tests `touchstone check` and `show` on imported logs and on assignment outputs. */
 const folder = mkdtempSync(join(tmpdir(), 'check-logs-'));

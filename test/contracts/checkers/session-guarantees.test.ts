@@ -1,4 +1,10 @@
 import fc from 'fast-check';
+import type { Checker } from '../../../checkers/core/checker.js';
+import { runChecker } from '../../../checkers/core/run-checker.js';
+import { monotonicReads } from '../../../checkers/monotonic-reads/checker.js';
+import { monotonicWrites } from '../../../checkers/monotonic-writes/checker.js';
+import { readYourWrites } from '../../../checkers/read-your-writes/checker.js';
+import { writesFollowReads } from '../../../checkers/writes-follow-reads/checker.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { SystemSpec } from '../../../src/history/header.js';
 import { historyFromEvents, minimalHeader } from '../../../src/history/io/hand-written.js';
@@ -9,13 +15,7 @@ import {
   playWriteSets,
   type SessionChoice,
   type SessionModelRun,
-} from '../../../test/support/checkers/session-model.js';
-import type { Checker } from '../../core/checker.js';
-import { runChecker } from '../../core/run-checker.js';
-import { monotonicReads } from '../../monotonic-reads/checker.js';
-import { monotonicWrites } from '../../monotonic-writes/checker.js';
-import { readYourWrites } from '../../read-your-writes/checker.js';
-import { writesFollowReads } from '../../writes-follow-reads/checker.js';
+} from '../../support/checkers/session-model.js';
 
 const choice: fc.Arbitrary<SessionChoice> = fc.record({
   client: fc.nat(2),

@@ -1,6 +1,6 @@
-import { twoClusterHistory } from '../../test/support/run/two-cluster-bank.js';
-import { HARNESS } from '../history/event.js';
-import type { History } from '../history/history.js';
+import { HARNESS } from '../../../src/history/event.js';
+import type { History } from '../../../src/history/history.js';
+import { twoClusterHistory } from '../../support/run/two-cluster-bank.js';
 
 /** Returns the clients' events: invocations, requests, replies and completions. */
 function clientTrace(history: History): string[] {

@@ -1,0 +1,9 @@
+import { createFindings, historyOf, step } from './exports.js';
+
+test('createFindings keeps the aliases tell and told', () => {
+  const findings = createFindings(historyOf([{ process: 0, type: 'invoke', f: 'read', value: null }]));
+  findings.told.add('key');
+  findings.tell('rule', () => ['a summary.', step('a step', 0)]);
+  expect(findings.reportedKeys.has('key')).toBe(true);
+  expect(findings.done({}).violations).toMatchObject([{ rule: 'rule', summary: 'a summary.', events: [0] }]);
+});
