@@ -42,5 +42,5 @@ test('a scenario file is reproducible if it meets its expectation twice, and mus
   expect(await isReproducible(file('mutant-false-failure'))).toBe(true);
   expect(
     await isReproducible(join(PACKAGE_ROOT, 'scenarios/harness/example-planted-bug.yaml')).catch(String),
-  ).toContain('NotSimulable: ');
+  ).toContain('NotSimulableError: ');
 });
