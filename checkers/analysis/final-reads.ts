@@ -6,7 +6,7 @@ import { ownershipTimelineOf } from './ownership.js';
 /** One node's final balances, merged from all pages of its reply to `dump`. */
 export interface FinalDump {
   node: string;
-  /** The reply event of each page. */
+  /** The event indexes of the replies. A node with many accounts returns them in several replies (pages). */
   rows: number[];
   /** True if the node returned all its accounts. */
   isComplete: boolean;

@@ -209,7 +209,7 @@ function hasRequiredFields({ tx, account, change, by, seq, version }: ReportedPo
 
 /** Returns a key for the write, block or account version that a posting applies. */
 export function postingKeyOf({ by, seq, account, version }: ReportedPosting): string {
-  return Number.isNaN(seq) ? `${account} ${version}` : `${by} ${seq}`;
+  return Number.isNaN(seq) ? `${account}:${version}` : `${by}:${seq}`;
 }
 
 /** A local event that appends a block to its node's ledger. */

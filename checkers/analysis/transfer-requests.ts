@@ -157,7 +157,7 @@ export function balanceChangeOf(
 /** Formats as `transfer c1-3 (amount 5, account a → b)` or `deposit c1-3 (amount 170)`. */
 export function formatTransferTerms({ operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>): string {
   return to === ''
-    ? `${operation} ${tx} (amount ${amount})`
+    ? `${operation === 'withdraw' ? 'withdrawal' : operation} ${tx} (amount ${amount})`
     : `transfer ${tx} (amount ${amount}, account ${account} → ${to})`;
 }
 

@@ -72,7 +72,8 @@ export function firstStateLoss(history: History): { row: number; why: string } |
   const flipped = history.kind.indexOf(history.kindOf('disk', 'flipped'));
   if (flipped >= 0 && (end < 0 || flipped < end)) {
     const { participant } = history.processes[history.process[flipped]];
-    return { row: flipped, why: `a bit flipped on ${participant}'s disk (event ${flipped})` };
+    const why = `a bit flipped on ${participant}'s disk (event ${flipped}), so even a correct node may have lost state`;
+    return { row: flipped, why };
   }
   return end < 0 ? undefined : { row: end, why: formatUntoleratedCrash(history, end) };
 }

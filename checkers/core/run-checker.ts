@@ -49,7 +49,7 @@ function whyUnknown(checker: Checker, history: History, { counts, unjudged = [] 
   const missing = Object.entries(checker.needs).find(([counter]) => !(counts[counter] > 0));
   if (missing === undefined) return first && { reason: first.reason, cause: first };
   const reason = 'vacuous';
-  return { reason, cause: first ?? { reason, why: `requires ${missing[1]}, but the history has none` } };
+  return { reason, cause: first ?? { reason, why: `nothing to check: the history does not contain ${missing[1]}` } };
 }
 
 /** Returns true if a pass depends on this rule: it is a safety rule, or the checker has only liveness rules. */
@@ -62,8 +62,8 @@ export const HISTORY_TRUNCATED = 'the history is truncated';
 
 /** Remedies for the reasons that more detailed reports from nodes would not fix. */
 export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
-  'incomplete-history': 'this could be checked in a run that settles and ends normally',
-  precondition: 'this could be checked in a run where that does not happen',
+  'incomplete-history': 'run again and let the run settle and end normally',
+  precondition: 'to check this, run again without the fault or condition that caused it',
   budget: 'allow more time (check --budget 10m) or use a shorter history',
   'broken-checker': 'fix the checker and run it again',
 };
@@ -72,14 +72,15 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
 function remedyFor(
   { reason, why }: Undecided['cause'],
   { evidence }: Checker,
-  { system, host }: Header,
+  { system, host, spec }: Header,
   { misplaced }: Findings,
 ): string | undefined {
   if (host === 'import' && why === NOT_SETTLED) return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'unsupported' && misplaced)
     return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;
-  const events = `every node reports the local events of ${system}`;
+  const kinds = Object.keys(spec.events).join(', ');
+  const events = `every node reports its local events${kinds === '' ? '' : ` (${kinds})`}`;
   const missing =
     reason === 'unsupported' ? events : 'every node reports the messages it has consumed in the Ts-Seen header';
   return `this could be checked if ${evidence ?? missing}`;

@@ -248,7 +248,8 @@ function createDisks(history: History, counts: { writes: number }) {
     if (kind === '' && !isIncarnationEnd) return;
     const disk = diskOf(nodeAt(history, row));
     if (isIncarnationEnd) {
-      // A failed sync loses appended data. A replaced file is in the file system's journal, so it survives a restart.
+      // Find the last write that the next incarnation can recover. Appends are lost if their sync failed, but a file
+      // replacement is not, because the file system's journal records it.
       const replaced = disk.lost.findLast(({ row }) => kinds[history.kind[row]] === 'replace');
       disk.lastDurable = disk.unsynced.at(-1)?.row ?? Math.max(disk.lastDurable, replaced?.row ?? disk.lastDurable);
       disk.unsynced = [];
@@ -267,7 +268,8 @@ function createDisks(history: History, counts: { writes: number }) {
       disk.sync = row;
       disk.syncedLength = Math.min(last.length, ...[...disk.lost, ...disk.unsynced].map((write) => write.preserved));
     }
-    // Older histories have no `lost` field. In those, a later sync still made the writes durable.
+    // A failed sync discards its writes only if the event has a `lost` field. Releases that did not record that field
+    // kept the writes pending, so a later sync could still make them durable.
     else if (kind === 'failed' && body.lost !== undefined) disk.lost.push(...disk.unsynced.splice(0, writes));
   }
 

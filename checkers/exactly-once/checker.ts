@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { pluralize } from '../../src/support/pluralize.js';
 import { addIfAbsent, getOrCreate, groupByKey } from '../analysis/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { finalReadsOf, type OutcomeReply } from '../analysis/final-reads.js';
@@ -156,7 +157,7 @@ function invokeOf(history: History, tx: string): number {
 
 function formatEntry({ by, seq, account, version, balance }: ReportedPosting): string {
   const name =
-    by !== '' ? `write ${by} ${seq}` : Number.isNaN(seq) ? `version ${version} of ${account}` : `block ${seq}`;
+    by !== '' ? `write ${by}:${seq}` : Number.isNaN(seq) ? `version ${version} of ${account}` : `block ${seq}`;
   return Number.isNaN(balance) ? name : `${name} (balance ${balance})`;
 }
 
@@ -191,7 +192,7 @@ function checkWriteIds({ history, reportedKeys, lazyViolation }: FindingsBuilder
   };
   for (const posting of reportedPostingsOf(history).all) bindBoth(postingKeyOf(posting), posting.tx, posting.row);
   for (const { tx, write, applied } of transferRequestsOf(history).values())
-    if (Array.isArray(write)) bindBoth(write.join(' '), tx, applied!);
+    if (Array.isArray(write)) bindBoth(write.join(':'), tx, applied!);
 }
 
 /** Compares the result that a client got with what the nodes applied. */
@@ -382,7 +383,10 @@ function checkAppliedEverywhere(findings: FindingsBuilder, appliedByNode: Applie
       (request) => !appliedByNode.get(node)?.has(request.tx) && isInvolvedNode(history, request, node),
     );
     if (first === undefined) continue;
-    const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
+    const more =
+      others.length === 0
+        ? ''
+        : ` ${node} is also missing ${pluralize(others.length, 'other acknowledged operation')}.`;
     findings.lazyViolation('everywhere', () =>
       withCause(
         explainLaggingReplica(history, node, first.tx),

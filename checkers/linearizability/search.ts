@@ -122,7 +122,7 @@ interface Search {
   progressMessage: string;
   /** Operations that have been invoked and will complete, each with its own bit. */
   pending: { task: unknown; bit: number; op: number }[];
-  /** By operation number: how many such operations have been invoked and will never complete. */
+  /** For each operation number, how many such operations have been invoked and will never complete. */
   indeterminate: Map<number, number>;
 }
 
@@ -253,7 +253,7 @@ function isSubMultiset(some: readonly number[], all: readonly number[]): boolean
 function createTable<State, Op>(model: SequentialModel<State, Op>) {
   const states = createInterner<State>();
   const ops = createInterner<Op>();
-  /** By operation, then by state. */
+  /** Indexed by operation, then by state. */
   const steps: (readonly number[])[][] = [];
   const reads: boolean[] = [];
   return {

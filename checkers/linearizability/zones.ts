@@ -44,7 +44,7 @@ export function findZoneConflicts(log: ObjectLog): { conflicts: ZoneConflict[]; 
     to[v] = log.invoke[last[v]];
     if (write[v] >= 0 && from[v] < log.invoke[write[v]]) addConflict(first[v], write[v]);
   }
-  /** By object: of the forward zones that have started, the one that ends last. */
+  /** For each object, of the forward zones that have started, the one that ends last. */
   const widest = new Int32Array(log.keys.length).fill(-1);
   for (const v of sortZones(from, to)) {
     const before = widest[object[v]];
@@ -72,7 +72,7 @@ function computeZones({ count, object, operation, value, newValue, invoke, end, 
   const column = () => new Int32Array(count).fill(-1);
   const zones: Zones = { count: 0, object: column(), write: column(), first: column(), last: column() };
   const { write, first, last } = zones;
-  /** By operation: the number of the value that it reads or writes. */
+  /** For each operation, the number of the value that it reads or writes. */
   const values = column();
   const hasManyWriters = new Uint8Array(count);
   let isExact = true;

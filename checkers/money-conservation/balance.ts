@@ -81,7 +81,9 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
     const expectation =
       possible === undefined
         ? `No combination of ${expected.basis} gives that balance${at(version, !isRightVersion)}.`
-        : `Expected ${possible.join(' or ')}${at(expected.version, !isRightVersion)}, based on ${expected.basis}.`;
+        : !isRightVersion && possible.includes(balance)
+          ? `The balance is correct, but the version must be ${expected.version}, based on ${expected.basis}.`
+          : `Expected ${possible.join(' or ')}${at(expected.version, !isRightVersion)}, based on ${expected.basis}.`;
     const restart = firstUntoleratedRestart(bank.history, node);
     return [
       [observation, expectation, cause, surplus].filter((sentence) => sentence !== '').join(' '),

@@ -105,7 +105,7 @@ describe('a transfer that timed out', () => {
 
   test('is named as the cause if its outcome is "never" but a balance includes it', () => {
     expect(violationsAfterTimeout(3, 'never')[0]).toMatch(
-      /Likely cause: transfer c2-1 \(amount 3, account a → b\) was debited although the balance should not include it\. Account b holds 3 too much\.$/,
+      /Likely cause: transfer c2-1 \(amount 3, account a → b\) was debited although the balance should not include it\. Account b holds 3 more than expected\.$/,
     );
   });
 });

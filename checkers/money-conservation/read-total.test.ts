@@ -69,7 +69,7 @@ test('finds a single wrong balance in any read and any account', () => {
       fc.pre(error.read < reads);
       const { violations } = runChecker(moneyConservation, history, {});
       expect(violations.map(({ rule, summary }) => [rule, summary.split('. ')[0]])).toEqual([
-        ['read-total', `c1 read a total of ${20 + error.by} across all accounts, ${error.by} too much`],
+        ['read-total', `c1 read a total of ${20 + error.by} across all accounts, ${error.by} more than expected`],
       ]);
     }),
     seed,

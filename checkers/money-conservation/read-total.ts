@@ -61,11 +61,12 @@ function checkAccounts(
 
 function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read | undefined): void {
   if (read.total === total) return;
-  const difference = read.total > total ? `${read.total - total} too much` : `${total - read.total} too little`;
+  const difference =
+    read.total > total ? `${read.total - total} more than expected` : `${total - read.total} less than expected`;
   const basis = first === undefined ? 'the configured total' : `the total that ${first.client} read first`;
   const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
   bank.lazyViolation('read-total', () => [
-    `${read.client} read a total of ${read.total} across all accounts, ${difference}. Expected ${total}, ${basis}.`,
+    `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}.`,
     step(`${first?.client} reads a total of ${total}`, first?.row),
     step(`${read.client} reads the balances {${listed}}, a total of ${read.total}`, read.row),
   ]);

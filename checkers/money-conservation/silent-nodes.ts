@@ -140,7 +140,7 @@ export function createExpectedFromRequests({
         const expected = expectedFor({ node, account });
         if (expected.uncertain!.length === 0 && balance - expected.balance === amount)
           return [
-            `Account ${account} holds ${amount} too much.`,
+            `Account ${account} holds ${amount} more than expected.`,
             step(`${node} returns balance ${balance} for account ${account}`, row),
           ];
       }

@@ -114,7 +114,7 @@ test.each([
   ],
   [
     'fail-balance-write-set-wrong-way',
-    "n2 returned balance 470 for account bank. Expected 330, based on the writes in its write set. Likely cause: c1's withdraw c1-3 (amount 70) was credited instead of debited.",
+    "n2 returned balance 470 for account bank. Expected 330, based on the writes in its write set. Likely cause: c1's withdrawal c1-3 (amount 70) was credited instead of debited.",
   ],
 ])('names the write that explains the wrong balance in %s', (name, summary) => {
   const file = join(PACKAGE_ROOT, 'checkers/money-conservation/testdata', `${name}.jsonl`);

@@ -82,7 +82,7 @@ function checkOwnWrite(bank: MoneyContext, { node, tx, row }: ObservedBalance, s
   const stream = writeStreamsOf(bank.history).get(write[0]);
   if (stream === undefined || writeSetContains(set, stream, write[1])) return;
   bank.report('balance', [node], () => [
-    `${node} acknowledged ${bank.formatTransfer(tx)} as write ${write[1]} of ${write[0]}, but the write set in the same reply does not contain it.`,
+    `${node} acknowledged ${bank.formatTransfer(tx)} as write ${write[0]}:${write[1]}, but the write set in the same reply does not contain it.`,
     step(`${node} acknowledges ${tx} with a write set that lacks it`, row),
   ]);
 }

@@ -29,7 +29,7 @@ function check(history: History): Findings {
   const log = sessionAnalysisOf(history);
   const { end } = log.operations;
   const findings = createSessionFindings(log);
-  const coverage = followSessions(log, 'shown', 'reads', (read, missing) => {
+  const coverage = followSessions(log, 'observed', 'reads', (read, missing) => {
     findings.reportMissing('went-back', read, missing, () => {
       const { name, row } = describeSessionWrite(log, missing, read);
       const client = sessionClientOf(log, read);

@@ -11,7 +11,8 @@ export const monotonicWrites: Checker = {
   says: "every state that contains a session's write also contains that session's earlier writes",
   rules: safetyRules({
     [ORDER_RULE]: 'a write is applied only to a state that contains the earlier writes of its session',
-    [ELSEWHERE_RULE]: 'no observed state contains a write without the earlier writes of its session, on any account',
+    [ELSEWHERE_RULE]:
+      'no observed state contains a write without the earlier writes of its session, including writes to other accounts',
   }),
   needs: { pairs: 'a client that writes twice' },
   evidence: 'results list the writes that they reflect in `seen`',

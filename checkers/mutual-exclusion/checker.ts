@@ -25,8 +25,8 @@ export const mutualExclusion: Checker = {
   says: 'two nodes are never in the critical section at once',
   rules: {
     ...safetyRules({
-      overlap: 'a node enters only after it has learned that every earlier holder has left',
-      'physical-overlap': 'no node enters while the history shows another node inside',
+      overlap: 'in causal order, a node enters the critical section only after every earlier holder has left it',
+      'physical-overlap': 'in recorded order, no node enters the critical section while another node is inside',
       'request-order': 'requests are granted in (clock, node) order',
       'stale-reply': 'a node enters only after receiving a message newer than its request from every other node',
       'request-enter-leave': 'for each request, a node reports request, enter and leave once each, in that order',
@@ -145,7 +145,7 @@ function checkExclusion(state: State, second: CriticalSection): void {
   if (first === undefined) return;
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
   if (knows(may, first)) {
-    const why = `without order evidence, it is unknown whether ${b} had learned by event ${second.entered} that ${a} had left`;
+    const why = `cannot determine whether ${b} had learned by event ${second.entered} that ${a} had left, because nothing shows the order of those events`;
     return state.unjudged('overlap', 'ambiguous', why);
   }
   state.lazyViolation('overlap', () => [

@@ -82,7 +82,7 @@ export function createReplyTracker(
         unjudged(
           'stale-reply',
           'ambiguous',
-          `${name} does not report which messages it has consumed, so it is unknown ${question}`,
+          `${name} does not report which messages it has consumed, so the checker cannot determine ${question}`,
         );
       }
     },

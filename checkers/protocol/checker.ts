@@ -28,7 +28,7 @@ export const protocol: Checker = {
     contradiction: 'a node never sends contradictory replies to one request',
     'sequence-gap': "a node's sequence numbers (Ts-Seq) have no gaps or repeats",
     'impossible-seen':
-      "a node's consumed count (Ts-Seen) never decreases, never exceeds its deliveries, and covers every request it replies to",
+      "a node's consumed count (Ts-Seen) never decreases, never exceeds its deliveries, and includes every request that the node has replied to",
     'missing-recv': 'a node that uses recv events reports one for each message before acting on it',
     died: 'a node does not exit unexpectedly',
     misprint: "a program's output matches the assignment's output format",
@@ -115,7 +115,7 @@ function onRunEvent({ history, violation, isProgram }: State, row: number, kind:
     );
   if (kind !== 'exit') return;
   const end = summarizeExit(why);
-  const summary = endSentence(`${node} exited unexpectedly${end === '' ? '' : `: ${end}`}`);
+  const summary = endSentence(`${node} exited unexpectedly${end === '' ? '' : ` (${end})`}`);
   violation('died', summary, step(`${node} exits without being stopped by the harness`, row));
 }
 
@@ -130,7 +130,7 @@ function onMessage(state: State, row: number, node: string): void {
   const report = (rule: string, summary: string) => violation(rule, `${node} sent ${summary}.`, sendStep());
   counts.messages++;
   state.messageIds[history.process[row]].push(history.msgId[row]);
-  checkEnvelope(state, row, problem, () => `${node} sent ${to} a message of type ${type}`);
+  checkEnvelope(state, row, problem, () => `${node} sent ${to} a message of type "${type}"`);
   if (message === undefined) {
     const summary = `${node} sent ${to} a message of type "${type}", which the ${spec.name} contract does not define.`;
     return violation(
@@ -139,12 +139,13 @@ function onMessage(state: State, row: number, node: string): void {
       step(`${node} sends "${type}" (known types: ${Object.keys(spec.messages).join(', ')})`, row),
     );
   }
-  if (role === 'unknown') return report('direction', `${type} to ${to}, which is neither a node nor a client`);
+  if (role === 'unknown')
+    return report('direction', `a message of type "${type}" to ${to}, which is neither a node nor a client`);
   const sender = history.processes[history.process[row]].role;
   if ((message.from !== 'any' && message.from !== sender) || (message.to !== 'any' && message.to !== role))
     report(
       'direction',
-      `${type} to ${to}, but this message type may only go from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
+      `a message of type "${type}" to ${to}, but this message type may only go from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
     );
   checkReply(state, row, node, message.answers);
   if (problem !== undefined) report('malformed', `${to} a malformed ${type} message: ${problem}`);
@@ -234,8 +235,8 @@ function checkReply(state: State, row: number, node: string, answers: string | u
     ? 'it has no in_reply_to'
     : request < 0
       ? `${node} never received a message with msg_id ${number} from the recipient`
-      : `the message that it refers to has type ${requestType}`;
-  const summary = `${node} sent ${type}, which must reply to ${answers === undefined ? 'a request' : `a request of type ${answers}`}, but ${why}.`;
+      : `the message that it refers to has type "${requestType}"`;
+  const summary = `${node} sent a message of type "${type}", which must reply to ${answers === undefined ? 'a request' : `a request of type "${answers}"`}, but ${why}.`;
   violation('reply', summary, ...steps());
 }
 

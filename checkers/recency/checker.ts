@@ -15,7 +15,7 @@ import { explainStaleRead } from '../diagnosis/stale-read.js';
  */
 export const recency: Checker = {
   name: 'recency',
-  says: 'linearizable reads and session reads return a version as recent as they guarantee',
+  says: 'a linearizable read is never older than what any client observed before it, and a session read is never older than what its own session observed',
   rules: safetyRules({
     latest: 'a linearizable read returns a version at least as new as any that a client observed before the read began',
     'own-writes': 'a session read returns a version at least as new as any that the same client observed before',

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { pluralize } from '../../src/support/pluralize.js';
 import { getOrCreate, groupByKey } from '../analysis/collections.js';
 import { type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
@@ -149,7 +150,10 @@ function checkMissingEntries(
     if (entry === undefined) continue;
     missing.add(node);
     const request = transferRequestsOf(history).get(entry.tx);
-    const more = others.length === 0 ? '' : ` It is also missing ${others.length} more.`;
+    const more =
+      others.length === 0
+        ? ''
+        : ` ${node} is also missing ${pluralize(others.length, entry.by === '' ? 'other block' : 'other write')}.`;
     findings.lazyViolation(rule, () => [
       `${node} never applied ${request === undefined ? entry.tx : formatTransferRequest(request)}, but ${entry.node} did.${more}`,
       step(`${entry.node} applies ${entry.tx} as ${entry.by === '' ? 'block' : 'write'} ${name}`, entry.row),
@@ -196,7 +200,7 @@ function checkFinalWriteSets(
     for (const { node } of lacking) missing.add(node);
     const { stream, seq } = lacking[0].write;
     const names = lacking.map(({ node }) => node).join(', ');
-    const write = `write ${history.header.nodes[stream]} ${seq}`;
+    const write = `write ${history.header.nodes[stream]}:${seq}`;
     findings.lazyViolation('missing-writes', () => [
       `${one.node}'s final write set contains ${write}, but it is missing on ${names}.`,
       step(`${one.node} returns a final write set with ${write}`, one.row),

@@ -30,7 +30,7 @@ export const serializability: Checker = {
     additionalProperties: false,
     properties: {
       level: {
-        description: 'the isolation level that must hold',
+        description: 'The isolation level that must hold. The last four values are aliases.',
         enum: Object.keys(LEVEL_ALIASES),
         default: 'serializable',
       },

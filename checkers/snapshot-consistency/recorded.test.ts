@@ -171,7 +171,7 @@ test.each<[string, string[]]>([
   [
     'snapshot-consistency/fail-script-channel',
     [
-      'the snapshot has amount 1 for the channel from n3 to n2. Expected 2 or 0, the amount in flight across the cut.',
+      'the snapshot has amount 1 for the channel from n3 to n2. The amount in flight across the cut was 2 or 0.',
       '  n2 records its state for snapshot s1: 12',
       '  the client collects snapshot s1: 18, 19',
     ],
@@ -179,7 +179,7 @@ test.each<[string, string[]]>([
   [
     'snapshot-consistency/fail-script-state',
     [
-      'the snapshot has balance 11 for n1. Expected 7, its balance when it recorded. The snapshot adds up to 24 instead of 20. Likely cause: n1 returned its current balance instead of the recorded one.',
+      'the snapshot has balance 11 for n1. Expected 7, its balance when it recorded its state. The snapshot adds up to 24 instead of 20. Likely cause: n1 returned its current balance instead of the recorded one.',
       '  n1 records its state for snapshot s1: 10',
       '  the client collects snapshot s1: 18, 19',
     ],

@@ -48,10 +48,10 @@ export function checkRecordedStates(context: SnapshotContext): void {
     findings.unjudged(
       'cut',
       'ambiguous',
-      `it is unknown which transfers a node had consumed when it recorded snapshot ${snapshot.name}`,
+      `cannot determine which transfers a node had consumed when it recorded its state for snapshot ${snapshot.name}`,
     );
   for (const { to } of ambiguous) {
-    const why = `${to.node.name} does not report which messages it had consumed when it recorded snapshot ${snapshot.name}`;
+    const why = `${to.node.name} does not report which messages it had consumed when it recorded its state for snapshot ${snapshot.name}`;
     findings.unjudged(['state', 'channel'], 'ambiguous', why);
   }
   for (const part of snapshot.parts) {

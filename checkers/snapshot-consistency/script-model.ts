@@ -135,11 +135,11 @@ function mismatchesAt(
       continue;
     }
     const expected = [...new Set(possible)].join(' or ');
-    const why = `the snapshot has amount ${claimed} for the channel from ${from} to ${node}. Expected ${expected}, the amount in flight across the cut.`;
+    const why = `the snapshot has amount ${claimed} for the channel from ${from} to ${node}. The amount in flight across the cut was ${expected}.`;
     mismatches.push({ rule: 'script-channel', node, why, row });
   }
   if (collected.balance === held || (!isKnown && mismatches.length > 0)) return mismatches;
   const given = isKnown ? '' : ', given the amounts in its channels';
-  const why = `the snapshot has balance ${collected.balance} for ${node}. Expected ${held}, its balance when it recorded${given}.`;
+  const why = `the snapshot has balance ${collected.balance} for ${node}. Expected ${held}, its balance when it recorded its state${given}.`;
   return [...mismatches, { rule: 'script-state', node, why, row }];
 }

@@ -18,11 +18,11 @@ import {
 } from './script-model.js';
 
 export const SCRIPT_RULES = safetyRules({
-  'script-refusal': 'in a script, a send is refused exactly when the sender holds less than the amount',
-  'script-receipt': 'in a script, a receive returns the next message in its channel',
-  'script-state': "in a script, a node's collected state is its balance when it recorded",
-  'script-channel': "in a script, a channel's collected amount is the money in flight across the cut",
-  'script-cut': 'in a script, a single order of receipts explains all collected states and channels',
+  'script-refusal': 'in an assignment script, a send is refused exactly when the sender holds less than the amount',
+  'script-receipt': 'in an assignment script, a receive returns the next message in its channel',
+  'script-state': "in an assignment script, a node's collected state is its balance when it recorded its state",
+  'script-channel': "in an assignment script, a channel's collected amount is the money in flight across the cut",
+  'script-cut': 'in an assignment script, a single order of receipts explains all collected states and channels',
 });
 
 type Fields = Record<string, unknown>;

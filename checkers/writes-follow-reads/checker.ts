@@ -14,5 +14,5 @@ export const writesFollowReads: Checker = {
   }),
   needs: { pairs: 'a client that writes after it has read' },
   evidence: 'results list the writes that they reflect in `seen`',
-  check: (history) => checkSessionWriteOrder(history, 'shown'),
+  check: (history) => checkSessionWriteOrder(history, 'observed'),
 };

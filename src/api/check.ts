@@ -20,7 +20,7 @@ export interface CheckOptions extends ReadOptions {
   level?: IsolationLevel | 'strict';
   /** Check single-object operations for linearizability against this model. */
   model?: 'bank' | 'register' | 'map' | 'multi-register' | 'mutex' | 'queue';
-  /** Assume the properties that only the nodes' local events could confirm. */
+  /** Do not return unknown for guarantees that cannot be checked without the nodes' local events. */
   blackBox?: boolean;
   /** The minimum fraction of operations that must succeed, from 0 to 1. */
   minOk?: number;

@@ -31,7 +31,7 @@ export interface RunOptions {
   out?: string;
   /** Checkers to run in addition to the scenario's checks. */
   checkers?: readonly (string | CustomChecker)[];
-  /** Assume the properties that only the nodes' local events could confirm. */
+  /** Do not return unknown for guarantees that cannot be checked without the nodes' local events. */
   blackBox?: boolean;
   /** The minimum fraction of operations that must succeed, from 0 to 1. */
   minOk?: number;

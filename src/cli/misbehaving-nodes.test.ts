@@ -127,14 +127,14 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
   ],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
   'hostile-words': [0, /^ +n2 sent n1 a message of type \\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
-  'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly: code 3: exiting while holding the lock\. /m],
-  'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly: SIGKILL\.$/m],
+  'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly \(code 3: exiting while holding the lock\)\. /m],
+  'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly \(SIGKILL\)\.$/m],
   'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],
   'much-output': [0, /^PASS {2}1 check passed\.$/m],
   'never-ready': [4, /^BROKEN {2}n1 did not reply to init within 1 s$/m],
   'exit-at-start': [
     1,
-    /^FAIL {2}protocol\/died: n2 exited unexpectedly: code 3: startup failed\.\nBROKEN {2}n2 exited before/m,
+    /^FAIL {2}protocol\/died: n2 exited unexpectedly \(code 3: startup failed\)\.\nBROKEN {2}n2 exited before/m,
   ],
 };
 

@@ -9,7 +9,7 @@ import { type Fault, FaultError } from './fault.js';
 /** Added latency. On a FIFO link, a delayed message also blocks later ones unless `overtake` is set. */
 export const delay: Fault<{ span: DurationDistribution; overtake: boolean }> = {
   name: 'delay',
-  says: 'delays messages by a duration (80ms) or a distribution ({uniform: [1ms, 9ms]} or {exponential: 5ms}); later messages on the same link wait for a delayed one unless "overtake" is true',
+  says: 'delays messages by a duration (80ms) or a distribution ({constant: 80ms}, {uniform: [1ms, 9ms]} or {exponential: 5ms}). Later messages on the same link wait for a delayed one unless "overtake" is true',
   schema: DISTRIBUTION_SCHEMA,
   siblings: { overtake: { type: 'boolean' } },
   lasting: false,

@@ -42,12 +42,12 @@ export const PARTITION_SCHEMA = {
     shapeSchema(
       'majority',
       nodeSchema,
-      'Splits the nodes in two, with this node on the majority side. Its companions are chosen at random.',
+      'Splits the nodes in two, with this node on the majority side. The other nodes on its side are chosen at random.',
     ),
     shapeSchema(
       'minority',
       nodeSchema,
-      'Splits the nodes in two, with this node in the largest possible minority. Its companions are chosen at random.',
+      'Splits the nodes in two, with this node in the largest possible minority. The other nodes on its side are chosen at random.',
     ),
   ],
   examples: ['[[n1], [n2, n3]]', '{isolate: n1}', '{minority: n1}'],

@@ -14,9 +14,9 @@ export const partition: Fault<PartitionOptions> = {
   name: 'partition',
   says:
     'cuts the links between groups of nodes, given as [[n1], [n2, n3]], {oneWay: [[n1], [n2]]}, {isolate: n1}, ' +
-    '{ring: true}, {bridge: n3}, {majority: n1} or {minority: n1}; messages are held until the partition heals, or ' +
-    'lost if "drop" is true; clients are unaffected unless a group lists them or "clients" is true, which cuts all ' +
-    'clients off from the side of the named node',
+    '{ring: true}, {bridge: n3}, {majority: n1} or {minority: n1}. Messages are held until the partition heals, or ' +
+    'lost if "drop" is true. By default, only the clients that a group lists are affected. If "clients" is true, ' +
+    'no client can reach the named node or the other nodes on its side',
   schema: PARTITION_SCHEMA,
   siblings: { drop: { type: 'boolean' }, clients: { type: 'boolean' } },
   lasting: true,

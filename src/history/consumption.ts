@@ -13,8 +13,8 @@ export interface Consumption {
   /** The index of the `deliver` event. */
   readonly delivery: Int32Array;
   /**
-   * By process: 1 if it is known, for every delivery and every own event, whether the delivery was consumed first. The
-   * `must` and `may` bounds are then identical.
+   * For each process, 1 if it is known, for every delivery and every own event, whether the delivery was consumed
+   * first. The `must` and `may` bounds are then identical.
    */
   readonly exact: Uint8Array;
 }
@@ -42,7 +42,7 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   const processCount = processes.length;
   const isClient = Uint8Array.from(processes, ({ role }) => Number(role === 'client'));
   const reportsRecv = new Uint8Array(processCount);
-  /** By process: 1 if some of its own events have no `seen`. */
+  /** For each process, 1 if some of its own events have no `seen`. */
   const omitsSeen = new Uint8Array(processCount);
   const deliveries = new Int32Array(processCount);
   for (let row = 0; row < length; row++) {
@@ -56,13 +56,15 @@ export function computeConsumption(history: History, bound: 'must' | 'may'): Con
   for (let p = 0; p < processCount; p++) starts[p + 1] = starts[p]! + deliveries[p]!;
   /** The deliveries of process p, in order, from `starts[p]` on. Each is an event index, or -1 once it is consumed. */
   const inbox = new Int32Array(starts[processCount]!);
-  /** By process: the number of deliveries so far, the length of the fully consumed prefix, and the total consumed. */
+  /**
+   * For each process, the number of deliveries so far, the length of the fully consumed prefix, and the total consumed.
+   */
   const deliveredCount = new Int32Array(processCount);
   const consumedPrefix = new Int32Array(processCount);
   const consumedCount = new Int32Array(processCount);
   /**
-   * By send: its first delivery to the incarnation that received it most recently. 0 if there is none or it is not
-   * needed.
+   * For each send, its first delivery to the incarnation that received it most recently. 0 if there is none or it is
+   * not needed.
    */
   const firstDelivery = new Int32Array(length);
   const exact = new Uint8Array(processCount).fill(1);
@@ -137,9 +139,9 @@ export function findUnreportedReceives(history: History): UnreportedReceive[] {
   const transitType = transit === undefined ? -1 : history.typeOf(transit.message);
   const reportsRecv = new Uint8Array(history.processes.length);
   for (let row = 0; row < length; row++) if (kind[row] === recv) reportsRecv[process[row]!] = 1;
-  /** By send: 1 if the receiver reported a `recv` for it. */
+  /** For each send, 1 if the receiver reported a `recv` for it. */
   const isReported = new Uint8Array(length);
-  /** By process and transaction: the message that carried the money, or -1 once a `recv` was reported for one. */
+  /** For each process and transaction, the message that carried the money, or -1 once a `recv` was reported for one. */
   const moneyMessages = new Map<string, number>();
   const found: UnreportedReceive[] = [];
   for (let row = 0; row < length; row++) {

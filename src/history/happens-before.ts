@@ -47,7 +47,10 @@ export function createHappensBefore(
   const earlier = bound === 'may' ? previousIncarnations(history) : processes.map(() => -1);
   const inherited = inheritedSends(history, consumption, earlier);
   const store = createVectorStore<Int32Array>(width, (length) => new Int32Array(length));
-  /** By send: until the send is processed, the number of future uses of its vector; afterward, its store slot or -1. */
+  /**
+   * For each send, until the send is processed, the number of future uses of its vector; afterward, its store slot or
+   * -1.
+   */
   const slots = new Int32Array(history.length);
   for (let i = 0; i < count; i++) if (ref[delivery[i]!]! >= 0) slots[ref[delivery[i]!]!]!++;
   for (const send of inherited.flat()) slots[send]!++;
@@ -93,7 +96,9 @@ function mergeMax(into: Int32Array, from: Int32Array, start: number): void {
   for (let k = 0; k < into.length; k++) if (from[start + k]! > into[k]!) into[k] = from[start + k]!;
 }
 
-/** By process: the sends that were delivered to earlier incarnations but not consumed before its first own event. */
+/**
+ * For each process, the sends that were delivered to earlier incarnations but not consumed before its first own event.
+ */
 function inheritedSends(
   history: History,
   { at, delivery, count }: Consumption,
@@ -119,7 +124,7 @@ function inheritedSends(
   return inherited;
 }
 
-/** By process: the previous incarnation of the same participant, or -1. */
+/** For each process, the previous incarnation of the same participant, or -1. */
 function previousIncarnations({ processes }: History): number[] {
   const earlier = processes.map(() => -1);
   const latest = new Map<string, number>();

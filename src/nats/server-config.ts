@@ -13,7 +13,7 @@ export interface ServerUsers {
   system: NatsCredentials;
   /** A user without any permissions, for testing that violations are reported. */
   probe: NatsCredentials;
-  /** By user name. */
+  /** Keyed by user name. */
   incarnations: Map<string, NatsCredentials>;
 }
 

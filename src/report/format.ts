@@ -30,9 +30,23 @@ export function splitIdentifier(name: string): string {
     .toLowerCase();
 }
 
+/** Labels for the counters whose JSON keys do not explain themselves. A label that is a noun is in the plural. */
+const COUNTER_LABELS = new Map([
+  ['claims', 'reported clocks'],
+  ['crossed', 'in flight across a cut'],
+  ['crossing', 'nonempty channels'],
+  ['decided', 'definite outcomes'],
+  ['disturbed', 'interrupted by a fault'],
+  ['promised', 'checked reads'],
+  ['publications', 'published payloads'],
+  ['questions', 'final reads'],
+  ['steps', 'clock transitions'],
+  ['told', 'collected states'],
+]);
+
 /** Formats a checker's coverage counter: `3 blocks`, `1 block`, `1 critical section`, `1 applied`. */
 export function formatCounter(n: number, name: string): string {
-  const plural = splitIdentifier(name);
+  const plural = COUNTER_LABELS.get(name) ?? splitIdentifier(name);
   return pluralize(n, plural.replace(/ies$/, 'y').replace(/s$/, ''), plural);
 }
 

@@ -8,11 +8,11 @@ import type { LevelDefinition } from './level-definition.js';
  */
 interface VersionRuns {
   /**
-   * By version: INITIAL_VERSION if its run starts at the initial state, else the first version of the run.
+   * For each version, INITIAL_VERSION if its run starts at the initial state, else the first version of the run.
    * UNKNOWN_VERSION if in no run.
    */
   readonly start: Int32Array;
-  /** By version: its index in its run. */
+  /** For each version, its index in its run. */
   readonly index: Int32Array;
 }
 
@@ -119,9 +119,11 @@ function isLaterByLemmas({ facts, lemmas }: Evidence, edge: CycleEdge, older: nu
 }
 
 /**
- * The edge that would exist if the version written by `to` came before `older`. Without `shownBy`, it is a ww edge from
- * `to` to the writer of `older`. With `shownBy`, which must read the version of `to`, it is an rw edge from that reader
- * to `from`, which must be the writer of `older`.
+ * Supports a proof by contradiction. The given edge claims that `to` wrote its version after the version `older`. This
+ * function assumes the opposite order and returns the edge that follows from it, which must close a forbidden cycle:
+ *
+ * - Without `shownBy`: a ww edge from `to` to the writer of `older`.
+ * - With `shownBy`, a read of the version that `to` wrote: an rw edge from the reader to `from`, which wrote `older`.
  */
 function edgeUnderOppositeOrder(
   facts: LogFacts,

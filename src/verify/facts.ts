@@ -12,24 +12,26 @@ import type { LevelDefinition } from './level-definition.js';
 export interface LogFacts {
   readonly log: Transactions;
   readonly level: LevelDefinition;
-  /** By micro-operation: its transaction. */
+  /** For each micro-operation, its transaction. */
   readonly owner: Int32Array;
   /**
-   * By micro-operation: the version that an external read returned, or INITIAL_VERSION for the initial state.
+   * For each micro-operation, the version that an external read returned, or INITIAL_VERSION for the initial state.
    * INTERNAL_ANOMALY marks a read that contradicts its transaction's own writes. NO_EXTERNAL_READ marks every other
    * micro-operation.
    */
   readonly versionRead: Int32Array;
-  /** By micro-operation: `log.version`, plus the versions that the certificate assigns to indeterminate writes. */
+  /**
+   * For each micro-operation, `log.version`, plus the versions that the certificate assigns to indeterminate writes.
+   */
   readonly version: Int32Array;
-  /** By version: the micro-operation that wrote it, or -1. */
+  /** For each version, the micro-operation that wrote it, or -1. */
   readonly writer: Int32Array;
   /**
-   * By version: the version that it directly follows according to the log, INITIAL_VERSION, UNKNOWN_VERSION or
+   * For each version, the version that it directly follows according to the log, INITIAL_VERSION, UNKNOWN_VERSION or
    * CONFLICTING.
    */
   readonly predecessor: Int32Array;
-  /** By transaction: 1 if it is `ok`, or if it is `info` and an `ok` transaction observed one of its writes. */
+  /** For each transaction, 1 if it is `ok`, or if it is `info` and an `ok` transaction observed one of its writes. */
   readonly committed: Uint8Array;
 }
 

@@ -6,15 +6,15 @@ import { findLastVisibleWriters, type ReadLifetimes } from './visibility.js';
 interface Replay {
   readonly facts: LogFacts;
   readonly order: readonly number[];
-  /** By transaction: its position, or -1 if it is not in the order. */
+  /** For each transaction, its position, or -1 if it is not in the order. */
   readonly position: Int32Array;
-  /** By transaction: its begin, if the certificate gives begins. */
+  /** For each transaction, its begin, if the certificate gives begins. */
   readonly givenBegins: Int32Array | undefined;
-  /** By transaction: the earliest begin that the checks so far allow. */
+  /** For each transaction, the earliest begin that the checks so far allow. */
   readonly earliestBegins: Int32Array;
   /**
-   * By state: the positions of the commits that create and replace it, or NO_POSITION. State v is version v, and state
-   * `versions + k` is the initial state of key k, which is created at position -1.
+   * For each state, the positions of the commits that create and replace it, or NO_POSITION. State v is version v, and
+   * state `versions + k` is the initial state of key k, which is created at position -1.
    */
   readonly createdAt: Int32Array;
   readonly replacedAt: Int32Array;
@@ -93,7 +93,7 @@ function checkSessionsAndRealTime(replay: Replay): string | undefined {
 function checkWrites(replay: Replay): string | undefined {
   const { facts, order, createdAt, replacedAt } = replay;
   const { log, level, version } = facts;
-  /** By key: its current state, which is negative after a write of an unknown version. */
+  /** For each key, its current state, which is negative after a write of an unknown version. */
   const currentState = Int32Array.from({ length: log.keys }, (_, key) => log.versions + key);
   const lastWrittenAt = filledInt32Array(log.keys, -1);
   for (const [i, t] of order.entries()) {

@@ -1,6 +1,6 @@
 import { filledInt32Array, type LogFacts, listReads, listWrites } from './facts.js';
 
-/** By read: the positions in the commit order at which the version that it returned is created and replaced. */
+/** For each read, the positions in the commit order at which the version that it returned is created and replaced. */
 export interface ReadLifetimes {
   readonly createdAt: Int32Array;
   readonly replacedAt: Int32Array;
@@ -10,22 +10,22 @@ export interface ReadLifetimes {
 interface Visibility extends ReadLifetimes {
   readonly facts: LogFacts;
   readonly order: readonly number[];
-  /** By position: the previous position of the same session, or -1. */
+  /** For each position, the previous position of the same session, or -1. */
   readonly previousInSession: Int32Array;
   /**
-   * By position: writers before this horizon cannot invalidate a read of this transaction or a later one of its
+   * For each position, writers before this horizon cannot invalidate a read of this transaction or a later one of its
    * session.
    */
   readonly horizon: Int32Array;
-  /** By position: the last traversal that visited it. */
+  /** For each position, the last traversal that visited it. */
   readonly visitedBy: Int32Array;
-  /** By position: the keys written, cached for large transactions. */
+  /** For each position, the keys written, cached for large transactions. */
   readonly keysWritten: Set<number>[];
   /** The result. */
   readonly lastVisible: Int32Array;
 }
 
-/** By key: the position of its last visible writer. */
+/** For each key, the position of its last visible writer. */
 type VisibleWriters = Map<number, number>;
 
 /**
@@ -150,7 +150,7 @@ function recordRead({ facts, lastVisible }: Visibility, read: number, visible: V
   lastVisible[read] = Math.max(lastVisible[read]!, visible.get(facts.log.key[read]!) ?? -1);
 }
 
-/** By session: the positions of its transactions, ascending. */
+/** For each session, the positions of its transactions, ascending. */
 function groupBySession({ log }: LogFacts, order: readonly number[]): number[][] {
   const sessions = Array.from({ length: log.sessions }, (): number[] => []);
   for (const [position, t] of order.entries()) sessions[log.session[t]!]!.push(position);

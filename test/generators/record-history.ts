@@ -6,7 +6,10 @@ import type { HistorySink, Recorder } from '../../src/history/recorder.js';
 /** The time between consecutive events of a generated history. */
 const STEP_NS = 700;
 
-/** Writes the events that `write` records to `sink` as a sealed history, and returns the number of events. */
+/**
+ * Calls `write` with a recorder whose output goes to `sink`, then appends the seal that marks the history as complete.
+ * Returns the number of events.
+ */
 export function recordHistoryTo(
   sink: HistorySink,
   header: Header,

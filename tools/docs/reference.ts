@@ -138,9 +138,12 @@ function scenarioPage(): string[] {
 }
 
 function listArguments({ properties = {}, required = [] }: DocumentedSchema): string {
-  return Object.keys(properties)
-    .map((name) => (required.includes(name) ? inlineCode(name) : `${inlineCode(name)} (optional)`))
-    .join(', ');
+  return Object.entries(properties)
+    .map(([name, { description }]) => {
+      const label = required.includes(name) ? inlineCode(name) : `${inlineCode(name)} (optional)`;
+      return description === undefined ? label : `${label}: ${description.replace(/\.$/, '')}`;
+    })
+    .join('; ');
 }
 
 function faultsPage(): string[] {

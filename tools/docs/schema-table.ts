@@ -53,7 +53,7 @@ export function schemaTable(schema: DocumentedSchema, { root, links = {} }: Sche
     const key = resolve(declared, root);
     const notes = [
       isRequired ? 'Required.' : '',
-      key.description ?? '',
+      key.description?.replace(/(?<![.?])$/, '.') ?? '',
       key.default === undefined ? '' : `Default: ${inlineCode(formatValue(key.default))}.`,
     ];
     rows.set(path, [inlineCode(path), links[path] ?? describeValue(key, root), notes.join(' ').trim()]);

@@ -69,17 +69,17 @@ test.each<[string, string[]]>([
   [
     'read-your-writes/fail-stale-refusal',
     [
-      "n2 refused c3's withdraw c3-2 (amount 420) based on balance 400. That state is missing c3's own deposit c3-1 (amount 50), which n1 had acknowledged.",
+      "n2 refused c3's withdrawal c3-2 (amount 420) based on balance 400. That state is missing c3's own deposit c3-1 (amount 50), which n1 had acknowledged.",
       "  n1 acknowledges c3's deposit c3-1 (amount 50): 1",
-      '  n2 refuses withdraw c3-2 (amount 420): 3',
+      '  n2 refuses withdrawal c3-2 (amount 420): 3',
     ],
   ],
   [
     'read-your-writes/fail-stale-refusal-balance-only-no-balance',
     [
-      "n2 refused c1's withdraw c1-2 (amount 450). c1's own earlier writes leave enough money for it.",
+      "n2 refused c1's withdrawal c1-2 (amount 450). c1's own earlier writes leave enough money for it.",
       '  c1 completes its latest write, deposit c1-1 (amount 50): 1',
-      '  n2 refuses withdraw c1-2 (amount 450): 3',
+      '  n2 refuses withdrawal c1-2 (amount 450): 3',
     ],
   ],
   [
@@ -102,7 +102,7 @@ test.each<[string, string[]]>([
   [
     'monotonic-reads/fail-went-back-info-shown',
     [
-      'c2 observed balance 450 at n1, and later balance 400 at n2. The later state is missing write 1 of n1, which the earlier one contained.',
+      'c2 observed balance 450 at n1, and later balance 400 at n2. The later state is missing write n1:1, which the earlier one contained.',
       '  c2 observes balance 450 at n1, which contains it: 3',
       '  c2 observes balance 400 at n2, which does not contain it: 5',
     ],

@@ -27,9 +27,9 @@ export function createSessionFindings({ history, model }: SessionAnalysis) {
       if (operations === 0) return;
       const what = operations === 1 ? '1 operation' : `${operations} operations`;
       if (model === 'balance-only') {
-        const why = `the balances returned by ${what} do not determine which writes they include`;
+        const why = `cannot determine from the balance alone which writes ${what} observed`;
         findings.unjudged(rules, 'ambiguous', why);
-      } else findings.unjudged(rules, 'unsupported', `the results of ${what} do not list the writes that they include`);
+      } else findings.unjudged(rules, 'unsupported', `${what} did not return a list of the observed writes`);
     },
     done({ pairs, moved, sessions }: SessionCoverage, counts: Record<string, number> = {}): Findings {
       if (pairs > 0 && moved === 0)
@@ -74,8 +74,9 @@ export function formatSessionResult({ history, operations }: SessionAnalysis, { 
 export function describeSessionWrite(log: SessionAnalysis, write: WriteId, step: SessionStep) {
   const writer = writerOf(log, write, step);
   if (writer === undefined) {
-    const what = log.model === 'set' ? 'write' : 'version';
-    return { name: `${what} ${write.seq} of ${log.streams[write.stream]}`, row: -1, node: '', client: '' };
+    const stream = log.streams[write.stream];
+    const name = log.model === 'set' ? `write ${stream}:${write.seq}` : `version ${write.seq} of ${stream}`;
+    return { name, row: -1, node: '', client: '' };
   }
   const row = log.operations.end[writer.operation];
   return {

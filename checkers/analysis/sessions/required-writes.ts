@@ -4,10 +4,10 @@ import type { SessionAnalysis } from './log.js';
 import type { SessionReadState, SessionStep, WriteId } from './steps.js';
 
 /**
- * Which writes a session requires of later states: its `own` writes, or the writes that earlier results have `shown`
- * it.
+ * The writes that every later state of a session must contain: the session's `own` writes, or the writes that it has
+ * `observed` in earlier results.
  */
-export type SessionDependency = 'own' | 'shown';
+export type SessionDependency = 'own' | 'observed';
 
 /**
  * The required writes of one stream: a prefix, and extra sequence numbers, ascending. For versions, only the newest is
@@ -21,7 +21,7 @@ export interface RequiredWrites {
 /** The writes that a session requires so far. */
 export interface SessionState {
   byStream: RequiredWrites[];
-  /** The node of the last step that added a requirement, or undefined if none has. */
+  /** The node that served the last operation to add a required write, or undefined if there is none. */
   at: number | undefined;
   /** The stream of the session's last write, or -1. */
   last: number;
@@ -48,9 +48,9 @@ export interface SessionCoverage {
  * Welch, "Session Guarantees for Weakly Consistent Replicated Data" (1994), as far as the session itself can observe
  * them:
  *
- *              reads              writes
- *     own      read your writes   monotonic writes
- *     shown    monotonic reads    writes follow reads
+ *                reads              writes
+ *     own        read your writes   monotonic writes
+ *     observed   monotonic reads    writes follow reads
  */
 export function followSessions(
   { history, model, steps }: SessionAnalysis,
@@ -73,7 +73,7 @@ export function followSessions(
       coverage.unclear += Number(isUnclear);
     }
     if (step.writes.length > 0 && !step.isRepeated) onWrites?.(step, session);
-    if (dependency === 'shown') requireObservedWrites(session, step, model === 'chain');
+    if (dependency === 'observed') requireObservedWrites(session, step, model === 'chain');
     else if (step.outcome === 'applied') requireOwnWrites(session, step, model);
   }
   return { ...coverage, sessions: Object.keys(sessions).length };

@@ -8,7 +8,9 @@ import { type DependencyGraph, matchesEdgeMask } from './dependency-graph.js';
 export function findStronglyConnected(graph: DependencyGraph, mask: number, budget: SearchBudget): Int32Array[] {
   const { size, transactions, first, to, type } = graph;
   spendSteps(budget, to.length + size, 'looking for cycles');
-  /** By vertex: its visit number, from 1, or 0 if unvisited. `low` is the lowest visit number that it can reach. */
+  /**
+   * For each vertex, its visit number, from 1, or 0 if unvisited. `low` is the lowest visit number that it can reach.
+   */
   const seen = new Int32Array(size);
   const low = new Int32Array(size);
   const isOnStack = new Uint8Array(size);

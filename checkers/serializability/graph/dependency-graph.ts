@@ -14,7 +14,7 @@ export interface DependencyGraph {
   readonly first: Int32Array;
   readonly to: Int32Array;
   readonly type: Uint8Array;
-  /** By edge: an optional identifier that the graph's builder chose. */
+  /** For each edge, an optional identifier that the graph's builder chose. */
   readonly label?: Int32Array;
 }
 
@@ -62,7 +62,7 @@ export function withTransitiveSessions(
   exitVertex: (vertex: number) => number = (a) => a,
 ): DependencyGraph {
   const { size, transactions, first, to, type, label } = graph;
-  /** By vertex: the helper for its outgoing session edge, or 0. */
+  /** For each vertex, the helper for its outgoing session edge, or 0. */
   const helper = new Int32Array(size);
   let helpers = 0;
   for (let a = 0; a < size; a++)

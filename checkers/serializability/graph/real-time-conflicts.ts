@@ -14,7 +14,7 @@ export function findRealTimeConflicts(
   { invoked, completed, outcome }: Transactions,
   transactionOf: (vertex: number) => number,
 ): number[] {
-  /** By vertex: the earliest completion among the transactions that it stands for. */
+  /** For each vertex, the earliest completion among the transactions that it stands for. */
   const earliestCompletion = new Float64Array(size).fill(Infinity);
   for (let a = 0; a < transactions; a++) {
     const t = transactionOf(a);

@@ -148,7 +148,7 @@ type Search = ReturnType<typeof createSearch>;
 function createSearch({ size, transactions, first, to, type, label }: DependencyGraph) {
   const componentOf = new Int32Array(size);
   const seenIn = new Int32Array(size);
-  /** By vertex: the edge and the vertex from which the search reached it. */
+  /** For each vertex, the edge and the vertex from which the search reached it. */
   const parentEdge = new Int32Array(size);
   const parent = new Int32Array(size);
   let componentId = 0;

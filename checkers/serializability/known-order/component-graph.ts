@@ -80,7 +80,7 @@ function visitVersions(
       if (others !== undefined) edge(helper + i, others, EDGE_TYPE.help);
     }
   }
-  /** By key: the position of the last version that the current transaction wrote. */
+  /** For each key, the position of the last version that the current transaction wrote. */
   const last = createPerKeyScratch(keys);
   for (const [i, a] of component.entries()) {
     const t = origin[a]!;

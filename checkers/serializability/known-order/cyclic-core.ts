@@ -15,7 +15,7 @@ import type { VersionIndex } from './version-index.js';
 /** The part of a graph that contains all its cycles. Vertices are renumbered, with transactions first. */
 export interface CyclicCore {
   readonly graph: DependencyGraph;
-  /** By vertex: the vertex in the whole graph, or -1 for a real-time helper. */
+  /** For each vertex, the vertex in the whole graph, or -1 for a real-time helper. */
   readonly origin: Int32Array;
   /** The strongly connected components with at least two transactions, smallest first. */
   readonly components: readonly Int32Array[];

@@ -37,14 +37,14 @@ type EdgeSink = Parameters<EdgeEnumerator>[0];
 export interface UnorderedRuns {
   first: Int32Array;
   author: Int32Array;
-  /** By key: its first helper vertex, or -1 if it has at most one unordered run. */
+  /** For each key, its first helper vertex, or -1 if it has at most one unordered run. */
   helper: Int32Array;
   helpers: number;
-  /** By position in the version order: the next position in the same run that has a different author, or -1. */
+  /** For each position in the version order, the next position in the same run that has a different author, or -1. */
   nextAuthorAt: Int32Array;
-  /** By key: the last known author in the ordered prefix, or -1. */
+  /** For each key, the last known author in the ordered prefix, or -1. */
   lastOrderedAuthor: Int32Array;
-  /** By key: the first position in the ordered prefix that has a known author, or -1. */
+  /** For each key, the first position in the ordered prefix that has a known author, or -1. */
   firstAuthoredAt: Int32Array;
 }
 
@@ -128,7 +128,7 @@ function visitVersions(
 function visitReads(index: VersionIndex, unordered: UnorderedRuns, edge: EdgeSink): void {
   const { transactions, author, source, order, orderedEnd, position, version } = index;
   const { count, first, micro, key } = transactions;
-  /** By key: the unordered run that the current transaction starts. */
+  /** For each key, the unordered run that the current transaction starts. */
   const ownRun = new Int32Array(transactions.keys);
   const stamp = new Int32Array(transactions.keys).fill(-1);
   for (let t = 0; t < count; t++) {

@@ -7,7 +7,8 @@ import type { CycleAnomaly } from '../result.js';
 import { checkKnownOrder } from './check.js';
 
 /**
- * By pair of transactions: 'rw' if only an rw edge connects them, 'other' for any other edge, and undefined for none.
+ * For each pair of transactions, 'rw' if only an rw edge connects them, 'other' for any other edge, and undefined for
+ * none.
  */
 type EdgeMatrix = ('rw' | 'other' | undefined)[][];
 

@@ -34,7 +34,7 @@ export function indexListLog(transactions: Transactions): VersionIndex {
   const lengthOf = (op: number) => list[op + 1]! - list[op]!;
   const longest = new Int32Array(keys).fill(-1);
   const lastRead = createPerKeyScratch(keys);
-  /** By write: the transaction's last earlier read of the same key, or -1. */
+  /** For each write, the transaction's last earlier read of the same key, or -1. */
   const readBefore = new Int32Array(micro.length).fill(-1);
 
   function checkRead(t: number, op: number): void {

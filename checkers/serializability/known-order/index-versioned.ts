@@ -211,7 +211,7 @@ export function indexVersionedLog(transactions: Transactions, guess?: ReadonlyMa
 }
 
 /**
- * By micro-operation: the external version that an acknowledged read returned. Also reports anomalies within a
+ * For each micro-operation, the external version that an acknowledged read returned. Also reports anomalies within a
  * transaction.
  */
 function findExternalReads(

@@ -15,7 +15,9 @@ export function findLostUpdates(index: VersionIndex): CycleAnomaly[] {
   const { transactions, source } = index;
   const { count, keys, key, micro, first, versions } = transactions;
   const writes = new Int32Array(keys).fill(-1);
-  /** By version (or `versions + key` for an initial state): the first transaction that read it and wrote the key. */
+  /**
+   * For each version (or `versions + key` for an initial state), the first transaction that read it and wrote the key.
+   */
   const firstUpdater = new Map<number, number>();
   const found: CycleAnomaly[] = [];
   for (let t = 0; t < count; t++) {

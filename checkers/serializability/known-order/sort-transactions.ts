@@ -8,7 +8,7 @@ export interface TopologicalSort {
   /** The sorted vertices. Vertices that are on a cycle or reachable from one are missing. */
   readonly order: Int32Array;
   readonly isComplete: boolean;
-  /** By vertex: 1 if it is in the order. */
+  /** For each vertex, 1 if it is in the order. */
   readonly done: Uint8Array;
 }
 

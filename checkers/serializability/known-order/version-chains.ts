@@ -7,7 +7,7 @@ interface VersionFacts {
   committed: Uint8Array;
   owner: Int32Array;
   writer: Int32Array;
-  /** By reported version: a micro-operation that observed it, or -1. */
+  /** For each reported version, a micro-operation that observed it, or -1. */
   seenBy: Int32Array;
   /** The number of versions that were written but that the log never mentions. */
   unreportedVersions: number;

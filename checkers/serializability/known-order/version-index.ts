@@ -12,30 +12,31 @@ import type { DirectAnomaly } from '../result.js';
  */
 export interface VersionIndex {
   readonly transactions: Transactions;
-  /** By transaction: 1 if it committed. */
+  /** For each transaction, 1 if it committed. */
   readonly committed: Uint8Array;
-  /** By micro-operation: its transaction. */
+  /** For each micro-operation, its transaction. */
   readonly owner: Int32Array;
-  /** By micro-operation: 1 for a write whose transaction later writes the same key again. */
+  /** For each micro-operation, 1 for a write whose transaction later writes the same key again. */
   readonly overwritten: Uint8Array;
-  /** By micro-operation: the version written or read, either reported or inferred. Otherwise UNKNOWN_VERSION. */
+  /** For each micro-operation, the version written or read, either reported or inferred. Otherwise UNKNOWN_VERSION. */
   readonly version: Int32Array;
   /**
-   * By version: the micro-operation that wrote it, or -1. Versions from `transactions.versions` up were never reported.
+   * For each version, the micro-operation that wrote it, or -1. Versions from `transactions.versions` up were never
+   * reported.
    */
   readonly writer: Int32Array;
-  /** By version: the committed transaction that wrote it, or -1. */
+  /** For each version, the committed transaction that wrote it, or -1. */
   readonly author: Int32Array;
-  /** By micro-operation: the external version that a read returned, INITIAL_VERSION, or NO_EXTERNAL_READ. */
+  /** For each micro-operation, the external version that a read returned, INITIAL_VERSION, or NO_EXTERNAL_READ. */
   readonly source: Int32Array;
   readonly order: Int32Array;
   readonly first: Int32Array;
   readonly orderedEnd: Int32Array;
-  /** By position in `order`: the position at which its run starts. The ordered prefix is one run. */
+  /** For each position in `order`, the position at which its run starts. The ordered prefix is one run. */
   readonly run: Int32Array;
-  /** By version: its position in `order`, or -1. */
+  /** For each version, its position in `order`, or -1. */
   readonly position: Int32Array;
-  /** By key: the read that shows the ordered prefix (`append`), or -1. */
+  /** For each key, the read that shows the ordered prefix (`append`), or -1. */
   readonly shownBy: Int32Array;
   readonly anomalies: readonly DirectAnomaly[];
   /**
@@ -48,9 +49,12 @@ export interface VersionIndex {
 }
 
 export interface OrphanVersions {
-  /** By key: the observed versions that no acknowledged write created, in ascending order. */
+  /** For each key, the observed versions that no acknowledged write created, in ascending order. */
   readonly versions: ReadonlyMap<number, readonly number[]>;
-  /** By key: the indeterminate writes with an unknown version. Only a transaction's last write of the key is listed. */
+  /**
+   * For each key, the indeterminate writes with an unknown version. Only a transaction's last write of the key is
+   * listed.
+   */
   readonly candidates: ReadonlyMap<number, readonly number[]>;
 }
 
@@ -64,7 +68,7 @@ export function isLaterVersion(index: VersionIndex, v: number, w: number): boole
   return i < orderedEnd[transactions.keyOf[v] ?? -1]! || run[i] === run[j];
 }
 
-/** By transaction: 1 if its outcome is `ok`. */
+/** For each transaction, 1 if its outcome is `ok`. */
 export function acknowledgedFlags({ outcome }: Transactions): Uint8Array {
   return outcome.map((status) => Number(status === TX_OUTCOME.ok));
 }

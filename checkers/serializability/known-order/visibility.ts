@@ -215,7 +215,7 @@ interface Access {
   position: number;
 }
 
-/** By key: its final writes and external reads, sorted by version position. */
+/** For each key, its final writes and external reads, sorted by version position. */
 function accessesByKey(
   sorted: Int32Array,
   members: Int32Array,

@@ -11,7 +11,7 @@ import type { DirectAnomaly } from '../result.js';
  */
 export interface ReadsFromIndex {
   readonly log: Transactions;
-  /** By transaction: 1 if it is `ok`, or if it is `info` and a committed transaction read from it. */
+  /** For each transaction, 1 if it is `ok`, or if it is `info` and a committed transaction read from it. */
   readonly committed: Uint8Array;
   /** The transaction of each micro-operation. */
   readonly owner: Int32Array;

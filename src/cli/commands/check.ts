@@ -126,10 +126,11 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
 };
 
 const HELP = `
-The steps and final balances of a recorded run must match its scenario, unless --checker, --level or --model selects
-specific checks.
+A recorded run must also meet its scenario's expected step results and final balances, unless --checker, --level or
+--model selects specific checks.
 
-Isolation levels, weakest first: ${Object.keys(ISOLATION_LEVELS).join(', ')}.
+Isolation levels: ${Object.keys(ISOLATION_LEVELS).join(', ')}.
+The levels are only partially ordered: for example, neither serializable nor strict-snapshot-isolation implies the other.
 "strict" is short for strict-serializable. The levels causal, prefix and strong-session-* also respect session order, and
 strict-* respects real-time order.
 
@@ -155,7 +156,8 @@ Examples:
   touchstone check --system branch-bank --input input.json submissions/* --csv marks.csv
 
 With --system and --input but no --output, each argument is a submission: a file that holds one program's output, or a
-directory that holds its parts. A directory that holds several outputs, or one subdirectory for each, is expanded.
+directory that holds its parts. If a directory holds several outputs, as files or subdirectories, each one is a separate
+submission.
 
 Exit codes: 0 all checks passed, 1 a violation or unmet expectation, 2 bad usage or unreadable input, 3 undecided.
 `;

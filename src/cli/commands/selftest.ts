@@ -72,9 +72,9 @@ export const addSelftestCommand: AddCommand = (program, console, finish) => {
 };
 
 const HELP = `
-A mutant is a reference implementation with a planted bug. A mutation changes a copy of a history, and every event that
-depends on the change, to what a buggy node or recorder would have produced. "touchstone list mutations" shows which rules
-must detect each mutation. Only a violation counts as detection. The history must be a passing Touchstone history.
+A mutant is a reference implementation with a planted bug. A mutation edits a copy of a history so that it looks as if a
+node or the recorder had a bug. It also updates the events that depend on the edit. "touchstone list mutations" shows which
+rules must detect each mutation. Only a violation counts as detection. The history must be a passing Touchstone history.
 
 Examples:
   touchstone selftest                                     # the mutants of all systems

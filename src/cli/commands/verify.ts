@@ -42,8 +42,9 @@ export const addVerifyCommand: AddCommand = (program, console, finish) => {
       const actual = { events: history.length, transactions: logged.count, operations };
       for (const quantity of ['events', 'transactions', 'operations'] as const) {
         if (recorded?.[quantity] === undefined || recorded[quantity] === actual[quantity]) continue;
+        const unit = quantity === 'operations' ? 'reads and writes' : quantity;
         throw new UsageError(
-          `${file} belongs to a different history, which had ${recorded[quantity]} ${quantity}; ${log} has ${actual[quantity]}. Pass the history that was checked.`,
+          `${file} belongs to a different history, which had ${recorded[quantity]} ${unit}; ${log} has ${actual[quantity]}. Pass the history that was checked.`,
         );
       }
       const matchesLog = recorded?.digest === undefined || recorded.digest === digestTransactions(logged);

@@ -25,7 +25,7 @@ export interface CheckFlags {
 export const CHECK_OPTIONS = {
   checker: [
     '--checker <name...>',
-    'run only these checkers, each of which must reach a verdict: built-in names (see touchstone list checkers) or paths of custom checkers',
+    'run only these checkers, each of which must pass or fail (not unknown): built-in names (see touchstone list checkers) or paths of custom checkers',
   ],
   level: ['--level <level>', 'check transactions at this isolation level (default: serializable)'],
   model: ['--model <model>', 'check linearizability against this object model (default: detected from the log)'],

@@ -12,7 +12,10 @@ export interface RequirementFlags {
 
 export function addRequirementFlags(command: Command): Command {
   return command
-    .option('--black-box', "assume the properties that only the nodes' local events could confirm")
+    .option(
+      '--black-box',
+      "do not return unknown for guarantees that cannot be checked without the nodes' local events",
+    )
     .option('--min-ok <share>', 'the minimum fraction of operations that must succeed, such as 0.9 or 90%');
 }
 

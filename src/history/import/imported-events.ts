@@ -16,7 +16,7 @@ export interface ImportedEvents {
   start: Uint32Array;
   length: Uint32Array;
   readonly processes: Process[];
-  /** By process: the number of events and the number of operations so far. */
+  /** For each process, the number of events and the number of operations so far. */
   readonly positions: number[];
   readonly ops: number[];
 }

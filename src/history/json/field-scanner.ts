@@ -15,7 +15,9 @@ const BACKSLASH = 92;
 export interface FieldScanner {
   /** Scans the body of an event and fills in `offsets`. Returns false if the event has no body. */
   scan(row: number): boolean;
-  /** By key: the offset of its value in `bytes()`, or -1 if it is absent. For a duplicate key, the first one wins. */
+  /**
+   * For each key, the offset of its value in `bytes()`, or -1 if it is absent. For a duplicate key, the first one wins.
+   */
   readonly offsets: Int32Array;
   /** Returns the buffer that holds the most recently scanned body. */
   bytes(): Uint8Array;

@@ -31,10 +31,10 @@ export interface TransactionsDraft {
   list: Int32Array;
   elements: number;
   lists: Int32Array;
-  /** By version: the index of the transaction that wrote it, plus 1. */
+  /** For each version, the index of the transaction that wrote it, plus 1. */
   writer: Int32Array;
   /**
-   * By key: the start in `lists` and the length of the longest list read so far. The next read usually shares its
+   * For each key, the start in `lists` and the length of the longest list read so far. The next read usually shares its
    * prefix.
    */
   longestAt: Int32Array;

@@ -121,7 +121,7 @@ describe('without an acknowledged write, reads may return values or versions', (
     expect(read(withRead(1))[2]).toBe('1 ok 2..3: r x 1, r y initial');
     expect(read(withRead('a'))[2]).toBe('1 ok 2..3: r x a, r y initial');
     expect(transactionsOf(history(withRead(2)))).toEqual({
-      unsupported: 'no write was acknowledged, so it is unknown whether reads return values or versions',
+      unsupported: 'no write was acknowledged, so the log does not show whether reads return values or versions',
     });
   });
 });

@@ -81,7 +81,8 @@ function describeDuplicateWrite({ duplicate, invoked }: TransactionsDraft): stri
   return `value ${value} is written to key ${key} twice (${where}), so a read cannot identify its write`;
 }
 
-const NO_ACKNOWLEDGED_WRITE = 'no write was acknowledged, so it is unknown whether reads return values or versions';
+const NO_ACKNOWLEDGED_WRITE =
+  'no write was acknowledged, so the log does not show whether reads return values or versions';
 
 /** Infers the model. It is certain only if the history has an acknowledged write or uses lists. */
 function detectModel(history: History, codes: Int8Array): { model: Transactions['model']; isCertain: boolean } {

@@ -26,7 +26,7 @@ export function readsUnwrittenNumber(log: Transactions): boolean {
   return someOkRead(log, (found) => found >= 0 && isWritten[found] === 0 && /^\d+$/.test(log.valueName(found)));
 }
 
-/** By version: 1 if any transaction wrote it, whatever the transaction's outcome. */
+/** For each version, 1 if any transaction wrote it, whatever the transaction's outcome. */
 export function writtenVersions({ micro, version, versions }: Transactions): Uint8Array {
   const isWritten = new Uint8Array(versions);
   for (let op = 0; op < micro.length; op++)

@@ -17,16 +17,17 @@ export interface Transactions {
   readonly model: 'append' | 'register' | 'versioned';
   /** The number of transactions. */
   readonly count: number;
-  /** By transaction: its TX_OUTCOME. */
+  /** For each transaction, its TX_OUTCOME. */
   readonly outcome: Uint8Array;
   /**
-   * By transaction: the event indexes of its invoke and its completion (-1 if it has none). Event order is real-time
-   * order.
+   * For each transaction, the event indexes of its invoke and its completion (-1 if it has none). Event order is
+   * real-time order.
    */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
   /**
-   * By transaction: its dense session number. A session is one client incarnation, so its transactions never overlap.
+   * For each transaction, its dense session number. A session is one client incarnation, so its transactions never
+   * overlap.
    */
   readonly session: Int32Array;
   /** The number of sessions. */
@@ -34,15 +35,15 @@ export interface Transactions {
   /** The micro-operations of transaction t are [first[t], first[t + 1]). This column has `count + 1` entries. */
   readonly first: Int32Array;
 
-  /** By micro-operation: its MICRO_OP. */
+  /** For each micro-operation, its MICRO_OP. */
   readonly micro: Uint8Array;
-  /** By micro-operation: its dense key ID. */
+  /** For each micro-operation, its dense key ID. */
   readonly key: Int32Array;
   /** The number of keys. */
   readonly keys: number;
   /**
-   * By micro-operation: the version that it wrote or read. In the `append` model, that is the version of the appended
-   * element, or of the last element read. INITIAL_VERSION means that a read returned the key's initial state.
+   * For each micro-operation, the version that it wrote or read. In the `append` model, that is the version of the
+   * appended element, or of the last element read. INITIAL_VERSION means that a read returned the key's initial state.
    *
    * UNKNOWN_VERSION marks a read in a transaction without an `ok`. It also marks an unacknowledged `versioned` write,
    * unless that write is the only one that can have created an observed version.
@@ -57,7 +58,7 @@ export interface Transactions {
   readonly lists?: Int32Array;
   /** The number of versions. */
   readonly versions: number;
-  /** By version: its key. */
+  /** For each version, its key. */
   readonly keyOf: Int32Array;
 
   /** Whether event order reflects real time. If not, the strict levels cannot be checked. */

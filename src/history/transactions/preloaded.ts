@@ -26,7 +26,7 @@ export function assumePreloaded(log: Transactions): PreloadedLog | undefined {
     const end = elements.findIndex((v) => isWritten[v] === 1);
     return [...elements.subarray(0, end < 0 ? elements.length : end)];
   };
-  /** By key: its initial versions, or null if the reads disagree. */
+  /** For each key, its initial versions, or null if the reads disagree. */
   const initialValues = new Map<number, readonly number[] | null>();
   const lastWriter = new Int32Array(keys).fill(-1);
   for (let t = 0; t < count; t++) {

@@ -2,14 +2,14 @@ import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from './mode
 
 /** How the micro-operations within each transaction relate to each other. */
 export interface TransactionStructure {
-  /** By micro-operation: its transaction. */
+  /** For each micro-operation, its transaction. */
   owner: Int32Array;
-  /** By micro-operation: the latest earlier write to the same key in the same transaction, or -1. */
+  /** For each micro-operation, the latest earlier write to the same key in the same transaction, or -1. */
   ownBefore: Int32Array;
-  /** By micro-operation: 1 for a write that its own transaction later overwrites. */
+  /** For each micro-operation, 1 for a write that its own transaction later overwrites. */
   overwritten: Uint8Array;
   /**
-   * By micro-operation: the version that a read in an `ok` transaction observed from outside that transaction, or
+   * For each micro-operation, the version that a read in an `ok` transaction observed from outside that transaction, or
    * INITIAL_VERSION. For a list, this is the last element before the transaction's own appends.
    */
   found: Int32Array;

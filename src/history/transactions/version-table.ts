@@ -8,7 +8,7 @@ export interface VersionTable {
   readonly tokens: TokenTable;
   /** The hash table of key IDs. */
   keyTable: Int32Array;
-  /** By key: its token in the log. */
+  /** For each key, its token in the log. */
   keyToken: Float64Array;
   keys: number;
   /** A direct lookup for keys that are small integers. It holds the key ID plus 1. */
@@ -23,7 +23,7 @@ export interface VersionTable {
   pooled: number;
   rowAt: Int32Array;
   rowLength: Int32Array;
-  /** By version: its key and its value. */
+  /** For each version, its key and its value. */
   keyOf: Int32Array;
   value: Float64Array;
   count: number;

@@ -219,7 +219,7 @@ interface ProgramPorts {
 }
 
 function createRunningProgram(coroutine: OperationCoroutine, { send, after, done }: ProgramPorts): RunningProgram {
-  /** By msg_id. */
+  /** Keyed by msg_id. */
   const requests = new Map<number, { request: ClientRequest; isOpen: boolean }>();
   let refused = 0;
   let lastReply: Body | undefined;

@@ -60,7 +60,7 @@ function resolveStep(context: StepContext, step: RawMap, path: FieldPath): Scena
       one.after === undefined ? undefined : resolveDuration(context.document, [...place, 'after'], one.after);
     if ((lastStart.get(one.client) ?? 0) > (after ?? 0)) {
       const message = `client "${one.client}" runs its operations in order, but this one starts before its previous one`;
-      const expected = 'another client, or an "after" that is not earlier than that of the previous operation';
+      const expected = 'another client, or an "after" that is at least the previous operation\'s';
       context.document.report({ path: [...place, 'client'], message, expected });
     }
     lastStart.set(one.client, after ?? 0);

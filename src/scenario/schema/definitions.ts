@@ -24,7 +24,7 @@ const span: GrammarSchema = {
     ),
     recordSchema({ exponential: schemaRef('duration') }, ['exponential'], 'Exponentially distributed with this mean.'),
   ],
-  examples: ['5ms', '{uniform: [1ms, 9ms]}', '{exponential: 5ms}'],
+  examples: ['5ms', '{constant: 5ms}', '{uniform: [1ms, 9ms]}', '{exponential: 5ms}'],
 };
 
 const id: GrammarSchema = {

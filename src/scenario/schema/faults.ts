@@ -29,7 +29,7 @@ const triggerKeys: Record<string, GrammarSchema> = {
     },
     [],
     'Starts the fault at a matching message or local event. Without "for", a fault such as delay or loss applies only ' +
-      'to the matching messages.',
+      'to the matching messages. With "for", it stays active for that duration and is not limited to them.',
   ),
 };
 

@@ -34,8 +34,8 @@ export const LIMITS_SCHEMA: GrammarSchema = {
       quiet: {
         ...schemaRef('duration'),
         description:
-          'The system counts as settled after this long without activity. Default: 500ms, or the longest time that the ' +
-          "system's nodes can stay idle if that is longer.",
+          'The system counts as settled after this long without activity. Default: 500ms, or the longest timer of the ' +
+          "system's nodes (such as an election timeout) if that is longer.",
       },
       settle: {
         ...schemaRef('duration'),

@@ -40,7 +40,10 @@ function operationStep(system: System<any> | undefined, more: Record<string, Gra
         description: 'The operation and its arguments, as listed by "touchstone list operations SYSTEM".',
         ...operation(system),
       },
-      as: { ...schemaRef('id'), description: 'A name that identifies this step in messages.' },
+      as: {
+        ...schemaRef('id'),
+        description: 'A name for this step. Error messages use it, and "heal" ends a fault by the name of its step.',
+      },
       expect: expected,
       ...more,
     },

@@ -11,7 +11,7 @@ interface SessionState extends SessionMemory {
 }
 
 /** In phase 2 of the assignment each request has an ID, which every event that it causes carries. */
-const REQUEST = { type: 'integer', description: "The request's ID in the assignment input." };
+const REQUEST = { type: 'integer', description: "the request's ID in the assignment input" };
 
 const query: SingleRequestOperation = {
   says: 'read the balance at the target branch',

@@ -43,7 +43,7 @@ export const CLUSTER_BANK_CONFIG_SCHEMA = {
     initialBalance: integerSchema('Initial balance of every account, in minor units.', DEFAULTS.initialBalance, 0, 1e9),
     heartbeatMs: integerSchema("Interval between a leader's heartbeats, in ms.", DEFAULTS.heartbeatMs, 1, 60_000),
     patienceMs: integerSchema(
-      'Minimum time that a node waits for a heartbeat before it starts an election, in ms.',
+      'Election timeout: the minimum time that a node waits for a heartbeat before it starts an election, in ms.',
       DEFAULTS.patienceMs,
       2,
       600_000,

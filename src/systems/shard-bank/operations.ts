@@ -9,7 +9,11 @@ import { contactServersOf, coordinateTransfer, requestFromCluster } from './coor
 const transfer: ClientProgram = {
   says: 'transfer an amount between two accounts; the client coordinates it if they are in different clusters',
   ...clusterTransferArguments({
-    via: { type: 'string', format: 'node', description: "the contact server of the receiver's cluster" },
+    via: {
+      type: 'string',
+      format: 'node',
+      description: "the node of the receiver's cluster that the client contacts first",
+    },
   }),
   contacts: { via: 'to' },
   *program({ from, to, amount, via }, client) {

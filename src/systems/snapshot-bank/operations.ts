@@ -27,7 +27,11 @@ const collect: ClientOperation = {
 
 const receive: ClientOperation = {
   says: 'in manual mode, make the target node consume the next message from a given node or a random channel',
-  arguments: { type: 'object', additionalProperties: false, properties: { from: { type: 'string' } } },
+  arguments: {
+    type: 'object',
+    additionalProperties: false,
+    properties: { from: { type: 'string', description: 'the sender whose channel to consume from' } },
+  },
   draw: () => ({}),
   request: ({ from }) => ({ type: 'receive', ...(from === undefined ? {} : { from }) }),
   outcome: createReplyParser('receive', 'received'),
@@ -48,6 +52,6 @@ export const SNAPSHOT_OPERATIONS: Record<string, ClientOperation> = {
   keep: noArgumentOperation(
     'keep',
     'kept',
-    'make the target node resume buffering messages once its channels are empty',
+    'undo receiveAll: the target node consumes the messages that are waiting, then buffers later ones again',
   ),
 };

@@ -62,7 +62,7 @@ export function restrictLog(
   return { log: builder.done(), originalIds };
 }
 
-/** By transaction: whether it is `ok`, or a committed transaction observed one of its writes. */
+/** For each transaction, whether it is `ok`, or a committed transaction observed one of its writes. */
 export function findCommitted(log: Transactions): boolean[] {
   const committed = Array.from(log.outcome, (status) => status === TX_OUTCOME.ok);
   for (let changed = true; changed; ) {

@@ -67,7 +67,7 @@ describe.each(VARIANTS)('a bank whose accounts move between clusters, %s', (_, o
     ['doubled', /transfer last (\(amount 1, account a → b\) )?was credited twice/],
     [
       'misrouted',
-      /credited transfer last \(amount 1, account a → b\) to account c|transfer last \(amount 1, account a → b\) was never credited\. Account c holds 1 too much/,
+      /credited transfer last \(amount 1, account a → b\) to account c|transfer last \(amount 1, account a → b\) was never credited\. Account c holds 1 more than expected/,
     ],
     ['stale copy', /the final read of n\d still lists account a, which g\d owns/],
   ])('reports the bug "%s" with a specific message', (bug, pattern) => {

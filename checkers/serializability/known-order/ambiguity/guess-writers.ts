@@ -5,9 +5,9 @@ import { type CandidateWriter, listOrphanSlots, type OrphanSlot } from './orphan
 
 /** A guess of which indeterminate write created which version. */
 export interface WriterGuess {
-  /** By observed orphan version: the write that created it. */
+  /** For each observed orphan version, the write that created it. */
   writerByVersion: Map<number, number>;
-  /** By write that created an unobserved version between observed ones: the number of that version. */
+  /** For each write that created an unobserved version between observed ones, the number of that version. */
   numberByWrite: Map<number, number>;
   /** Whether version numbers are consecutive, in which case they give the version order. */
   isNumbered: boolean;
@@ -17,7 +17,7 @@ export interface WriterGuess {
 export interface GuessHints {
   /** Transactions to treat as not committed, if possible. */
   readonly excluded: ReadonlySet<number>;
-  /** By key: transactions to order after the other candidates (`late`) or before them (`early`). */
+  /** For each key, transactions to order after the other candidates (`late`) or before them (`early`). */
   readonly late: ReadonlyMap<number, ReadonlySet<number>>;
   readonly early: ReadonlyMap<number, ReadonlySet<number>>;
 }
@@ -203,7 +203,7 @@ function compare(a: number, b: number): number {
 /** The number of writers considered for one slot. */
 const MAX_LOOKAHEAD = 32;
 
-/** By key: the latest invocation of an `ok` transaction that uses it. */
+/** For each key, the latest invocation of an `ok` transaction that uses it. */
 function lastUses({ transactions, owner }: VersionIndex): Int32Array {
   const { micro, key, outcome, invoked } = transactions;
   const lastUse = new Int32Array(transactions.keys).fill(-1);

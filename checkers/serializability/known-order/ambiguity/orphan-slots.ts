@@ -101,7 +101,7 @@ function numbersOf({ order, first, transactions }: VersionIndex, k: number): Set
   return known;
 }
 
-/** By orphan version: the index of the first event that reported it. */
+/** For each orphan version, the index of the first event that reported it. */
 function firstObservedRows({ transactions, owner }: VersionIndex, orphans: OrphanVersions): Map<number, number> {
   const { micro, version, replaced, outcome, completed } = transactions;
   const rows = new Map<number, number>();

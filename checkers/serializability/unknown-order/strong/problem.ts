@@ -141,7 +141,7 @@ function addRealTime(problem: OrderingProblem, firstHelper: number, slack: numbe
 function addUpdates(problem: OrderingProblem): void {
   const { index, graph } = problem;
   const { log, bySession, readFirst, readOp, readFrom } = index;
-  // By version, or by key for the initial state: 1 + the read of the transaction that updated it, or 0.
+  // For each version (or each key, for the initial state), 1 + the read of the transaction that updated it, or 0.
   const update = new Int32Array(log.versions);
   const updateOfInitial = new Int32Array(log.keys);
   for (const t of bySession) {
@@ -185,8 +185,8 @@ function addInitialReads(problem: OrderingProblem, firstHelper: number): void {
   const { index, graph, points } = problem;
   const { log, bySession, readFirst, readOp, readFrom, writeFirst, writeOp } = index;
   const isRead = new Uint8Array(log.keys);
-  // By key: 1 + the transaction that read the initial state and wrote the key. With one point, it precedes the other
-  // writers.
+  // For each key, 1 + the transaction that read the initial state and wrote the key. With one point, it precedes the
+  // other writers.
   const updater = new Int32Array(log.keys);
   for (const t of bySession) {
     for (let r = readFirst[t]!; r < readFirst[t + 1]!; r++) {

@@ -2,9 +2,9 @@ import { INITIAL_STATE, type ReadsFromIndex } from '../reads-from.js';
 
 /** Groups reads by slot. Slot v is version v, and slot `versions + k` is the initial state of key k. */
 export interface ReadSlots {
-  /** By read: its slot, or -1 if its transaction read the key earlier. */
+  /** For each read, its slot, or -1 if its transaction read the key earlier. */
   readonly slot: Int32Array;
-  /** By final write: 1 if its transaction also has an external read of the key. */
+  /** For each final write, 1 if its transaction also has an external read of the key. */
   readonly isUpdate: Uint8Array;
   /** The transactions that read slot s are readers[readersFirst[s] .. readersFirst[s + 1]). */
   readonly readersFirst: Int32Array;

@@ -39,8 +39,8 @@ export function saturateConstraints(problem: OrderingProblem, budget: SearchBudg
     spendSteps(budget, (graph.edges + graph.nodes) * width * STEPS_PER_CELL, ACTIVITY);
     const { writers, segments, segmentFirst } = (chains!.byKey ??= writersByKey(problem, chains!));
 
-    // By point and chain: `from` is 1 + the position of the last transaction whose commit reaches or is the point.
-    // `reach` is the position of the first transaction whose commit the point reaches.
+    // For each point and chain, `from` is 1 + the position of the last transaction whose commit reaches or is the
+    // point. `reach` is the position of the first transaction whose commit the point reaches.
     const from = new Int32Array(graph.nodes * width);
     const reach = new Int32Array(graph.nodes * width).fill(NEVER);
     for (let i = 0; i < order.length; i++) {
@@ -154,7 +154,7 @@ const NODES_PER_TIME_CHECK = 1024;
 
 interface Chains {
   width: number;
-  /** By transaction: its chain (or -1), and its position in that chain. */
+  /** For each transaction, its chain (or -1), and its position in that chain. */
   chain: Int32Array;
   position: Int32Array;
   byKey?: WriterSegments;
@@ -193,7 +193,7 @@ function coverWithChains(problem: OrderingProblem, order: Int32Array, maxChains:
   const position = new Int32Array(log.count);
   const isLast = new Uint8Array(log.count);
   const incoming = indexOutgoingEdges({ ...graph, from: graph.to });
-  // By point: the chain ends whose commits reach it, each as 1 + the transaction. Unused entries are 0.
+  // For each point, the chain ends whose commits reach it, each as 1 + the transaction. Unused entries are 0.
   const ends = new Int32Array(graph.nodes * MAX_CHAIN_ENDS);
   const hasEnded = (t: number) => log.outcome[t] === TX_OUTCOME.ok && log.completed[t]! >= 0;
   let width = 0;

@@ -73,12 +73,12 @@ export function createOrderSearchState(problem: OrderingProblem, budget: SearchB
   const rankOf = new Int32Array(log.count).fill(-1);
   for (let rank = 0; rank < byRank.length; rank++) rankOf[byRank[rank]!] = rank;
 
-  // By node: the number of unscheduled predecessors.
+  // For each node, the number of unscheduled predecessors.
   const indegree = new Int32Array(nodes);
   for (let edge = 0; edge < graph.edges; edge++) if (isCounted(edge)) indegree[to[edge]!]!++;
   const isScheduled = new Uint8Array(nodes);
-  // By slot: its unscheduled readers, and how many of them could begin now.
-  // By key: its current slot, and the number of its writers that have begun but not committed.
+  // For each slot, its unscheduled readers, and how many of them could begin now.
+  // For each key, its current slot, and the number of its writers that have begun but not committed.
   const pendingReaders = new Int32Array(log.versions + log.keys);
   const readyReaders = new Int32Array(pendingReaders.length);
   const current = Int32Array.from({ length: log.keys }, (_, key) => log.versions + key);

@@ -5,7 +5,9 @@ import type { DependencyEdge, IsolationAnomaly } from '../../result.js';
 /** A subset of a log's transactions as a log of its own (see extractSubLog). */
 export interface SubHistory {
   readonly log: Transactions;
-  /** By transaction of the subset: its index in the whole log, and the index there of its first micro-operation. */
+  /**
+   * For each transaction of the subset, its index in the whole log, and the index there of its first micro-operation.
+   */
   readonly transactions: readonly number[];
   readonly first: readonly number[];
 }

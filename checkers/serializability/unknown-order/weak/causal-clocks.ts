@@ -37,8 +37,8 @@ export function inferCausalByClocks(
   const { keyFirst, positions } = writersByKey(index, columns);
   const maxWidth = Math.min(SESSIONS_PER_BATCH, sessions);
   if ((count + 2) * maxWidth > budget.cells) throw new BudgetExhaustedError('computing causal pasts');
-  // By transaction and column: 1 + the position of the last visible transaction. Two extra rows stand for `all` and
-  // `nothing`.
+  // For each transaction and column, 1 + the position of the last visible transaction. Two extra rows stand for `all`
+  // and `nothing`.
   const clock = new Int32Array((count + 2) * maxWidth);
   const seen = new Uint8Array(count);
 
@@ -143,9 +143,9 @@ export function inferCausalByClocks(
 interface Columns {
   column: Int32Array;
   columnFirst: Int32Array;
-  /** By column: 1 + the last position that another session reads from. Other sessions cannot see beyond it. */
+  /** For each column, 1 + the last position that another session reads from. Other sessions cannot see beyond it. */
   columnEnd: Int32Array;
-  /** By column: the index in `order` of its first transaction. */
+  /** For each column, the index in `order` of its first transaction. */
   beginsAt: Int32Array;
   transaction: Int32Array;
   position: Int32Array;

@@ -35,7 +35,7 @@ export function inferCausalByLookback(
       sessionPredecessor[bySession[i]!] = bySession[i - 1]!;
   const at = new Int32Array(count);
   const visitedFor = new Int32Array(count).fill(-1);
-  /** By key: 1 + the current reader's stale read of it, or 0. */
+  /** For each key, 1 + the current reader's stale read of it, or 0. */
   const staleReadByKey = new Int32Array(log.keys);
 
   for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -66,7 +66,7 @@ export function inferCausalByLookback(
     spendSteps(budget, LOOKBACK_STEPS_PER_TRANSACTION * count - steps + order.length, 'computing causal pasts');
     if (constraints.graph.edges === known) return true;
 
-    /** By stale read: the last visible writer of its key, if that writer follows the one that was read from. */
+    /** For each stale read, the last visible writer of its key, if that writer follows the one that was read from. */
     function findVisibleWriters(reader: number, since: number, stale: readonly number[]): Map<number, number> {
       const found = new Map<number, number>();
       for (const r of stale) staleReadByKey[key[readOp[r]!]!] = r + 1;

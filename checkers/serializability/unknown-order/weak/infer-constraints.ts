@@ -76,7 +76,7 @@ export function addReadEdges(graph: ConstraintGraph, { readFirst, readOp, readFr
 function inferFromEarlierReads(constraints: WeakConstraints, index: ReadsFromIndex, budget: SearchBudget): void {
   const { log, readFirst, readOp, readFrom } = index;
   const { key } = log;
-  // By key: 1 + the next read, and 1 + the next read after that from a different writer.
+  // For each key, 1 + the next read, and 1 + the next read after that from a different writer.
   const next = new Int32Array(log.keys);
   const nextOther = new Int32Array(log.keys);
   const keysRead: number[] = [];

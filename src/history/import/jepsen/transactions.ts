@@ -102,7 +102,7 @@ const NO_INVOKES_WARNING =
 function createTransactionFilter(value: EdnLexer, tokens: TokenTable) {
   const transactions = new Set<number>();
   const skipped: SkippedOperations = new Map();
-  /** By skipped `:f`: the byte offset of its first non-nil value. */
+  /** For each skipped `:f`, the byte offset of its first non-nil value. */
   const firstSkippedValue = new Map<number, number>();
 
   function isIncluded(op: OperationMap): boolean {

@@ -17,11 +17,14 @@ export interface IncarnationTable {
   readonly openInvoke: number[];
   /** For clients: whether an `info` ended this incarnation. */
   readonly endedByInfo: boolean[];
-  /** By participant: the highest incarnation number seen, its process, and (for a client) the last operation number. */
+  /**
+   * For each participant, the highest incarnation number seen, its process, and (for a client) the last operation
+   * number.
+   */
   readonly latestLife: number[];
   readonly latestProcess: number[];
   readonly lastOp: number[];
-  /** By participant: the number of incarnations seen. */
+  /** For each participant, the number of incarnations seen. */
   readonly incarnationCounts: number[];
   /** Maps `participant/life` to a process. */
   readonly byLife: Map<string, number>;

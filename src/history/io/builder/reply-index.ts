@@ -15,8 +15,8 @@ export interface ReplyIndex {
   /** All events before this index have been added to the table. */
   indexedRows: number;
   /**
-   * By process: its highest msgId, the receivers of that msgId (a bit set), and whether it never sent one receiver the
-   * same msgId twice.
+   * For each process, its highest msgId, the receivers of that msgId (a bit set), and whether it never sent one
+   * receiver the same msgId twice.
    */
   readonly lastId: number[];
   readonly lastTo: number[];

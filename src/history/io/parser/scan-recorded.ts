@@ -23,15 +23,15 @@ const KEY_ORDER = [
   ...['delivery', 'from', 'fromLife', 'fromSeq', 'copy', 'op', 'fault', 'why', 'body', 'raw'],
 ];
 
-/** By index in KEY_ORDER: the bytes of `,"key":` as three 32-bit words, with masks for the second and third. */
+/** For each index in KEY_ORDER, the bytes of `,"key":` as three 32-bit words, with masks for the second and third. */
 const FIRST_WORD = new Int32Array(KEY_ORDER.length);
 const SECOND_WORD = new Int32Array(KEY_ORDER.length);
 const SECOND_MASK = new Int32Array(KEY_ORDER.length);
 const THIRD_WORD = new Int32Array(KEY_ORDER.length);
 const THIRD_MASK = new Int32Array(KEY_ORDER.length);
 /**
- * By index in KEY_ORDER: the key ID in bits 0-4, the length of `,"key":` in bits 5-9, and bit 10 if that length exceeds
- * 8.
+ * For each index in KEY_ORDER, the key ID in bits 0-4, the length of `,"key":` in bits 5-9, and bit 10 if that length
+ * exceeds 8.
  */
 const KEY_INFO = new Int32Array(KEY_ORDER.length);
 for (const [n, key] of KEY_ORDER.entries()) {

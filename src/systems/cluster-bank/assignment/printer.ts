@@ -22,7 +22,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
   return (config: ClusterBankConfig, nodes: readonly string[], host?: Header['host']): AssignmentPrinter => {
     const { groups, initialBalance } = config;
     const clusterOf = createClusterLookup(config);
-    /** By node and account. A restarted node reports all of its changes again. */
+    /** Keyed by node and account. A restarted node reports all of its changes again. */
     const balances = new Map<string, Map<string, number>>(nodes.map((node) => [node, new Map()]));
     const logs = createLogPrinter(config, nodePrefix);
     const meter = createPerformanceMeter();

@@ -14,11 +14,14 @@ export const createCausalDatabase: DatabaseFactory = (config) => createReplicate
 export const createLongForkDatabase: DatabaseFactory = (config) => createReplicatedDatabase(config, true);
 
 function createReplicatedDatabase({ model, random }: DatabaseConfig, firstCommitterWins: boolean): SimulatedDatabase {
-  /** By commit, from 1: its replica, its sequence number at that replica, and the vector clock of its dependencies. */
+  /**
+   * For each commit, from 1, its replica, its sequence number at that replica, and the vector clock of its
+   * dependencies.
+   */
   const origin: number[] = [0];
   const ordinal: number[] = [0];
   const dependencies: number[][] = [[]];
-  /** By replica: its own commits, and the vector clock of the commits that it has applied. */
+  /** For each replica, its own commits, and the vector clock of the commits that it has applied. */
   const commitsByReplica: number[][] = Array.from({ length: REPLICAS }, () => []);
   const appliedClocks = Array.from({ length: REPLICAS }, () => new Array<number>(REPLICAS).fill(0));
   let isQuiescent = false;

@@ -7,7 +7,7 @@ const MAX_LAG = 4;
 /** A session remembers its last write for this many keys. */
 const MAX_SESSION_KEYS = 2000;
 
-/** By key: the position of a transaction's last write in the version chain. */
+/** For each key, the position of a transaction's last write in the version chain. */
 type Positions = Map<VersionChain, number>;
 
 /**
@@ -69,7 +69,7 @@ function createWeakDatabase(
     pickStale: (chain: VersionChain, oldestAllowed: number) => number,
   ) => (positions: Positions) => void,
 ) {
-  /** By chain and commit: all writes of that commit. Entries are garbage-collected with their chains. */
+  /** For each chain and commit, all writes of that commit. Entries are garbage-collected with their chains. */
   const writes = new WeakMap<VersionChain, Map<number, Positions>>();
   const onCommit = new WeakMap<SimulatedTransaction, (positions: Positions) => void>();
   let now = 0;
