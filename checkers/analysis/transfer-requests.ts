@@ -157,7 +157,7 @@ export function balanceChangeOf(
 /** Formats as `transfer c1-3 (amount 5, account a → b)` or `deposit c1-3 (amount 170)`. */
 export function formatTransferTerms({ operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>): string {
   return to === ''
-    ? `${operation === 'withdraw' ? 'withdrawal' : operation} ${tx} (amount ${amount})`
+    ? `${operationNoun(operation)} ${tx} (amount ${amount})`
     : `transfer ${tx} (amount ${amount}, account ${account} → ${to})`;
 }
 
@@ -170,4 +170,9 @@ export function formatTransferRequest(request: TransferRequest): string {
 export function formatTransfer(history: History, tx: string): string {
   const request = transferRequestsOf(history).get(tx);
   return request === undefined ? `transfer ${tx}` : formatTransferRequest(request);
+}
+
+/** Returns the noun for an operation in messages. Most operation names are already nouns. */
+export function operationNoun(name: string): string {
+  return name === 'withdraw' ? 'withdrawal' : name;
 }

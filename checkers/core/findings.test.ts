@@ -124,8 +124,8 @@ test('an unknown verdict has a remedy, unless the checker does not apply to the 
 test('uses the singular for one operation and the plural for several', () => {
   const reasons = verdictFor('monotonic-writes', 'unknown-ambiguous').coverage.unjudged.map(({ why }) => why);
   expect(reasons).toEqual([
-    expect.stringContaining('by 1 operation do'),
-    expect.stringContaining('by 3 operations do'),
+    expect.stringContaining('which writes 1 operation observed'),
+    expect.stringContaining('which writes 3 operations observed'),
   ]);
 });
 

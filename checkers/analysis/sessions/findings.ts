@@ -2,6 +2,7 @@ import type { Findings } from '../../core/checker.js';
 import { createFindings } from '../../core/findings.js';
 import { addIfAbsent } from '../collections.js';
 import { formatIncarnation } from '../incarnations.js';
+import { operationNoun } from '../transfer-requests.js';
 import { type SessionAnalysis, writerOf } from './log.js';
 import type { SessionCoverage } from './required-writes.js';
 import type { SessionStep, WriteId } from './steps.js';
@@ -50,7 +51,7 @@ export function sessionNodeOf({ history }: SessionAnalysis, { at }: SessionStep)
 /** Formats a step's request: `deposit c3-4 (amount 50)`, `transfer c1-1 (amount 4, to account b)`. */
 export function formatSessionRequest({ operations }: SessionAnalysis, { operation }: SessionStep): string {
   const { do: operationName, tx, amount, to } = operations.args(operation);
-  const name = typeof operationName === 'string' ? operationName : 'operation';
+  const name = typeof operationName === 'string' ? operationNoun(operationName) : 'operation';
   const id = typeof tx === 'string' ? ` ${tx}` : '';
   const details = [
     ...(typeof amount === 'number' ? [`amount ${amount}`] : []),

@@ -5,7 +5,7 @@ import {
   nodeTransferOperation,
 } from '../../run/workload/operation-builders.js';
 
-const NAME = { type: 'string', minLength: 1 };
+const NAME = { type: 'string', minLength: 1, description: 'the name of the snapshot' };
 
 /** The name defaults to the operation's transaction ID, which is unique. */
 const snapshot: ClientOperation = {
