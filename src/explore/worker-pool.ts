@@ -10,6 +10,11 @@ export interface WorkerPoolOptions<Task, TaskResult> {
   /** Returns the next task, or undefined if none is left. */
   next(): Task | undefined;
   onResult(result: TaskResult): void;
+  /**
+   * Called when a worker exits before it has finished `task`. `cause` is a signal or an exit code, such as "SIGKILL" or
+   * "code 1". A new worker takes over the remaining tasks. Without this callback, the pool throws.
+   */
+  onWorkerExit?(task: Task, cause: string): void;
   /** Stops the pool. Results that were already delivered remain valid. */
   signal?: AbortSignal;
   /**
@@ -49,49 +54,73 @@ export function serveTasks<Task, TaskResult>(work: (task: Task) => TaskResult | 
   });
 }
 
-/** Distributes tasks over worker processes, one task per worker at a time. Throws if a worker exits unexpectedly. */
+/** Distributes tasks over worker processes, one task per worker at a time. */
 export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions<Task, TaskResult>): Promise<void> {
   const { signal } = options;
-  if (signal?.aborted) return;
-  // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
-  const children = Array.from({ length: options.jobs ?? availableParallelism() }, () =>
-    fork(compiledEntry(options.entry), { serialization: 'advanced', detached: true, execArgv: SIMULATION_V8_FLAGS }),
-  );
+  const children: ChildProcess[] = [];
+  let isClosed = false;
+  const next = (): Task | undefined => (isClosed || signal?.aborted ? undefined : options.next());
   const killAll = (exitSignal: NodeJS.Signals): void => {
     for (const child of children) child.kill(exitSignal);
   };
+  /** Keeps one worker busy until no task is left, and replaces it if it exits. */
+  async function runSlot(): Promise<void> {
+    for (let task = next(); task !== undefined; task = next()) {
+      // A worker in its own process group does not receive the terminal's Ctrl-C, so only the parent decides how to react.
+      const child = fork(compiledEntry(options.entry), {
+        serialization: 'advanced',
+        detached: true,
+        execArgv: SIMULATION_V8_FLAGS,
+      });
+      children.push(child);
+      const lost = await driveWorker(child, task, { ...options, next });
+      if (lost === undefined || isClosed || signal?.aborted) return;
+      if (options.onWorkerExit === undefined)
+        throw new Error(`a worker process that runs scenarios exited with ${lost.cause}`);
+      options.onWorkerExit(lost.task, lost.cause);
+    }
+  }
   const interrupt = (): void => killAll(options.killSignal ?? 'SIGKILL');
   signal?.addEventListener('abort', interrupt);
   try {
-    await Promise.all(children.map((child) => driveWorker(child, options)));
+    await Promise.all(Array.from({ length: options.jobs ?? availableParallelism() }, runSlot));
   } finally {
+    isClosed = true;
     signal?.removeEventListener('abort', interrupt);
     killAll('SIGKILL');
   }
 }
 
+/** Sends tasks to a worker until none is left. If the worker exits first, returns the task that it did not finish. */
 function driveWorker<Task, TaskResult>(
   child: ChildProcess,
+  firstTask: Task,
   options: WorkerPoolOptions<Task, TaskResult>,
-): Promise<void> {
+): Promise<{ task: Task; cause: string } | undefined> {
   return new Promise((resolve, reject) => {
-    const sendNextTask = (): void => {
-      const task = options.next();
-      if (task === undefined) child.disconnect();
+    let current: Task | undefined;
+    const send = (task: Task | undefined): void => {
+      current = task;
       // Send errors are ignored: the exit handler reports a worker that has died.
-      else child.send(task as object, () => {});
+      if (task !== undefined) child.send(task as object, () => {});
+      else if (child.connected) child.disconnect();
     };
-    child.on('message', (reply: WorkerReply<TaskResult>) => {
+    const onReply = (reply: WorkerReply<TaskResult>): void => {
       if (options.signal?.aborted && options.killSignal === undefined) return;
-      if ('error' in reply) return reject(new Error(reply.error));
+      if ('error' in reply) {
+        reject(new Error(reply.error));
+        return;
+      }
       options.onResult(reply.result);
-      sendNextTask();
-    });
+      send(options.next());
+    };
+    child.on('message', onReply);
     child.on('error', reject);
     child.on('exit', (code, exitSignal) => {
-      if (code === 0 || options.signal?.aborted) resolve();
-      else reject(new Error(`a worker process that runs scenarios exited with ${exitSignal ?? `code ${code}`}`));
+      // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
+      child.off('message', onReply);
+      resolve(current === undefined ? undefined : { task: current, cause: exitSignal ?? `code ${code}` });
     });
-    sendNextTask();
+    send(firstTask);
   });
 }

@@ -16,9 +16,10 @@ import { SYSTEMS } from '../../systems/registry.js';
 import { parseBaseline } from '../baseline/parse-baseline.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
-import { NATS_OPTION, runAndReport } from '../execution/run-one.js';
-import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
+import { executeRuns } from '../execution/execute-runs.js';
+import { NATS_OPTION } from '../execution/run-one.js';
+import { EXIT, worstExitCode } from '../exit-code.js';
+import { parseIntegerFlag, parseJobsFlag } from '../flags/numbers.js';
 import {
   addExtraCheckerFlag,
   addRequirementFlags,
@@ -26,7 +27,7 @@ import {
   type RequirementFlags,
 } from '../flags/requirement-flags.js';
 import { createHtmlWriter, HTML_OPTION, type HtmlFlags } from '../output/html-file.js';
-import { ensureFileWritable, writeOutputFile } from '../output/output-paths.js';
+import { createOutputDirectory, ensureFileWritable, writeOutputFile } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable, type ReportFlags, writeReports } from '../output/report-files.js';
 
 interface Options extends ReportFlags, RequirementFlags, HtmlFlags {
@@ -35,6 +36,8 @@ interface Options extends ReportFlags, RequirementFlags, HtmlFlags {
   mix?: boolean;
   first?: string;
   seeds: string;
+  jobs: string;
+  failFast?: boolean;
   nats?: string;
   out: string;
   baseline?: string;
@@ -54,6 +57,8 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     .option('--mix', 'run your program as the first node only, and the reference implementation as the others')
     .option('--first <n>', 'run only the n easiest scenarios')
     .option('--seeds <n>', 'run each scenario with this many seeds', '1')
+    .option('--fail-fast', 'start no more runs after the first one that fails or cannot complete')
+    .option('--jobs <n>', 'run this many scenarios in parallel, each with its own broker', '1')
     .option(...NATS_OPTION)
     .option('--out <dir>', 'the directory in which each run gets a subdirectory', 'runs')
     .option(
@@ -82,6 +87,7 @@ Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenari
 async function conform(system: string, options: Options, console: CliConsole): Promise<number> {
   if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
   const seeds = parseIntegerFlag('--seeds', options.seeds, 1);
+  const jobs = parseJobsFlag(options.jobs);
   if (options.mix === true && options.node === undefined)
     throw new UsageError('--mix requires --node, the command that starts your node.');
   await parseRequirementFlags(options);
@@ -91,24 +97,28 @@ async function conform(system: string, options: Options, console: CliConsole): P
   ensureReportFilesWritable(options);
   for (const flag of ['badge', 'baseline'] as const) ensureFileWritable(`--${flag}`, options[flag]);
 
+  createOutputDirectory(options.out);
+
   const print = options.json === true ? console.err : console.out;
   const runs: ConformanceRun[] = [];
   const htmlWriter = createHtmlWriter(options, scenarios.length * seeds);
   const codes: number[] = [];
-  let wasInterrupted = false;
-  for (const [i, scenario] of scenarios.entries()) {
+  const planned = scenarios.flatMap((scenario) => {
     const hostChoice = chooseHost(scenario, options, console.env);
-    for (let n = 0; n < seeds && !wasInterrupted; n++) {
-      const seeded = withSeed(scenario, scenario.seed + n);
-      const { report, result, interrupted } = await runAndReport(seeded, hostChoice, [scenario.file], options, console);
-      runs.push({ number: i + 1, report });
-      htmlWriter.add(report, result.log);
-      codes.push(interrupted ? EXIT.interrupted : exitCodeOf(report));
-      wasInterrupted = interrupted;
+    return Array.from({ length: seeds }, (_, n) => ({ scenario: withSeed(scenario, scenario.seed + n), hostChoice }));
+  });
+  const { interrupted } = await executeRuns(planned, jobs, options, console, {
+    shouldStop: ({ code }) => options.failFast === true && code !== EXIT.asExpected && code !== EXIT.undecided,
+    onRun({ index, report, code, loadHistory }) {
+      const number = Math.floor(index / seeds) + 1;
+      runs.push({ number, report });
+      if (options.html !== undefined) htmlWriter.add(report, loadHistory());
+      codes.push(code);
       const { kind } = deriveReportOutcome(report);
-      print(`${String(i + 1).padStart(3)}  ${kind.padEnd(8)} ${escapeTerminal(scenario.name)}\n`);
-    }
-  }
+      print(`${String(number).padStart(3)}  ${kind.padEnd(8)} ${escapeTerminal(planned[index]!.scenario.name)}\n`);
+    },
+  });
+  if (interrupted) codes.push(EXIT.interrupted);
   const simulationOnly = references.filter(({ host }) => host === 'sim').length;
   print(`\n${formatConformanceTable(runs, layoutFor(console, options.json === true ? 'err' : 'out'))}\n`);
   writeReports(

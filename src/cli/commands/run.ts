@@ -10,7 +10,8 @@ import { formatScenarioProblems, ScenarioError } from '../../scenario/scenario-e
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import { type PlannedRun, runScenarios } from '../execution/run-all.js';
+import type { PlannedRun } from '../execution/execute-runs.js';
+import { runScenarios } from '../execution/run-all.js';
 import { NATS_OPTION, parseOverrideFlags, type RunFlags } from '../execution/run-one.js';
 import { parseJobsFlag } from '../flags/numbers.js';
 import { addExtraCheckerFlag, addRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';

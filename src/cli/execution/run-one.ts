@@ -76,18 +76,9 @@ export async function runAndReport(
         onProgress,
         signal,
       });
-      const again = [
-        ...source,
-        '--seed',
-        String(scenario.seed),
-        ...hostChoiceFlags(hostChoice),
-        ...optionalFlag('--node', options.node),
-        ...optionalFlag('--client', options.client),
-        ...formatRequirementFlags(options),
-        ...checkerFlags(options.checker),
-      ];
+      const again = rerunArguments(scenario, hostChoice, source, options);
       const seconds = (performance.now() - startedAt) / 1000;
-      const baseReport = buildRunReport(result, describeHostChoice(hostChoice), ['run', ...again], console.program);
+      const baseReport = buildRunReport(result, describeHostChoice(hostChoice), again, console.program);
       const report = { ...baseReport, file: scenario.file, seconds, showFlags: showFlags(result, options) };
       if (result.history !== undefined) {
         const path = join(dirname(result.history), 'verdict.json');
@@ -101,6 +92,26 @@ export async function runAndReport(
   } finally {
     progress.clear();
   }
+}
+
+/** Returns the arguments of the command that repeats a run. */
+export function rerunArguments(
+  scenario: Scenario,
+  hostChoice: HostChoice,
+  source: readonly string[],
+  options: RunFlags,
+): string[] {
+  return [
+    'run',
+    ...source,
+    '--seed',
+    String(scenario.seed),
+    ...hostChoiceFlags(hostChoice),
+    ...optionalFlag('--node', options.node),
+    ...optionalFlag('--client', options.client),
+    ...formatRequirementFlags(options),
+    ...checkerFlags(options.checker),
+  ];
 }
 
 /**

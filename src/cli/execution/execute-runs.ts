@@ -1,0 +1,147 @@
+import { describeHostChoice, type HostChoice } from '../../app/host-choice.js';
+import type { History } from '../../history/history.js';
+import { readHistoryFile } from '../../history/io/read.js';
+import type { Report } from '../../report/report.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { type CliConsole, createProgressLine } from '../console.js';
+import { EXIT, exitCodeOf } from '../exit-code.js';
+import { buildUnreadableReport } from '../output/unreadable-report.js';
+import { type RunFlags, rerunArguments } from './run-one.js';
+import { performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
+
+/** A scenario and the host chosen for it. */
+export interface PlannedRun {
+  scenario: Scenario;
+  hostChoice: HostChoice;
+}
+
+/** A run that has ended in any way. Every run that starts gets one, so that it appears in the report files. */
+export interface FinishedRun {
+  /** The position in the list of planned runs. */
+  index: number;
+  report: Report;
+  /** The exit code of this run alone. */
+  code: number;
+  /** The message of an error that prevented a result, formatted for standard error. */
+  errorText?: string;
+  /** Returns the history. A worker does not send its history back, so this may read it from disk. */
+  loadHistory(): History | undefined;
+}
+
+export interface RunObserver {
+  /** Receives the runs in the planned order. A run that ends early waits until all earlier ones have ended. */
+  onRun(run: FinishedRun): void;
+  /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
+  shouldStop?(run: FinishedRun): boolean;
+}
+
+/**
+ * Runs scenarios, up to `jobs` at a time. With several jobs they run in worker processes, each with its own broker if it
+ * needs one. On an interrupt, active runs shut down cleanly and no more start.
+ */
+export function executeRuns(
+  planned: readonly PlannedRun[],
+  jobs: number,
+  options: RunFlags,
+  console: CliConsole,
+  observer: RunObserver,
+): Promise<{ interrupted: boolean }> {
+  const waiting = planned.map(({ scenario, hostChoice }, index): RunTask => {
+    const source = [scenario.file.startsWith('-') ? `./${scenario.file}` : scenario.file];
+    return { index, scenario, hostChoice, source, options, program: console.program };
+  });
+  const tasks = [...waiting];
+  const buffered = new Map<number, FinishedRun>();
+  let delivered = 0;
+
+  function finish(result: RunTaskResult, history?: History): void {
+    const run = toFinishedRun(tasks[result.index]!, result, history);
+    if (observer.shouldStop?.(run) === true) waiting.length = 0;
+    buffered.set(run.index, run);
+    while (buffered.has(delivered)) deliver(buffered.get(delivered++)!);
+  }
+
+  function deliver(run: FinishedRun): void {
+    buffered.delete(run.index);
+    observer.onRun(run);
+  }
+
+  return console.interruptible(async (signal) => {
+    const next = (): RunTask | undefined => (signal.aborted ? undefined : waiting.shift());
+    if (jobs > 1 && tasks.length > 1) await runInWorkers(tasks.length, jobs, next, finish, signal, console);
+    else {
+      // All runs share one signal, so that an interrupt between two runs is not lost.
+      const shared: CliConsole = { ...console, interruptible: (work) => work(signal) };
+      for (let task = next(); task !== undefined; task = next()) {
+        const { result, history } = await performRunTask(task, shared);
+        finish(result, history);
+      }
+    }
+    // An interrupt can end a worker before its run has begun, which leaves a gap in the order.
+    for (const run of [...buffered.values()].sort((a, b) => a.index - b.index)) deliver(run);
+    return { interrupted: signal.aborted };
+  });
+}
+
+async function runInWorkers(
+  total: number,
+  jobs: number,
+  next: () => RunTask | undefined,
+  finish: (result: RunTaskResult) => void,
+  signal: AbortSignal,
+  console: CliConsole,
+): Promise<void> {
+  const { runWorkerPool } = await import('../../explore/worker-pool.js');
+  const progress = createProgressLine(console);
+  let done = 0;
+  const onResult = (result: RunTaskResult): void => {
+    progress.clear();
+    finish(result);
+    progress.show('scenarios', `${++done} of ${total} done`);
+  };
+  try {
+    await runWorkerPool<RunTask, RunTaskResult>({
+      entry: 'src/cli/execution/run-worker.ts',
+      jobs,
+      signal,
+      killSignal: 'SIGINT',
+      next,
+      onResult,
+      onWorkerExit(task, cause) {
+        const hint = cause === 'SIGKILL' ? ' (the system may be out of memory; try fewer --jobs)' : '';
+        const report = buildAbortedReport(task, `the worker process for this run exited with ${cause}${hint}`);
+        onResult({ index: task.index, report, interrupted: false });
+      },
+    });
+  } finally {
+    progress.clear();
+  }
+}
+
+function toFinishedRun(task: RunTask, result: RunTaskResult, history: History | undefined): FinishedRun {
+  if ('errorText' in result) {
+    const report = buildAbortedReport(task, result.errorText.trim(), result.code === EXIT.badInput);
+    return { ...result, report, loadHistory: () => undefined };
+  }
+  const { index, report, interrupted } = result;
+  return {
+    index,
+    report,
+    code: interrupted ? EXIT.interrupted : exitCodeOf(report),
+    loadHistory: () => history ?? (report.history === undefined ? undefined : readHistoryFile(report.history)),
+  };
+}
+
+/** Builds the report of a run that produced no result. */
+function buildAbortedReport(task: RunTask, why: string, isUnreadable = false): Report {
+  const { scenario, hostChoice, source, options, program } = task;
+  return buildUnreadableReport(scenario.file, why, {
+    scenario: scenario.name,
+    system: scenario.system,
+    seed: scenario.seed,
+    where: describeHostChoice(hostChoice),
+    isUnreadable,
+    program,
+    again: rerunArguments(scenario, hostChoice, source, options),
+  });
+}

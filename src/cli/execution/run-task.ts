@@ -1,0 +1,38 @@
+import type { HostChoice } from '../../app/host-choice.js';
+import type { History } from '../../history/history.js';
+import type { Report } from '../../report/report.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { CliConsole } from '../console.js';
+import { handleCliError } from '../error-handler.js';
+import { type RunFlags, runAndReport } from './run-one.js';
+
+/** A scenario to run, with the user's flags. It can be sent to a worker process. */
+export interface RunTask {
+  index: number;
+  scenario: Scenario;
+  hostChoice: HostChoice;
+  source: readonly string[];
+  options: RunFlags;
+  program: readonly string[];
+}
+
+/** The run's report, or the message and exit code of the error that prevented it. */
+export type RunTaskResult = { index: number } & (
+  | { report: Report; interrupted: boolean }
+  | { errorText: string; code: number }
+);
+
+/** Runs a task. An error becomes part of the result, so that it costs one run and not the results of the others. */
+export async function performRunTask(
+  { index, scenario, hostChoice, source, options }: RunTask,
+  console: CliConsole,
+): Promise<{ result: RunTaskResult; history?: History }> {
+  try {
+    const { report, result, interrupted } = await runAndReport(scenario, hostChoice, source, options, console);
+    return { result: { index, report, interrupted }, history: result.log };
+  } catch (error) {
+    let errorText = '';
+    const code = handleCliError(error, { ...console, err: (text) => void (errorText += text) });
+    return { result: { index, errorText, code } };
+  }
+}
