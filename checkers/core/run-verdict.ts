@@ -2,6 +2,7 @@ import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
+import { violatedRules } from './expected-verdict.js';
 import { endSentence, truncateMessage } from './findings.js';
 import { formatTimes } from './format-times.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
@@ -188,6 +189,27 @@ function checkProperties(history: History, verdicts: readonly Verdict[], promise
       });
   }
   return { unchecked, warnings };
+}
+
+/** Whether one run checked a property of the system. It did unless `missing` gives a reason. */
+export interface PropertyCoverage {
+  says: string;
+  missing?: Pick<UncheckedRule, 'reason' | 'why'> | undefined;
+}
+
+/** Returns the coverage of each property whose checkers all ran. A violated property counts as checked. */
+export function assessProperties(
+  history: History,
+  verdicts: readonly Verdict[],
+  promises: readonly PromiseSpec[],
+): PropertyCoverage[] {
+  return countAttempts(history, promises).flatMap(({ property: { says, rules }, isExercised }): PropertyCoverage[] => {
+    if (violatedRules(verdicts).some((rule) => rules.includes(rule))) return [{ says }];
+    const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
+    if (!rules.every((rule) => checks.some(({ checker }) => rule.startsWith(`${checker}/`)))) return [];
+    if (!isExercised) return [{ says, missing: { reason: 'vacuous', why: 'no operation that needs it succeeded' } }];
+    return [{ says, missing: findMissingEvidence(history, rules, checks) }];
+  });
 }
 
 /** Explains a property whose operations were attempted but never applied. */

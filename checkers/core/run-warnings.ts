@@ -69,7 +69,7 @@ export function runWarningsOf(history: History): string[] {
 const TIMING_KEYS = ['at', 'for', 'when', 'only', 'random'];
 
 /** Returns the faults that never fired and the partitions that affected no message, each as `fault 2 (delay)`. */
-function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
+export function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
   const { faults } = (history.header.scenario ?? {}) as { faults?: unknown };
   const found = { never: [] as string[], idle: [] as string[] };
   if (!Array.isArray(faults)) return found;

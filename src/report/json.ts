@@ -3,8 +3,8 @@ import { stringifySafely } from './escape.js';
 import { type Report, rerunCommandOf } from './report.js';
 
 /** Renders the `--json` document: `{version, runs: [{history, scenario, seed, expected, verdict, checks, ...}]}`. */
-export function renderJsonReport(version: string, reports: readonly Report[]): string {
-  return `${stringifySafely({ version, runs: reports.map(runToJson) }, 2)}\n`;
+export function renderJsonReport(version: string, reports: readonly Report[], extraKeys: object = {}): string {
+  return `${stringifySafely({ version, runs: reports.map(runToJson), ...extraKeys }, 2)}\n`;
 }
 
 /** Returns one element of `runs`. A run's `verdict.json` contains the same object. */

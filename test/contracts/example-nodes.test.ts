@@ -199,7 +199,7 @@ describe.each(EXAMPLES)('$system in $language', (example) => {
       const node = PROGRAMS[language].command(join(PACKAGE_ROOT, 'examples', system, language));
       expect(await runConform(system, node, first)).toEqual({
         code: 0,
-        message: expect.stringContaining('All scenarios passed.'),
+        message: expect.stringContaining('All scenarios that ran passed'),
       });
     });
 

@@ -10,11 +10,20 @@ const LEGACY = Object.entries(LEGACY_SCENARIO_TITLES).flatMap(([system, titles])
 
 test('translates every old title to the name of a scenario file that exists', () => {
   for (const { system, name, title } of LEGACY) {
-    expect(parseBaseline(`${title}: protocol/died\r\n`, system)).toContain(`${name}: protocol/died`);
+    expect(parseBaseline(`${title}: protocol/died\r\n`, system, []).listed).toContain(`${name}: protocol/died`);
     expect([name, existsSync(join(PACKAGE_ROOT, 'scenarios', system, `${name}.yaml`))]).toEqual([name, true]);
   }
 });
 
 test('keeps lines that already use file names', () => {
-  expect(parseBaseline('reference-contention: broken\n', 'mutex-ledger')).toContain('reference-contention: broken');
+  const baseline = parseBaseline('reference-contention: unknown\n', 'mutex-ledger', ['reference-new']);
+  expect(baseline.listed).toContain('reference-contention: unknown');
+  expect(baseline.inherited).toEqual(new Set());
+});
+
+test('applies the problems of an old baseline to the scenarios added since, and only to those', () => {
+  const scenarios = ['reference-who-comes-first', 'reference-contention', 'reference-new'];
+  expect(parseBaseline('two at once: exactly-once/lost\n', 'mutex-ledger', scenarios).inherited).toEqual(
+    new Set(['reference-new: exactly-once/lost']),
+  );
 });

@@ -1,19 +1,29 @@
 import { LEGACY_SCENARIO_TITLES } from './legacy-titles.js';
 
+/** The gaps that `conform` tolerates, as `SCENARIO: PROBLEM`. SCENARIO is a file name without its extension. */
+export interface Baseline {
+  listed: Set<string>;
+  /** The problems that an old baseline lists for any scenario, applied to the scenarios that it cannot know. */
+  inherited: Set<string>;
+}
+
 /**
- * Parses a `conform` baseline into a set of `SCENARIO: PROBLEM` lines, where SCENARIO is a file name without its
- * extension. Older versions identified scenarios by title. Such lines are translated, so old baselines keep working.
+ * Parses a `conform` baseline. `scenarios` holds the names of today's reference scenarios.
+ *
+ * Older versions identified scenarios by title. Such lines are translated, so old baselines keep working. They also
+ * cover the scenarios added since, because a known bug that shows in one more scenario is not a regression.
  */
-export function parseBaseline(text: string, system: string): Set<string> {
-  const nameByTitle = new Map(
-    Object.entries(LEGACY_SCENARIO_TITLES[system] ?? {}).map(([name, title]) => [title, name]),
-  );
-  return new Set(
-    text.split(/\r?\n/).map((line) => {
-      // A title can contain ": ", but a rule or outcome cannot.
-      const end = line.lastIndexOf(': ');
-      const name = end < 0 ? undefined : nameByTitle.get(line.slice(0, end));
-      return name === undefined ? line : `${name}${line.slice(end)}`;
-    }),
-  );
+export function parseBaseline(text: string, system: string, scenarios: readonly string[]): Baseline {
+  const titles = LEGACY_SCENARIO_TITLES[system] ?? {};
+  const nameByTitle = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
+  const added = scenarios.filter((name) => !Object.hasOwn(titles, name));
+  const baseline: Baseline = { listed: new Set(), inherited: new Set() };
+  for (const line of text.split('\n').map((one) => one.trim())) {
+    // A title can contain ": ", but a rule or outcome cannot.
+    const end = line.lastIndexOf(': ');
+    const name = end < 0 ? undefined : nameByTitle.get(line.slice(0, end));
+    baseline.listed.add(name === undefined ? line : `${name}${line.slice(end)}`);
+    if (name !== undefined) for (const scenario of added) baseline.inherited.add(`${scenario}${line.slice(end)}`);
+  }
+  return baseline;
 }

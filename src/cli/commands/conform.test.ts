@@ -1,37 +1,101 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
+import { startEmbeddedBroker } from '../../nats/embedded-broker/start.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { CliConsole } from '../console.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'conform-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+let folder: string;
+let baseline: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'conform-'));
+  baseline = join(folder, 'gaps.txt');
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+/** Runs the three easiest scenarios on a node that exits at once, which is fast and violates protocol/died. */
+const conform = (flags: string[], console?: Partial<CliConsole>) =>
+  runCli(['conform', 'mutex-ledger', '--node', 'false', '--first', '3', '--out', folder, ...flags], console);
 
 test('writes a baseline, suggests a fix, and then fails only for a failure that is not in the baseline', async () => {
-  const baseline = join(folder, 'gaps.txt');
-  const args = ['conform', 'shard-bank', '--node', 'false', '--first', '5', '--out', folder, '--baseline', baseline];
-  const first = await runCli(args);
-  expect([first.code, first.out]).toEqual([0, expect.stringContaining('Fix next: ')]);
+  const first = await conform(['--baseline', baseline]);
+  expect([first.code, first.out]).toEqual([0, expect.stringMatching(/that --first left out\.\nFix next: /)]);
   const gaps = readFileSync(baseline, 'utf8').trim().split('\n');
-  expect(gaps).toHaveLength(5);
+  expect(gaps).toHaveLength(3);
   for (const gap of gaps) expect(gap).toMatch(/^reference-[\w-]+: [\w/-]+$/);
   writeFileSync(baseline, `${gaps.slice(1).join('\n')}\n`);
-  const second = await runCli(args);
+  const second = await conform(['--baseline', baseline]);
   expect([second.code, second.out]).toEqual([1, expect.stringContaining(`not in the baseline: ${gaps[0]}`)]);
 });
 
-test('accepts a baseline that commit ad43b4b wrote, which names scenarios by their old titles', async () => {
-  // Written by that version with: conform shard-bank --node false --first 5 --baseline FILE
-  const baseline = join(PACKAGE_ROOT, 'src/cli/baseline/testdata/shard-bank-ad43b4b.txt');
-  const args = ['conform', 'shard-bank', '--node', 'false', '--first', '5', '--out', folder, '--baseline', baseline];
-  const { code, out } = await runCli(args);
-  expect(out).toContain('Fix next: ');
-  expect([code, out.match(/^not in the baseline: .*/gm)]).toEqual([0, null]);
+test('accepts a baseline that commit ad43b4b wrote, and --fail-fast does not stop at its failures', async () => {
+  // Written by that version with: conform mutex-ledger --node false --baseline FILE
+  const old = join(PACKAGE_ROOT, 'src/cli/baseline/testdata/mutex-ledger-ad43b4b.txt');
+  const { code, out } = await conform(['--baseline', old, '--fail-fast']);
+  expect([code, out]).toEqual([0, expect.stringContaining('The baseline excuses 3 known failures.')]);
 });
+
+test('a run that the broker refuses neither enters a baseline nor is excused by one', async () => {
+  const broker = await startEmbeddedBroker({ users: [{ user: 'u', password: 'right' }] });
+  try {
+    const flags = ['--nats', `nats://u:wrong@127.0.0.1:${broker.port}`, '--baseline', baseline];
+    const first = await conform(flags);
+    expect([first.code, existsSync(baseline)]).toEqual([4, false]);
+    expect(first.out).toMatch(/Did not write the baseline .*: 3 runs did not complete\./);
+    writeFileSync(
+      baseline,
+      first.out
+        .match(/reference-[\w-]+/g)!
+        .map((name) => `${name}: broken\n`)
+        .join(''),
+    );
+    expect((await conform(flags)).code).toBe(4);
+  } finally {
+    await broker.stop();
+  }
+});
+
+test('an interrupt between two runs writes no baseline and names the scenarios that did not run', async () => {
+  const controller = new AbortController();
+  let out = '';
+  const { code } = await conform(['--baseline', baseline], {
+    interruptible: (work) => work(controller.signal),
+    out(text) {
+      out += text;
+      controller.abort();
+    },
+  });
+  expect([code, existsSync(baseline)]).toEqual([130, false]);
+  expect(out).toContain('- 2 scenarios not run because of the interrupt: reference-');
+});
+
+test('--fail-fast writes no incomplete baseline, and every format says what did not run', async () => {
+  const [markdown, html, badge] = ['r.md', 'r.html', 'r.svg'].map((name) => join(folder, name));
+  const files = ['--markdown', markdown!, '--html', html!, '--badge', badge!, '--baseline', baseline];
+  const { code, out, err } = await conform(['--fail-fast', '--json', ...files]);
+  expect([code, existsSync(baseline)]).toEqual([1, false]);
+  expect(err).toContain('Did not write the baseline');
+  const { runs, conformance } = JSON.parse(out);
+  const reasons = conformance.notRun.map(({ reason }: { reason: string }) => reason);
+  expect([runs.length, reasons.length]).toEqual([1, conformance.scenarios.total - 1]);
+  expect(new Set(reasons)).toEqual(new Set(['fail-fast', 'first', 'simulation-only']));
+  for (const text of [err, readFileSync(markdown!, 'utf8'), readFileSync(html!, 'utf8')])
+    expect(text).toContain('2 scenarios not run because of --fail-fast');
+  expect(readFileSync(badge!, 'utf8')).toMatch(/0 of 1, \d+ not run/);
+});
+
+test('--jobs with --fail-fast finishes the active runs and starts no more', async () => {
+  const { code, out } = await conform(['--jobs', '2', '--fail-fast']);
+  expect([code, out.match(/^ +\d+ {2}fail/gm)]).toEqual([1, ['  1  fail', '  2  fail']]);
+}, 60_000);
 
 test.each([
   [['conform', 'shardbank'], 'Did you mean shard-bank?'],
   [['conform', 'shard-bank', '--mix'], '--mix requires --node'],
+  [['conform', 'shard-bank', '--jobs', '0'], '--jobs must be'],
+  [['conform', 'shard-bank', '--seeds', '1000000000'], 'Use fewer seeds'],
+  [['conform', 'shard-bank', '--baseline', tmpdir()], '--baseline cannot read'],
   [['conform', 'shard-bank', '--node', './no-such-program'], 'no-such-program'],
 ])('rejects %j', async (args, why) => {
   expect(await runCli(args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });

@@ -1,22 +1,30 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { chooseHost } from '../../app/host-choice.js';
 import { ensureProgramsRunnable } from '../../app/node-programs.js';
 import { bundledScenarioFiles } from '../../app/scenario-files.js';
-import { createScenarioOverride } from '../../app/scenario-overrides.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { renderBadge } from '../../report/ci/badge.js';
-import { type ConformanceRun, conformanceGaps, formatConformanceTable } from '../../report/conformance.js';
+import { type ConformanceRun, isInconclusive, measureCoverage } from '../../report/conformance/conformance-run.js';
+import {
+  formatSummaryText,
+  renderSummaryHtml,
+  renderSummaryMarkdown,
+} from '../../report/conformance/render-summary.js';
+import {
+  type ConformancePlan,
+  type ConformanceSummary,
+  summarizeConformance,
+} from '../../report/conformance/summary.js';
+import { formatConformanceTable } from '../../report/conformance/table.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
-import { openScenario } from '../../run/open-scenario.js';
 import { withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
-import { pluralize } from '../../support/pluralize.js';
 import { SYSTEMS } from '../../systems/registry.js';
-import { parseBaseline } from '../baseline/parse-baseline.js';
+import { compareWithBaseline, createBaseline, findNewGaps } from '../baseline/apply-baseline.js';
+import { type Baseline, parseBaseline } from '../baseline/parse-baseline.js';
 import type { AddCommand } from '../command.js';
+import { type SelectionFlags, selectScenarios } from '../conform/select-scenarios.js';
 import { type CliConsole, layoutFor } from '../console.js';
-import { executeRuns } from '../execution/execute-runs.js';
+import { executeRuns, type FinishedRun } from '../execution/execute-runs.js';
 import { NATS_OPTION } from '../execution/run-one.js';
 import { EXIT, worstExitCode } from '../exit-code.js';
 import { parseIntegerFlag, parseJobsFlag } from '../flags/numbers.js';
@@ -30,15 +38,10 @@ import { createHtmlWriter, HTML_OPTION, type HtmlFlags } from '../output/html-fi
 import { createOutputDirectory, ensureFileWritable, writeOutputFile } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable, type ReportFlags, writeReports } from '../output/report-files.js';
 
-interface Options extends ReportFlags, RequirementFlags, HtmlFlags {
-  node?: string;
-  client?: string;
-  mix?: boolean;
-  first?: string;
+interface Options extends ReportFlags, RequirementFlags, HtmlFlags, SelectionFlags {
   seeds: string;
   jobs: string;
   failFast?: boolean;
-  nats?: string;
   out: string;
   baseline?: string;
   badge?: string;
@@ -76,12 +79,13 @@ const HELP = `
 Examples:
   touchstone conform mutex-ledger --node "python3 my_node.py" --first 3
   touchstone conform shard-bank --node ./my_node --mix --seeds 5
+  touchstone conform paxos-bank --node ./my_node --jobs 4 --fail-fast
   touchstone conform shard-bank --client "python3 my_client.py"
   touchstone conform branch-bank --node "node my_node.js" --black-box --html conformance.html
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
 
 Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario failed, 2 bad usage, 3 undecided,
-4 a run could not complete, 130 interrupted.
+4 a run could not complete, 130 interrupted. A baseline never excuses 4 or 130.
 `;
 
 async function conform(system: string, options: Options, console: CliConsole): Promise<number> {
@@ -91,109 +95,109 @@ async function conform(system: string, options: Options, console: CliConsole): P
   if (options.mix === true && options.node === undefined)
     throw new UsageError('--mix requires --node, the command that starts your node.');
   await parseRequirementFlags(options);
-  const references = loadReferenceScenarios(system);
-  const scenarios = selectScenarios(references, options);
-  ensureProgramsRunnable(scenarios);
+  const { selected, scenarios } = selectScenarios(system, bundledScenarioFiles(system), options, console.env);
+  if (selected.length * seeds > MAX_RUNS)
+    throw new UsageError(`--seeds ${seeds} would start more than ${MAX_RUNS} runs. Use fewer seeds.`);
+  ensureProgramsRunnable(selected.map(({ scenario }) => scenario));
   ensureReportFilesWritable(options);
-  for (const flag of ['badge', 'baseline'] as const) ensureFileWritable(`--${flag}`, options[flag]);
-
+  ensureFileWritable('--badge', options.badge);
+  const userNodes = options.node === undefined ? 'none' : options.mix === true ? 'first' : 'all';
+  const plan: ConformancePlan = { system, spec: SYSTEMS[system]!.spec, userNodes, seeds, scenarios };
+  const baseline = readBaseline(options.baseline, plan);
+  const planned = selected.flatMap(({ scenario, hostChoice }) =>
+    Array.from({ length: seeds }, (_, n) => ({ scenario: withSeed(scenario, scenario.seed + n), hostChoice })),
+  );
+  const htmlWriter = createHtmlWriter(options, planned.length);
   createOutputDirectory(options.out);
 
-  const print = options.json === true ? console.err : console.out;
+  const stream = options.json === true ? 'err' : 'out';
+  const [print, layout] = [console[stream], layoutFor(console, stream)];
   const runs: ConformanceRun[] = [];
-  const htmlWriter = createHtmlWriter(options, scenarios.length * seeds);
   const codes: number[] = [];
-  const planned = scenarios.flatMap((scenario) => {
-    const hostChoice = chooseHost(scenario, options, console.env);
-    return Array.from({ length: seeds }, (_, n) => ({ scenario: withSeed(scenario, scenario.seed + n), hostChoice }));
+  const toRun = ({ index, report, code }: FinishedRun): ConformanceRun => ({
+    number: Math.floor(index / seeds) + 1,
+    report,
+    interrupted: code === EXIT.interrupted,
   });
   const { interrupted } = await executeRuns(planned, jobs, options, console, {
-    shouldStop: ({ code }) => options.failFast === true && code !== EXIT.asExpected && code !== EXIT.undecided,
-    onRun({ index, report, code, loadHistory }) {
-      const number = Math.floor(index / seeds) + 1;
-      runs.push({ number, report });
-      if (options.html !== undefined) htmlWriter.add(report, loadHistory());
-      codes.push(code);
-      const { kind } = deriveReportOutcome(report);
-      print(`${String(number).padStart(3)}  ${kind.padEnd(8)} ${escapeTerminal(planned[index]!.scenario.name)}\n`);
+    shouldStop: (finished) => options.failFast === true && isFailure(toRun(finished), baseline),
+    onRun(finished) {
+      const [run, history] = [toRun(finished), finished.loadHistory()];
+      if (history !== undefined && run.report.broken === undefined && !run.interrupted)
+        run.coverage = measureCoverage(run.report, history, plan.spec.promises ?? []);
+      runs.push(run);
+      codes.push(finished.code);
+      htmlWriter.add(run.report, history);
+      print(formatRunLine(run, seeds));
+      if (finished.errorText !== undefined) console.err(finished.errorText);
     },
   });
-  if (interrupted) codes.push(EXIT.interrupted);
-  const simulationOnly = references.filter(({ host }) => host === 'sim').length;
-  print(`\n${formatConformanceTable(runs, layoutFor(console, options.json === true ? 'err' : 'out'))}\n`);
-  writeReports(
-    runs.map(({ report }) => report),
-    options,
-    console,
-  );
-  htmlWriter.write();
-  if (options.badge !== undefined) writeOutputFile('--badge', options.badge, renderBadge(runs));
-  if (simulationOnly > 0) print(`Skipped ${pluralize(simulationOnly, 'simulation-only scenario')} of ${system}.\n`);
-  const code =
-    options.baseline === undefined
-      ? worstExitCode(codes)
-      : compareWithBaseline(options.baseline, system, runs, codes, print);
-  print(`${formatNextFix(runs, console)}\n`);
-  return code;
+
+  const summary = summarizeConformance(plan, runs, interrupted ? 'interrupted' : 'fail-fast');
+  const table = formatConformanceTable(runs, layout);
+  print(`\n${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}\n`);
+  const reports = runs.map(({ report }) => report);
+  writeReports(reports, options, console, { json: { conformance: summary }, markdown: renderSummaryMarkdown(summary) });
+  htmlWriter.write(renderSummaryHtml(summary));
+  if (options.badge !== undefined) writeOutputFile('--badge', options.badge, renderBadge(summary));
+  let code = worstExitCode(codes);
+  if (baseline !== undefined) code = compareWithBaseline(baseline, runs, print);
+  else if (options.baseline !== undefined) code = createBaseline(options.baseline, runs, summary, interrupted, print);
+  print(`${formatConclusion(runs, summary, baseline, console)}\n`);
+  return interrupted ? EXIT.interrupted : code;
 }
 
-function loadReferenceScenarios(system: string): Scenario[] {
-  return bundledScenarioFiles(system)
-    .filter((file) => /\/reference-[^/]*$/.test(file))
-    .map(openScenario);
-}
+/** All runs are planned in advance and their reports stay in memory. */
+const MAX_RUNS = 100_000;
 
-/**
- * Returns the reference scenarios that can run on a broker, starting with those that have the fewest operations, faults
- * and nodes.
- */
-function selectScenarios(references: readonly Scenario[], { node, client, mix, first: maxCount }: Options): Scenario[] {
-  const overrideNodes = createScenarioOverride({ node });
-  const overrideClient = createScenarioOverride({ client });
-  const effort = ({ workload, steps = [], faults, nodes }: Scenario) =>
-    (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
-  return references
-    .filter(({ host }) => host !== 'sim')
-    .sort((a, b) => effort(a) - effort(b))
-    .slice(0, maxCount === undefined ? undefined : parseIntegerFlag('--first', maxCount, 1))
-    .map(overrideClient)
-    .map((scenario) => {
-      const allReplaced = overrideNodes(scenario);
-      return mix === true ? { ...scenario, nodes: [allReplaced.nodes[0]!, ...scenario.nodes.slice(1)] } : allReplaced;
-    });
-}
-
-/**
- * Returns an exit code that counts only failures missing from the baseline. If the file does not exist, writes the
- * current failures to it.
- */
-function compareWithBaseline(
-  file: string,
-  system: string,
-  runs: readonly ConformanceRun[],
-  codes: readonly number[],
-  print: (text: string) => void,
-): number {
-  const gaps = conformanceGaps(runs);
-  if (!existsSync(file)) {
-    writeOutputFile('--baseline', file, gaps.map((gap) => `${gap}\n`).join(''));
-    print(
-      `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
+/** Returns the baseline if its file exists. Otherwise checks that it can be written. Throws UsageError. */
+function readBaseline(file: string | undefined, { system, scenarios }: ConformancePlan): Baseline | undefined {
+  if (file === undefined || !existsSync(file)) return void ensureFileWritable('--baseline', file);
+  try {
+    return parseBaseline(
+      readFileSync(file, 'utf8'),
+      system,
+      scenarios.map(({ name }) => name),
     );
-    return EXIT.asExpected;
+  } catch (error) {
+    throw new UsageError(`--baseline cannot read ${file}: ${(error as Error).message}.`);
   }
-  const known = parseBaseline(readFileSync(file, 'utf8'), system);
-  const newGaps = gaps.filter((gap) => !known.has(gap));
-  for (const gap of newGaps) print(`not in the baseline: ${escapeTerminal(gap)}\n`);
-  if (codes.includes(EXIT.interrupted)) return EXIT.interrupted;
-  return newGaps.length === 0 ? EXIT.asExpected : EXIT.notAsExpected;
 }
 
-/** Suggests one thing to fix: the easiest scenario that failed or broke, or else the easiest one that did not pass. */
-function formatNextFix(runs: readonly ConformanceRun[], { program }: CliConsole): string {
-  const gaps = runs.filter(({ report }) => !report.asExpected);
-  const first = gaps.find(({ report }) => report.broken !== undefined || report.verdict === 'fail') ?? gaps[0];
-  if (first === undefined) return 'All scenarios passed.';
+/** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */
+function isFailure(run: ConformanceRun, baseline: Baseline | undefined): boolean {
+  if (isInconclusive(run)) return true;
+  if (baseline !== undefined) return findNewGaps([run], baseline).length > 0;
+  return !run.report.asExpected && deriveReportOutcome(run.report).kind !== 'unknown';
+}
+
+function formatRunLine({ number, report, interrupted }: ConformanceRun, seeds: number): string {
+  const label = interrupted === true ? 'stopped' : deriveReportOutcome(report).kind;
+  const seed = seeds === 1 ? '' : ` (seed ${report.seed})`;
+  const cause = label === 'broken' ? `: ${report.broken}` : '';
+  return `${String(number).padStart(3)}  ${label.padEnd(8)} ${escapeTerminal(`${report.scenario}${seed}${cause}`)}\n`;
+}
+
+/**
+ * Suggests one thing to fix: the easiest scenario that makes the test fail, or else the easiest one that did not pass.
+ * If there is none, claims success only for what ran.
+ */
+function formatConclusion(
+  runs: readonly ConformanceRun[],
+  { scenarios, notRun }: ConformanceSummary,
+  baseline: Baseline | undefined,
+  { program }: CliConsole,
+): string {
+  const gaps = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
+  const first =
+    gaps.find((run) => isFailure(run, baseline)) ?? gaps.find((run) => isFailure(run, undefined)) ?? gaps[0];
+  if (first === undefined) {
+    if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
+      return 'Interrupted before all scenarios had run.';
+    return notRun.length === 0
+      ? 'All scenarios passed.'
+      : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;
+  }
   const { history, checks, showFlags = [] } = first.report;
   const hasViolation = checks.some(({ violations }) => violations.length > 0);
   const showCommand = [...program, 'show', history ?? '', ...(hasViolation ? ['--violation', '1', ...showFlags] : [])]

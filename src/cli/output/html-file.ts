@@ -25,7 +25,8 @@ export const HTML_OPTION = [
  */
 export interface HtmlWriter {
   add(report: Report, history: History | undefined): void;
-  write(): void;
+  /** `summary` is HTML about all runs together. It goes directly below the headline. */
+  write(summary?: string): void;
 }
 
 /** Throws UsageError at once if the file cannot be written. */
@@ -42,8 +43,14 @@ export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number)
       else entries.push(renderOverviewEntry(report, history));
       if (deriveReportOutcome(report).kind === 'pass') passed++;
     },
-    write() {
-      if (file !== undefined) writeOutputFile('--html', file, single ?? renderOverviewPage(entries, passed));
+    write(summary = '') {
+      if (file === undefined) return;
+      const page = single ?? renderOverviewPage(entries, passed);
+      writeOutputFile(
+        '--html',
+        file,
+        page.replace('<main>', (tag) => tag + summary),
+      );
     },
   };
 }

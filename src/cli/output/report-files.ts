@@ -35,24 +35,36 @@ export function ensureReportFilesWritable(options: ReportFlags): void {
     ensureFileWritable(`--${format}`, options[format]);
 }
 
+/** Facts about all runs together: more top-level keys for `--json`, and text to put below the Markdown table. */
+export interface ReportSummary {
+  json: object;
+  markdown: string;
+}
+
 /** Writes the reports in every requested format. Call it after all runs have finished. */
-export function writeReports(reports: readonly Report[], options: ReportFlags, console: CliConsole): void {
-  if (options.json === true) console.out(renderJsonReport(VERSION, reports));
-  for (const [format, render] of Object.entries(FILE_FORMATS)) {
+export function writeReports(
+  reports: readonly Report[],
+  options: ReportFlags,
+  console: CliConsole,
+  summary?: ReportSummary,
+): void {
+  if (options.json === true) console.out(renderJsonReport(VERSION, reports, summary?.json));
+  const markdown = () => renderMarkdown(reports) + (summary === undefined ? '' : `\n${summary.markdown}`);
+  for (const [format, render] of Object.entries({ ...FILE_FORMATS, markdown })) {
     const file = options[format as keyof typeof FILE_FORMATS];
     if (file !== undefined) writeOutputFile(`--${format}`, file, render(reports));
   }
-  reportToGithub(reports, console);
+  reportToGithub(reports, markdown, console);
 }
 
 /** On GitHub Actions, emits annotations and appends a table to the step summary. */
-function reportToGithub(reports: readonly Report[], { env, err }: CliConsole): void {
+function reportToGithub(reports: readonly Report[], markdown: () => string, { env, err }: CliConsole): void {
   if (env.GITHUB_ACTIONS !== 'true') return;
   err(renderGithubAnnotations(reports));
   const summary = env.GITHUB_STEP_SUMMARY ?? '';
   if (summary === '') return;
   try {
-    appendFileSync(summary, `${renderMarkdown(reports)}\n`);
+    appendFileSync(summary, `${markdown()}\n`);
   } catch (error) {
     err(`cannot write the GitHub step summary: ${(error as Error).message}\n`);
   }

@@ -47,11 +47,11 @@ function csvCell(text: string): string {
 export function renderMarkdown(reports: readonly Report[]): string {
   const rows = reports
     .map(toTableRow)
-    .map((row) => `| ${COLUMNS.map((column) => markdownCell(row[column])).join(' | ')} |`);
+    .map((row) => `| ${COLUMNS.map((column) => escapeMarkdown(row[column])).join(' | ')} |`);
   return `${[`| ${COLUMNS.join(' | ')} |`, `|${' --- |'.repeat(COLUMNS.length)}`, ...rows].join('\n')}\n`;
 }
 
 /** Escapes a cell so that it cannot contain markup, a link or a mention. */
-function markdownCell(text: string): string {
+export function escapeMarkdown(text: string): string {
   return text.replace(/\s+/g, ' ').replace(/[\\`*_{}[\]<>()#+!|~@&:]/g, (c) => `&#${c.charCodeAt(0)};`);
 }

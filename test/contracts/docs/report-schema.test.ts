@@ -16,6 +16,7 @@ test.each([
   ['a passing run', ['run', 'mutex-ledger/reference-contention', '--sim', '--out', out]],
   ['a failing run', ['run', 'mutex-ledger/mutant-funds-checked-early', '--sim', '--out', out]],
   ['a run whose nodes do not start', ['run', 'mutex-ledger/reference-contention', '--node', 'false', '--out', out]],
+  ['a conformance test', ['conform', 'mutex-ledger', '--first', '1', '--out', out]],
   ['an imported log', ['check', join(PACKAGE_ROOT, 'examples/transactions/write-skew.edn')]],
 ])('the --json output of %s matches specs/report.schema.json', async (_, args) => {
   const document = JSON.parse((await runCli([...args, '--json'])).out);

@@ -1,0 +1,36 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { selectScenarios } from './select-scenarios.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'select-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function writeScenario(name: string, operations: number, more = {}): string {
+  const file = join(folder, name);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify({ scenario: name, system: 'mutex-ledger', workload: { operations }, ...more }));
+  return file;
+}
+
+test('orders the reference scenarios by effort and says why each of the others is skipped', () => {
+  const files = [
+    writeScenario('reference-hard.yaml', 9),
+    writeScenario('reference-easy.yaml', 2),
+    writeScenario('reference-simulated.yaml', 1, { host: 'sim' }),
+  ];
+  expect(selectScenarios('mutex-ledger', files, { first: '1' }, {}).scenarios).toEqual([
+    { name: 'reference-simulated', skipped: 'simulation-only' },
+    { name: 'reference-easy', number: 1 },
+    { name: 'reference-hard', skipped: 'first' },
+  ]);
+});
+
+test.each([
+  ['only a folder has the prefix', 'reference-folder/mutant.yaml', {}],
+  ['the only scenario needs the simulator', 'reference-only.yaml', { host: 'sim' }],
+])('throws if %s', (_, name, more) => {
+  expect(() => selectScenarios('mutex-ledger', [writeScenario(name, 1, more)], {}, {})).toThrow(
+    'found no reference scenario of mutex-ledger',
+  );
+});

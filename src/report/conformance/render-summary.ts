@@ -1,0 +1,89 @@
+import { pluralize } from '../../support/pluralize.js';
+import { escapeMarkdown } from '../ci/tables.js';
+import { escapeXml } from '../escape.js';
+import { type TextLayout, wrapText } from '../terminal/layout.js';
+import type { ConformanceSummary, SkipReason, UntestedItem } from './summary.js';
+
+// All formats print the same sentences, so that none of them can claim more than another.
+
+const HEADING = 'Not tested';
+
+export function formatSummaryText(summary: ConformanceSummary, layout: TextLayout): string {
+  const items = listUntested(summary).flatMap((item) => wrapText('- ', 2, item, layout));
+  return `${[...wrapText('', 0, describeScope(summary), layout), `${HEADING}:`, ...items].join('\n')}\n`;
+}
+
+export function renderSummaryMarkdown(summary: ConformanceSummary): string {
+  const items = listUntested(summary).map((item) => `- ${escapeMarkdown(item)}`);
+  return `${[escapeMarkdown(describeScope(summary)), '', `${HEADING}:`, '', ...items].join('\n')}\n`;
+}
+
+export function renderSummaryHtml(summary: ConformanceSummary): string {
+  const items = listUntested(summary).map((item) => `<li>${escapeXml(item)}</li>`);
+  return `<p>${escapeXml(describeScope(summary))}</p><h2>${HEADING}</h2><ul>${items.join('\n')}</ul>`;
+}
+
+function describeScope({ system, scenarios: { total, started, passed }, schedules }: ConformanceSummary): string {
+  const tried =
+    schedules === 0 ? 'No run completed' : `${pluralize(schedules, 'schedule')} tried, one per completed run`;
+  return `Ran ${started} of ${pluralize(total, 'scenario')} of ${system}; ${passed} passed. ${tried}.`;
+}
+
+const USER_NODES = {
+  all: [],
+  first: ['Your program as any node but the first: --mix runs the reference implementation as the others.'],
+  none: ['Your node: without --node, every node is the reference implementation.'],
+};
+
+const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
+  interrupted: 'not run because of the interrupt',
+  'fail-fast': 'not run because of --fail-fast',
+  first: 'not run because of --first',
+  'unsupported-fault': 'with a fault that this broker does not support',
+  'simulation-only': 'that can run only in simulation',
+};
+
+function listUntested(summary: ConformanceSummary): string[] {
+  const { seeds, notRun, incomplete, ineffectiveFaults, schedules } = summary;
+  const share = (runs: number) => (runs === seeds ? '' : ` (${runs} of ${seeds} seeds)`);
+  const listScenarios = (entries: readonly { scenario: string; runs: number }[], what: string) => {
+    const names = entries.map(({ scenario, runs }) => `${scenario}${share(runs)}`).join(', ');
+    return entries.length === 0 ? [] : [`${pluralize(entries.length, 'scenario')} ${what}: ${names}.`];
+  };
+  const scenarios = [
+    ...USER_NODES[summary.userNodes],
+    ...listScenarios(incomplete, 'that did not complete'),
+    ...Object.entries(SKIP_REASONS).flatMap(([reason, what]) =>
+      listScenarios(
+        notRun.filter((entry) => entry.reason === reason),
+        what,
+      ),
+    ),
+  ];
+  if (schedules === 0) return [...scenarios, 'No guarantee or check was confirmed, because no run completed.'];
+  return [
+    ...scenarios,
+    ...ineffectiveFaults.map(
+      ({ scenario, fault, fired, runs }) =>
+        `In ${scenario}, ${fault} ${fired ? 'affected no message' : 'never fired'}${share(runs)}.`,
+    ),
+    ...summary.untestedGuarantees.map((item) => describeUntested(`The guarantee that ${item.name}`, item)),
+    ...groupByReason(summary.untestedChecks).map((item) => describeUntested(item.name, item)),
+    `Other schedules: each scenario got ${pluralize(seeds, 'seed')}, and a rare race may need more (--seeds).`,
+  ];
+}
+
+/** Merges items with the same reason. A node without local events leaves many rules unchecked for one reason. */
+function groupByReason(items: readonly UntestedItem[]): UntestedItem[] {
+  const groups = new Map<string, UntestedItem>();
+  for (const item of items) {
+    const key = `${item.status} ${item.why}`;
+    const earlier = groups.get(key);
+    groups.set(key, earlier === undefined ? item : { ...item, name: `${earlier.name}, ${item.name}` });
+  }
+  return [...groups.values()];
+}
+
+function describeUntested(subject: string, { status, why }: UntestedItem): string {
+  return `${subject}: ${status === 'not-exercised' ? 'never exercised' : 'could not be checked'} (${why}).`;
+}

@@ -1,0 +1,105 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
+import { openScenario } from '../../run/open-scenario.js';
+import { checkInSimulation } from '../../run/simulate.js';
+import { SYSTEMS } from '../../systems/registry.js';
+import { renderBadge } from '../ci/badge.js';
+import { PLAIN_LAYOUT } from '../terminal/layout.js';
+import { type ConformanceRun, measureCoverage } from './conformance-run.js';
+import { formatSummaryText, renderSummaryHtml, renderSummaryMarkdown } from './render-summary.js';
+import { type ConformancePlan, summarizeConformance } from './summary.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'summary-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const PLAN: ConformancePlan = {
+  system: 'mutex-ledger',
+  spec: { checks: [] },
+  userNodes: 'all',
+  seeds: 1,
+  scenarios: [
+    { name: 'a', number: 1 },
+    { name: 'b', number: 2 },
+  ],
+};
+
+function passingRun(number: number, checks = [sampleVerdict('pass')]): ConformanceRun {
+  const report = { ...sampleReport(), asExpected: true, checks };
+  return { number, report, coverage: { faults: { never: [], idle: [] }, properties: [] } };
+}
+
+test('lists the faults that never fired and the guarantees that no run exercised', () => {
+  const file = join(folder, 'late.yaml');
+  const faults = [{ at: '10m', for: '1s', pause: 'n1' }];
+  const workload = { operations: 6, mix: { deposit: 1 } };
+  writeFileSync(file, JSON.stringify({ scenario: 'late', system: 'branch-bank', workload, faults }));
+  const { checks, log } = checkInSimulation(openScenario(file));
+  const { spec } = SYSTEMS['branch-bank']!;
+  const run = passingRun(1, checks);
+  run.coverage = measureCoverage(run.report, log!, spec.promises!);
+  const summary = summarizeConformance({ ...PLAN, spec }, [run], 'fail-fast');
+  expect(summary.ineffectiveFaults).toEqual([{ scenario: 'a', fault: 'fault 1 (pause)', fired: false, runs: 1 }]);
+  expect(summary.untestedGuarantees).toMatchObject([
+    { name: expect.stringContaining('reads its own writes'), status: 'not-exercised' },
+  ]);
+  expect(summary.untestedChecks.map(({ name }) => name)).toContain('read-your-writes');
+  expect(formatSummaryText(summary, PLAIN_LAYOUT)).toContain('- In a, fault 1 (pause) never fired.\n');
+});
+
+test('lists a checker or rule only if no completed run checked it', () => {
+  const unknown = (checker: string, reason: Verdict['reason']): Verdict => ({
+    ...sampleVerdict('unknown', 'no events'),
+    checker,
+    reason: reason!,
+  });
+  const passExcept = (...rules: string[]): Verdict => {
+    const unjudged = rules.map((rule) => ({ rule, reason: 'unsupported' as const, why: 'no clocks' }));
+    return { ...sampleVerdict('pass'), coverage: { counts: {}, warnings: [], unjudged } };
+  };
+  const runs = [
+    passingRun(1, [passExcept('always', 'once'), unknown('idle', 'vacuous'), unknown('blind', 'vacuous')]),
+    passingRun(2, [passExcept('always'), unknown('blind', 'ambiguous')]),
+    { number: 2, report: { ...sampleReport(), checks: [{ ...passExcept(), checker: 'idle' }], broken: 'no broker' } },
+  ];
+  expect(summarizeConformance({ ...PLAN, spec: { checks: ['unused'] } }, runs, 'fail-fast').untestedChecks).toEqual([
+    { name: 'unused', status: 'not-exercised', why: 'no completed run included it' },
+    { name: 'hash-chain/always', status: 'not-checkable', why: 'no clocks' },
+    { name: 'idle', status: 'not-exercised', why: 'no events' },
+    { name: 'blind', status: 'not-checkable', why: 'no events' },
+  ]);
+});
+
+test('does not count a scenario as passed if one of its seeds did not run', () => {
+  const summary = summarizeConformance(
+    { ...PLAN, seeds: 2 },
+    [1, 1, 2].map((n) => passingRun(n)),
+    'interrupted',
+  );
+  expect(summary).toMatchObject({
+    scenarios: { total: 2, started: 2, passed: 1 },
+    schedules: 3,
+    notRun: [{ scenario: 'b', reason: 'interrupted', runs: 1 }],
+  });
+});
+
+test('escapes text from a run in Markdown and HTML', () => {
+  const run = passingRun(1, [sampleVerdict('unknown', '<img src=x>')]);
+  const summary = summarizeConformance(PLAN, [run], 'fail-fast');
+  for (const text of [renderSummaryMarkdown(summary), renderSummaryHtml(summary)]) {
+    expect(text).toContain('img src');
+    expect(text).not.toMatch(/[^\\]<img/);
+  }
+});
+
+test.each([
+  ['every scenario passed', [passingRun(1), passingRun(2)], '2 of 2', '#2f7d32'],
+  ['a scenario did not run', [passingRun(1)], '1 of 1, 1 not run', '#6b6f76'],
+  ['a scenario failed', [passingRun(1), { ...passingRun(2), report: sampleReport() }], '1 of 2', '#b3261e'],
+])('renders the badge if %s', (_, runs, score, color) => {
+  const badge = renderBadge(summarizeConformance(PLAN, runs, 'fail-fast'));
+  expect(badge).toContain(`aria-label="mutex-ledger: ${score}"`);
+  expect(badge).toContain(color);
+});

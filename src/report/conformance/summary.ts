@@ -1,0 +1,132 @@
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { SystemSpec } from '../../history/header.js';
+import type { ConformanceRun } from './conformance-run.js';
+import { isNotExercised } from './table.js';
+
+/** Why a scenario did not run, or did not run with every seed. */
+export type SkipReason = 'first' | 'fail-fast' | 'interrupted' | 'simulation-only' | 'unsupported-fault';
+
+/** A reference scenario. It has a `number`, its column in the table, unless it was `skipped` from the start. */
+export type ConformanceScenario = { name: string } & ({ number: number } | { skipped: SkipReason });
+
+/** What `conform` set out to do. */
+export interface ConformancePlan {
+  system: string;
+  spec: Pick<SystemSpec, 'checks' | 'promises'>;
+  /** Which nodes run the user's program. */
+  userNodes: 'all' | 'first' | 'none';
+  seeds: number;
+  scenarios: readonly ConformanceScenario[];
+}
+
+/** Something that no completed run checked. */
+export interface UntestedItem {
+  name: string;
+  status: 'not-exercised' | 'not-checkable';
+  why: string;
+}
+
+/** What a conformance test covered and what it left out. `--json` prints it as is, under `conformance`. */
+export interface ConformanceSummary extends Pick<ConformancePlan, 'system' | 'userNodes' | 'seeds'> {
+  /** The numbers of reference scenarios in all, of those that started, and of those that passed with every seed. */
+  scenarios: { total: number; started: number; passed: number };
+  /** The number of runs that completed. Each is one schedule of messages and faults. */
+  schedules: number;
+  /** The scenarios that miss some or all of their runs. */
+  notRun: { scenario: string; reason: SkipReason; runs: number }[];
+  /** The scenarios in which some runs started but did not complete. */
+  incomplete: { scenario: string; runs: number }[];
+  /** The faults that had no effect in some completed runs of their scenario. */
+  ineffectiveFaults: { scenario: string; fault: string; fired: boolean; runs: number }[];
+  untestedGuarantees: UntestedItem[];
+  /** Checkers that never reached a verdict, and the rules that the other checkers never checked. */
+  untestedChecks: UntestedItem[];
+}
+
+/** `stoppedBy` is the reason why a planned run did not start. */
+export function summarizeConformance(
+  { system, spec, userNodes, seeds, scenarios }: ConformancePlan,
+  runs: readonly ConformanceRun[],
+  stoppedBy: SkipReason,
+): ConformanceSummary {
+  const results = scenarios.map((scenario) => ({
+    scenario: scenario.name,
+    reason: 'skipped' in scenario ? scenario.skipped : stoppedBy,
+    own: runs.filter(({ number }) => 'number' in scenario && number === scenario.number),
+  }));
+  const hasPassed = ({ report, coverage }: ConformanceRun) => report.asExpected && coverage !== undefined;
+  const completed = runs.filter(({ coverage }) => coverage !== undefined);
+  return {
+    system,
+    userNodes,
+    seeds,
+    scenarios: {
+      total: scenarios.length,
+      started: results.filter(({ own }) => own.length > 0).length,
+      passed: results.filter(({ own }) => own.filter(hasPassed).length === seeds).length,
+    },
+    schedules: completed.length,
+    notRun: results
+      .map(({ scenario, reason, own }) => ({ scenario, reason, runs: seeds - own.length }))
+      .filter((entry) => entry.runs > 0),
+    incomplete: results
+      .map(({ scenario, own }) => ({ scenario, runs: own.filter(({ coverage }) => coverage === undefined).length }))
+      .filter((entry) => entry.runs > 0),
+    ineffectiveFaults: results.flatMap(({ scenario, own }) => countIneffectiveFaults(scenario, own)),
+    untestedGuarantees: (spec.promises ?? []).flatMap(({ says }) => {
+      const assessments = completed.flatMap(({ coverage }) => coverage!.properties.filter((one) => one.says === says));
+      return assessments.some(({ missing }) => missing === undefined)
+        ? []
+        : [
+            toUntestedItem(
+              says,
+              assessments.map(({ missing }) => missing!),
+            ),
+          ];
+    }),
+    untestedChecks: findUntestedChecks(spec.checks, completed),
+  };
+}
+
+function countIneffectiveFaults(scenario: string, runs: readonly ConformanceRun[]) {
+  return (['never', 'idle'] as const).flatMap((kind) => {
+    const faults = runs.flatMap(({ coverage }) => coverage?.faults[kind] ?? []);
+    return [...new Set(faults)].map((fault) => ({
+      scenario,
+      fault,
+      fired: kind === 'idle',
+      runs: faults.filter((other) => other === fault).length,
+    }));
+  });
+}
+
+function findUntestedChecks(defaultChecks: readonly string[], completed: readonly ConformanceRun[]): UntestedItem[] {
+  const verdicts = completed.flatMap(({ report }) => report.checks);
+  return [...new Set([...defaultChecks, ...verdicts.map(({ checker }) => checker)])].flatMap((name) => {
+    const own = verdicts.filter(({ checker }) => checker === name);
+    // A checker that had nothing to check lists no unchecked rules, which must not count as having checked them.
+    const exercised = own.filter((one) => one.verdict !== 'unknown' || (!isNotExercised(one) && !skipsAllRules(one)));
+    if (own.every(({ verdict }) => verdict === 'unknown')) return [toUntestedItem(name, own)];
+    const unchecked = exercised.flatMap(({ coverage }) => coverage.unjudged);
+    return [...new Set(unchecked.map(({ rule }) => rule))]
+      .filter((rule) => exercised.every(({ coverage }) => coverage.unjudged.some((one) => one.rule === rule)))
+      .map((rule) =>
+        toUntestedItem(
+          `${name}/${rule}`,
+          unchecked.filter((one) => one.rule === rule),
+        ),
+      );
+  });
+}
+
+/** An unknown verdict that names no rule applies to all of the checker's rules. */
+function skipsAllRules({ coverage }: Verdict): boolean {
+  return coverage.unjudged.length === 0;
+}
+
+/** Picks the most useful of the reasons that several runs gave: missing evidence is something that the user can fix. */
+function toUntestedItem(name: string, reasons: readonly Pick<Verdict, 'reason' | 'why'>[]): UntestedItem {
+  const uncheckable = reasons.find((one) => !isNotExercised(one));
+  const why = (uncheckable ?? reasons[0])?.why ?? 'no completed run included it';
+  return { name, status: uncheckable === undefined ? 'not-exercised' : 'not-checkable', why };
+}

@@ -1,0 +1,96 @@
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import { formatUnmetExpectation, type Report } from '../report.js';
+import { PLAIN_LAYOUT, type TextLayout, wrapText } from '../terminal/layout.js';
+import type { ConformanceRun } from './conformance-run.js';
+
+/** The marks of the table and their meanings, most important first. A scenario with several runs shows the first. */
+const LEGEND = {
+  x: 'failed',
+  '!': 'the run did not complete',
+  '?': 'could not be checked',
+  '+': 'passed',
+  '.': 'not exercised',
+} as const;
+type Mark = keyof typeof LEGEND;
+const MARKS = Object.keys(LEGEND) as Mark[];
+
+/** The result of one check in one run. `reason` explains a failure or an undecided check. */
+interface Cell {
+  mark: Mark;
+  reason?: string;
+}
+
+/** The row for the results that a scenario expects of its steps. No checker reports those. */
+const EXPECTATIONS_ROW = 'expected results';
+const COLUMN_WIDTH = 3;
+
+/**
+ * Formats a table with a row per checker and a column per scenario, split into blocks that fit the line width. A legend
+ * follows, and then one reason for each row that did not pass. Returns '' if no check ran.
+ */
+export function formatConformanceTable(runs: readonly ConformanceRun[], layout: TextLayout = PLAIN_LAYOUT): string {
+  const numbers = [...new Set(runs.map(({ number }) => number))];
+  const names = [...new Set(runs.flatMap(({ report }) => report.checks.map(({ checker }) => checker)))];
+  if (names.length === 0) return '';
+  const cellsOf = (toCell: (report: Report) => Cell): Cell[] =>
+    numbers.map((number) =>
+      mostImportant(runs.filter((run) => run.number === number).map((run) => toCell(run.report))),
+    );
+  const rows = names.map((name) => ({ name, cells: cellsOf((report) => checkCell(name, report)) }));
+  const expectations = cellsOf(expectationsCell);
+  if (expectations.some(({ mark }) => mark === 'x')) rows.push({ name: EXPECTATIONS_ROW, cells: expectations });
+
+  const nameWidth = Math.max(...rows.map(({ name }) => name.length));
+  const perBlock = Math.max(Math.floor((layout.width - nameWidth) / COLUMN_WIDTH), 1);
+  const lines: string[] = [];
+  for (let start = 0; start < numbers.length; start += perBlock) {
+    const formatRow = (name: string, cells: readonly string[]) =>
+      cells
+        .slice(start, start + perBlock)
+        .reduce((row, cell) => row + cell.padStart(COLUMN_WIDTH), name.padEnd(nameWidth));
+    lines.push(formatRow('', numbers.map(String)));
+    for (const { name, cells } of rows)
+      lines.push(
+        formatRow(
+          name,
+          cells.map(({ mark }) => mark),
+        ),
+      );
+    lines.push('');
+  }
+  lines.push(MARKS.map((mark) => `${mark} ${LEGEND[mark]}`).join('   '), '');
+  const reasons = rows.flatMap(({ name, cells }) => {
+    const explained = cells.filter(({ reason }) => reason !== undefined);
+    return explained.length === 0 ? [] : wrapText('', 2, `${name}: ${mostImportant(explained).reason}`, layout, 0);
+  });
+  return [...lines, ...reasons, ...(reasons.length > 0 ? [''] : [])].join('\n');
+}
+
+function mostImportant(cells: readonly Cell[]): Cell {
+  return cells.reduce((best, cell) => (MARKS.indexOf(cell.mark) < MARKS.indexOf(best.mark) ? cell : best));
+}
+
+/** Returns true if an unknown verdict means that the run gave the checker nothing to check. */
+export function isNotExercised({ reason }: Pick<Verdict, 'reason'>): boolean {
+  return reason === 'vacuous' || reason === 'precondition';
+}
+
+function checkCell(name: string, { checks, notExercised, broken }: Report): Cell {
+  const own = checks.filter(({ checker }) => checker === name);
+  const failed = own.find(({ verdict }) => verdict === 'fail');
+  if (failed !== undefined) return { mark: 'x', reason: failed.violations[0]?.summary ?? '' };
+  if (broken !== undefined) return { mark: '!' };
+  // A check that the scenario names must reach a verdict, so it is undecided even if it had nothing to check.
+  const unknown = own.find(
+    (check) => check.verdict === 'unknown' && !(notExercised.includes(name) && isNotExercised(check)),
+  );
+  if (unknown !== undefined)
+    return { mark: '?', reason: [unknown.why, unknown.remedy].filter((part) => part !== undefined).join('; ') };
+  return { mark: own.some(({ verdict }) => verdict === 'pass') && !notExercised.includes(name) ? '+' : '.' };
+}
+
+function expectationsCell(report: Report): Cell {
+  if (report.broken !== undefined) return { mark: '!' };
+  const [first] = report.unmet;
+  return first === undefined ? { mark: '+' } : { mark: 'x', reason: formatUnmetExpectation(report, first) };
+}
