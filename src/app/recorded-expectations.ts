@@ -1,6 +1,6 @@
 import { formatIncarnation } from '../../checkers/analysis/incarnations.js';
 import type { History } from '../history/history.js';
-import { findUnmetExpectations } from '../run/expectations.js';
+import { findUnmetExpectations, stallReason } from '../run/expectations.js';
 import { parseRecordedScenario } from '../run/open-scenario.js';
 import type { UnmetExpectation } from '../run/result.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -55,5 +55,5 @@ export function earlyStopReason(history: History): string | undefined {
     // An `unsettled` event without a reason means only that settling timed out, which is not an early end.
     if (why !== '') return `the run ended early: ${why}`;
   }
-  return history.ending === 'torn' ? 'the history is truncated' : undefined;
+  return history.ending === 'torn' ? 'the history is truncated' : stallReason(history);
 }

@@ -118,6 +118,8 @@ export interface FaultTargets {
   clients: readonly string[];
   /** The system's roles, such as `leader`. See SystemSpec. */
   roles?: readonly string[];
+  /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
+  aliases?: readonly string[];
 }
 
 /** A fault entry is invalid for this scenario. The message states what was expected. */
@@ -152,13 +154,16 @@ export interface PlannedFault {
 }
 
 /**
- * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message or local event,
- * or only on the `nth` match, counted from 1. `step` means that a scenario step begins the fault and another may end it.
+ * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message or local event.
+ * `step` means that a scenario step begins the fault, at once or at the next match of `when`, and another may end it.
  */
-export type FaultTrigger =
-  | { at: number }
-  | { when: (MessagePattern | EventPattern) & { nth?: number } }
-  | { step: true };
+export type FaultTrigger = { at: number } | { when: TriggerPattern } | { step: true; when?: TriggerPattern };
+
+/** Matches messages or local events. With `nth`, only that match counts. The first is 1. */
+export type TriggerPattern = (MessagePattern | EventPattern) & { nth?: number };
+
+/** What a step can wait for: that one of some nodes holds a role, or that a message is sent or an event reported. */
+export type WaitCondition = { role: string; among: readonly string[] } | { pattern: TriggerPattern };
 
 /** Matches a local event by its kind. */
 export interface EventPattern {
@@ -172,4 +177,14 @@ export interface MessagePattern {
   message?: string;
   from?: string;
   to?: string;
+}
+
+export function matchesMessage(pattern: MessagePattern | undefined, message: MessageInfo): boolean {
+  if (pattern?.message !== undefined && pattern.message !== message.type) return false;
+  if (pattern?.from !== undefined && pattern.from !== message.from) return false;
+  return pattern?.to === undefined || pattern.to === message.to;
+}
+
+export function matchesEvent(pattern: TriggerPattern, node: string, kind: string): boolean {
+  return 'event' in pattern && pattern.event === kind && (pattern.node ?? node) === node;
 }

@@ -21,19 +21,20 @@ export function parseNodeList(
   return names;
 }
 
-/** Throws a FaultError at `path` unless the name is a node, a role or one of `clients`. */
+/** Throws a FaultError at `path` unless the name is a node, a role, an alias or one of `clients`. */
 export function checkNodeName(
   name: string,
   path: (string | number)[],
-  { nodes, roles = [] }: FaultTargets,
+  { nodes, roles = [], aliases = [] }: FaultTargets,
   clients: readonly string[] = [],
 ): void {
-  const known = [...nodes, ...roles, ...clients];
+  const known = [...nodes, ...roles, ...aliases, ...clients];
   if (known.includes(name)) return;
   const noun = clients.length === 0 ? 'node' : 'node or client';
   const kinds = [
     describeNames('nodes', nodes),
     describeNames('roles', roles),
+    describeNames('aliases', aliases),
     describeNames('clients', clients),
   ].flat();
   throw new FaultError(`unknown ${noun} "${name}"; ${kinds.join('; ')}`, path, { name, known });

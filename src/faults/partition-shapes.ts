@@ -72,7 +72,7 @@ export function parsePartitionShape(value: unknown, targets: FaultTargets): Part
     return { ring: [...nodes] };
   }
   const node = given as string;
-  checkNodeName(node, path, name === 'bridge' ? { ...targets, roles: [] } : targets);
+  checkNodeName(node, path, name === 'bridge' ? { ...targets, roles: [], aliases: [] } : targets);
   if (name === 'bridge') {
     requireNodes(3);
     const rest = nodes.filter((other) => other !== node);
@@ -90,11 +90,11 @@ export function parsePartitionShape(value: unknown, targets: FaultTargets): Part
 
 function checkGroups(given: string[][], base: (string | number)[], targets: FaultTargets): string[][] {
   const seen = new Set<string>();
+  const known = [...targets.nodes, ...targets.clients, ...(targets.aliases ?? [])];
   for (const [group, members] of given.entries()) {
     for (const [index, id] of members.entries()) {
       const path = [...base, group, index];
-      if (!targets.nodes.includes(id) && !targets.clients.includes(id)) {
-        const known = [...targets.nodes, ...targets.clients];
+      if (!known.includes(id)) {
         const message = `unknown node or client "${id}"; nodes are ${targets.nodes.join(', ')}`;
         throw new FaultError(message, path, { name: id, known });
       }

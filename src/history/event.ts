@@ -21,6 +21,7 @@ export const EVENT_KINDS = {
     'ready',
     'misbehaved',
     'silent',
+    'stalled',
     'exit',
     'crash',
     'stop',

@@ -1,10 +1,14 @@
-import type {
-  FaultGenerator,
-  FaultTargets,
-  MessageInfo,
-  MessagePattern,
-  NodeAction,
-  PlannedFault,
+import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
+import {
+  type FaultGenerator,
+  type FaultTargets,
+  type MessageInfo,
+  type MessagePattern,
+  matchesEvent,
+  matchesMessage,
+  type NodeAction,
+  type PlannedFault,
+  type TriggerPattern,
 } from '../faults/fault.js';
 import { FAULTS } from '../faults/registry.js';
 import type { EventLine } from '../history/event.js';
@@ -31,7 +35,7 @@ export interface FaultInjector {
   /** Ends all faults and prevents new ones. */
   heal(): void;
   /** Begins or ends a fault that is controlled by scenario steps. */
-  step(what: 'begin' | 'end', number: number): void;
+  step(what: 'begin' | 'end', number: number, aliases?: NodeAliases): void;
   /** Returns whether any fault is active, not counting those that only generate other faults. */
   isAnyActive(): boolean;
   /** Returns the faults' decisions on a message that is being sent. The message may also trigger faults. */
@@ -61,6 +65,8 @@ export function createFaultInjector(
   const startCounts = new Map<KeyedFault, number>();
   /** Faults that are due but wait for a node to hold their role. */
   const awaitingRole = new Set<KeyedFault>();
+  /** Faults whose step has run, and which wait for a match of their `when`. */
+  const armed = new Set<KeyedFault>();
   const randoms = new Map<string, KeyedRandom>();
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
@@ -72,6 +78,7 @@ export function createFaultInjector(
     const fault = FAULTS[plan.fault]!;
     const count = (startCounts.get(plan) ?? 0) + 1;
     startCounts.set(plan, count);
+    armed.delete(plan);
     const resolveNode = (name: string) => (nodes.has(name) ? name : ports.roles.holder(name));
     const random = (purpose: string) => randomFor(plan, purpose, 'begin')(count);
     const options = fault.bind === undefined ? plan.options : fault.bind(plan.options, { resolveNode, random });
@@ -83,13 +90,16 @@ export function createFaultInjector(
     awaitingRole.delete(plan);
     active.set(plan, options);
     ports.record({ v: 'fault', k: 'begin', fault: plan.number, body: describe(plan, options) });
-    for (const action of actionsOf(plan, options).begin) ports.apply(action, immediately, plan.lasts === undefined);
+    for (const action of actionsOf(plan, options).begin) {
+      // The process takes a moment to exit, and the next step must not find it still holding a role.
+      if (action.do === 'kill' && 'step' in plan.trigger) ports.roles.nodeStopped(action.node);
+      ports.apply(action, immediately, plan.lasts === undefined);
+    }
     if (plan.lasts !== undefined) ports.schedule(ports.now() + plan.lasts, () => end(plan));
     if (fault.generator !== undefined) scheduleGenerated(plan, fault.generator, count, 1);
   }
 
-  function recordMissed(plan: KeyedFault): void {
-    const why = 'no node holds the role';
+  function recordMissed(plan: KeyedFault, why = 'no node holds the role'): void {
     ports.record({ v: 'fault', k: 'missed', fault: plan.number, why, body: describe(plan, plan.options) });
   }
 
@@ -137,7 +147,7 @@ export function createFaultInjector(
    * pattern names that client or the message type.
    */
   function appliesTo(plan: KeyedFault, pattern: MessagePattern | undefined, message: MessageInfo): boolean {
-    if (!matchesPattern(pattern, message)) return false;
+    if (!matchesMessage(pattern, message)) return false;
     if (isLasting(plan)) return true;
     const isTargeted = (end: 'from' | 'to') =>
       nodes.has(message[end]) ||
@@ -156,8 +166,28 @@ export function createFaultInjector(
 
   /** Returns whether the message fires the fault's `when` trigger, and counts the match. */
   function isTriggeredBy(plan: KeyedFault, message: MessageInfo): boolean {
-    if (isHealed || !('when' in plan.trigger) || 'event' in plan.trigger.when) return false;
-    return appliesTo(plan, plan.trigger.when, message) && countMatch(plan, plan.trigger.when);
+    const when = pendingTrigger(plan);
+    if (isHealed || when === undefined || 'event' in when) return false;
+    return appliesTo(plan, when, message) && countMatch(plan, when);
+  }
+
+  /** Returns the pattern that would trigger the fault now. That of a step applies from that step until it has fired. */
+  function pendingTrigger(plan: KeyedFault): TriggerPattern | undefined {
+    const { trigger } = plan;
+    return 'at' in trigger || ('step' in trigger && !armed.has(plan)) ? undefined : trigger.when;
+  }
+
+  function beginStep(plan: KeyedFault, aliases: NodeAliases): void {
+    const { options, trigger, only, entry } = plan;
+    Object.assign(plan, replaceAliases({ options, trigger, only, entry }, aliases));
+    if ('when' in trigger) armed.add(plan);
+    else begin(plan, false);
+  }
+
+  function cancel(plan: KeyedFault): void {
+    if (armed.delete(plan)) recordMissed(plan, 'nothing matched its trigger');
+    else if (awaitingRole.delete(plan)) recordMissed(plan);
+    else end(plan);
   }
 
   function countMatch(plan: KeyedFault, { nth }: { nth?: number }): boolean {
@@ -179,21 +209,20 @@ export function createFaultInjector(
     },
     heal() {
       isHealed = true;
-      for (const plan of awaitingRole) recordMissed(plan);
+      for (const plan of [...awaitingRole, ...armed]) cancel(plan);
       for (const plan of [...active.keys()]) end(plan);
     },
-    step(what, number) {
+    step(what, number, aliases = new Map()) {
       const plan = plans.find((one) => one.number === number);
       if (plan === undefined) return;
-      if (what === 'begin') begin(plan, false);
-      else if (awaitingRole.delete(plan)) recordMissed(plan);
-      else end(plan);
+      if (what === 'begin') beginStep(plan, aliases);
+      else cancel(plan);
     },
     isAnyActive: () => [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     onSend(message) {
       return plans.flatMap((plan) => {
         if (isTriggeredBy(plan, message)) {
-          if (!isLasting(plan) && plan.lasts === undefined) return fireOnce(plan, message);
+          if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) return fireOnce(plan, message);
           begin(plan, true);
         }
         if (!active.has(plan) || !appliesTo(plan, plan.only, message)) return [];
@@ -201,17 +230,15 @@ export function createFaultInjector(
       });
     },
     onArrival(message) {
-      const blocking = [...active].filter(([plan]) => isLasting(plan) && matchesPattern(plan.only, message));
+      const blocking = [...active].filter(([plan]) => isLasting(plan) && matchesMessage(plan.only, message));
       return blocking.flatMap(([plan, options]) => decide(plan, options, message));
     },
     onReport(node, kind) {
       if (isHealed) return;
       for (const plan of [...awaitingRole]) begin(plan, true);
       for (const plan of plans) {
-        if (!('when' in plan.trigger) || !('event' in plan.trigger.when)) continue;
-        const { when } = plan.trigger;
-        if (when.event !== kind || (when.node !== undefined && when.node !== node)) continue;
-        if (countMatch(plan, when)) begin(plan, true);
+        const when = pendingTrigger(plan);
+        if (when !== undefined && matchesEvent(when, node, kind) && countMatch(plan, when)) begin(plan, true);
       }
     },
   };
@@ -223,12 +250,6 @@ function actionsOf(plan: KeyedFault, options: unknown): { begin: NodeAction[]; e
 
 function isLasting(plan: KeyedFault): boolean {
   return FAULTS[plan.fault]!.lasting;
-}
-
-function matchesPattern(pattern: MessagePattern | undefined, message: MessageInfo): boolean {
-  if (pattern?.message !== undefined && pattern.message !== message.type) return false;
-  if (pattern?.from !== undefined && pattern.from !== message.from) return false;
-  return pattern?.to === undefined || pattern.to === message.to;
 }
 
 function describe({ fault, entry }: KeyedFault, options: unknown, message?: MessageInfo): string {

@@ -4,7 +4,8 @@ import type { ScopedRole } from '../history/groups.js';
 import type { LazyJson } from '../history/json/lazy-json.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
-import { createFaultInjector } from './fault-injector.js';
+import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
+import { createFaultInjector, type FaultInjector } from './fault-injector.js';
 import { createPublicationIntake } from './intake.js';
 import type { BaselineNetwork } from './link-conditions.js';
 import type { OrderClaims } from './publication.js';
@@ -38,7 +39,10 @@ export interface RelayOptions extends ReceiverOptions {
  *
  * The relay has no side effects of its own. The clock, seed, recorder and delivery are passed in, so it is deterministic.
  */
-export interface Relay extends Pick<Receivers, 'started' | 'ready' | 'stopped'> {
+export interface Relay
+  extends Pick<Receivers, 'started' | 'ready' | 'stopped'>,
+    Pick<FaultInjector, 'step'>,
+    Pick<ConditionWatcher, 'watch'> {
   /** Sends a message. */
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
   /** Records a local event, which may trigger faults. */
@@ -47,8 +51,6 @@ export interface Relay extends Pick<Receivers, 'started' | 'ready' | 'stopped'> 
   startFaults(): void;
   /** Ends all faults and prevents new ones. */
   heal(): void;
-  /** Begins or ends the fault with this number, which is controlled by scenario steps. */
-  step(what: 'begin' | 'end', fault: number): void;
   /** Returns true if no fault is active and no message with a long delay is in flight. */
   isUndisturbed(): boolean;
   /** Returns the number of messages in flight or held, excluding background messages on the links. */
@@ -73,6 +75,7 @@ export function createRelay(options: RelayOptions): Relay {
     onFaultEnd: () => router.resume(),
     apply: options.applyFault,
   });
+  const watcher = createConditionWatcher(roles);
   const intake = createPublicationIntake({ participants, background: options.background, now, record });
   const receivers = createReceivers(participants, options);
   const router = createPacketRouter({
@@ -101,6 +104,7 @@ export function createRelay(options: RelayOptions): Relay {
       // Retries to a participant that is down may continue forever, so they do not count as activity.
       if (!packet.isBackground && !receivers.isDown(to)) lastPublication = packet.due;
       router.route(packet);
+      watcher.onSend(packet);
     },
     report(node, incarnation, payload, order) {
       const kind = intake.acceptEvent(node, incarnation, payload, order);
@@ -109,10 +113,12 @@ export function createRelay(options: RelayOptions): Relay {
       if (roles.beforeEvent(node, kind)) lastPublication = now();
       injector.onReport(node, kind);
       roles.afterEvent(node, kind);
+      watcher.onReport(node, kind);
     },
     startFaults: injector.start,
     heal: injector.heal,
     step: injector.step,
+    watch: watcher.watch,
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
     inFlight: () => router.inFlight() + receivers.heldCount(),
     lastActivity: () => Math.max(lastPublication, receivers.lastDelivery()),

@@ -11,8 +11,8 @@ export interface RoleTracker {
   afterEvent(node: string, kind: string): void;
   /** Removes all roles of a node whose incarnation has ended. */
   nodeStopped(node: string): void;
-  /** Returns the current holder that gained the role most recently. */
-  holder(role: string): string | undefined;
+  /** Returns the current holder that gained the role most recently. `among` restricts the candidates. */
+  holder(role: string, among?: readonly string[]): string | undefined;
 }
 
 export function createRoleTracker(named: Readonly<Record<string, ScopedRole>>): RoleTracker {
@@ -34,6 +34,7 @@ export function createRoleTracker(named: Readonly<Record<string, ScopedRole>>): 
     nodeStopped(node) {
       for (const { holders } of roles) holders.delete(node);
     },
-    holder: (role) => [...(roles.find(({ name }) => name === role)?.holders ?? [])].pop(),
+    holder: (role, among) =>
+      [...(roles.find(({ name }) => name === role)?.holders ?? [])].findLast((node) => among?.includes(node) !== false),
   };
 }

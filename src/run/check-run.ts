@@ -7,7 +7,7 @@ import type { History } from '../history/history.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { SYSTEMS } from '../systems/registry.js';
 import { countPlannedOperations } from './drivers/scenario-driver.js';
-import { findUnmetExpectations } from './expectations.js';
+import { findUnmetExpectations, stallReason } from './expectations.js';
 import type { RunResult, UnmetExpectation } from './result.js';
 
 /**
@@ -17,7 +17,7 @@ import type { RunResult, UnmetExpectation } from './result.js';
 export function checkRun(
   scenario: Scenario,
   history: History,
-  stopped?: string,
+  stopped = stallReason(history),
   { blackBox, minOk, checkers = [] }: CheckOverrides = {},
   onProgress?: (text: string) => void,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {

@@ -9,10 +9,18 @@ import { formatValueRule, matchesValueRule } from './value-rule.js';
  * steps that did not complete and balances that were not read are not reported.
  */
 export function findUnmetExpectations(scenario: Scenario, history: History, stopped = false): UnmetExpectation[] {
+  // The expected final balances assume that every step has run.
+  if (stallReason(history) !== undefined) return findUnmetSteps(scenario, history, true);
   return [
     ...findUnmetSteps(scenario, history, stopped),
     ...findUnmetBalances(scenario.finally ?? [], history, stopped),
   ];
+}
+
+/** Returns why the scenario's remaining steps were skipped, if an `until` step timed out. */
+export function stallReason(history: History): string | undefined {
+  const row = history.kind.indexOf(history.kindOf('run', 'stalled'));
+  return row < 0 || row >= history.length ? undefined : history.why(row);
 }
 
 function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean): UnmetExpectation[] {

@@ -1,4 +1,4 @@
-import type { PlannedFault } from '../faults/fault.js';
+import type { PlannedFault, WaitCondition } from '../faults/fault.js';
 import type { DurationDistribution } from '../node-api/duration.js';
 
 /** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */
@@ -56,9 +56,17 @@ export type ScenarioStep =
   | OperationStep
   | { together: OperationStep[] }
   | { until: 'settled' }
+  | UntilStep
   | { wait: number }
   /** Starts or ends the fault with this `PlannedFault.number`. */
   | { disturb: 'begin' | 'end'; fault: number };
+
+/** Waits for a condition. If that is a role, the step may define aliases for its holder and for the other candidates. */
+export interface UntilStep {
+  until: WaitCondition;
+  as?: string;
+  others?: string[];
+}
 
 export interface OperationStep {
   client: string;
@@ -67,6 +75,8 @@ export interface OperationStep {
   arguments: Record<string, unknown>;
   /** The delay from the start of a `together` group. If the client is still busy then, the operation waits for it. */
   after?: number;
+  /** If true, the next step starts without waiting for the operation. */
+  background?: boolean;
   /** The step's name in messages. */
   as?: string;
   expect?: AllowedOutcome[];
@@ -93,7 +103,7 @@ export type ScenarioExpectation = { verdict: 'pass' | 'unknown' } | { fail: stri
 export interface ScenarioLimits {
   /** The system counts as settled after this long without activity. */
   quiet: number;
-  /** The maximum time that a run may take to settle. */
+  /** The maximum time that a run may take to settle, and that an `until` step waits. */
   settle: number;
   /** An operation without a reply after this long completes as `info`. */
   timeout: number;

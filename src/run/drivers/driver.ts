@@ -1,3 +1,5 @@
+import type { NodeAliases } from '../../faults/aliases.js';
+import type { WaitCondition } from '../../faults/fault.js';
 import type { Timer } from '../../node-api/program.js';
 import type { ClientOperation } from '../workload/operation.js';
 import type { ClientSession } from '../workload/session.js';
@@ -38,8 +40,12 @@ export interface DriverContext extends WorkloadContext {
   clients: ReadonlyMap<string, Pick<ClientSession, 'perform'>>;
   /** Calls `then` once the system has settled, or with false when the scenario's `limits.settle` expires. */
   awaitSettled(then: (settled: boolean) => void): void;
+  /** Calls `then` with the node that meets the condition, or with undefined when `limits.settle` expires. */
+  awaitCondition(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Records that the driver gives up before its last operation. The run then cannot pass. */
+  recordStall(why: string): void;
   /** Begins or ends the scenario's fault with this number. */
-  toggleFault(what: 'begin' | 'end', fault: number): void;
+  toggleFault(what: 'begin' | 'end', fault: number, aliases?: NodeAliases): void;
   /** Returns the number of events recorded so far. */
   eventCount(): number;
 }

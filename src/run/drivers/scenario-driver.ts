@@ -22,6 +22,8 @@ export function createScenarioDriver(scenario: Pick<Scenario, 'workload' | 'step
         operations: context.operations,
         wait: (ns, then) => void context.schedule(context.now() + ns, then),
         untilSettled: context.awaitSettled,
+        until: context.awaitCondition,
+        onStalled: context.recordStall,
         toggleFault: context.toggleFault,
         onStepDone: () => void stepRows.push(context.eventCount()),
       };

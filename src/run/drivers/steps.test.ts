@@ -18,7 +18,16 @@ function timeline(steps: readonly ScenarioStep[]): string[] {
   const sessions = new Map(['c1', 'c2'].map((client) => [client, session(client)]));
   const operations = { read: {} as ClientOperation, pay: {} as ClientOperation };
   const toggleFault = (what: string, fault: number) => void trace.push(`${now} fault ${fault} ${what}s`);
-  const ports = { sessions, operations, wait, untilSettled: () => {}, toggleFault, onStepDone: () => {} };
+  const ports = {
+    sessions,
+    operations,
+    wait,
+    untilSettled: () => {},
+    until: () => {},
+    onStalled: () => {},
+    toggleFault,
+    onStepDone: () => {},
+  };
   runSteps(steps, ports, () => trace.push(`${now} done`));
   while (pending.length > 0) {
     const next = pending.reduce((a, b) => (b.at < a.at ? b : a));

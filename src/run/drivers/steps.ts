@@ -1,4 +1,6 @@
-import type { OperationStep, ScenarioStep } from '../../scenario/scenario.js';
+import { type NodeAliases, replaceAliases } from '../../faults/aliases.js';
+import type { WaitCondition } from '../../faults/fault.js';
+import type { OperationStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
 import type { ClientOperation } from '../workload/operation.js';
 import type { ClientSession } from '../workload/session.js';
 
@@ -8,52 +10,94 @@ export interface StepPorts {
   /** Calls `then` after `ns` nanoseconds. */
   wait(ns: number, then: () => void): void;
   untilSettled(then: () => void): void;
+  /** See DriverContext.awaitCondition. */
+  until(condition: WaitCondition, then: (node: string | undefined) => void): void;
+  /** Reports that the remaining steps are skipped. */
+  onStalled(why: string): void;
   /** Begins or ends the fault with this number. */
-  toggleFault(what: 'begin' | 'end', fault: number): void;
+  toggleFault(what: 'begin' | 'end', fault: number, aliases: NodeAliases): void;
   onStepDone(step: number): void;
 }
 
-/** Runs a scenario's steps in order. The operations of a `together` step run concurrently, each after its own delay. */
+/**
+ * Runs a scenario's steps in order. The operations of a `together` step run concurrently, each after its own delay.
+ * Calls `done` when the last step and all background operations have finished.
+ */
 export function runSteps(steps: readonly ScenarioStep[], ports: StepPorts, done: () => void): void {
-  const runStep = (index: number): void => {
+  const aliases = new Map<string, string>();
+  /** The unfinished operations of each client. The first one is in progress. */
+  const queues = new Map<string, (() => void)[]>();
+  /** Counts the background operations, and the sequence of steps itself. */
+  let unfinished = 1;
+
+  function finishOne(): void {
+    if (--unfinished === 0) done();
+  }
+
+  function runStep(index: number): void {
     const step = steps[index];
-    if (step === undefined) return done();
+    if (step === undefined) return finishOne();
     const then = (): void => {
       ports.onStepDone(index);
       runStep(index + 1);
     };
     if ('wait' in step) ports.wait(step.wait, then);
-    else if ('until' in step) ports.untilSettled(then);
+    else if ('until' in step) step.until === 'settled' ? ports.untilSettled(then) : runUntil(step, index, then);
     else if ('together' in step) runTogether(step.together, then);
     else if ('disturb' in step) {
-      ports.toggleFault(step.disturb, step.fault);
+      ports.toggleFault(step.disturb, step.fault, aliases);
       then();
-    } else runTogether([step], then);
-  };
+    } else if (step.background) {
+      unfinished++;
+      perform(step, finishOne);
+      then();
+    } else perform(step, then);
+  }
+
+  function runUntil({ until, as, others = [] }: UntilStep, index: number, then: () => void): void {
+    const condition = replaceAliases(until, aliases);
+    ports.until(condition, (node) => {
+      const candidates = 'role' in condition ? condition.among.filter((other) => other !== node) : [];
+      if (node === undefined) {
+        ports.onStalled(`step ${index + 1} timed out waiting for ${describeCondition(condition)}`);
+        return finishOne();
+      }
+      if (as !== undefined) aliases.set(as, node);
+      // Two aliases in `among` may stand for the holder, which leaves fewer other nodes than names.
+      for (const [i, name] of others.entries()) aliases.set(name, candidates[i] ?? node);
+      then();
+    });
+  }
 
   function runTogether(operations: readonly OperationStep[], then: () => void): void {
     let open = operations.length;
-    const busy = new Set<string>();
-    /** Operations that became due while their client was busy. */
-    const queued: OperationStep[] = [];
-
-    function begin(step: OperationStep): void {
-      const { client, at, operation: name, arguments: args } = step;
-      if (busy.has(client)) return void queued.push(step);
-      busy.add(client);
-      ports.sessions.get(client)!.perform({ at, name, operation: ports.operations[name]!, arguments: args }, () => {
-        busy.delete(client);
-        const next = queued.findIndex((one) => one.client === client);
-        if (next >= 0) begin(queued.splice(next, 1)[0]!);
-        if (--open === 0) then();
-      });
-    }
-
     for (const step of operations) {
-      if (step.after === undefined) begin(step);
-      else ports.wait(step.after, () => begin(step));
+      const begin = () => perform(step, () => --open === 0 && then());
+      if (step.after === undefined) begin();
+      else ports.wait(step.after, begin);
     }
   }
 
+  /** Starts an operation as soon as its client is free. */
+  function perform({ client, operation: name, ...step }: OperationStep, then: () => void): void {
+    const { at, args } = replaceAliases({ at: step.at, args: step.arguments }, aliases);
+    const queue = queues.get(client) ?? [];
+    queues.set(client, queue);
+    queue.push(() =>
+      ports.sessions.get(client)!.perform({ at, name, operation: ports.operations[name]!, arguments: args }, () => {
+        queue.shift();
+        queue[0]?.();
+        then();
+      }),
+    );
+    if (queue.length === 1) queue[0]!();
+  }
+
   runStep(0);
+}
+
+function describeCondition(condition: WaitCondition): string {
+  if ('role' in condition) return `one of ${condition.among.join(', ')} to report that it is the ${condition.role}`;
+  const fields = Object.entries(condition.pattern).map(([key, value]) => `${key}: ${value}`);
+  return `{${fields.join(', ')}}`;
 }

@@ -139,6 +139,20 @@ function createDriverContext(active: ActiveRun): DriverContext {
     schedule: run.host.schedule,
     clients: components.clients.sessions,
     awaitSettled: (then) => awaitRunSettled(active, then),
+    awaitCondition(condition, then) {
+      const { host } = run;
+      // The driver continues outside the relay's call stack, and only while the workload is running.
+      const resume = (node?: string) => host.schedule(host.now(), () => run.phase() === 'working' && then(node));
+      const timeout = host.schedule(host.now() + run.scenario.limits.settle, () => {
+        cancel();
+        resume();
+      });
+      const cancel = components.relay.watch(condition, (node) => {
+        timeout.cancel();
+        resume(node);
+      });
+    },
+    recordStall: (why) => void run.record({ v: 'run', k: 'stalled', why }),
     toggleFault: components.relay.step,
     eventCount: () => recorder.count,
   };

@@ -5,13 +5,15 @@ import { describeChoices } from '../validate/phrases.js';
 
 type Checks = Scenario['checks'];
 
-/** Returns the checks that the scenario lists, or the system's default checks if it lists none. */
+/**
+ * Returns the checks that the scenario lists. `default` stands for those of the system's checks that are not listed by
+ * name, so a scenario can also set the options of a default check.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 export function resolveChecks(document: ScenarioDocument, system: System<any> | undefined): Checks {
-  const raw = document.value.checks as (string | Record<string, Record<string, unknown>>)[] | undefined;
-  if (raw === undefined) return (system?.spec.checks ?? []).map((name) => ({ name, options: {}, named: false }));
+  const raw = (document.value.checks ?? ['default']) as (string | Record<string, Record<string, unknown>>)[];
   const seen = new Set<string>();
-  return raw.map((check, i) => {
+  const listed = raw.map((check, i) => {
     const [name, options] = typeof check === 'string' ? [check, {}] : Object.entries(check)[0]!;
     if (seen.has(name))
       document.report({
@@ -22,6 +24,10 @@ export function resolveChecks(document: ScenarioDocument, system: System<any> | 
     seen.add(name);
     return { name, options, named: true };
   });
+  const defaults = (system?.spec.checks ?? []).filter((name) => !seen.has(name));
+  return listed.flatMap((check) =>
+    check.name === 'default' ? defaults.map((name) => ({ name, options: {}, named: false })) : [check],
+  );
 }
 
 /** Resolves `expect`. Every expected violation must belong to one of the scenario's checks. */

@@ -5,6 +5,7 @@ import {
   type FaultTrigger,
   type MessagePattern,
   type PlannedFault,
+  type TriggerPattern,
 } from '../../faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
@@ -17,7 +18,7 @@ import { resolveDuration, resolvePositiveDuration, resolveSpan } from './duratio
 type RawMap = Record<string, unknown>;
 
 /** The names that a fault or a message pattern may use. */
-interface KnownNames extends FaultTargets {
+export interface KnownNames extends FaultTargets {
   /** The system's message types and local event kinds. Both are empty if the system is unknown. */
   messages: readonly string[];
   events: readonly string[];
@@ -43,13 +44,20 @@ export function resolveFaults(
   return paths.flatMap((path, i) => {
     if (!document.isValid(path)) return [];
     const entry = path.reduce((value: unknown, key) => (value as RawMap)[key], document.value) as RawMap;
-    const planned = resolveFault(document, registry, names, entry, path);
+    const aliases = path[0] === 'steps' ? aliasesBefore(steps, path[1] as number) : [];
+    const planned = resolveFault(document, registry, { ...names, aliases }, entry, path);
     return planned === undefined ? [] : [{ number: i + 1, ...planned }];
   });
 }
 
 export function isFaultStep(step: unknown): boolean {
   return typeof step === 'object' && step !== null && 'fault' in step;
+}
+
+/** Returns the aliases that the steps before `index` define. */
+function aliasesBefore(steps: unknown, index: number): string[] {
+  const earlier = (steps as (RawMap | null)[]).slice(0, index).filter((step) => step?.until !== undefined);
+  return earlier.flatMap((step) => [step!.as, step!.others].flat()).filter((name) => typeof name === 'string');
 }
 
 function listIn(raw: unknown): unknown[] {
@@ -66,7 +74,9 @@ function resolveFault(
   const name = Object.keys(entry).find((key) => Object.hasOwn(registry, key))!;
   const fault = registry[name]!;
   const isFromStep = path[0] === 'steps';
-  const trigger = isFromStep ? { step: true as const } : resolveTrigger(document, names, fault, entry, path);
+  const trigger = isFromStep
+    ? resolveStepTrigger(document, names, entry, path)
+    : resolveTrigger(document, names, fault, entry, path);
   const lasts = entry.for === undefined ? undefined : resolvePositiveDuration(document, [...path, 'for'], entry.for);
   checkScope(document, fault, entry, path);
   const only =
@@ -78,14 +88,14 @@ function resolveFault(
     const message = `${name} is not supported on host: ${names.host}: ${why}`;
     document.report({ path: [...path, name], key: true, message, expected: 'another fault, or another host' });
   }
-  const { for: _, ...withoutDuration } = entry;
+  const { for: _for, when: _when, ...withoutTiming } = entry;
   return {
     fault: name,
     options: options.value,
     trigger,
     ...(lasts !== undefined && { lasts }),
     ...(only && { only }),
-    ...(isFromStep && { entry: withoutDuration }),
+    ...(isFromStep && { entry: withoutTiming }),
   };
 }
 
@@ -96,7 +106,7 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
     const message = `"only" has no effect on ${name}, which does not act on messages`;
     document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
   }
-  if (entry.when === undefined || entry.for !== undefined || fault.lasting) return;
+  if (entry.when === undefined || entry.for !== undefined || fault.lasting || path[0] === 'steps') return;
   if ((entry.when as RawMap).event !== undefined) {
     const message = `${name} acts on messages, so it needs a duration when a local event triggers it`;
     document.report({ path: [...path, 'when'], key: true, message, expected: '"for: DURATION" next to "when"' });
@@ -105,6 +115,16 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
     const expected = 'the whole pattern in "when", or "for: DURATION"';
     document.report({ path: [...path, 'only'], key: true, message, expected });
   }
+}
+
+function resolveStepTrigger(
+  document: ScenarioDocument,
+  names: KnownNames,
+  { when }: RawMap,
+  path: FieldPath,
+): FaultTrigger {
+  if (when === undefined) return { step: true };
+  return { step: true, when: resolveTriggerPattern(document, names, when as RawMap, [...path, 'when']) };
 }
 
 function resolveTrigger(
@@ -132,23 +152,32 @@ function resolveTrigger(
     document.report({ path, message: 'the fault has no trigger', expected });
     return undefined;
   }
-  const when = entry.when as RawMap;
-  if (when.event !== undefined) return resolveEventTrigger(document, names, when, [...path, 'when']);
+  return { when: resolveTriggerPattern(document, names, entry.when as RawMap, [...path, 'when']) };
+}
+
+/** Resolves the value of `when`, or the pattern of an `until` step. */
+export function resolveTriggerPattern(
+  document: ScenarioDocument,
+  names: KnownNames,
+  when: RawMap,
+  path: FieldPath,
+): TriggerPattern {
+  if (when.event !== undefined) return resolveEventTrigger(document, names, when, path);
   if (when.node !== undefined) {
-    const message = '"node" selects the node that reports an event, but "when" has no "event"';
+    const message = `"node" selects the node that reports an event, but "${path.at(-1)}" has no "event"`;
     document.report({
-      path: [...path, 'when', 'node'],
+      path: [...path, 'node'],
       key: true,
       message,
       expected: 'event: KIND next to it, or "from" to select the sender of a message',
     });
   }
-  const pattern = resolvePattern(document, names, when, [...path, 'when']);
+  const pattern = resolvePattern(document, names, when, path);
   if (when.nth !== undefined && pattern.message === undefined) {
-    const message = '"nth" counts messages of one type, but "when" has no "message"';
-    document.report({ path: [...path, 'when', 'nth'], key: true, message, expected: 'message: TYPE next to it' });
+    const message = `"nth" counts messages of one type, but "${path.at(-1)}" has no "message"`;
+    document.report({ path: [...path, 'nth'], key: true, message, expected: 'message: TYPE next to it' });
   }
-  return { when: { ...pattern, ...(when.nth !== undefined && { nth: when.nth as number }) } };
+  return { ...pattern, ...(when.nth !== undefined && { nth: when.nth as number }) };
 }
 
 function resolveEventTrigger(
@@ -156,7 +185,7 @@ function resolveEventTrigger(
   names: KnownNames,
   when: RawMap,
   path: FieldPath,
-): FaultTrigger {
+): TriggerPattern {
   const unexpected = ['message', 'from', 'to'].find((key) => when[key] !== undefined);
   if (unexpected !== undefined) {
     const message = `"event" and "${unexpected}" cannot be combined`;
@@ -172,17 +201,16 @@ function resolveEventTrigger(
   if (names.events.length > 0 && !names.events.includes(event)) {
     document.report({ path: [...path, 'event'], ...unknownNameFields('local event', event, names.events) });
   }
-  if (node !== undefined && !names.nodes.includes(node)) {
-    document.report({ path: [...path, 'node'], ...unknownParticipant('node', node, names.nodes) });
+  const nodes = [...names.nodes, ...(names.aliases ?? [])];
+  if (node !== undefined && !nodes.includes(node)) {
+    document.report({ path: [...path, 'node'], ...unknownParticipant('node', node, nodes) });
   }
-  return {
-    when: { event, ...(node !== undefined && { node }), ...(when.nth !== undefined && { nth: when.nth as number }) },
-  };
+  return { event, ...(node !== undefined && { node }), ...(when.nth !== undefined && { nth: when.nth as number }) };
 }
 
 function resolvePattern(document: ScenarioDocument, names: KnownNames, raw: RawMap, path: FieldPath): MessagePattern {
   const pattern: MessagePattern = {};
-  const participants = [...names.nodes, ...names.clients];
+  const participants = [...names.nodes, ...names.clients, ...(names.aliases ?? [])];
   const valid = { message: names.messages, from: participants, to: participants };
   for (const key of ['message', 'from', 'to'] as const) {
     if (raw[key] === undefined) continue;
@@ -212,14 +240,14 @@ function resolveOptions(
   fault: Fault,
   name: string,
   entry: RawMap,
-  { nodes, clients, roles = [], areRolesUnknown }: KnownNames,
+  { nodes, clients, roles = [], aliases = [], areRolesUnknown }: KnownNames,
   path: FieldPath,
 ): { value: unknown } | undefined {
   if (isSpanSchema(fault.schema)) resolveSpan(document, [...path, name], entry[name]);
   if (!document.isValid([...path, name])) return undefined;
   const siblings = Object.entries(entry).filter(([key]) => key !== name && !Object.hasOwn(FAULT_TIMING_SCHEMAS, key));
   try {
-    return { value: fault.resolve(entry[name], Object.fromEntries(siblings), { nodes, clients, roles }) };
+    return { value: fault.resolve(entry[name], Object.fromEntries(siblings), { nodes, clients, roles, aliases }) };
   } catch (error) {
     if (!(error instanceof FaultError)) throw error;
     const { message, unknown } = error;

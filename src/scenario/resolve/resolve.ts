@@ -1,4 +1,4 @@
-import { NODE_KINDS } from '../../history/event.js';
+import { HARNESS, NODE_KINDS } from '../../history/event.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { ConfigError, type System } from '../../systems/system.js';
@@ -30,7 +30,28 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const groups = config && system?.groups?.(config, nodes);
   const known = groups && holdersOf({ groups, nodes, spec: system!.spec });
   const holders = (account: string) => known?.nodes[known.ofAccount(account)] ?? nodes;
+  const roles = system === undefined ? {} : rolesOf({ spec: system.spec, ...(groups && { groups }) });
+  const names = {
+    nodes,
+    clients,
+    roles: Object.keys(roles),
+    areRolesUnknown: system?.groups !== undefined && groups === undefined,
+    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
+    events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
+    host: value.host,
+  };
   const steps = resolveSteps(document, {
+    known: names,
+    roles,
+    reserved: [
+      HARNESS,
+      nodes,
+      clients,
+      names.roles,
+      names.messages,
+      names.events,
+      Object.keys(registries.faults),
+    ].flat(),
     system,
     nodes,
     accounts: accounts ?? [],
@@ -41,15 +62,6 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const finalStates = resolveFinally(document, accounts);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system) : [];
   const network = document.isValid(['network']) ? resolveNetwork(document) : undefined;
-  const names = {
-    nodes,
-    clients,
-    roles: system === undefined ? [] : Object.keys(rolesOf({ spec: system.spec, ...(groups && { groups }) })),
-    areRolesUnknown: system?.groups !== undefined && groups === undefined,
-    messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
-    events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
-    host: value.host,
-  };
 
   return {
     name: String(value.scenario),

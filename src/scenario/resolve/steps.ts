@@ -11,13 +11,13 @@ import { unknownNameFields } from '../validate/unknown-name.js';
 import { resolveDuration } from './durations.js';
 import { isFaultStep } from './faults.js';
 import { possibleResults } from './possible-results.js';
+import { resolveUntilStep, type UntilContext } from './until.js';
 import { resolveValueRule } from './value-rules.js';
 
 type RawMap = Record<string, unknown>;
 
 /** State shared by all steps while they are resolved. */
-interface StepContext {
-  document: ScenarioDocument;
+interface StepContext extends UntilContext {
   // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
   system: System<any> | undefined;
   nodes: readonly string[];
@@ -36,11 +36,11 @@ interface StepContext {
 /** Resolves the steps that passed schema validation. Returns undefined if the scenario has no steps. */
 export function resolveSteps(
   document: ScenarioDocument,
-  about: Omit<StepContext, 'document' | 'names' | 'faults'>,
+  about: Omit<StepContext, 'document' | 'names' | 'faults' | 'aliases'>,
 ): ScenarioStep[] | undefined {
   const raw = document.value.steps;
   if (!Array.isArray(raw)) return undefined;
-  const context: StepContext = { ...about, document, names: new Set(), faults: new Map() };
+  const context: StepContext = { ...about, document, names: new Set(), faults: new Map(), aliases: new Map() };
   const listed = Array.isArray(document.value.faults) ? document.value.faults.length : 0;
   for (const [i, step] of raw.entries()) if (isFaultStep(step)) context.faults.set(i, listed + context.faults.size + 1);
   return raw.flatMap((step, i) => (document.isValid(['steps', i]) ? [resolveStep(context, step, ['steps', i])] : []));
@@ -48,7 +48,7 @@ export function resolveSteps(
 
 function resolveStep(context: StepContext, step: RawMap, path: FieldPath): ScenarioStep {
   if ('wait' in step) return { wait: resolveDuration(context.document, [...path, 'wait'], step.wait) };
-  if ('until' in step) return { until: 'settled' };
+  if ('until' in step) return resolveUntilStep(context, step, path);
   if ('fault' in step) return { disturb: 'begin', fault: resolveFaultStep(context, step, path) };
   if ('heal' in step) return { disturb: 'end', fault: resolveHealStep(context, String(step.heal), path) };
   if (!('together' in step)) return resolveOperation(context, step, path);
@@ -106,15 +106,16 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
       expected: 'another name, such as c1',
     });
   }
-  if (step.at !== undefined && !nodes.includes(step.at as string))
-    document.report({ path: [...path, 'at'], ...unknownNameFields('node', String(step.at), nodes) });
+  const targets = [...nodes, ...context.aliases.keys()];
+  if (step.at !== undefined && !targets.includes(step.at as string))
+    document.report({ path: [...path, 'at'], ...unknownNameFields('node', String(step.at), targets) });
   if (step.as !== undefined) registerName(context, step.as as string, path);
 
   const [operation, raw] =
     typeof step.do === 'string' ? [step.do, {}] : (Object.entries(step.do as RawMap)[0] as [string, RawMap]);
   // A step that expects `fail` may name a nonexistent node or account on purpose.
   const allowsUnknownNames = context.allowUnknownNames || [step.expect].flat().includes('fail');
-  const known = allowsUnknownNames ? { ...context, nodes: [], accounts: [] } : context;
+  const known = allowsUnknownNames ? { ...context, nodes: [], accounts: [] } : { ...context, nodes: targets };
   const args = resolveArguments(known, operation, raw, step.do, [...path, 'do']);
   const [account] = system === undefined ? [] : accountsInArguments(system.operations[operation]!, args);
   const holders = account === undefined ? nodes : context.holders(account);
@@ -127,6 +128,7 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
     at: (step.at as string | undefined) ?? holders[0]!,
     operation,
     arguments: args,
+    ...(step.background === true && { background: true }),
     ...(step.as !== undefined && { as: step.as as string }),
     ...(step.expect !== undefined && {
       expect: resolveAllowedOutcomes(document, step.expect, [...path, 'expect'], results),
@@ -137,18 +139,14 @@ function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): 
 
 /** Checks that the node that receives an operation holds the operation's account. */
 function checkHolder(
-  { document, nodes, holders, allowUnknownNames }: StepContext,
+  { document, nodes, aliases, holders, allowUnknownNames }: StepContext,
   node: unknown,
   account: string | undefined,
   path: FieldPath,
 ): void {
-  if (
-    allowUnknownNames ||
-    account === undefined ||
-    !nodes.includes(node as string) ||
-    holders(account).includes(node as string)
-  )
-    return;
+  const candidates = aliases.get(node as string) ?? nodes.filter((one) => one === node);
+  if (allowUnknownNames || account === undefined || candidates.length === 0) return;
+  if (candidates.some((one) => holders(account).includes(one))) return;
   const expected = `${joinWithOr(holders(account))}, or no "${path.at(-1)}"`;
   document.report({ path, message: `${node} does not hold account ${account}`, expected });
 }

@@ -4,11 +4,12 @@ import { embedSchema, type GrammarSchema, listSchema, recordSchema } from './def
 export function checksSchema(registries: CompleteRegistries): GrammarSchema {
   const names = Object.keys(registries.checkers);
   return {
-    description: "The checks to run, each as a checker name or as {name: options}. Default: the system's own checks.",
+    description:
+      'The checks to run, each as a checker name or as {name: options}. The name "default" stands for the system\'s own checks, which also run if there is no list.',
     ...listSchema({
       title: 'check',
       anyOf: [
-        { title: 'checker', enum: names },
+        { title: 'checker', enum: [...names, 'default'] },
         ...Object.entries(registries.checkers).map(([name, { options }]) =>
           recordSchema({ [name]: options === undefined ? recordSchema({}, []) : embedSchema(options) }, [name]),
         ),

@@ -9,10 +9,9 @@ const pattern: Record<string, GrammarSchema> = {
   to: { ...participant, description: 'The receiver of the message.' },
 };
 
-/** The keys that define when a fault starts. */
-const triggerKeys: Record<string, GrammarSchema> = {
-  at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
-  when: recordSchema(
+/** Returns the schema of a pattern that matches messages or local events. `byDefault` says which matches count. */
+export function triggerPatternSchema(byDefault: string, description: string): GrammarSchema {
+  return recordSchema(
     {
       ...pattern,
       event: {
@@ -22,12 +21,21 @@ const triggerKeys: Record<string, GrammarSchema> = {
       },
       node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
       nth: {
-        description: 'Triggers only on the nth match, counted from 1. Default: every match.',
+        description: `Triggers only on the nth match, counted from 1. Default: ${byDefault}.`,
         type: 'integer',
         minimum: 1,
       },
     },
     [],
+    description,
+  );
+}
+
+/** The keys that define when a fault starts. */
+const triggerKeys: Record<string, GrammarSchema> = {
+  at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
+  when: triggerPatternSchema(
+    'every match',
     'Starts the fault at a matching message or local event. Without "for", a fault such as delay or loss applies only ' +
       'to the matching messages. With "for", it stays active for that duration and is not limited to them.',
   ),
@@ -54,9 +62,13 @@ export function faultsSchema(registries: CompleteRegistries): GrammarSchema {
   };
 }
 
-/** Returns the schema of a fault that a step starts. It has no trigger. */
+/** Returns the schema of a fault that a step starts. */
 export function stepFaultSchema(registries: CompleteRegistries): GrammarSchema {
-  return faultSchema(registries, scopeKeys, '{partition: [[n1], [n2, n3]]}');
+  const when = triggerPatternSchema(
+    'the first',
+    'Postpones the fault until a matching message or local event, counted from this step. The next step does not wait.',
+  );
+  return faultSchema(registries, { when, ...scopeKeys }, '{partition: [[n1], [n2, n3]]}');
 }
 
 function faultSchema(

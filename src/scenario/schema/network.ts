@@ -40,7 +40,7 @@ export const LIMITS_SCHEMA: GrammarSchema = {
       settle: {
         ...schemaRef('duration'),
         description:
-          'The maximum time that the run may take to settle. Default: 30s, or ten times the longest idle time if that is longer.',
+          'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time if that is longer.',
       },
       timeout: {
         ...schemaRef('duration'),

@@ -1,5 +1,6 @@
 import type { System } from '../../systems/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
+import { triggerPatternSchema } from './faults.js';
 
 /** The outcomes that a step can expect. */
 export const STEP_OUTCOMES = ['ok', 'refused', 'fail', 'info'] as const;
@@ -76,10 +77,37 @@ const after: GrammarSchema = {
     'Delays the operation from the start of the group. If its client is still busy, it waits. Default: no delay.',
 };
 
+const background: GrammarSchema = {
+  type: 'boolean',
+  description: "Starts the next step without waiting for this operation. The client's next operation does wait for it.",
+};
+
+const untilStep = recordSchema(
+  {
+    until: {
+      description: 'settled, a role such as "leader of g1", or a pattern for a message or local event.',
+      anyOf: [
+        { title: 'condition', type: 'string' },
+        triggerPatternSchema('the first', 'A message or local event, counted from this step.'),
+      ],
+      examples: ['settled', 'leader of g1', '{message: TYPE, from: NODE}', '{event: KIND, node: NODE}'],
+    },
+    among: {
+      ...listSchema({ title: 'node', type: 'string' }),
+      uniqueItems: true,
+      description: 'Waits until one of these nodes holds the role. Default: all nodes that can hold it.',
+    },
+    as: { ...schemaRef('id'), description: 'An alias by which later steps can name the node that holds the role now.' },
+    others: { ...listSchema(schemaRef('id')), description: 'Aliases for the remaining nodes of "among", in order.' },
+  },
+  ['until'],
+  'Waits until the system has settled, a node holds a role, or a message or local event occurs.',
+);
+
 /** Returns the schema of `steps`. If `system` is undefined, any operation is accepted. */
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.
 export function stepsSchema(system: System<any> | undefined): GrammarSchema {
-  const operation = operationStep(system);
+  const operation = operationStep(system, { background });
   const items = {
     title: 'step',
     anyOf: [
@@ -89,7 +117,7 @@ export function stepsSchema(system: System<any> | undefined): GrammarSchema {
         ['together'],
         'Runs operations concurrently. The next step waits for all of them.',
       ),
-      recordSchema({ until: { enum: ['settled'] } }, ['until'], 'Waits until the system has settled.'),
+      untilStep,
       recordSchema({ wait: schemaRef('duration') }, ['wait'], 'Waits for this long.'),
       recordSchema(
         {
