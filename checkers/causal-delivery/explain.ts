@@ -8,8 +8,8 @@ import { formatBrokenAssumption } from '../core/preconditions.js';
 import type { ApplicationDeliveries } from './deliveries.js';
 
 /**
- * Reports that delivery `k` is late. Delivery `earlier`, at the same process, was of a message that causally depends on
- * it or that the same node sent after it.
+ * Reports that a process made delivery `earlier` before delivery `k`, although the message of `k` was sent first by the
+ * same process (fifo) or causally precedes the other message (causal).
  */
 export function reportLateDelivery(
   deliveries: ApplicationDeliveries,

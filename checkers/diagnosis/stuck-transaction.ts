@@ -177,8 +177,8 @@ function notProposed(progress: ClusterProgress): Explanation | undefined {
 }
 
 /**
- * Describes what happened to the given messages. `leader` is set if one of them reached the cluster's leader at the
- * time.
+ * Describes what happened to the given messages. `leader` is the node that received one of them while it led the
+ * cluster.
  */
 function traceDelivery(
   { trace, request, group, end }: ClusterProgress,

@@ -13,8 +13,8 @@ import { step } from '../core/findings.js';
 
 /**
  * Monotonic reads (Terry et al. 1994): once a session has observed a write, all its later reads must contain that
- * write. A write's result counts as an observation of the state that it was applied to. That state itself is checked by
- * monotonic-writes and writes-follow-reads.
+ * write. A write's result counts as an observation of the state that it was applied to. Whether that state contains
+ * the session's earlier writes and observations is left to monotonic-writes and writes-follow-reads.
  */
 export const monotonicReads: Checker = {
   name: 'monotonic-reads',

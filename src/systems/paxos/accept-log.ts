@@ -84,7 +84,7 @@ export function createAcceptLog(initialTrimmedTo = 0): AcceptLog {
     },
     markChosen({ number, phase }, ballot) {
       const stored = slots[phase].get(number);
-      // Once a value is chosen, every later ballot proposes that same value.
+      // A value stored in `ballot` or later must be the chosen one. A value from an earlier ballot may differ.
       if (stored === undefined || isBallotBelow(stored.ballot, ballot)) return false;
       chosen[phase].add(number);
       return true;

@@ -23,6 +23,9 @@ export function certifyExhausted(
       `no order is valid, but the proof involves more than ${MAX_VERIFIABLE_TRANSACTIONS} transactions`,
     );
   if (!violateInIsolation(analysis, level, involved))
-    return noCertificate(level, 'no order is valid, but the involved transactions alone do not prove it');
+    return noCertificate(
+      level,
+      'no order is valid, but the involved transactions could not be shown to fail without the rest of the log',
+    );
   return { kind: 'exhausted', level, transactions: [...involved] };
 }
