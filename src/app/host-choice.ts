@@ -65,14 +65,19 @@ function validateBroker(given: string, from: string): void {
     parseBrokerChoice(given);
     return;
   } catch {
-    // The parser's message may contain a password, so a separate message is built below.
+    // The message below also names the flag or variable.
   }
+  // In malformed text a password could be anywhere, so only a plain host and port are quoted.
+  const isQuotable = /^([a-z]+:\/\/)?[\w.-]*(:\d{1,5})?$/i.test(given);
   const suggestion = didYouMean(given, ['embedded', 'server']);
+  const what = isQuotable ? `"${given}" in ${from}` : `in ${from} (not shown, because it may contain a password)`;
   throw new UsageError(
-    `invalid broker "${withoutCredentials(given)}" in ${from}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
+    `invalid broker ${what}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
   );
 }
 
-function withoutCredentials(url: string): string {
-  return url.replace(/\/\/[^@/]*@/g, '//');
+/** Formats a valid broker from its parsed servers, so that no part of a login can remain. */
+function withoutCredentials(broker: string): string {
+  const choice = parseBrokerChoice(broker);
+  return typeof choice === 'string' ? choice : choice.servers.join(',');
 }

@@ -2,6 +2,7 @@ import { CheckerError } from '../../checkers/core/checker.js';
 import { FaultError } from '../faults/fault.js';
 import { HistoryError } from '../history/io/errors.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
+import { redactUrls } from '../support/redact.js';
 import { AssignmentInputError, ConfigError } from '../systems/system.js';
 import { UsageError } from './usage-error.js';
 import { fileSystemErrorMessage } from './write-errors.js';
@@ -17,7 +18,13 @@ const USER_ERRORS = [
   AssignmentInputError,
 ];
 
-/** Returns the message for an error in the user's input or environment, or undefined for a bug in Touchstone. */
+/**
+ * Returns the message for an error in the user's input or environment, or undefined for a bug in Touchstone. Messages
+ * quote arguments, and a misplaced argument can be a broker's URL, so logins are masked.
+ */
 export function userErrorMessage(error: unknown): string | undefined {
-  return USER_ERRORS.some((kind) => error instanceof kind) ? (error as Error).message : fileSystemErrorMessage(error);
+  const message = USER_ERRORS.some((kind) => error instanceof kind)
+    ? (error as Error).message
+    : fileSystemErrorMessage(error);
+  return message === undefined ? undefined : redactUrls(message);
 }

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { VERSION } from '../support/package-root.js';
+import { redactUrls } from '../support/redact.js';
 import type { AddCommand } from './command.js';
 import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
@@ -62,7 +63,11 @@ async function createProgram(
     .version(VERSION, '-V, --version')
     .showHelpAfterError('(use --help for usage)')
     .exitOverride()
-    .configureOutput({ writeOut: console.out, writeErr: console.err })
+    .configureOutput({
+      writeOut: console.out,
+      writeErr: console.err,
+      outputError: (text, write) => write(redactUrls(text)),
+    })
     .addHelpText('after', HELP);
   for (const command of commands) (await COMMANDS[command]!())(program, console, finish);
   return program;

@@ -7,20 +7,33 @@ export interface BrokerAddress {
   credentials: NatsCredentials | undefined;
 }
 
-const EXPECTED = 'expected "embedded", "server" or a URL such as nats://user:password@127.0.0.1:4222';
+const HOST = /^([\p{L}\p{N}_.-]+|\[[\da-f:.]+\])(:\d*)?\/?$/iu;
 
 /**
- * Parses `nats://user:password@host:port,nats://host:port`. As in NATS clients, the first server's credentials apply to
- * all, a user without a password is a token, and `tls://` requires TLS. Throws an error that gives the expected format.
+ * Parses `nats://user:password@host:port,nats://host:port`. As in NATS clients, the first credentials apply to all
+ * servers, a user without a password is a token, and `tls://` requires TLS. A login ends at the last `@`, so a password
+ * need not be escaped. Throws an error that gives the expected format, and does not quote the text.
  */
 export function parseBrokerAddress(text: string): BrokerAddress {
-  const parts = text.split(',').map((part) => /^(?:(nats|tls):\/\/)?(?:([^@]*)@)?([^@/?#\s]+)\/?$/.exec(part.trim()));
-  const [first] = parts;
-  if (first?.[1] === undefined || parts.includes(null)) throw new Error(`invalid broker "${text}": ${EXPECTED}`);
-  const [, scheme, login] = first;
-  const servers = parts.map((part) => `${part![1] ?? scheme}://${part![3]}`);
-  if (!servers.every((server) => URL.canParse(server))) throw new Error(`invalid broker "${text}": ${EXPECTED}`);
+  const servers: string[] = [];
+  let login: string | undefined;
+  for (const url of text.trim().split(/\s*,\s*(?=(?:nats|tls):\/\/)/)) {
+    const [, scheme, ownLogin, hosts] = /^(nats|tls):\/\/(?:(.*)@)?(.*)$/s.exec(withoutRepeatedLogin(url)) ?? [];
+    login ??= ownLogin;
+    for (const host of (hosts ?? '').split(',').map((part) => part.trim())) {
+      const server = `${scheme}://${host.replace(/\/$/, '')}`;
+      if (!HOST.test(host) || !URL.canParse(server))
+        throw new Error('invalid broker: expected "embedded", "server" or a URL such as nats://127.0.0.1:4222');
+      servers.push(server);
+    }
+  }
   return { servers, credentials: login === undefined ? undefined : parseCredentials(login) };
+}
+
+/** A list may repeat the login without the scheme: `nats://token@a,token@b`. */
+function withoutRepeatedLogin(url: string): string {
+  const [, login] = /\/\/([^@]*@)/.exec(url) ?? [];
+  return login === undefined ? url : url.replaceAll(`,${login}`, ',');
 }
 
 function parseCredentials(login: string): NatsCredentials {

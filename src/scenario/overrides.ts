@@ -1,3 +1,4 @@
+import { redactUrls } from '../support/redact.js';
 import type { Scenario } from './scenario.js';
 import { ScenarioError } from './scenario-error.js';
 
@@ -14,7 +15,11 @@ export function withNodeCommand(scenario: Scenario, command: readonly string[]):
   return {
     ...scenario,
     nodes: scenario.nodes.map(({ id }) => ({ id, run })),
-    source: { ...documentOf(scenario), nodes: { ...(count !== undefined && { count }), run } },
+    // The source is recorded in the history.
+    source: {
+      ...documentOf(scenario),
+      nodes: { ...(count !== undefined && { count }), run: { command: command.map(redactUrls) } },
+    },
   };
 }
 

@@ -11,6 +11,7 @@ import type { RunResult } from '../../run/result.js';
 import { runScenario } from '../../run/run.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
+import { redactUrls } from '../../support/redact.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { parseIntegerFlag } from '../flags/numbers.js';
 import { formatRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';
@@ -129,5 +130,5 @@ function checkerFlags(names: readonly string[] = []): string[] {
 }
 
 function optionalFlag(flag: string, value: string | undefined): string[] {
-  return value === undefined ? [] : [flag, value];
+  return value === undefined ? [] : [flag, redactUrls(value)];
 }

@@ -112,7 +112,9 @@ export function launchNode(
       TOUCHSTONE_DATA_DIR: plan.dataFolder,
     };
     const { command, folder } = plan;
-    process = startProcess({ command, environment, folder, name: `${node}.${incarnation}` }, drainAndFinish);
+    // The passwords of Touchstone's own brokers expire with the run.
+    const secret = broker.kind === 'url' ? (credentials?.password ?? credentials?.user) : undefined;
+    process = startProcess({ command, environment, folder, name: `${node}.${incarnation}`, secret }, drainAndFinish);
     listener.started(connection);
   }
 

@@ -22,6 +22,8 @@ export interface NodeProcessOptions {
   /** Output is written to `<folder>/<name>.out.log` and `<folder>/<name>.err.log`. */
   folder: string;
   name: string;
+  /** A password or token in `environment` that must not appear in the logs. */
+  secret?: string | undefined;
 }
 
 /** Time between SIGTERM and SIGKILL. */
@@ -35,12 +37,12 @@ const DRAIN_TIMEOUT_MS = 250;
  * has exited, its group has been killed and its output has been read, or after it has failed to start.
  */
 export function startProcess(
-  { command, environment, folder, name }: NodeProcessOptions,
+  { command, environment, folder, name, secret }: NodeProcessOptions,
   onExit: (status: ExitStatus) => void,
 ): NodeProcess {
   const [program, ...args] = command as [string, ...string[]];
-  const out = createOutputFile(join(folder, `${name}.out.log`));
-  const err = createOutputFile(join(folder, `${name}.err.log`));
+  const out = createOutputFile(join(folder, `${name}.out.log`), secret);
+  const err = createOutputFile(join(folder, `${name}.err.log`), secret);
   const child: ChildProcess = spawn(program, args, {
     detached: true,
     env: { ...inheritedEnvironment(), ...environment },

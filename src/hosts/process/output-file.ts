@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { createStreamRedactor } from '../../support/redact.js';
 
 /** Size limit of a log file. */
 const MAX_LOG_BYTES = 4 * 1024 * 1024;
@@ -13,8 +14,9 @@ export interface OutputFile {
   close(): void;
 }
 
-/** Creates the log file, or throws if that fails. */
-export function createOutputFile(path: string): OutputFile {
+/** Creates the log file, or throws if that fails. `secret` is masked in the file and in the tail. */
+export function createOutputFile(path: string, secret?: string): OutputFile {
+  const redact = secret === undefined || secret === '' ? undefined : createStreamRedactor(secret);
   const file = openSync(path, 'w');
   let remaining = MAX_LOG_BYTES;
   let closed = false;
@@ -40,11 +42,12 @@ export function createOutputFile(path: string): OutputFile {
     capture(stream) {
       source = stream;
       stream.on('error', () => {});
-      stream.on('data', onData);
+      stream.on('data', (chunk: Buffer) => onData(redact?.(chunk) ?? chunk));
     },
     tail: () => tail.toString('utf8').trim(),
     close() {
       if (closed) return;
+      if (redact !== undefined) onData(redact());
       closed = true;
       source?.destroy();
       closeSync(file);
