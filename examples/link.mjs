@@ -3,7 +3,11 @@ import { connect, headers } from 'nats';
 
 const { TOUCHSTONE_OUT: out, TOUCHSTONE_EVENTS: events, TOUCHSTONE_IN: inbox } = process.env;
 const { TOUCHSTONE_NATS_URL: servers, TOUCHSTONE_NATS_USER: user, TOUCHSTONE_NATS_PASSWORD: pass } = process.env;
-const broker = await connect({ servers, user, pass, reconnect: false });
+// The nats package reads neither a token nor the host for the certificate check from the URL.
+const { protocol, hostname, username } = new URL(servers);
+const token = decodeURIComponent(username) || undefined;
+const tls = protocol === 'tls:' ? { host: hostname.replace(/^\[|\]$/g, '') } : undefined;
+const broker = await connect({ servers: servers.replace(/\/\/.*@/, '//'), user, pass, token, tls, reconnect: false });
 
 export const id = process.env.TOUCHSTONE_NODE;
 

@@ -1,4 +1,4 @@
-import { connect as dial, type ErrorCode, Events, type Msg, type NatsConnection, NatsError } from 'nats';
+import { connect as dial, ErrorCode, Events, type Msg, type NatsConnection, NatsError, type TlsOptions } from 'nats';
 
 /** A minimal NATS client. This is the only module that uses the `nats` package. */
 
@@ -49,12 +49,14 @@ export function encodeHeaders(lines: string): EncodedHeaders {
 
 /**
  * Connects to a broker. The client never reconnects. `credentials` is a separate argument because the `nats` package
- * ignores credentials in a URL. Rejects with an error that names the URL.
+ * ignores credentials in a URL. Rejects with an error that names the URL, which is a NoTlsError if TLS is required but
+ * not offered.
  */
 export async function connectNats(
   url: string,
   credentials: NatsCredentials | undefined,
   name: string,
+  requireTls = url.startsWith('tls:'),
 ): Promise<NatsClient> {
   let connection: NatsConnection;
   try {
@@ -67,11 +69,14 @@ export async function connectNats(
       pingInterval: 10_000,
       maxPingOut: 2,
       // Without this option, the package would accept a server without TLS and send it the password in cleartext.
-      ...(url.startsWith('tls:') && { tls: {} }),
+      ...(requireTls && { tls: tlsOptionsFor(url) }),
       ...loginOf(credentials),
     });
   } catch (error) {
-    throw new Error(`cannot connect to the NATS broker at ${url}: ${describeError(error)}`);
+    const message = `cannot connect to the NATS broker at ${url}: ${describeError(error)}`;
+    throw (error as NatsError).code === ErrorCode.ServerOptionNotAvailable
+      ? new NoTlsError(message)
+      : new Error(message);
   }
   const endListeners: ((reason: string) => void)[] = [];
   const errorListeners: ((error: string) => void)[] = [];
@@ -140,6 +145,17 @@ export async function connectNats(
       await Promise.race([connection.close(), closed]).catch(() => undefined);
     },
   };
+}
+
+/** The server does not offer TLS. No credentials were sent to it. */
+export class NoTlsError extends Error {}
+
+/**
+ * The package passes these options on to `tls.connect`. It names no server for an IP address, so without `host` Node.js
+ * would check the certificate against "localhost".
+ */
+function tlsOptionsFor(url: string): TlsOptions & { host: string } {
+  return { host: new URL(url).hostname.replace(/^\[|\]$/g, '') };
 }
 
 function loginOf(credentials: NatsCredentials | undefined): { user?: string; pass?: string; token?: string } {

@@ -118,22 +118,25 @@ test('parses --nats, and gives the expected format for an invalid value', () => 
     servers: ['tls://a:1', 'tls://b:2'],
     credentials: { user: 's3#cret' },
   });
-  const expected = 'expected "embedded", "server" or a URL such as nats://user:password@127.0.0.1:4222';
+  const expected = 'expected "embedded", "server" or a URL such as nats://127.0.0.1:4222';
   for (const text of ['', 'embeded', 'localhost:4222', 'http://localhost', 'nats://'])
-    expect(() => parseBrokerChoice(text)).toThrow(`invalid broker "${text}": ${expected}`);
+    expect(() => parseBrokerChoice(text)).toThrow(`invalid broker: ${expected}`);
 });
 
 test('an existing broker has a URL without credentials, and shares them among all nodes', async () => {
-  const broker = await openBroker(parseBrokerChoice('nats://me:it%27s%20me@127.0.0.1:4222'), PLAN);
-  const me = { user: 'me', password: "it's me" };
+  const server = await openBroker('embedded', PLAN);
+  const { user, password } = server.harness!;
+  const broker = await openBroker(parseBrokerChoice(server.url.replace('//', `//${user}:${password}@`)), PLAN);
+  const me = { user, password };
   const { kind, url, identities, harness } = broker;
   expect({ kind, url, identities, harness }).toEqual({
     kind: 'url',
-    url: 'nats://127.0.0.1:4222',
+    url: server.url,
     identities: 'trusted',
     harness: me,
   });
   expect(await broker.credentialsFor('n1', 1)).toEqual(me);
+  await server.stop();
 });
 
 test('names the URL when the connection is refused', async () => {

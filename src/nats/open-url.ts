@@ -1,6 +1,6 @@
 import type { BrokerAddress } from './address.js';
 import type { Broker } from './broker.js';
-import { connectNats } from './client.js';
+import { connectNats, type NatsCredentials, NoTlsError } from './client.js';
 
 /**
  * Uses an existing broker: the first reachable server in the list. All nodes share its credentials, so their identities
@@ -9,7 +9,7 @@ import { connectNats } from './client.js';
 export async function openUrlBroker({ servers, credentials }: BrokerAddress): Promise<Broker> {
   return {
     kind: 'url',
-    url: servers.length === 1 ? servers[0]! : await findReachableServer({ servers, credentials }),
+    url: await findReachableServer({ servers, credentials }),
     identities: 'trusted',
     harness: credentials,
     credentialsFor: async () => credentials,
@@ -23,11 +23,25 @@ async function findReachableServer({ servers, credentials }: BrokerAddress): Pro
   const problems: string[] = [];
   for (const server of servers) {
     try {
-      await (await connectNats(server, credentials, 'touchstone')).close();
-      return server;
+      return await probeServer(server, credentials);
     } catch (error) {
       problems.push((error as Error).message);
     }
   }
   throw new Error(problems.join('; '));
+}
+
+/**
+ * Connects once, and returns the URL for all further connections. It is a `tls://` URL if the server offers TLS: the
+ * client would switch to TLS anyway, but it checks the certificate against an IP address only if TLS is required.
+ */
+async function probeServer(server: string, credentials: NatsCredentials | undefined): Promise<string> {
+  try {
+    await (await connectNats(server, credentials, 'touchstone', true)).close();
+    return server.replace(/^nats:/, 'tls:');
+  } catch (error) {
+    if (!(error instanceof NoTlsError) || server.startsWith('tls:')) throw error;
+  }
+  await (await connectNats(server, credentials, 'touchstone')).close();
+  return server;
 }

@@ -17,6 +17,8 @@ export interface ContractBrokerOptions {
   authTimeout?: number;
   pingInterval?: number;
   maxPingsOut?: number;
+  /** The paths of a certificate and its key. Only `nats-server` supports TLS. */
+  tls?: { cert: string; key: string };
 }
 
 export interface ContractBroker {
@@ -38,6 +40,7 @@ export async function startContractServer(options: ContractBrokerOptions): Promi
     Object.assign(config, { max_pending: options.maxPending, write_deadline: '300ms' });
   if (options.pingInterval !== undefined) config.ping_interval = `${options.pingInterval}ms`;
   if (options.maxPingsOut !== undefined) config.ping_max = options.maxPingsOut;
+  if (options.tls !== undefined) config.tls = { cert_file: options.tls.cert, key_file: options.tls.key, timeout: 30 };
   if (options.users !== undefined) {
     const users = options.users.map(({ user, password, publish, subscribe }) => {
       const permissions = { ...(publish ? { publish } : {}), ...(subscribe ? { subscribe } : {}) };
