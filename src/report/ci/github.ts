@@ -1,3 +1,4 @@
+import { escapeTerminal } from '../escape.js';
 import type { Report } from '../report.js';
 import { toTableRow } from './tables.js';
 
@@ -18,9 +19,9 @@ function renderAnnotation(report: Report): string {
   return `::${verdict === 'unknown' ? 'warning' : 'error'} ${location}title=${escapeProperty(name)}::${escapeData(`${verdict}: ${message}`)}`;
 }
 
-/** Applies the escaping that GitHub's workflow commands require. */
+/** Applies the escaping that GitHub's workflow commands require, after making control characters printable. */
 function escapeData(text: string): string {
-  return text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  return text.replaceAll('%', '%25').split('\n').map(escapeTerminal).join('%0A');
 }
 
 function escapeProperty(text: string): string {

@@ -42,7 +42,7 @@ test('shows an unmet expectation, even if every check passed', () => {
 test('renders Markdown and escapes markup in cells', () => {
   const [heading, , row] = renderMarkdown([{ ...FAILED, scenario: '<b>|@all' }]).split('\n');
   expect(heading).toBe('| name | verdict | rule | sentence | line |');
-  expect(row).toBe('| &#60;b&#62;&#124;&#64;all | fail | mutual-exclusion/safety | anna &#40;and 1 more&#41; | 3 |');
+  expect(row).toBe('| &#60;b&#62;&#124;`@all` | fail | mutual-exclusion/safety | anna &#40;and 1 more&#41; | 3 |');
 });
 
 test('emits a GitHub annotation for each unexpected result', () => {
@@ -52,4 +52,19 @@ test('emits a GitHub annotation for each unexpected result', () => {
   expect(renderGithubAnnotations([{ ...UNREADABLE, scenario: 'a: b, 5%' }])).toBe(
     '::error title=a%3A b%2C 5%25::unreadable: cannot be read%0Aat all\n',
   );
+});
+
+test.each([
+  ['see www.example.org', 'see `www.example.org`'],
+  ['[x](https://example.org/a_b)', '&#91;x&#93;&#40;`https://example.org/a_b`&#41;'],
+  ['`me@example.org` fixes #12', '&#96;`me@example.org`&#96; fixes `#12`'],
+  ['\u001b[2J\u202e$x$', '&#92;x1b&#91;2J&#92;u202e&#36;x&#36;'],
+])('keeps %j as text in Markdown', (scenario, cell) =>
+  expect(renderMarkdown([{ ...PASSED, scenario }])).toContain(`\n| ${cell} | pass |`),
+);
+
+test('escapes control characters in CSV and annotations', () => {
+  const report = { ...UNREADABLE, scenario: ' =1\u001b[2J\0', broken: 'a\rb\u009b' };
+  expect(renderCsv([report])).toContain("\r\n' =1\\x1b[2J\\x00,unreadable,,a\\rb\\u009b,\r\n");
+  expect(renderGithubAnnotations([report])).toBe('::error title= =1\\x1b[2J\\x00::unreadable: a\\rb\\u009b\n');
 });

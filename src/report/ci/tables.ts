@@ -1,3 +1,4 @@
+import { escapeTerminal } from '../escape.js';
 import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { type Report, reportTitle } from '../report.js';
 import { countViolations, numberViolations } from '../violations.js';
@@ -32,15 +33,16 @@ export function toTableRow(report: Report): TableRow {
 
 const COLUMNS = ['name', 'verdict', 'rule', 'sentence', 'line'] as const;
 
-/** Renders RFC 4180 CSV with a header row. Cells that a spreadsheet would run as a formula are escaped. */
+/** Renders RFC 4180 CSV with a header row. Formulas, and control characters other than line feeds, are escaped. */
 export function renderCsv(reports: readonly Report[]): string {
   const rows = reports.map(toTableRow).map((row) => COLUMNS.map((column) => csvCell(row[column])).join(','));
   return `${[COLUMNS.join(','), ...rows].join('\r\n')}\r\n`;
 }
 
 function csvCell(text: string): string {
-  const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  const printable = text.split('\n').map(escapeTerminal).join('\n');
+  const safe = /^\s*[=+\-@]/.test(printable) ? `'${printable}` : printable;
+  return /[",\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 /** Renders a Markdown table for a pull request comment or a build summary. */
@@ -51,7 +53,18 @@ export function renderMarkdown(reports: readonly Report[]): string {
   return `${[`| ${COLUMNS.join(' | ')} |`, `|${' --- |'.repeat(COLUMNS.length)}`, ...rows].join('\n')}\n`;
 }
 
-/** Escapes a cell so that it cannot contain markup, a link or a mention. */
+/** A run of the characters that occur in addresses, none of which is special in a code span, or any other character. */
+const WORD_OR_CHARACTER = /[\p{L}\p{N}_.:/@#%+=?~-]+|./gu;
+/** What GitHub turns into a link: a web or email address, a mention, or a reference to an issue. */
+const AUTOLINK = /www\.|:\/\/|@|#\d|\bGH-\d/i;
+const MARKUP = /[\\`*_{}[\]<>()#+!|~@&:$]/g;
+
+/**
+ * Escapes a cell so that it cannot contain markup, a link or a control character. GitHub finds addresses and mentions
+ * after it has decoded character references, so only a code span keeps them as text.
+ */
 export function escapeMarkdown(text: string): string {
-  return text.replace(/\s+/g, ' ').replace(/[\\`*_{}[\]<>()#+!|~@&:]/g, (c) => `&#${c.charCodeAt(0)};`);
+  return escapeTerminal(text.replace(/\s+/g, ' ')).replace(WORD_OR_CHARACTER, (word) =>
+    AUTOLINK.test(word) ? `\`${word}\`` : word.replace(MARKUP, (c) => `&#${c.charCodeAt(0)};`),
+  );
 }
