@@ -181,3 +181,12 @@ test('accepts the name of one bundled scenario, but not of a whole system', asyn
     err: expect.stringContaining('Name one of them'),
   });
 });
+
+test('rejects seeds above the largest safe integer, and runs the largest one', async () => {
+  const from = (firstSeed: number, seeds: number) =>
+    runExplore(scenario('reference-original-example'), '--first-seed', String(firstSeed), '--seeds', String(seeds));
+  const rejected = { code: EXIT.badInput, err: expect.stringContaining('would be above 9007199254740991') };
+  expect(await from(Number.MAX_SAFE_INTEGER - 1, 10)).toMatchObject(rejected);
+  expect(await from(2, Number.MAX_SAFE_INTEGER)).toMatchObject(rejected);
+  expect((await from(Number.MAX_SAFE_INTEGER - 1, 2)).out).toContain('pass on 2 of 2 seeds');
+});

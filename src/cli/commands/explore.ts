@@ -80,6 +80,11 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
       flags.firstSeed === undefined ? randomInt(2 ** 31) : parseIntegerFlag('--first-seed', flags.firstSeed, 0),
     ...(flags.jobs !== undefined && { jobs: parseJobsFlag(flags.jobs) }),
   };
+  // Above this limit, consecutive integers are no longer distinct numbers.
+  if (options.seeds - 1 > Number.MAX_SAFE_INTEGER - options.firstSeed)
+    throw new UsageError(
+      `the last of ${options.seeds} seeds from ${options.firstSeed} would be above ${Number.MAX_SAFE_INTEGER}. Lower --first-seed or --seeds.`,
+    );
   const print = flags.json === true ? console.err : console.out;
   const { divergence } = runTwice(withSeed(scenario, options.firstSeed));
   if (divergence !== undefined) {
