@@ -1,24 +1,38 @@
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync } from 'node:fs';
 import { UsageError } from '../../app/usage-error.js';
 import { decodePlainText, NotTextError } from '../../support/plain-text.js';
+import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
 import { type AssignmentFile, AssignmentInputError } from '../../systems/system.js';
+
+/** A program that prints in an endless loop must cost one submission, not the memory for all of them. */
+const MAX_TEXT_BYTES = 64 * 2 ** 20;
 
 /**
  * Reads the text file named by a flag, or standard input for `-`. Throws UsageError if it cannot be read, and
- * AssignmentInputError if it is not text.
+ * AssignmentInputError if it is too large or not text.
  */
 export function readTextArgument(flag: string, file: string): AssignmentFile {
-  let bytes: Uint8Array;
+  let chunks: Buffer[] | undefined;
+  let fd = 0;
   try {
-    bytes = readFileSync(file === '-' ? 0 : file);
+    if (file !== '-') fd = openSync(file, 'r');
+    chunks = readBounded(fd, MAX_TEXT_BYTES);
   } catch (error) {
     throw new UsageError(
       `${flag} cannot read ${file}: ${(error as Error).message}. Expected a file, or - for standard input.`,
     );
+  } finally {
+    if (fd !== 0) closeSync(fd);
   }
   const displayName = file === '-' ? 'standard input' : file;
+  if (chunks === undefined)
+    throw new AssignmentInputError(
+      displayName,
+      1,
+      `the text is larger than the limit of ${formatByteLimit(MAX_TEXT_BYTES)}`,
+    );
   try {
-    return { file: displayName, text: decodePlainText(bytes) };
+    return { file: displayName, text: decodePlainText(Buffer.concat(chunks)) };
   } catch (error) {
     if (!(error instanceof NotTextError)) throw error;
     throw new AssignmentInputError(displayName, error.line ?? 1, error.message);

@@ -20,6 +20,8 @@ import { rejectTruncatedNumber } from './truncated-number.js';
 interface LogFormat {
   /** A one-line description, for help text. */
   says: string;
+  /** The size limit, if it is below the 4 GiB that any log may have. */
+  maxBytes?: number;
   read(source: LogSource, options: ImportOptions): History;
 }
 
@@ -34,6 +36,11 @@ function readHistoryText(source: LogSource, options: ImportOptions): History {
   }
 }
 
+/** Checking a log of operation maps takes about five times its size in memory. */
+const MAX_OPERATION_MAP_BYTES = 2 ** 30;
+/** A text log is converted as one string, which grows and must stay below the 512 MiB that V8 allows. */
+const MAX_TEXT_BYTES = 2 ** 27;
+
 /** The supported log formats, by their `--format` name. */
 export const LOG_FORMATS: Readonly<Record<string, LogFormat>> = {
   touchstone: {
@@ -42,14 +49,17 @@ export const LOG_FORMATS: Readonly<Record<string, LogFormat>> = {
   },
   edn: {
     says: 'Jepsen, Elle or Maelstrom operation maps in EDN',
+    maxBytes: MAX_OPERATION_MAP_BYTES,
     read: (source, options) => readJepsen(source, false, options),
   },
   text: {
     says: "Jepsen's history.txt or console output: process :type :f value on each line",
+    maxBytes: MAX_TEXT_BYTES,
     read: readHistoryText,
   },
   json: {
     says: 'Jepsen, Elle or Maelstrom operation maps in JSON',
+    maxBytes: MAX_OPERATION_MAP_BYTES,
     read: (source, options) => readJepsen(source, true, options),
   },
   plume: { says: 'Plume or PolySI text: r(key,value,session,transaction) on each line', read: readPlume },
@@ -71,14 +81,19 @@ export function readLog(path: string, format?: string, options: ImportOptions = 
 
 function readPathOrPipe(path: string, format: string | undefined, options: ImportOptions): History {
   if (!isPipe(path)) return withFormatHint(format, readLogHead(path), () => readFile(path, format, options));
-  const source = openLogSource(path);
+  const source = openLog(path, format);
   return withFormatHint(format, source, () => LOG_FORMATS[format ?? detectLogFormat(source)]!.read(source, options));
 }
 
 function readFile(path: string, format: string | undefined, options: ImportOptions): History {
   const chosen = format ?? detectLogFormat(readLogHead(path));
   // Touchstone histories are streamed instead of being loaded whole.
-  return chosen === 'touchstone' ? readHistoryFile(path) : LOG_FORMATS[chosen]!.read(openLogSource(path), options);
+  return chosen === 'touchstone' ? readHistoryFile(path) : LOG_FORMATS[chosen]!.read(openLog(path, chosen), options);
+}
+
+/** Loads a log within the size limit of its format. Input that is in no format is rejected by its first bytes. */
+function openLog(path: string, format: string | undefined): LogSource {
+  return openLogSource(path, (head) => LOG_FORMATS[format ?? detectLogFormat(head)]!.maxBytes ?? Infinity);
 }
 
 /**

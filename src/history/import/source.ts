@@ -1,5 +1,7 @@
+import { constants } from 'node:buffer';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { NotTextError, toPlainUtf8 } from '../../support/plain-text.js';
+import { formatByteLimit, readBounded } from '../../support/read-bounded.js';
 import { HistoryError } from '../io/errors.js';
 import { gunzipHistory, isGzip } from '../io/gzip.js';
 import { LogFormatError } from './log-format-error.js';
@@ -13,17 +15,24 @@ export interface LogSource {
 
 /** Byte offsets into a log are stored as 32-bit integers. */
 const MAX_LOG_BYTES = 2 ** 32 - 2;
+/** The length of a stream is not known in advance, so this much memory is used before an endless one is rejected. */
+const MAX_STREAM_BYTES = 2 ** 29;
 /** The maximum size of one read system call. */
 const CHUNK_BYTES = 2 ** 26;
 
-/** Loads a plain or gzipped file. The path `-` means standard input. Throws HistoryError. */
-export function openLogSource(path: string): LogSource {
-  if (path === '-') return createLogSource(readWholeStream(0, STANDARD_INPUT), STANDARD_INPUT);
+/**
+ * Loads a plain or gzipped file. The path `-` means standard input. `maxBytesFor` returns the size limit of a log that
+ * starts with `head`, or throws to reject it before the rest is read. Throws HistoryError.
+ */
+export function openLogSource(path: string, maxBytesFor = (_head: LogSource): number => MAX_LOG_BYTES): LogSource {
+  if (path === '-') return readStream(0, STANDARD_INPUT, maxBytesFor);
   return withFile(path, (fd) => {
     const stat = fstatSync(fd);
-    if (!stat.isFile()) return createLogSource(readWholeStream(fd, path), path);
-    const bytes = readWholeFile(fd, stat.size, path);
-    return isGzip(bytes) ? createLogSource(bytes.subarray(0, -1), path) : terminateSource(bytes, path);
+    if (!stat.isFile()) return readStream(fd, path, maxBytesFor);
+    const maxBytes = Math.min(MAX_LOG_BYTES, maxBytesFor(readLogHead(path)));
+    if (stat.size > maxBytes) throw tooLargeError(path, maxBytes);
+    const bytes = readWholeFile(fd, stat.size);
+    return isGzip(bytes) ? createLogSource(bytes.subarray(0, -1), path, maxBytes) : terminateSource(bytes, path);
   });
 }
 
@@ -60,6 +69,10 @@ export function readLogHead(path: string): LogSource {
     const bytes = Buffer.alloc(HEAD_BYTES);
     return bytes.subarray(0, readSync(fd, bytes, 0, HEAD_BYTES, 0));
   });
+  return toLogHead(head, path);
+}
+
+function toLogHead(head: Buffer, path: string): LogSource {
   const given = isGzip(head) ? gunzipHistory(head, path) : head;
   const bytes = tryNormalize(given.subarray(0, Math.max(0, startOfLastCharacter(given))));
   return { name: path, bytes, size: bytes.length };
@@ -85,8 +98,10 @@ function tryNormalize(head: Buffer): Buffer {
 const HEAD_BYTES = 2 ** 14;
 
 /** Creates a source from plain or gzipped bytes. Throws HistoryError. */
-export function createLogSource(given: Uint8Array, name: string): LogSource {
-  const plain = isGzip(given) ? gunzipHistory(given, name, true) : given;
+export function createLogSource(given: Uint8Array, name: string, maxBytes = MAX_LOG_BYTES): LogSource {
+  const error = tooLargeError(name, maxBytes);
+  const plain = isGzip(given) ? gunzipHistory(given, name, true, { bytes: maxBytes, error }) : given;
+  if (plain.length > maxBytes) throw error;
   const bytes = Buffer.allocUnsafe(plain.length + 1);
   bytes.set(plain);
   return terminateSource(bytes, name);
@@ -95,7 +110,6 @@ export function createLogSource(given: Uint8Array, name: string): LogSource {
 /** Normalizes the text and appends the 0 sentinel. The last byte of `given` is spare room for it. */
 function terminateSource(given: Buffer, name: string): LogSource {
   const content = given.subarray(0, -1);
-  if (content.length > MAX_LOG_BYTES) throw tooLargeError(name);
   const plain = normalize(content, name);
   const bytes = plain === content ? given : Buffer.concat([plain, Buffer.alloc(1)]);
   bytes[plain.length] = 0;
@@ -106,8 +120,9 @@ function normalize(bytes: Buffer, name: string): Buffer {
   try {
     return toPlainUtf8(bytes);
   } catch (error) {
-    if (!(error instanceof NotTextError)) throw error;
-    throw new HistoryError(name, error.line, error.problem, error.hint);
+    if (error instanceof NotTextError) throw new HistoryError(name, error.line, error.problem, error.hint);
+    if (bytes.length <= constants.MAX_STRING_LENGTH) throw error;
+    throw new HistoryError(name, undefined, 'the log is not UTF-8, and is too large to convert', 'save it as UTF-8');
   }
 }
 
@@ -142,8 +157,7 @@ function countNewlines(bytes: Uint8Array, end: number): number {
 }
 
 /** Returns the contents of the file, followed by one spare byte. */
-function readWholeFile(fd: number, size: number, path: string): Buffer {
-  if (size > MAX_LOG_BYTES) throw tooLargeError(path);
+function readWholeFile(fd: number, size: number): Buffer {
   const bytes = Buffer.allocUnsafe(size + 1);
   let at = 0;
   while (at < size) {
@@ -154,24 +168,21 @@ function readWholeFile(fd: number, size: number, path: string): Buffer {
   return bytes.subarray(0, at + 1);
 }
 
-function readWholeStream(fd: number, path: string): Buffer {
-  const chunks: Buffer[] = [];
-  let total = 0;
-  for (;;) {
-    const chunk = Buffer.allocUnsafe(2 ** 16);
-    const bytesRead = readSync(fd, chunk, 0, chunk.length, null);
-    if (bytesRead === 0) return Buffer.concat(chunks);
-    total += bytesRead;
-    if (total > MAX_LOG_BYTES) throw tooLargeError(path);
-    chunks.push(chunk.subarray(0, bytesRead));
+function readStream(fd: number, name: string, maxBytesFor: (head: LogSource) => number): LogSource {
+  const limitFor = (start: Buffer): number =>
+    Math.min(MAX_LOG_BYTES, maxBytesFor(toLogHead(start.subarray(0, HEAD_BYTES), name)));
+  const chunks = readBounded(fd, MAX_STREAM_BYTES, limitFor);
+  if (chunks === undefined) {
+    const problem = `the log is larger than ${formatByteLimit(MAX_STREAM_BYTES)}, the limit for standard input and pipes`;
+    throw new HistoryError(name, undefined, problem, 'save it to a file and pass the path');
   }
+  const maxBytes = limitFor(chunks[0]!);
+  const bytes = Buffer.concat([...chunks.splice(0), Buffer.alloc(1)]);
+  const isPlain = !isGzip(bytes) && bytes.length <= maxBytes;
+  return isPlain ? terminateSource(bytes, name) : createLogSource(bytes.subarray(0, -1), name, maxBytes);
 }
 
-function tooLargeError(path: string): HistoryError {
-  return new HistoryError(
-    path,
-    undefined,
-    `the log is larger than ${MAX_LOG_BYTES} bytes`,
-    'split it into several logs',
-  );
+function tooLargeError(name: string, maxBytes: number): HistoryError {
+  const problem = `the log is larger than ${formatByteLimit(maxBytes)}, the limit for its format`;
+  return new HistoryError(name, undefined, problem, 'split it into several logs');
 }

@@ -10,15 +10,20 @@ export function isGzip(bytes: Uint8Array): boolean {
  * Decompresses gzip data. Truncated data yields a truncated history, unless `mustBeComplete` is set. Throws
  * HistoryError.
  */
-export function gunzipHistory(bytes: Uint8Array, name: string, mustBeComplete = false): Buffer {
+export function gunzipHistory(
+  bytes: Uint8Array,
+  name: string,
+  mustBeComplete = false,
+  limit?: { bytes: number; error: HistoryError },
+): Buffer {
   const finishFlush = mustBeComplete ? constants.Z_FINISH : constants.Z_SYNC_FLUSH;
   try {
-    return gunzipSync(bytes, { maxOutputLength: HISTORY_LIMITS.unpackedBytes, finishFlush });
+    return gunzipSync(bytes, { maxOutputLength: limit?.bytes ?? HISTORY_LIMITS.unpackedBytes, finishFlush });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'Z_BUF_ERROR')
       throw new HistoryError(name, undefined, 'the gzip data is truncated', 'get a complete copy of the file');
-    if (code === 'ERR_BUFFER_TOO_LARGE') throw gzipTooLargeError(name);
+    if (code === 'ERR_BUFFER_TOO_LARGE') throw limit?.error ?? gzipTooLargeError(name);
     throw new HistoryError(name, undefined, `the gzip data is corrupt (${message})`, 'get an intact copy of the file');
   }
 }

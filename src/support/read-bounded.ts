@@ -1,0 +1,48 @@
+import { fstatSync, readSync } from 'node:fs';
+
+const CHUNK_BYTES = 2 ** 20;
+const sleeper = new Int32Array(new SharedArrayBuffer(4));
+
+/**
+ * Reads a file or stream to its end, in chunks. Returns undefined as soon as it proves longer than `maxBytes`, which for
+ * a regular file is before anything is read. `onFirstChunk` can throw to reject a long input early.
+ */
+export function readBounded(
+  fd: number,
+  maxBytes: number,
+  onFirstChunk?: (chunk: Buffer) => void,
+): Buffer[] | undefined {
+  if (fstatSync(fd).size > maxBytes) return undefined;
+  const chunks: Buffer[] = [];
+  for (let total = 0; ; ) {
+    const chunk = readChunk(fd);
+    total += chunk.length;
+    if (total > maxBytes) return undefined;
+    chunks.push(chunk);
+    if (chunk.length < CHUNK_BYTES) return chunks;
+    if (chunks.length === 1) onFirstChunk?.(chunk);
+  }
+}
+
+/** Fills a whole chunk unless the input ends, so that a writer that sends single lines does not waste memory. */
+function readChunk(fd: number): Buffer {
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  let size = 0;
+  while (size < chunk.length) {
+    try {
+      const bytesRead = readSync(fd, chunk, size, chunk.length - size, null);
+      if (bytesRead === 0) break;
+      size += bytesRead;
+    } catch (error) {
+      // Standard input is non-blocking if another process that shares it has made it so.
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      Atomics.wait(sleeper, 0, 0, 5);
+    }
+  }
+  return chunk.subarray(0, size);
+}
+
+/** Formats a limit in whole MiB or GiB. */
+export function formatByteLimit(bytes: number): string {
+  return bytes >= 2 ** 30 ? `${Math.round(bytes / 2 ** 30)} GiB` : `${Math.round(bytes / 2 ** 20)} MiB`;
+}
