@@ -1,13 +1,21 @@
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 
-/** Throws UsageError for an unknown option. Ignoring a misspelled option would silently check something else. */
-export function validateOptionNames(options: unknown, functionName: string, known: readonly string[]): void {
+/**
+ * Throws UsageError for an unknown option or one of the wrong type. Ignoring a misspelled option, or `sim: 'true'`, would
+ * silently check something else. `types` gives the `typeof` of each option, or `list`.
+ */
+export function validateOptions(options: unknown, functionName: string, types: Readonly<Record<string, string>>): void {
+  const known = Object.keys(types);
   if (typeof options !== 'object' || options === null || Array.isArray(options))
     throw new UsageError(
       `${functionName} expects its options as an object, such as {${known[0]}: ...}, but got ${describeArgument(options)}.`,
     );
-  for (const name of Object.keys(options))
+  for (const [name, value] of Object.entries(options)) {
     if (!known.includes(name)) throw unknownValueError(`${functionName} option`, name, known);
+    const type = Array.isArray(value) ? 'list' : typeof value;
+    if (value !== undefined && type !== types[name])
+      throw new UsageError(`the ${name} option must be a ${types[name]}, but got ${describeArgument(value)}.`);
+  }
 }
 
 /** Describes an invalid argument in a few words, for an error message. */

@@ -3,11 +3,10 @@ import { CHECKERS } from '../../checkers/registry.js';
 import { type IsolationLevel, LEVEL_ALIASES } from '../../checkers/serializability/levels.js';
 import { type CheckSelection, validateCheckerNames, validateCheckSelection } from '../app/check-selection.js';
 import { adaptCustomChecker, type CustomChecker } from '../app/custom-checker.js';
-import { buildHistoryReport, runSelectedChecks, withImportWarnings } from '../app/history-report.js';
+import { buildHistoryReport, runSelectedChecks } from '../app/history-report.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
-import { importWarningsOf } from '../history/import/warnings.js';
-import { describeArgument, validateOptionNames } from './arguments.js';
+import { describeArgument, validateOptions } from './arguments.js';
 import { historyOf, type Operation, READ_OPTIONS, type ReadOptions, readHistory, sourceFileOf } from './histories.js';
 import { createApiResult, type Result, reportOfApiResult } from './result.js';
 import { withTrimmedStack } from './trim-stack.js';
@@ -32,7 +31,14 @@ export type Property = CheckOptions | string | CustomChecker;
 /** The input of `check`: the path of a log, a history, a list of operations, or the result of a run. */
 export type Log = string | History | Iterable<Operation> | Result;
 
-const OPTIONS = ['checkers', 'level', 'model', 'blackBox', 'minOk', ...READ_OPTIONS];
+const OPTIONS = {
+  checkers: 'list',
+  level: 'string',
+  model: 'string',
+  blackBox: 'boolean',
+  minOk: 'number',
+  ...READ_OPTIONS,
+} as const;
 
 /**
  * Checks a history.
@@ -52,7 +58,7 @@ export function check(log: Log, property: Property = {}): Result {
     const selection = toCheckSelection(options);
     const history = toHistory(log, options);
     const file = sourceFileOf(history);
-    const checks = withImportWarnings(runSelectedChecks(history, selection), importWarningsOf(history));
+    const checks = runSelectedChecks(history, selection);
     const { history: _, ...report } = buildHistoryReport(
       history,
       file ?? 'the history',
@@ -76,7 +82,7 @@ function toCheckOptions(property: Property): CheckOptions {
   if (typeof property !== 'string') {
     if (typeof (property as Partial<CustomChecker> | null)?.check === 'function')
       return { checkers: [property as CustomChecker] };
-    validateOptionNames(property, 'check', OPTIONS);
+    validateOptions(property, 'check', OPTIONS);
     return property as CheckOptions;
   }
   if (Object.hasOwn(CHECKERS, property)) return { checkers: [property] };
@@ -113,8 +119,6 @@ export function validateMinOk(minOk: number | undefined): void {
 
 /** Validates built-in checker names and adapts custom checkers. Throws UsageError or CheckerError. */
 export function resolveCheckerOption(given: readonly (string | CustomChecker)[]): (string | Checker)[] {
-  if (!Array.isArray(given))
-    throw new UsageError(`checkers must be an array of names and checkers, but got ${describeArgument(given)}.`);
   const checkers = given.map((checker, i) => {
     if (typeof checker !== 'string') return adaptCustomChecker(checker, `checker ${checker?.name ?? i + 1}`);
     if (Object.hasOwn(CHECKERS, checker)) return checker;
@@ -130,9 +134,9 @@ export function resolveCheckerOption(given: readonly (string | CustomChecker)[])
 }
 
 function toHistory(log: Log, options: CheckOptions): History {
-  const { format, total, negativeBalances } = options;
-  const readOption = READ_OPTIONS.find((name) => options[name] !== undefined);
-  if (typeof log === 'string') return readHistory(log, { format, total, negativeBalances } as ReadOptions);
+  const { format, total, negativeBalances, preloaded } = options;
+  const readOption = Object.keys(READ_OPTIONS).find((name) => options[name as keyof ReadOptions] !== undefined);
+  if (typeof log === 'string') return readHistory(log, { format, total, negativeBalances, preloaded } as ReadOptions);
   if (readOption !== undefined)
     throw new UsageError(`the ${readOption} option applies only when the log is a file path.`);
   if (reportOfApiResult(log) !== undefined) return (log as Result).history;
@@ -145,10 +149,13 @@ function toHistory(log: Log, options: CheckOptions): History {
   );
 }
 
-function toShowFlags({ checkers = [], level, model, format }: CheckOptions): string[] {
-  const flags = Object.entries({ level, model, format }).filter(([, value]) => value !== undefined);
+function toShowFlags(options: CheckOptions): string[] {
+  const { checkers = [], level, model, format, total, negativeBalances, preloaded } = options;
+  const flags = Object.entries({ level, model, format, total }).filter(([, value]) => value !== undefined);
   return [
     ...checkers.flatMap((name) => ['--checker', name as string]),
-    ...flags.flatMap(([name, value]) => [`--${name}`, value!]),
+    ...flags.flatMap(([name, value]) => [`--${name}`, String(value)]),
+    ...(negativeBalances === true ? ['--negative-balances'] : []),
+    ...(preloaded === undefined ? [] : [preloaded ? '--preloaded' : '--no-preloaded']),
   ];
 }

@@ -1,10 +1,11 @@
+import { validateBankOption } from '../app/check-selection.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import { LOG_FORMATS, readLog } from '../history/import/formats.js';
 import { readJepsen } from '../history/import/jepsen/read.js';
 import { createLogSource } from '../history/import/source.js';
 import { HistoryError } from '../history/io/errors.js';
-import { describeArgument, validateOptionNames } from './arguments.js';
+import { describeArgument, validateOptions } from './arguments.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /**
@@ -33,7 +34,12 @@ export interface ReadOptions {
   preloaded?: boolean;
 }
 
-export const READ_OPTIONS = ['format', 'total', 'negativeBalances', 'preloaded'] as const;
+export const READ_OPTIONS = {
+  format: 'string',
+  total: 'number',
+  negativeBalances: 'boolean',
+  preloaded: 'boolean',
+} as const;
 
 /** The file that each history was read from. */
 const sourceFiles = new WeakMap<History, string>();
@@ -52,7 +58,7 @@ export function readHistory(file: string, options: ReadOptions = {}): History {
   return withTrimmedStack(readHistory, () => {
     if (typeof file !== 'string')
       throw new UsageError(`readHistory expects the path of a log, but got ${describeArgument(file)}.`);
-    validateOptionNames(options, 'readHistory', READ_OPTIONS);
+    validateOptions(options, 'readHistory', READ_OPTIONS);
     const { format, total, negativeBalances, preloaded } = options;
     if (format !== undefined && !Object.hasOwn(LOG_FORMATS, format))
       throw unknownValueError('format', format, Object.keys(LOG_FORMATS));
@@ -61,6 +67,8 @@ export function readHistory(file: string, options: ReadOptions = {}): History {
       ...(negativeBalances !== undefined && { negativeBalances }),
       ...(preloaded !== undefined && { preloaded }),
     });
+    if (total !== undefined) validateBankOption(history, file, 'the total option');
+    if (negativeBalances === true) validateBankOption(history, file, 'the negativeBalances option');
     rememberSourceFile(history, file);
     return history;
   });

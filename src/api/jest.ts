@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { check, type Log, type Property } from './exports.js';
 import { withTrimmedStack } from './trim-stack.js';
 
@@ -48,4 +49,22 @@ declare module 'expect' {
   }
 }
 
-(globalThis as { expect?: { extend?(matchers: object): void } }).expect?.extend?.({ toSatisfy });
+interface Expect {
+  extend?(matchers: object): void;
+}
+
+/** Returns the `expect` of the test framework that is running, whether or not that framework injects globals. */
+function findExpect(): Expect | undefined {
+  const globals = globalThis as Record<string | symbol, unknown>;
+  // Vitest always registers its `expect` under this symbol.
+  const found = globals.expect ?? globals[Symbol.for('expect-global')];
+  if (found !== undefined) return found as Expect;
+  try {
+    // Jest's module loader answers this request itself. Outside Jest it throws.
+    return createRequire(import.meta.url)('@jest/globals').expect;
+  } catch {
+    return undefined;
+  }
+}
+
+findExpect()?.extend?.({ toSatisfy });

@@ -9,8 +9,9 @@ import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { runScenario } from '../run/run.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { describeArgument, validateOptionNames } from './arguments.js';
+import { describeArgument, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption, validateMinOk } from './check.js';
+import { ensureTimersAdvance } from './fake-timers.js';
 import { rememberSourceFile } from './histories.js';
 import { createApiResult, type Result } from './result.js';
 import { trimUserErrorStack } from './trim-stack.js';
@@ -37,7 +38,17 @@ export interface RunOptions {
   minOk?: number;
 }
 
-const OPTIONS = ['node', 'client', 'seed', 'sim', 'nats', 'out', 'checkers', 'blackBox', 'minOk'];
+const OPTIONS = {
+  node: 'string',
+  client: 'string',
+  seed: 'number',
+  sim: 'boolean',
+  nats: 'string',
+  out: 'string',
+  checkers: 'list',
+  blackBox: 'boolean',
+  minOk: 'number',
+} as const;
 
 /**
  * Runs a scenario, records its history and checks it.
@@ -57,7 +68,7 @@ export async function run(scenario: string | object, options: RunOptions = {}): 
 }
 
 async function runUnwrapped(given: string | object, options: RunOptions): Promise<Result> {
-  validateOptionNames(options, 'run', OPTIONS);
+  validateOptions(options, 'run', OPTIONS);
   const { seed, out = 'runs', checkers = [], blackBox, minOk } = options;
   if (seed !== undefined && !(Number.isSafeInteger(seed) && seed >= 0))
     throw new UsageError(`seed must be a non-negative integer, but got ${describeArgument(seed)}.`);
@@ -67,6 +78,7 @@ async function runUnwrapped(given: string | object, options: RunOptions): Promis
   const hostChoice = chooseHost(scenario, options, process.env);
   ensureProgramsRunnable([scenario]);
   const demands = { blackBox, minOk, checkers: resolveCheckerOption(checkers) };
+  if (hostChoice.kind === 'nats') await ensureTimersAdvance();
   const result = await runScenario(scenario, { host: hostChoice, out, checkOverrides: demands });
   if (result.log === undefined) throw new UsageError(`${scenario.name} could not be run: ${result.broken}`);
   if (result.history !== undefined) rememberSourceFile(result.log, result.history);

@@ -3,6 +3,7 @@ import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
+import { importWarningsOf, skippedWriteOf } from '../history/import/warnings.js';
 import type { Report } from '../report/report.js';
 import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
 import { SYSTEMS } from '../systems/registry.js';
@@ -16,7 +17,24 @@ export function runSelectedChecks(
   onProgress?: (text: string) => void,
   budget?: TimeBudget,
 ): Verdict[] {
-  return runCheckers(history, selectChecks(history, selection), onProgress, budget);
+  const checks = runCheckers(history, selectChecks(history, selection), onProgress, budget);
+  const skippedWrite = skippedWriteOf(history);
+  const supported = skippedWrite === undefined ? checks : checks.map((check) => withoutVerdict(check, skippedWrite));
+  return withImportWarnings(supported, importWarningsOf(history));
+}
+
+/** A write that the checker did not see can explain an apparent violation, and can hide a real one. */
+function withoutVerdict({ checker, options, coverage }: Verdict, skippedWrite: string): Verdict {
+  return {
+    checker,
+    options,
+    verdict: 'unknown',
+    reason: 'incomplete-history',
+    why: `the operation ${skippedWrite} was skipped, and it may have written`,
+    remedy: 'remove such operations from the log if they do not affect the checked data',
+    violations: [],
+    coverage: { ...coverage, warnings: [] },
+  };
 }
 
 /** Combines the verdicts for an existing history into a report. */
@@ -70,7 +88,7 @@ function ruledOutLevels(checks: readonly Verdict[], verdict: Report['verdict']):
 }
 
 /** Adds the warnings from importing a log to every verdict. */
-export function withImportWarnings(checks: readonly Verdict[], importWarnings: readonly string[]): readonly Verdict[] {
+function withImportWarnings(checks: Verdict[], importWarnings: readonly string[]): Verdict[] {
   if (importWarnings.length === 0) return checks;
   return checks.map((check) => {
     const warnings = [...check.coverage.warnings, ...importWarnings];

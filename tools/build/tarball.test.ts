@@ -82,6 +82,29 @@ test('the Jest examples work in a plain project, and the failing one prints the 
   expect(err.replace(/^ {4}/gm, '')).toContain(page.find(({ info }) => info === 'text')!.text);
 });
 
+test('the matcher works without globals, and a run on a broker refuses fake timers', async () => {
+  writeFileSync(join(home, 'plain.check.js'), WITHOUT_GLOBALS);
+  const flags = "--rootDir . --runInBand --injectGlobals=false --testMatch '**/plain.check.js'";
+  const { code, err } = await shell(`node ${TOOLS}/jest/bin/jest.js ${flags}`);
+  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       4 passed, 4 total')]);
+});
+
+const WITHOUT_GLOBALS = `
+const { afterEach, expect, jest: { useFakeTimers, useRealTimers }, test } = require('@jest/globals');
+require('touchstone/jest');
+const { run } = require('touchstone');
+const name = 'mutex-ledger/reference-original-example';
+afterEach(() => void useRealTimers());
+test('simulation', async () => {
+  useFakeTimers();
+  expect(await run(name, { sim: true })).toSatisfy();
+}, 200_000);
+test.each([{}, { legacyFakeTimers: true }, { doNotFake: ['setTimeout'] }])('broker with %j', async (options) => {
+  useFakeTimers(options);
+  await expect(run(name)).rejects.toThrow('needs real timers');
+}, 200_000);
+`;
+
 test('the types work in ES modules and CommonJS, without the Node.js types', async () => {
   for (const file of ['use.mts', 'use.cts']) writeFileSync(join(home, file), USE);
   const flags = '--noEmit --strict --module nodenext --target es2022 --lib es2022 --skipLibCheck false';

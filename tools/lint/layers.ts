@@ -5,8 +5,8 @@ const NODE_API = [...BASE, 'src/node-api'];
 const SYSTEMS = [...NODE_API, 'src/run/workload', 'src/systems'];
 const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/run/workload', 'src/hosts'];
 const RUNS = [...SYSTEMS, ...HOSTS, 'src/history/io', 'src/faults', 'src/scenario', 'src/run', 'checkers'];
-const APP = [...RUNS, 'src/report', 'src/app'];
-const PRODUCT = [...APP, 'src/history/import', 'src/verify', 'src/explore', 'src/selftest'];
+const APP = [...RUNS, 'src/history/import', 'src/report', 'src/app'];
+const PRODUCT = [...APP, 'src/verify', 'src/explore', 'src/selftest'];
 
 /**
  * The layers of the product, each with the other layers that it may import. A file belongs to the layer with the

@@ -1,11 +1,10 @@
 import { OBJECT_MODELS } from '../../../checkers/linearizability/checker.js';
 import { ISOLATION_LEVELS } from '../../../checkers/serializability/levels.js';
-import { buildHistoryReport, runSelectedChecks, withImportWarnings } from '../../app/history-report.js';
+import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { UsageError } from '../../app/usage-error.js';
+import { userErrorMessage } from '../../app/user-errors.js';
 import type { History } from '../../history/history.js';
-import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
-import { importWarningsOf } from '../../history/import/warnings.js';
-import { escapeTerminal } from '../../report/escape.js';
+import { LOG_FORMATS } from '../../history/import/formats.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
@@ -23,10 +22,11 @@ import {
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
-  importOptionsFromFlags,
   parseCheckFlags,
+  printImportWarnings,
+  readLogWithFlags,
+  rejectFlags,
   startTimeBudget,
-  validateBankFlags,
   validateCheckFlags,
 } from '../flags/check-flags.js';
 import { addRequirementFlags, formatRequirementFlags, type RequirementFlags } from '../flags/requirement-flags.js';
@@ -34,6 +34,7 @@ import { writeCertificate } from '../output/certificate-file.js';
 import { createHtmlWriter, HTML_OPTION, type HtmlFlags } from '../output/html-file.js';
 import { ensureFileWritable } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable, type ReportFlags, writeReports } from '../output/report-files.js';
+import { buildUnreadableReport } from '../output/unreadable-report.js';
 
 interface Options extends CheckFlags, AssignmentFlags, ReportFlags, RequirementFlags, HtmlFlags {
   certificate?: string;
@@ -75,7 +76,20 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
       const selection = await parseCheckFlags(options);
       // Rejects an invalid --budget before any work is done. Each history gets its own budget below.
       startTimeBudget(options);
+      if (options.system !== undefined) {
+        const { format, total, negativeBalances, preloaded } = options;
+        rejectFlags(
+          {
+            '--format': format,
+            '--total': total,
+            '--negative-balances': negativeBalances,
+            [preloaded ? '--preloaded' : '--no-preloaded']: preloaded,
+          },
+          'with assignment outputs, which --system and --input describe',
+        );
+      }
       if (areSubmissions(files, options)) {
+        rejectFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file');
         ensureReportFilesWritable(options);
         return finish(checkSubmissions(files, selection, options, console));
       }
@@ -89,25 +103,20 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
       const codes: number[] = [];
       const htmlWriter = createHtmlWriter(options, inputs.length);
       for (const [index, { name, read, args, reportFields }] of inputs.entries()) {
+        const again = ['check', ...args, ...formatCheckFlags(options), ...formatRequirementFlags(options)];
         try {
           progress.show(name, 'reading');
           const budget = startTimeBudget(options);
           const history = read();
-          validateBankFlags(history, name, options);
           const onProgress = (text: string): void => progress.show(name, text);
-          const checks = withImportWarnings(
-            runSelectedChecks(history, selection, onProgress, budget),
-            importWarningsOf(history),
-          );
-          const again = ['check', ...args, ...formatCheckFlags(options), ...formatRequirementFlags(options)];
+          const checks = runSelectedChecks(history, selection, onProgress, budget);
           const report = {
             ...buildHistoryReport(history, name, checks, selection, console.program),
             ...reportFields,
             again,
           };
           progress.clear();
-          for (const warning of importWarningsOf(history))
-            console.err(escapeTerminal(`${name}: ${warning}.`).concat('\n'));
+          printImportWarnings(history, name, console);
           print(`${index > 0 ? '\n' : ''}${renderTerminalReport(report, history, layout)}`);
           if (options.certificate !== undefined)
             writeCertificate(options.certificate, checks, { history, name }, console);
@@ -117,6 +126,9 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
         } catch (error) {
           progress.clear();
           codes.push(handleCliError(error, console));
+          // Without a row for this input, the report files would show only the inputs that could be read.
+          const why = userErrorMessage(error) ?? `internal error: ${String(error)}`;
+          reports.push(buildUnreadableReport(name, why, { program: console.program, again }));
         }
       }
       writeReports(reports, options, console);
@@ -174,8 +186,6 @@ interface CheckInput {
 function resolveInputs(files: readonly string[], options: Options): CheckInput[] {
   if (wantsAssignmentOutput(options)) {
     if (files.length > 0) throw new UsageError('--output cannot be combined with history files.');
-    if (options.format !== undefined)
-      throw new UsageError('--format cannot be combined with --output, whose format is determined by --system.');
     const name = options.output!.join(', ');
     // The history is generated in memory, so it has no path.
     const reportFields = { scenario: `output ${name}`, history: undefined };
@@ -190,7 +200,7 @@ function resolveInputs(files: readonly string[], options: Options): CheckInput[]
   const { budget: _, ...showOptions } = options;
   return files.map((name) => ({
     name,
-    read: () => readLog(name, options.format, importOptionsFromFlags(options)),
+    read: () => readLogWithFlags(name, options),
     args: [name],
     // Standard input cannot be read a second time, so the report gets no path to show.
     reportFields:

@@ -2,7 +2,6 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { UsageError } from '../../app/usage-error.js';
-import { readLog } from '../../history/import/formats.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
 import { formatHistoryDifference, renderDifferencePage } from '../../report/html/difference-page.js';
@@ -14,8 +13,10 @@ import {
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
-  importOptionsFromFlags,
   parseCheckFlags,
+  printImportWarnings,
+  readLogWithFlags,
+  rejectFlags,
   validateCheckFlags,
 } from '../flags/check-flags.js';
 import { parseIntegerFlag } from '../flags/numbers.js';
@@ -40,6 +41,8 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
     .option(...CHECK_OPTIONS.level)
     .option(...CHECK_OPTIONS.model)
     .option(...CHECK_OPTIONS.format)
+    .option(...CHECK_OPTIONS.total)
+    .option(...CHECK_OPTIONS.negativeBalances)
     .option(...CHECK_OPTIONS.preloaded)
     .option(...CHECK_OPTIONS.noPreloaded)
     .addHelpText('after', HELP)
@@ -51,7 +54,8 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
       const outputPath = options.output ?? defaultOutputPath(file);
       ensureFileWritable('--output', outputPath);
       const selection = await parseCheckFlags(options);
-      const history = readLog(file, options.format, importOptionsFromFlags(options));
+      const history = readLogWithFlags(file, options);
+      printImportWarnings(history, file, console);
       const checks = runSelectedChecks(history, selection);
       if (violationNumber !== undefined && violationNumber > numberViolations(checks).length)
         throw new UsageError(
@@ -66,11 +70,16 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
 };
 
 function compareHistories(file: string, other: string, options: Options, console: CliConsole): number {
-  if (options.violation !== undefined) throw new UsageError('--violation cannot be used when comparing two histories.');
+  const { violation, checker, level, model } = options;
+  rejectFlags(
+    { '--violation': violation, '--checker': checker, '--level': level, '--model': model },
+    'when comparing two histories',
+  );
   const outputPath = options.output ?? defaultOutputPath(file, 'difference');
   ensureFileWritable('--output', outputPath);
-  const [first, second] = [file, other].map((name) => ({ name, history: readLog(name, options.format, {}) }));
+  const [first, second] = [file, other].map((name) => ({ name, history: readLogWithFlags(name, options) }));
   const runs = [first!, second!] as const;
+  for (const { name, history } of runs) printImportWarnings(history, name, console);
   const difference = findFirstDifference(first!.history, second!.history);
   writeOutputFile('--output', outputPath, renderDifferencePage(difference, runs));
   const summary =

@@ -2,7 +2,6 @@ import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
-import { readLog } from '../../history/import/formats.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import {
@@ -21,8 +20,9 @@ import {
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
-  importOptionsFromFlags,
   parseCheckFlags,
+  printImportWarnings,
+  readLogWithFlags,
   validateCheckFlags,
 } from '../flags/check-flags.js';
 import { parseEventRange, parseIntegerFlag } from '../flags/numbers.js';
@@ -61,7 +61,8 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       const events = options.events === undefined ? undefined : parseEventRange('--events', options.events);
       validateCheckFlags(options);
       const checkSelection = await parseCheckFlags(options);
-      const history = readLog(file, options.format, importOptionsFromFlags(options));
+      const history = readLogWithFlags(file, options);
+      printImportWarnings(history, file, console);
       const lines =
         number !== undefined
           ? showViolation(history, number, checkSelection, console)

@@ -12,7 +12,7 @@ import { VERIFICATION_TIMED_OUT } from '../../verify/exhaustive.js';
 import { findCertificateFlaw } from '../../verify/verify.js';
 import type { AddCommand } from '../command.js';
 import { EXIT } from '../exit-code.js';
-import { CHECK_OPTIONS, startTimeBudget } from '../flags/check-flags.js';
+import { CHECK_OPTIONS, printImportWarnings, startTimeBudget } from '../flags/check-flags.js';
 
 /** The size limit for a certificate file. A certificate for ten million transactions is smaller. */
 const MAX_CERTIFICATE_BYTES = 2 ** 28;
@@ -34,6 +34,7 @@ export const addVerifyCommand: AddCommand = (program, console, finish) => {
       const document = readCertificate(file);
       const { certificate, history: recorded } = document;
       const history = readLog(log, format, { preloaded: false });
+      printImportWarnings(history, log, console);
       const logged = transactionsOf(history);
       if ('unsupported' in logged) {
         throw new UsageError(`${log} has no transactions to verify a certificate against: ${logged.unsupported}.`);

@@ -1,11 +1,13 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
-import { type CheckSelection, validateCheckSelection } from '../../app/check-selection.js';
+import { type CheckSelection, validateBankOption, validateCheckSelection } from '../../app/check-selection.js';
 import { loadCheckers } from '../../app/checker-files.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
-import { LOG_FORMATS } from '../../history/import/formats.js';
-import type { ImportOptions } from '../../history/import/options.js';
+import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
+import { importWarningsOf } from '../../history/import/warnings.js';
+import { escapeTerminal } from '../../report/escape.js';
 import type { CheckOverrides } from '../../run/check-run.js';
+import type { CliConsole } from '../console.js';
 import { parseIntegerFlag } from './numbers.js';
 import { parseRequirementFlags, type RequirementFlags } from './requirement-flags.js';
 
@@ -63,23 +65,27 @@ export async function parseCheckFlags(
   };
 }
 
-/** Throws UsageError if `--total` or `--negative-balances` is given for a log that is not a Jepsen bank test. */
-export function validateBankFlags({ header }: History, name: string, { total, negativeBalances }: CheckFlags): void {
-  if (header.spec.totals !== undefined && header.host === 'import') return;
-  if (total === undefined && negativeBalances !== true) return;
-  const flag = total === undefined ? '--negative-balances' : '--total';
-  throw new UsageError(
-    `${flag} applies only to a Jepsen bank test (transfers and reads of all accounts), and ${name} is not one.`,
-  );
-}
-
-/** Extracts the facts that an imported log does not contain. */
-export function importOptionsFromFlags({ total, negativeBalances, preloaded }: CheckFlags): ImportOptions {
-  return {
+/** Reads a log as the flags describe it. Throws HistoryError, or UsageError if a flag does not apply to the log. */
+export function readLogWithFlags(path: string, { format, total, negativeBalances, preloaded }: CheckFlags): History {
+  const history = readLog(path, format, {
     ...(preloaded !== undefined && { preloaded }),
     ...(total !== undefined && { totalAmount: Number(total) }),
     ...(negativeBalances === true && { negativeBalances }),
-  };
+  });
+  if (total !== undefined) validateBankOption(history, path, '--total');
+  if (negativeBalances === true) validateBankOption(history, path, '--negative-balances');
+  return history;
+}
+
+/** Prints what the importer skipped or assumed. */
+export function printImportWarnings(history: History, name: string, { err }: CliConsole): void {
+  for (const warning of importWarningsOf(history)) err(`${escapeTerminal(`${name}: ${warning}.`)}\n`);
+}
+
+/** Throws UsageError if any of these flags was given. `context` completes "cannot be used". */
+export function rejectFlags(given: Record<string, unknown>, context: string): void {
+  const flag = Object.keys(given).find((name) => given[name] !== undefined);
+  if (flag !== undefined) throw new UsageError(`${flag} cannot be used ${context}.`);
 }
 
 /** Starts the time budget given with `--budget`. Returns undefined if there is no limit. Throws UsageError. */

@@ -11,3 +11,14 @@ export function setImportWarnings(history: History, warnings: readonly string[])
 export function importWarningsOf(history: History): readonly string[] {
   return warningsByHistory.get(history) ?? [];
 }
+
+const skippedWrites = new WeakMap<History, string>();
+
+/** Records that the importer skipped an operation that may have changed the state, such as `:delete on line 3`. */
+export function setSkippedWrite(history: History, description: string): void {
+  skippedWrites.set(history, description);
+}
+
+export function skippedWriteOf(history: History): string | undefined {
+  return skippedWrites.get(history);
+}

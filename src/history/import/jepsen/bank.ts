@@ -21,10 +21,9 @@ import { assembleImportedHistory, type ImportedEvents } from '../imported-events
 import { LogFormatError } from '../log-format-error.js';
 import type { JepsenBankOptions } from '../options.js';
 import type { LogSource } from '../source.js';
-import { setImportWarnings } from '../warnings.js';
 import { readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
-import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
+import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
 
 /**
  * Reads a log of Jepsen's bank workload. A transfer is `:f :transfer :value {:from 0 :to 1 :amount 5}`. The `ok` of a
@@ -84,7 +83,7 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
     unsupported:
       "reads in Jepsen's bank workload do not show which transfers they reflect; omit --level to check the balances",
   });
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'reads or transfers'));
+  reportSkippedOperations(history, skipped, source, tokens, 'reads or transfers');
   return history;
 }
 

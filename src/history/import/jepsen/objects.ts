@@ -9,10 +9,9 @@ import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory } from '../imported-events.js';
 import type { LogSource } from '../source.js';
-import { setImportWarnings } from '../warnings.js';
 import { type JepsenClient, readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
-import { countSkippedOperation, type SkippedOperations, skippedOperationWarnings } from './skipped-operations.js';
+import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
 
 /** Workloads that are recognized but not supported, by an `:f` that is specific to them. */
 const UNSUPPORTED_WORKLOADS: Record<string, string> = {
@@ -123,7 +122,7 @@ export function readJepsenObjects(
   });
   setTransactions(history, { unsupported: `operations on a ${kind} are not transactions` });
   setObjectLog(history, draft.done());
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, `${kind} operations`));
+  reportSkippedOperations(history, skipped, source, tokens, `${kind} operations`);
   return history;
 }
 

@@ -16,14 +16,13 @@ import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory } from '../imported-events.js';
 import type { LogSource } from '../source.js';
-import { setImportWarnings } from '../warnings.js';
 import { readClientOperations } from './clients.js';
 import type { OperationMap } from './operation-map.js';
 import {
   countSkippedOperation,
   formatOperationFunction,
+  reportSkippedOperations,
   type SkippedOperations,
-  skippedOperationWarnings,
 } from './skipped-operations.js';
 import { duplicateWriteError } from './transactions.js';
 
@@ -99,7 +98,7 @@ export function readJepsenSet(source: LogSource, isJson: boolean): History {
     },
   });
   setTransactions(history, finishTransactionsDraft(draft, { hasRealTime: true, enforcesSessionOrder: false }));
-  setImportWarnings(history, skippedOperationWarnings(skipped, source, tokens, 'set operations'));
+  reportSkippedOperations(history, skipped, source, tokens, 'set operations');
   return history;
 }
 

@@ -32,8 +32,8 @@ import type { OperationMap } from './operation-map.js';
 import {
   countSkippedOperation,
   formatOperationFunction,
+  reportSkippedOperations,
   type SkippedOperations,
-  skippedOperationWarnings,
 } from './skipped-operations.js';
 
 /** Reads a log of transactions on lists or registers. Other operations are skipped. Throws LogFormatError. */
@@ -85,11 +85,11 @@ export function readJepsenTransactions(
   );
   setImportWarnings(history, [
     ...(invokePresence.hasInvokes ? [] : [NO_INVOKES_WARNING]),
-    ...skippedOperationWarnings(filter.skipped, source, tokens, 'transactions'),
     ...(treatedZerosAsInitial
       ? ['no transaction writes 0, so reads of 0 are treated as reads of the initial value']
       : []),
   ]);
+  reportSkippedOperations(history, filter.skipped, source, tokens, 'transactions');
   return history;
 }
 
