@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
@@ -92,19 +92,70 @@ test.each<[string, Record<string, string>, string[]]>([
     ['ana', 'bo'],
   ],
 ])('finds the submissions in a directory with %s', async (_, files, names) => {
-  const input = write('thirty.json', THIRTY_INPUT);
+  const { rows } = await grade(createTree(files));
+  expect(rows.map((row) => row.split(' ')[0])).toEqual(names);
+});
+
+/** Creates a directory named x with these files. */
+function createTree(files: Record<string, string>): string {
   const directory = join(mkdtempSync(join(folder, 'case-')), 'x');
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   }
-  const { out } = await runCli(['check', '--system', 'branch-bank', '--input', input, directory]);
-  expect(
-    out
-      .split('\n\n')[0]!
-      .split('\n')
-      .map((row) => row.split(/ {2,}/)[0]),
-  ).toEqual(names);
+  return directory;
+}
+
+/** Returns the name and verdict of each row, and standard error. */
+async function grade(...paths: string[]): Promise<{ rows: string[]; err: string }> {
+  const input = write('thirty.json', THIRTY_INPUT);
+  const { out, err } = await runCli(['check', '--system', 'branch-bank', '--input', input, ...paths]);
+  const lines = out.split('\n\n')[0]!.split('\n');
+  return { rows: lines.map((row) => row.split(/ {2,}/, 2).join(' ')), err };
+}
+
+const [OK, CRASH] = [CORRECT_OUTPUT, 'Traceback (most recent call last):\nKeyError: 1\n'];
+
+test.each<[Record<string, string>, string]>([
+  [{ 's1.json': OK, 's2.json': OK, 's3/out.txt': CRASH }, 's1.json pass, s2.json pass, s3 unreadable'],
+  [{ 'ana.json': OK, 'bo.txt': CRASH }, 'ana.json pass, bo.txt unreadable'],
+  [{ 'ana.json': OK, 'bo/main.py': '' }, 'ana.json pass, bo unreadable'],
+  [{ 'ana/out.json': OK, 'bo.zip': 'PK\u0003\u0004' }, 'ana pass, bo.zip unreadable'],
+  [{ 's1.json': OK, 's1.py': '', 's2.json': OK, 's3.py': '' }, 's1.json pass, s2.json pass, s3.py unreadable'],
+  [
+    { 'a/s1/out.json': OK, 'a/s2/main.py': '', 'b/ana.json': OK, 'b/bo.json': CRASH },
+    's1 pass, s2 unreadable, ana.json pass, bo.json unreadable',
+  ],
+  [{ 'output_ana.json': OK, 'output_bo.json': CRASH }, 'output_ana.json pass, output_bo.json unreadable'],
+  [{ 'output.json': OK, 'ana/out.json': OK, 'bo/out.txt': CRASH }, 'ana pass, bo unreadable, output.json pass'],
+])('gives every submission a row (%#)', async (files, rows) =>
+  expect((await grade(createTree(files))).rows.join(', ')).toBe(rows),
+);
+
+test.each<[Record<string, string>, string]>([
+  [{ 'out.txt': CRASH, 'lib/p1/notes.txt': 'a', 'lib/p2/notes.txt': 'b' }, 'unreadable'],
+  [{ 'main.py': '', 'bank/p1/a.txt': 'a', 'bank/p2/b.txt': 'b' }, 'unreadable'],
+  [{ 'out.txt': CRASH, 'err.txt': CRASH, 'tests/expected.json': OK }, 'unreadable'],
+  [{ 'out.json': OK, 'package.json': '{}', 'config.json': '{}', 'node_modules/a/out.json': OK }, 'pass'],
+  [{ 'out.json': OK, 'old/out.json': OK }, 'pass'],
+  [{ 'stdout.txt': 'done', 'project/bank.json': OK, 'report/a.pdf': '%PDF' }, 'pass'],
+  [{ 'src/out.json': OK, 'src/main.py': '' }, 'pass'],
+])('gives one row to a submission with stray files and directories (%#)', async (files, verdict) => {
+  const inS2 = Object.entries(files).map(([name, text]) => [`s2/${name}`, text]);
+  const all = createTree({ 's1/out.json': OK, '__MACOSX/s1/out.json': '', ...Object.fromEntries(inS2) });
+  for (const paths of [[all], [join(all, 's1'), join(all, 's2')]])
+    expect((await grade(...paths)).rows).toEqual(['s1 pass', `s2 ${verdict}`]);
+});
+
+test('links and oversized outputs affect only their own submission', async () => {
+  const all = createTree({ 's1/out.json': OK, 's2/out.json': OK, 's3/main.py': '', 's6/out.json': OK, 'grade.sh': '' });
+  const links = { 's2/here': '.', 's2/up': '..', 's2/loop': 'loop', 's3/peer': '../s1', s4: 'missing', latest: 's1' };
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, join(all, name));
+  symlinkSync(createTree({ 'out.json': OK }), join(all, 's5'));
+  truncateSync(join(all, 's6/out.json'), 2 ** 26 + 1);
+  const { rows, err } = await grade(all);
+  expect(rows).toEqual(['s1 pass', 's2 pass', 's3 unreadable', 's4 unreadable', 's5 pass', 's6 unreadable']);
+  expect(err).toContain(`Not counted as submissions: ${all}/grade.sh, ${all}/latest.\n`);
 });
 
 test('rejects two complete outputs given as parts of one', async () => {

@@ -35,7 +35,7 @@ export function checkSubmissions(
   options: Options,
   console: CliConsole,
 ): number {
-  const submissions = findSubmissions(paths, createOutputProbe(options));
+  const { submissions, ignored } = findSubmissions(paths, createOutputProbe(options));
   const print = options.json === true ? console.err : console.out;
   const width = Math.min(40, Math.max(...submissions.map(({ name }) => name.length)));
   const progress = createProgressLine(console);
@@ -57,9 +57,11 @@ export function checkSubmissions(
   }
   const passed = reports.filter(({ verdict }) => verdict === 'pass').length;
   print(`\n${passed} of ${reports.length} passed.\n`);
-  // Only warnings that apply to every submission are printed. The others would bury the table.
+  // Only warnings that apply to every submission are printed. The others would bury the table, and are in the reports.
   const common = (warnings[0] ?? []).filter((warning) => warnings.every((others) => others.includes(warning)));
   for (const warning of common) console.err(escapeTerminal(`All submissions: ${warning}.`).concat('\n'));
+  if (ignored.length > 0)
+    console.err(escapeTerminal(`Not counted as submissions: ${ignored.join(', ')}.`).concat('\n'));
   writeReports(reports, options, console);
   htmlWriter.write();
   return worstExitCode(codes);
@@ -99,7 +101,10 @@ function hasParsedEvents(history: History): boolean {
 /** Whether an error is about the submission rather than the assignment input. */
 function isOutputError(error: unknown, { input }: Options): boolean {
   const isParseError = error instanceof AssignmentInputError && !error.message.startsWith(`${input}:`);
-  return isParseError || (error instanceof UsageError && error.message.startsWith('--output'));
+  // A RangeError is a stack overflow or an overlong string, which an absurd output can cause in any parser.
+  return (
+    isParseError || error instanceof RangeError || (error instanceof UsageError && error.message.startsWith('--output'))
+  );
 }
 
 function checkSubmission(
@@ -144,5 +149,5 @@ function firstViolationLine(history: History, { checks }: Report): number | unde
 
 function reportEmptySubmission(name: string, { system, input }: Options, { program }: CliConsole): Report {
   const again = ['check', '--system', system!, '--input', input!, name];
-  return buildUnreadableReport(name, 'the directory contains no files', { system: system!, program, again });
+  return buildUnreadableReport(name, 'the directory contains no output', { system: system!, program, again });
 }
