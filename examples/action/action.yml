@@ -1,5 +1,6 @@
 # A GitHub action. Use it as `uses: OWNER/touchstone/examples/action@REF`, where OWNER and REF identify your copy of Touchstone.
-# It needs Node.js 20 or later, which GitHub's runners have, and your node's own dependencies.
+# It runs on the job's Node.js, so select a supported one first (actions/setup-node@v7 with node-version: 24), and install
+# your node's own dependencies.
 name: Touchstone
 description: Tests your node against all reference scenarios of its system and suggests what to fix next
 inputs:

@@ -33,7 +33,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     clustered: ['paxos.py', 'replica.py'],
     command: 'python3 node.py',
     prepare: 'python3 -m pip install -r requirements.txt',
-    setup: ['uses: actions/setup-python@v5', "with: {python-version: '3.12'}"],
+    setup: ['uses: actions/setup-python@v7', "with: {python-version: '3.12'}"],
   },
   go: {
     folder: 'node',
@@ -41,7 +41,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     clustered: [],
     command: 'node/mutex-ledger',
     prepare: 'go build -C node -o mutex-ledger',
-    setup: ['uses: actions/setup-go@v5', "with: {go-version: '1.24'}"],
+    setup: ['uses: actions/setup-go@v7', "with: {go-version: 'stable'}"],
   },
   javascript: {
     folder: '.',
@@ -179,13 +179,13 @@ expect: pass
 
 function workflowTemplate(system: string, { setup, prepare, command }: Language): string {
   const steps = [
-    ['uses: actions/checkout@v4'],
-    ['uses: actions/setup-node@v4', 'with: {node-version: 20}'],
+    ['uses: actions/checkout@v7'],
+    ['uses: actions/setup-node@v7', 'with: {node-version: 24}'],
     ...(setup.length === 0 ? [] : [setup]),
     ['run: npm ci'],
     [`run: ${prepare}`],
     [`run: npx touchstone conform ${system} --node "${command}" --junit verdicts.xml`],
-    ['uses: actions/upload-artifact@v4', 'if: always()', 'with: {name: verdicts, path: "verdicts.xml\\nruns"}'],
+    ['uses: actions/upload-artifact@v7', 'if: always()', 'with: {name: verdicts, path: "verdicts.xml\\nruns"}'],
   ];
   const formatted = steps.map(([first, ...rest]) =>
     [`      - ${first}`, ...rest.map((line) => `        ${line}`)].join('\n'),
