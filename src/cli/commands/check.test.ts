@@ -161,7 +161,7 @@ describe('check', () => {
   test('checks the remaining histories if one is unreadable, and returns the worst exit code', async () => {
     const { code, out, err } = await runCli(['check', good, join(folder, 'none.jsonl'), bad, '--json']);
     expect(code).toBe(2);
-    expect(JSON.parse(out).runs.map((run: { verdict: string }) => run.verdict)).toEqual(['pass', 'fail']);
+    expect(JSON.parse(out).runs.map((run: { verdict: string }) => run.verdict)).toEqual(['pass', 'unknown', 'fail']);
     expect(err).toContain('no such file');
   });
 

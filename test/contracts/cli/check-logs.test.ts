@@ -270,7 +270,7 @@ test.each([
   [
     'an output together with --format',
     ['--system', 'x', '--input', 'i', '--output', 'o', '--format', 'edn'],
-    '--format cannot be combined with --output',
+    '--format cannot be used with assignment outputs',
   ],
   ['a missing input file', ['--system', 'branch-bank', '--input', 'no', '--output', 'o'], '--input cannot read no'],
 ])('rejects %s with exit code 2 and a one-line error', async (_, args, message) => {

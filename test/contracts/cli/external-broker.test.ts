@@ -2,10 +2,10 @@ import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCli } from '../../test/support/cli/run-cli.js';
-import { startContractEmbedded, startContractServer } from '../../test/support/nats/brokers.js';
-import { findNatsServer } from '../nats/find-server.js';
-import { compiledEntry, PACKAGE_ROOT } from '../support/package-root.js';
+import { findNatsServer } from '../../../src/nats/find-server.js';
+import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { startContractEmbedded, startContractServer } from '../../support/nats/brokers.js';
 
 /** Runs on a broker that the user names by URL: its secrets stay out of every output, and its certificate is checked. */
 const folder = mkdtempSync(join(tmpdir(), 'external-broker-'));

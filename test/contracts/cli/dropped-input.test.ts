@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runCli } from '../../test/support/cli/run-cli.js';
-import { check, run } from '../api/exports.js';
-import { compiledEntry } from '../support/package-root.js';
+import { check, run } from '../../../src/api/exports.js';
+import { compiledEntry } from '../../../src/support/package-root.js';
+import { runCli } from '../../support/cli/run-cli.js';
 
 /** An option or an input either takes effect or is reported. It is never dropped, and never fills the memory. */
 const folder = mkdtempSync(join(tmpdir(), 'dropped-input-'));
