@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node starts and subscribes but never replies to init. The run cannot proceed without it, so nothing is tested and
-# the exit code is 4.
+# A node starts and subscribes but never replies to init. That violates the node protocol, and the run cannot proceed
+# without the node. The exit code is 1.
 scenario: node never replies to init
 system: mutex-ledger
 host: nats

@@ -22,7 +22,7 @@ export interface RunResult {
   verdict: RunVerdict;
   /** Whether the verdict and the violated rules match the scenario's expectations. */
   asExpected: boolean;
-  /** Why the run was aborted (exit code 4): the harness or broker failed, or a node never replied to `init`. */
+  /** Why the run was aborted: the harness or broker failed, or a node did not start. */
   broken?: string | undefined;
   /** Describes the unresponsive nodes or client that made the run end early. */
   silent?: string | undefined;

@@ -24,7 +24,7 @@ export class NotSimulableError extends Error {
 /** Simulates a scenario and checks it, keeping the serialized history in memory. Throws NotSimulableError. */
 export function runInSimulation(scenario: Scenario): RunResult {
   const sink = memorySink();
-  const { stepRows, broken } = simulate(scenario, sink);
+  const { stepRows, broken, silent } = simulate(scenario, sink);
   const bytes = sink.bytes();
   const history = parseHistory(bytes, `${scenario.name} (seed ${scenario.seed})`);
   return {
@@ -34,8 +34,9 @@ export function runInSimulation(scenario: Scenario): RunResult {
     bytes,
     log: history,
     stepRows,
-    ...checkRun(scenario, history, broken),
+    ...checkRun(scenario, history, broken ?? silent),
     broken,
+    silent,
   };
 }
 
@@ -50,7 +51,7 @@ export class EventLimitError extends Error {
  */
 export function checkInSimulation(scenario: Scenario, maxEvents = Infinity): RunResult {
   let recorder: MemoryRecorder;
-  const { stepRows, broken } = runSimulator(
+  const { stepRows, broken, silent } = runSimulator(
     scenario,
     (header) => (now) => (recorder = createMemoryRecorder(header, now)),
     () => {
@@ -58,7 +59,8 @@ export function checkInSimulation(scenario: Scenario, maxEvents = Infinity): Run
     },
   );
   const log = recorder!.history();
-  return { scenario, seed: scenario.seed, host: 'sim', log, stepRows, ...checkRun(scenario, log, broken), broken };
+  const checked = checkRun(scenario, log, broken ?? silent);
+  return { scenario, seed: scenario.seed, host: 'sim', log, stepRows, ...checked, broken, silent };
 }
 
 /**
@@ -99,7 +101,7 @@ function runSimulator(
   });
   const writeError = runner.writeError();
   if (writeError !== undefined) throw writeError;
-  return { stepRows: driver.stepRows, broken: runner.broken() };
+  return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
 /** Returns a node's built-in program. Throws NotSimulableError if the node runs an external command. */

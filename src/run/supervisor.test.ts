@@ -32,7 +32,8 @@ function setup() {
       if (event.k === 'misbehaved') calls.push(`${event.k} ${event.node}`);
     },
     onAllReady: () => void timesReady++,
-    onStartFailure: (why) => calls.push(why),
+    onStartFailure: (node, why) => calls.push(`${node} ${why}`),
+    onLaunchFailure: (why) => calls.push(why),
     onAllExited() {},
   });
   const up = (node: string, incarnation: number) => {
@@ -132,4 +133,24 @@ test('does not wait for a node that died right after becoming ready', () => {
   supervisor.exited('n1', 2, { code: 1, signal: null, planned: false });
   up('n2', 2);
   expect(timesReady()).toBe(before + 1);
+});
+
+test('blames and kills a restarted node that never replies to init', () => {
+  const { calls, apply, exit, advance } = setup();
+  apply(['kill', 'n1'], ['start', 'n1']);
+  exit('n1', 1);
+  advance();
+  expect(calls.slice(-3)).toEqual(['misbehaved n1', 'n1 did not reply to init within 1 s', 'kill n1.2']);
+});
+
+test('does not blame a starting node while a fault pauses it', () => {
+  const { calls, apply, exit, advance } = setup();
+  apply(['kill', 'n1'], ['start', 'n1']);
+  exit('n1', 1);
+  apply(['pause', 'n1']);
+  advance();
+  expect(calls).not.toContain('misbehaved n1');
+  apply(['resume', 'n1']);
+  advance();
+  expect(calls).toContain('misbehaved n1');
 });

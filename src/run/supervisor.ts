@@ -54,8 +54,10 @@ export interface SupervisorPorts {
   record(event: EventLine): void;
   /** Called whenever the last starting node becomes ready, including after restarts. */
   onAllReady(): void;
-  /** Called if a node fails to become ready. */
-  onStartFailure(why: string): void;
+  /** Called if a node fails to become ready. `why` completes a sentence whose subject is the node. */
+  onStartFailure(node: string, why: string): void;
+  /** Called if the host cannot launch a node's program. */
+  onLaunchFailure(why: string): void;
   /** Called whenever the last running process exits. */
   onAllExited(): void;
 }
@@ -83,6 +85,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
         restart: false,
         crashes: 0,
         pauses: 0,
+        startTimeouts: 0,
       },
     ]),
   );
@@ -95,9 +98,23 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     const { incarnation } = node;
     record({ v: 'run', k: 'start', node: id, life: incarnation });
     host.start(id, incarnation);
+    awaitReady(id);
+  }
+
+  /** Starts the timeout for the reply to `init`. It starts again when a paused node resumes. */
+  function awaitReady(id: string): void {
+    const node = nodes.get(id)!;
+    const timeout = ++node.startTimeouts;
     host.schedule(host.now() + ports.startTimeout, () => {
-      if (stopping || node.incarnation !== incarnation || node.ready || !node.alive || node.killed) return;
-      ports.onStartFailure(`${id} did not reply to init within ${ports.startTimeout / 1e9} s`);
+      if (stopping || node.startTimeouts !== timeout || node.ready || !node.alive || isLeaving(node)) return;
+      if (node.pauses > 0) return awaitReady(id);
+      const why = `did not reply to init within ${ports.startTimeout / 1e9} s`;
+      record({ v: 'run', k: 'misbehaved', node: id, life: node.incarnation, why: `${why} (limits.start)` });
+      ports.onStartFailure(id, why);
+      if (stopping) return;
+      // The other nodes are still read at the end, and the run cannot settle while it waits for this one.
+      node.replaced = true;
+      host.end(id, node.incarnation, 'kill');
     });
   }
 
@@ -176,6 +193,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
           node.ready = false;
           host.end(id, node.incarnation, immediately ? 'kill' : 'kill soon');
         } else host.pause(id, node.incarnation, what === 'pause');
+        if (what === 'resume' && !node.ready) awaitReady(id);
       }
     },
     started(id, incarnation) {
@@ -192,11 +210,11 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
       const k = node.killed ? 'crash' : status.planned || status.neverStarted || stopping ? 'stop' : 'exit';
       record({ v: 'run', k, node: id, life: incarnation, why });
       if (status.neverStarted && !stopping)
-        ports.onStartFailure(`${id} could not be started: ${status.stderrTail ?? how}`);
+        ports.onLaunchFailure(`${id} could not be started: ${status.stderrTail ?? how}`);
       else if (k === 'exit' && neverReady)
-        ports.onStartFailure(`${id} exited before replying to init (${summarizeExit(why)})`);
+        ports.onStartFailure(id, `exited before replying to init (${summarizeExit(why)})`);
       else if (k === 'stop' && neverReady && !stopping)
-        ports.onStartFailure(`${id} was killed by the harness before replying to init`);
+        ports.onStartFailure(id, 'was killed by the harness before replying to init');
       if (!stopping) ports.clients.get(id)?.down(k === 'exit' || (k === 'stop' && !node.replaced));
       if (node.restart && node.crashes === 0 && !stopping) start(id);
       if (all((each) => !each.alive)) ports.onAllExited();
@@ -251,11 +269,13 @@ interface NodeState {
   ready: boolean;
   /** Whether a fault has killed, or is killing, this incarnation. */
   killed: boolean;
-  /** Whether this incarnation is being replaced by the next. */
+  /** Whether the harness is ending this incarnation, to replace it or because it never became ready. */
   replaced: boolean;
   /** Whether to restart the node as soon as it has exited. */
   restart: boolean;
   /** The numbers of active crash and pause faults on this node. */
   crashes: number;
   pauses: number;
+  /** How often the timeout for `init` has been started. Only the latest one counts. */
+  startTimeouts: number;
 }

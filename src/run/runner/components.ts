@@ -57,7 +57,13 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     relay,
     record,
     onAllReady: events.onAllReady,
-    onStartFailure: run.abort,
+    onStartFailure(node, why) {
+      if (run.phase() === 'starting') return run.abort(`${node} ${why}`);
+      // After a failed restart, the remaining nodes still have final balances to check.
+      components.detector?.died(node);
+      events.onSilent(node, why);
+    },
+    onLaunchFailure: run.abort,
     onAllExited: events.onAllExited,
   });
   const quota = createPublishQuota((node, incarnation, why) => {
