@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
 import { ownershipTimelineOf } from './ownership.js';
@@ -10,6 +11,8 @@ export interface FinalDump {
   rows: number[];
   /** True if the node returned all its accounts. */
   isComplete: boolean;
+  /** True if part of a reply could not be read. Such a dump is never complete. */
+  isMalformed: boolean;
   /** Describes a malformed page, as a clause. */
   formatError?: string;
   /** An account that is listed twice with the same version but different balances. */
@@ -21,7 +24,7 @@ export interface FinalDump {
 
 /** One account in a dump. */
 export interface FinalBalance {
-  /** NaN if the system returns only balances. */
+  /** NaN if the node returned no version. */
   version: number;
   balance: number;
   row: number;
@@ -48,26 +51,30 @@ export const finalReadsOf = oncePerHistory((history) => {
     dumps: [] as FinalDump[],
     /** Replies to `outcome`, in history order. */
     outcomes: [] as OutcomeReply[],
-    /** Requests that got no reply, not even an error. `row` is the request event, and `asked` is its operation. */
+    /** The linearizable reads with which the harness confirms balances in a run that did not settle. */
+    linearizable: [] as { invoke: number; row: number }[],
+    /** Requests that got no reply, not even an error. `row` is the request event. */
     unanswered: [] as { row: number; node: string; requestType: string; why: string }[],
   };
   const dumps = new Map<string, FinalDump>();
   for (let i = 0; i < operations.count; i++) {
     if (!operations.isHarness(i)) continue;
     const { do: requestType, at: node } = operations.args(i);
+    const [row, end] = [operations.invoke[i], operations.end[i]];
+    if (operations.ending[i] === ENDED_OK && history.header.spec.recency?.latest?.includes(String(requestType)))
+      final.linearizable.push({ invoke: row, row: end });
     if (typeof node !== 'string' || (requestType !== 'dump' && requestType !== 'outcome')) continue;
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;
     if (requestType === 'dump' && !isNextPage)
-      dumps.set(node, { node, rows: [], isComplete: false, accounts: new Map(), held: [] });
+      dumps.set(node, { node, rows: [], isComplete: false, isMalformed: false, accounts: new Map(), held: [] });
 
-    const [row, end] = [operations.invoke[i], operations.end[i]];
     // An error counts as a reply, because nodes need not support these requests.
     if (operations.ending[i] === ENDED_FAIL) continue;
     if (operations.ending[i] !== ENDED_OK) {
       const why = end < 0 ? 'no reply' : history.why(end) || 'info';
-      final.unanswered.push({ row, node, requestType, why });
-    } else if (requestType === 'dump') addPage(history, dumps.get(node)!, operations.result(i), end);
+      if (!hasReply(history, row, end)) final.unanswered.push({ row, node, requestType, why });
+    } else if (requestType === 'dump') addPage(dumps.get(node)!, operations.result(i), end);
     else {
       const { tx, outcome } = operations.result(i);
       const normalized = outcome === 'applied' || outcome === 'never' ? outcome : 'unknown';
@@ -75,9 +82,25 @@ export const finalReadsOf = oncePerHistory((history) => {
     }
   }
   final.dumps = [...dumps.values()];
-  for (const dump of final.dumps) dump.isComplete ||= hasAllAccounts(history, dump);
+  for (const dump of final.dumps)
+    dump.isComplete = !dump.isMalformed && (dump.isComplete || hasAllAccounts(history, dump));
   return final;
 });
+
+/** Returns true if a run reached its end, or was aborted, without having settled. Its final balances may lag. */
+export function hasEndedUnsettled(history: History): boolean {
+  const { healed, settled, unsettled } = runMilestonesOf(history);
+  return settled < 0 && (healed >= 0 || unsettled >= 0);
+}
+
+/** Returns true if the node replied to the request of an operation, be it with an indefinite error or the wrong type. */
+function hasReply(history: History, invoke: number, end: number): boolean {
+  const send = history.kindOf('relay', 'send');
+  const isOwnRequest = (row: number) => row > invoke && history.process[row] === history.process[invoke];
+  for (let row = invoke; row < end; row++)
+    if (history.kind[row] === send && isOwnRequest(history.ref[row])) return true;
+  return false;
+}
 
 /** A dump that lists every account the node owns is complete, even if its last page says `more`. */
 function hasAllAccounts(history: History, { node, accounts }: FinalDump): boolean {
@@ -86,37 +109,36 @@ function hasAllAccounts(history: History, { node, accounts }: FinalDump): boolea
   return owned.length > 0 && owned.every((account) => accounts.has(account));
 }
 
-function addPage(
-  { header }: History,
-  dump: FinalDump,
-  { accounts, more, held }: Record<string, unknown>,
-  row: number,
-): void {
+function addPage(dump: FinalDump, { accounts, more, held }: Record<string, unknown>, row: number): void {
   const sizeBefore = dump.accounts.size;
   const page = `page ${dump.rows.push(row)} of ${dump.node}'s dump`;
-  const markMissing = (fields: string) =>
-    Object.assign(dump, { isComplete: false, formatError: `${page} has an entry without ${fields}` });
-  const defaultVersion = header.spec.observation === 'balance-only' ? Number.NaN : undefined;
+  const markMalformed = (problem: string) =>
+    Object.assign(dump, { isMalformed: true, formatError: `${page} ${problem}` });
   dump.isComplete = more === false;
-  if (!Array.isArray(accounts)) dump.formatError = `${page} has no "accounts" array`;
+  if (!Array.isArray(accounts)) markMalformed('has no "accounts" array');
+  if (!Array.isArray(held ?? [])) markMalformed('has a "held" that is not an array');
   for (const entry of Array.isArray(accounts) ? accounts : []) {
-    const { account, version = defaultVersion, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
-    if (typeof account !== 'string') markMissing('a string "account"');
-    else if (typeof version !== 'number') markMissing('a numeric "version"');
-    else if (typeof balance !== 'number') markMissing('a numeric "balance"');
+    const { account, version: given, balance, seen, also } = (entry ?? {}) as Record<string, unknown>;
+    if (typeof account !== 'string') markMalformed('has an entry without a string "account"');
+    else if (typeof balance !== 'number') markMalformed('has an entry without a numeric "balance"');
     else {
+      // A balance counts toward the total even without a version.
+      const version = typeof given === 'number' ? given : Number.NaN;
       const before = dump.accounts.get(account);
-      if (before?.version === version && before.balance !== balance)
-        dump.duplicate ??= { account, balances: [before.balance, balance], row };
+      const isSameState = before?.version === version || (Number.isNaN(version) && before?.row === row);
+      if (isSameState && before!.balance !== balance)
+        dump.duplicate ??= { account, balances: [before!.balance, balance], row };
       dump.accounts.set(account, { version, balance, row, seen, also });
     }
   }
   if (more === true && dump.accounts.size === sizeBefore)
     dump.formatError ??= `${page} has no new account but sets "more"`;
+  // A node may repeat its held changes on every page.
+  const heldBefore = new Set(dump.held.map(({ tx, account, change }) => `${tx} ${account} ${change}`));
   for (const item of Array.isArray(held) ? held : []) {
     const { tx, account, change } = (item ?? {}) as Record<string, unknown>;
-    const isValid = typeof tx === 'string' && typeof account === 'string' && typeof change === 'number';
-    if (isValid) dump.held.push({ tx, account, change });
-    else markMissing('"tx", "account" and "change" in "held"');
+    if (typeof tx !== 'string' || typeof account !== 'string' || typeof change !== 'number')
+      markMalformed('has an entry without "tx", "account" and "change" in "held"');
+    else if (!heldBefore.has(`${tx} ${account} ${change}`)) dump.held.push({ tx, account, change });
   }
 }

@@ -1,7 +1,9 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
+import { formatGaveUp } from '../diagnosis/gave-up.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence, truncateMessage } from './findings.js';
 import { formatTimes } from './format-times.js';
@@ -42,7 +44,8 @@ export interface RunVerdictOptions {
  * The run fails if any check failed. Otherwise it is unknown if
  * - a check that was requested by name is unknown,
  * - no operation succeeded,
- * - a property of the system was exercised but could not be checked, or
+ * - a property of the system was exercised but could not be checked,
+ * - the system did not settle and its final balances were not read, or
  * - no safety check passed.
  *
  * Otherwise it passes. Default checks that are unknown are listed as not exercised.
@@ -76,6 +79,7 @@ export function computeRunVerdict(
     formatUndecided(undecided.filter(({ reason }) => !blackBox || reason !== 'unsupported')) ??
     whyNothingSucceeded(history) ??
     formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
+    whyFinalBalancesUnread(history) ??
     (hasSafetyPass ? undefined : 'no safety check passed, so the run does not show that the system is correct');
   if (because !== undefined) return { verdict: 'unknown', because, ...common };
   const missing = notExercised.length === 0 ? '' : `; not exercised: ${notExercised.join(', ')}`;
@@ -118,13 +122,24 @@ function whyNothingSucceeded(history: History): string | undefined {
   const { host, scenario } = history.header;
   if (ok > 0 || (operations === 0 && (host === 'import' || scenario === null))) return undefined;
   if (operations === 0) return 'nothing was tested, because no client started an operation';
-  const [reason, times] = mostFrequentFailureReason(history) ?? [];
+  const [reason, times, first = -1] = mostFrequentFailureReason(history) ?? [];
   const share = times === operations ? '' : ` (${times} of ${operations})`;
-  const detail = reason === undefined ? '' : `: ${truncateMessage(reason)}${share}`;
+  const { invoke, end } = clientOperationsOf(history);
+  const gaveUp = first < 0 ? undefined : formatGaveUp(history, invoke[first], end[first]);
+  const lead = gaveUp === undefined ? ':' : `: ${gaveUp}. Last error:`;
+  const detail = reason === undefined ? '' : `${lead} ${truncateMessage(reason)}${share}`;
   const remedy = hasExpectations(history)
     ? '. If that is intended, add a step that succeeds or set "expect: unknown"'
     : '';
   return `nothing was tested, because no operation succeeded${detail}${remedy}`;
+}
+
+/** Whichever checks ran, a system that neither settled nor returned its balances has not been seen to work. */
+function whyFinalBalancesUnread(history: History): string | undefined {
+  if (!hasEndedUnsettled(history)) return undefined;
+  const { dumps } = finalReadsOf(history);
+  const unread = Object.keys(history.header.accounts).find((name) => !dumps.some(({ accounts }) => accounts.has(name)));
+  return unread && `the system did not settle, and no node returned the final balance of account ${unread}`;
 }
 
 /** Returns true if a step of the scenario has an `expect`. Such a scenario may want its operations to fail. */

@@ -50,7 +50,9 @@ test('warns that the system never settled, but only if it had operations', () =>
   const unsettled: EventLine = { v: 'run', k: 'unsettled' };
   const warningsFor = (...lines: EventLine[]) =>
     runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines));
-  expect(warningsFor(...operation, unsettled)).toEqual(['the system never settled, so its final state was not read']);
+  expect(warningsFor(...operation, unsettled)).toEqual([
+    'the system never settled, so its final state could not be fully checked',
+  ]);
   expect(warningsFor(unsettled)).toEqual([]);
   expect(warningsFor(...operation)).toEqual([]);
 });

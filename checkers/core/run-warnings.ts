@@ -1,5 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
@@ -18,16 +19,18 @@ export function countOperationOutcomes(history: History): { operations: number; 
   return counts;
 }
 
-/** Returns the most frequent reason given for unsuccessful operations, and how often it was given. */
-export function mostFrequentFailureReason(history: History): [reason: string, times: number] | undefined {
+/** Returns the most frequent reason given for unsuccessful operations, how often it was given, and the first such operation. */
+export function mostFrequentFailureReason(
+  history: History,
+): [reason: string, times: number, first: number] | undefined {
   const operations = clientOperationsOf(history);
-  const times = new Map<string, number>();
+  const reasons = new Map<string, [string, number, number]>();
   for (let i = 0; i < operations.count; i++) {
     if (operations.isHarness(i) || operations.ending[i] === ENDED_OK || operations.end[i] < 0) continue;
     const reason = history.why(operations.end[i]);
-    if (reason !== '') times.set(reason, (times.get(reason) ?? 0) + 1);
+    if (reason !== '') getOrCreate(reasons, reason, (): [string, number, number] => [reason, 0, i])[1]++;
   }
-  return [...times].sort((a, b) => b[1] - a[1])[0];
+  return [...reasons.values()].sort((a, b) => b[1] - a[1])[0];
 }
 
 /** Returns the kinds of operation that never succeeded, each with its number of attempts. */
@@ -61,7 +64,8 @@ export function runWarningsOf(history: History): string[] {
   if (never.length > 0) warnings.push(`${never.join(', ')} of the scenario never fired`);
   if (idle.length > 0) warnings.push(`${idle.join(', ')} of the scenario did not affect any message`);
   const { unsettled } = runMilestonesOf(history);
-  if (unsettled >= 0 && operations > 0) warnings.push('the system never settled, so its final state was not read');
+  if (unsettled >= 0 && operations > 0)
+    warnings.push('the system never settled, so its final state could not be fully checked');
   return warnings;
 }
 

@@ -25,6 +25,7 @@ const MAX_EXHAUSTIVE = 10;
  */
 export function createExpectedFromMessages({
   history,
+  settledAt,
 }: MoneyContext): (observed: ObservedBalance) => ExpectedBalance | undefined {
   const changes: MessageChange[] = [];
   for (const { tx, sends } of transferTracesOf(history).values()) {
@@ -44,7 +45,9 @@ export function createExpectedFromMessages({
       known.total += changes[next].change;
     }
     const { all, total } = byNode.get(observed.node)!;
-    return expectedFrom(all, (history.header.accounts[observed.account] ?? 0) + total, observed);
+    // Until the system has settled, a dump may lag like any other read.
+    const source = observed.source === 'dump' && settledAt < 0 ? 'read' : observed.source;
+    return expectedFrom(all, (history.header.accounts[observed.account] ?? 0) + total, { ...observed, source });
   };
 }
 

@@ -1,3 +1,4 @@
+import { HARNESS } from '../../src/history/event.js';
 import { hasSubsetSum, subsetSums } from '../../src/support/subset-sum.js';
 import { addIfAbsent } from '../analysis/collections.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
@@ -96,6 +97,15 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
   return false;
 }
 
+/** Marks a balance as not checked because it does not say which changes it includes. */
+export function skipUnversionedBalance(bank: MoneyContext, { node, account, row }: CheckedBalance): void {
+  bank.unjudged(
+    'balance',
+    'unsupported',
+    `${node} returned a balance for account ${account} without a version (event ${row})`,
+  );
+}
+
 /** Reports a wrong balance once per node and account, until that node shows a correct balance for it again. */
 export function reportWrongBalance(
   bank: MoneyContext,
@@ -166,6 +176,7 @@ export function formatBalanceSource({ history }: MoneyContext, { node, source, r
   const { groups, spec } = history.header;
   const verb = source === 'event' ? 'reported' : 'returned';
   if (source === 'dump') return `the final read of ${node} returned`;
+  if (participant === HARNESS) return 'the final linearizable read returned';
   if (groups === undefined && spec.observation !== 'balance-only') return `${node} ${verb}`;
   if (role !== 'client') return `${participant} ${verb}`;
   return groups === undefined ? `${participant}'s request to ${node} returned` : `${participant}'s request returned`;

@@ -5,6 +5,7 @@ import { unsupportedFindings } from '../core/findings.js';
 import { checkBalanceOnlyBank } from './balance-only.js';
 import { createMoneyContext, type MoneyContext } from './context.js';
 import { checkReadTotals } from './read-total.js';
+import { checkUnsettledBalances } from './unsettled.js';
 import { checkVersionedBank } from './versions.js';
 import { checkWriteSetBank } from './write-sets.js';
 
@@ -74,5 +75,6 @@ function check(history: History, { strict }: Record<string, unknown>): Findings 
   const [counters, checkBank] = STRATEGIES.find(([, , appliesTo]) => appliesTo(spec))!;
   const bank = createMoneyContext(history, counters);
   checkBank(bank, strict === true);
+  checkUnsettledBalances(bank);
   return bank.done(bank.counts);
 }

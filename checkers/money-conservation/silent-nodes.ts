@@ -6,7 +6,7 @@ import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-ou
 import { balanceChangeOf, rejectedAt } from '../analysis/transfer-requests.js';
 import { type Explanation, step } from '../core/findings.js';
 import { firstStateLoss, whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
-import { type BalanceChange, checkObservedBalance, type ExpectedBalance } from './balance.js';
+import { type BalanceChange, checkObservedBalance, type ExpectedBalance, skipUnversionedBalance } from './balance.js';
 import { createExpectedFromMessages } from './balance-from-messages.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferDecision } from './decision.js';
@@ -39,11 +39,17 @@ export function checkSilentNodes(
   const fromMessages = transit && history.kindOf('relay', 'send') >= 0 ? createExpectedFromMessages(bank) : undefined;
   if (transit === undefined)
     counts.transfers += [...requests.values()].filter((request) => request.applied !== undefined).length;
+  const malformed = new Set(finalReadsOf(history).dumps.flatMap(({ node, isMalformed }) => (isMalformed ? node : [])));
   for (const observed of silent) {
     const { source, row, account, version } = observed;
-    if (Number.isNaN(version)) continue;
-    bank.count('balances');
     const isFinalRead = isFinal && source === 'dump' && row > settledAt;
+    // The held changes of a malformed dump are unknown. `checkFinalTotals` reports such a dump as not checked.
+    if (source === 'dump' && malformed.has(observed.node)) continue;
+    if (Number.isNaN(version) && !(isFinalRead && transit === undefined)) {
+      skipUnversionedBalance(bank, observed);
+      continue;
+    }
+    bank.count('balances');
     const expected =
       fromMessages?.(observed) ??
       (isFinalRead ? fromRequests(observed) : (fromResults(observed) ?? fromFinalReads?.(observed)));
@@ -99,7 +105,7 @@ function createExpectedFromFinalReads({ history, settledAt }: MoneyContext): Exp
   const newest = new Map<string, FinalBalance & { dump: FinalDump }>();
   for (const dump of finalReadsOf(history).dumps)
     for (const [account, entry] of dump.accounts)
-      if (entry.row > settledAt && entry.version > (newest.get(account)?.version ?? -1))
+      if (!dump.isMalformed && entry.row > settledAt && entry.version > (newest.get(account)?.version ?? -1))
         newest.set(account, { ...entry, dump });
   return ({ account, version }) => {
     const end = newest.get(account);
@@ -109,11 +115,14 @@ function createExpectedFromFinalReads({ history, settledAt }: MoneyContext): Exp
   };
 }
 
-/** Derives expected final balances: they include every applied transfer, and possibly those with an unknown outcome. */
-export function createExpectedFromRequests({
-  history,
-  requests,
-}: MoneyContext): (observed: Pick<ObservedBalance, 'node' | 'account'>) => ExpectedBalance {
+/**
+ * Derives expected final balances: they include every applied transfer, and possibly those with an unknown outcome. With
+ * `acknowledgedBy`, only the transfers acknowledged by that event are certain.
+ */
+export function createExpectedFromRequests(
+  { history, requests }: MoneyContext,
+  acknowledgedBy = Infinity,
+): (observed: Pick<ObservedBalance, 'node' | 'account'>) => ExpectedBalance {
   const outcomes = transferOutcomesOf(history);
   const known = new Map<string, { done: BalanceChange[]; uncertain: number[]; rejected: BalanceChange[] }>();
   for (const request of requests.values()) {
@@ -128,7 +137,8 @@ export function createExpectedFromRequests({
       if (change === undefined) continue;
       if (outcomes.get(tx) === 'never')
         rejected.push({ change, tx, row: rejectedAt(request) ?? row, isExcluded: true });
-      else if (outcomes.get(tx) === 'done') done.push({ change, tx, row: applied });
+      else if (outcomes.get(tx) === 'done' && (request.applied ?? Infinity) <= acknowledgedBy)
+        done.push({ change, tx, row: applied });
       else uncertain.push(change);
     }
   }

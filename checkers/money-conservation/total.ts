@@ -4,7 +4,7 @@ import { collapseRanges } from '../../src/support/collapse-ranges.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
 import { groupByKey } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
+import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { liveNodesOf } from '../analysis/incarnations.js';
 import { sum } from '../analysis/numbers.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
@@ -20,7 +20,7 @@ import { transferTracesOf } from './transfer-traces.js';
  * own. Otherwise the balances of all nodes and the money in flight are added up.
  */
 export function checkFinalTotals(bank: MoneyContext): void {
-  const { transit, observation } = bank.history.header.spec;
+  const { transit } = bank.history.header.spec;
   const { dumps } = finalReadsOf(bank.history);
   if (bank.ownership.firstInvalidMove >= 0)
     bank.warn(`event ${bank.ownership.firstInvalidMove} moves an account to a cluster that does not exist`);
@@ -36,9 +36,30 @@ export function checkFinalTotals(bank: MoneyContext): void {
     const summary = `the final read of ${node} lists account ${account} twice, with balances ${balances.join(' and ')}.`;
     bank.report('balance', [node], () => [summary, step(`${node} lists account ${account} again`, row)]);
   }
-  if (transit !== undefined || bank.ownership.names.length > 1) return checkGrandTotal(bank, dumps);
+  const isSpread = transit !== undefined || bank.ownership.names.length > 1;
+  if (isSpread) checkGrandTotal(bank, dumps);
+  else checkReplicaTotals(bank, dumps);
+  // An empty or partial dump could hide any error, so it must not count as a pass.
+  const live = liveNodesOf(bank.history);
+  const owners = new Set(Object.keys(bank.history.header.accounts).map((name) => bank.ownership.ofAccount(name)));
+  const partial = dumps.filter(({ node, rows, isComplete, accounts }) =>
+    isComplete
+      ? accounts.size === 0 && owners.has(bank.ownership.ofNode(node))
+      : rows.length > 0 || live.includes(node),
+  );
+  if (partial.length === 0) return;
+  bank.unjudged(
+    isSpread ? 'grand-total' : 'total',
+    hasEndedUnsettled(bank.history) ? 'incomplete-history' : 'unsupported',
+    `${partial.map(({ node }) => node).join(', ')} did not return complete final balances${formatDumpError(partial)}`,
+  );
+}
+
+/** Checks that each node's final balances add up to the initial total. */
+function checkReplicaTotals(bank: MoneyContext, dumps: readonly FinalDump[]): void {
+  const { observation } = bank.history.header.spec;
   const initial = sum(Object.values(bank.history.header.accounts));
-  for (const { node, rows, isComplete, accounts } of dumps) {
+  for (const { node, rows, isComplete, accounts, held } of dumps) {
     if (!isComplete || accounts.size === 0) continue;
     bank.count('totals');
     const missing = missingAccounts(bank, accounts);
@@ -47,6 +68,11 @@ export function checkFinalTotals(bank: MoneyContext): void {
     // missing accounts.
     const isRight = observation === 'set' ? missing.length === 0 : total === initial;
     if (isRight || bank.suspects.has(node)) continue;
+    // In an active system, a transfer may be applied between two pages, or be partly held.
+    if (missing.length === 0 && hasEndedUnsettled(bank.history) && (rows.length > 1 || held.length > 0)) {
+      bank.unjudged('total', 'incomplete-history', NOT_SETTLED);
+      continue;
+    }
     bank.lazyViolation('total', () => [
       missing.length > 0
         ? `the final read of ${node} is missing ${formatMissing(bank, missing)}.`
@@ -57,7 +83,11 @@ export function checkFinalTotals(bank: MoneyContext): void {
   // An empty dump could hide any error, so it must not count as a pass.
   const empty = dumps.filter(({ rows, accounts }) => rows.length > 0 && accounts.size === 0).map(({ node }) => node);
   if (empty.length > 0)
-    bank.unjudged('total', 'unsupported', `the final read of ${empty.join(', ')} returned no balances`);
+    bank.unjudged(
+      'total',
+      'unsupported',
+      `the final read of ${empty.join(', ')} returned no balances${formatDumpError(dumps)}`,
+    );
   else if (observation === 'chain' && dumps.length > 0 && !dumps.some(({ isComplete }) => isComplete))
     bank.unjudged('total', 'unsupported', `no node returned all its final balances${formatDumpError(dumps)}`);
 }
@@ -141,7 +171,8 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   );
   const summary = `${FINAL_TOTAL_PREFIX} ${held} and ${certain} is in flight, a total of ${held + certain}, but the initial total was ${initial}`;
   if (unread.length > 0) bank.unjudged('grand-total', ...whyNoFinalBalances(bank, dumps, unread));
-  else if (settledAt < 0) bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
+  else if (settledAt < 0 && (unaccounted !== 0 || missing.length > 0 || history.header.spec.transit !== undefined))
+    bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
   else if (missing.length > 0)
     bank.lazyViolation('grand-total', () => [
       `the final reads of all nodes are missing ${formatMissing(bank, missing)}.`,

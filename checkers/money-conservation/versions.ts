@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
-import { isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { isAlive, nodeAt } from '../analysis/incarnations.js';
 import { type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf } from '../analysis/operations.js';
@@ -10,7 +10,7 @@ import { clientResultsOf } from '../analysis/replies.js';
 import { step, withCause } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
-import { checkObservedBalance, formatBalanceSource, reportWrongBalance } from './balance.js';
+import { checkObservedBalance, formatBalanceSource, reportWrongBalance, skipUnversionedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';
 import { checkTransferIsValid } from './decision.js';
 import { checkFreshness } from './freshness.js';
@@ -60,10 +60,7 @@ function checkVersions(bank: MoneyContext): void {
   const { all, reporting } = reportedPostingsOf(history);
   const groups = history.header.groups === undefined ? [] : ownership.names;
   const replicas = createReplicas(history, [...history.header.nodes, ...groups]);
-  // A system that timed out without settling had enough time to apply everything, unless too many nodes were down.
-  const { unsettled } = runMilestonesOf(history);
-  const timedOut = unsettled >= 0 && history.why(unsettled) === '';
-  const whyUnchecked = (timedOut ? undefined : whyNoFinalState(history)) ?? whyNoQuorum(history);
+  const whyUnchecked = whyNoFinalState(history) ?? whyNoQuorum(history);
   const silent: ObservedBalance[] = [];
   const checkObservation = (observed: ObservedBalance) => {
     const { node, account, version } = observed;
@@ -302,13 +299,18 @@ function moveAccount({ ownership }: MoneyContext, replicas: Replicas, { account,
 /** Checks a balance that a node returned against the node's postings. */
 function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: ObservedBalance): void {
   const { account, version, source, tx, row } = observed;
-  if (replica.hasGap || Number.isNaN(version)) return;
-  bank.count('balances');
+  if (replica.hasGap) return;
   const versions = replica.versionsOf(account);
   const newest = versions.length - 1;
   // The final read must return the newest version. An earlier read must be at least as new as the replica at its
   // request.
   const isFinal = source === 'dump' && bank.settledAt >= 0 && row > bank.settledAt;
+  if (Number.isNaN(version) && !isFinal) return skipUnversionedBalance(bank, observed);
+  bank.count('balances');
+  if (Number.isNaN(version)) {
+    const expected = { balance: versions[newest].balance, basis: 'the reported transfers', changes: () => versions };
+    return void checkObservedBalance(bank, observed, expected);
+  }
   const isKnown = (one: Version) =>
     one.process < 0 || (one.row < observed.requestedAt && isAlive(bank.history, one.process, row));
   const oldest = isFinal ? newest : bank.history.header.groups === undefined ? versions.findLastIndex(isKnown) : 0;

@@ -8,6 +8,7 @@ import { type Checker, type Findings, livenessRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, withCause } from '../core/findings.js';
 import { whyFaultsNotTolerated } from '../core/preconditions.js';
 import type { UnknownReason } from '../core/verdict.js';
+import { formatWait } from '../diagnosis/gave-up.js';
 import { transactionNamedBy } from '../diagnosis/paxos-trace.js';
 import { explainUnsettled, explainWaitingOperation } from '../diagnosis/stuck-transaction.js';
 
@@ -96,7 +97,7 @@ function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation
   const client = formatIncarnation(history, session[operation]);
   const what = `${client}'s "${name ?? '?'}" operation`;
   const why = end < 0 ? 'the run ended' : history.why(end) || 'no reason recorded';
-  const waited = (row: number) => formatDuration(history.time[row] - history.time[invoke]);
+  const waited = (row: number) => formatWait(history.time[row] - history.time[invoke]);
   const isScenarioTimeout = history.header.scenario !== null && why === 'timeout';
   const hint = isScenarioTimeout ? " The scenario's limits.timeout sets this timeout." : '';
   lazyViolation('unanswered', () =>
@@ -115,12 +116,7 @@ function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation
   );
 }
 
-/** Formats nanoseconds. Durations under a second use milliseconds, so that a short timeout does not print as 0.0 s. */
-function formatDuration(ns: number): string {
-  return ns < 1e9 ? `${Number((ns / 1e6).toPrecision(3))} ms` : `${(ns / 1e9).toFixed(1)} s`;
-}
-
-function checkEndOfRun({ history, violation }: FindingsBuilder): void {
+function checkEndOfRun({ history, violation, unjudged }: FindingsBuilder): void {
   const { healed, unsettled } = runMilestonesOf(history);
   if (unsettled >= 0) {
     const { sender, message, last, times } = mostRepeatedMessage(history, healed, unsettled);
@@ -135,7 +131,14 @@ function checkEndOfRun({ history, violation }: FindingsBuilder): void {
       ),
     );
   }
-  for (const { row, node, requestType, why } of finalReadsOf(history).unanswered) {
+  const { unanswered } = finalReadsOf(history);
+  if (unsettled >= 0 && unanswered.length > 0)
+    return unjudged(
+      'silent',
+      'incomplete-history',
+      `${unanswered[0].node} may still have been busy during the final reads`,
+    );
+  for (const { row, node, requestType, why } of unanswered) {
     const what = requestType === 'dump' ? 'read of its balances' : "query for a transfer's outcome";
     violation(
       'silent',

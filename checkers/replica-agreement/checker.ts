@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { getOrCreate, groupByKey } from '../analysis/collections.js';
-import { type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
+import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { postingKeyOf, type ReportedPosting, reportedBlocksOf, reportedPostingsOf } from '../analysis/postings.js';
@@ -56,7 +56,9 @@ function check(history: History): Findings {
   // Forked and lagging nodes have already been reported, and their balances are expected to differ.
   checkFinalBalances(findings, completeDumps, new Set([...forked, ...missing]));
   const counts = isLedger ? ledgers : { comparisons: nodes * writes, writes, nodes };
-  for (const replicas of groupByKey(completeDumps, ({ node }) => ownershipTimelineOf(history).ofNode(node)).values())
+  // The dumps of a run that did not settle are not compared.
+  const compared = hasEndedUnsettled(history) ? [] : completeDumps;
+  for (const replicas of groupByKey(compared, ({ node }) => ownershipTimelineOf(history).ofNode(node)).values())
     if (replicas.length > 1) counts.comparisons += replicas[0].accounts.size;
   if (ownershipTimelineOf(history).nodes.every((nodes) => nodes.length === 1))
     findings.unjudged(Object.keys(replicaAgreement.rules), 'vacuous', 'no two nodes store the same accounts');

@@ -12,4 +12,4 @@ steps:
 faults:
   - {when: {message: 2PC-PREPARED, nth: 1}, for: 2s, crash: n4}
 limits: {settle: 3s}
-expect: {fail: [money-conservation/balance, progress/unsettled]}
+expect: {fail: [progress/unsettled]}

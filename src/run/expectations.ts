@@ -1,3 +1,4 @@
+import { formatGaveUp } from '../../checkers/diagnosis/gave-up.js';
 import type { History } from '../history/history.js';
 import type { AllowedOutcome, OperationStep, Scenario } from '../scenario/scenario.js';
 import { findUnmetBalances } from './expected-balances.js';
@@ -40,7 +41,8 @@ function findUnmetSteps(scenario: Scenario, history: History, stopped: boolean):
       const [verb, events] = operation === undefined ? ['started', []] : ['completed', [operation.invoke]];
       unmet.push({ where: step.where, summary: `${name} never ${verb}; expected ${expected}`, events });
     } else if (!allowed.some((one) => meets(one, operation, history))) {
-      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}`;
+      const gaveUp = formatGaveUp(history, operation.invoke, operation.end);
+      const summary = `${name} returned ${formatCompletion(operation, history)}; expected ${expected}${gaveUp === undefined ? '' : `. ${gaveUp}`}`;
       unmet.push({ where: step.where, summary, events: [operation.invoke, operation.end] });
     }
   }

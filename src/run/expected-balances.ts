@@ -1,3 +1,4 @@
+import { hasEndedUnsettled } from '../../checkers/analysis/final-reads.js';
 import { clientOperationsOf, ENDED_OK } from '../../checkers/analysis/operations.js';
 import type { History } from '../history/history.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
@@ -29,7 +30,9 @@ export function findUnmetBalances(
     return [{ where, summary: 'the final balances are unknown: no node replied to the final reads', events: [] }];
   }
   const unknown = stopped ? [] : findMissingAccounts(alternatives, reads);
-  return [...unknown, ...(others.length === 0 ? compareAccounts(first, reads) : compareStates(alternatives, reads))];
+  const wrong = others.length === 0 ? compareAccounts(first, reads) : compareStates(alternatives, reads);
+  const caveat = hasEndedUnsettled(history) ? '. The system had not settled, so replicas may have lagged' : '';
+  return [...unknown, ...wrong.map((one) => ({ ...one, summary: `${one.summary}${caveat}` }))];
 }
 
 /** Reports accounts that have an expected balance but are missing from every final read. */

@@ -51,6 +51,11 @@ export function extractBankTransactions(history: History): Transactions | Unsupp
   const sessionOf = createSessionNumbering(history);
   const retries = findRetries(history, codes);
 
+  // A replica that is dumped before the system has settled may lag, or change between pages. That is no transaction.
+  const unsettled = history.kind.lastIndexOf(history.kindOf('run', 'unsettled'));
+  const isUnsettled = unsettled > history.kind.lastIndexOf(history.kindOf('run', 'settled'));
+  const isUnsettledDump = (invoke: number) => isUnsettled && invoke > unsettled && history.body(invoke).do === 'dump';
+
   function begin(invoke: number, completion: number, outcome: number): void {
     beginTransaction(draft, sessionOf(history.process[invoke]!), outcome, invoke, completion);
   }
@@ -58,7 +63,7 @@ export function extractBankTransactions(history: History): Transactions | Unsupp
   for (let row = 0; row < history.length; row++) {
     const outcome = codes[history.kind[row]!]!;
     const invoke = history.ref[row]!;
-    if (outcome < 0 || outcome === INVOKE_CODE || invoke < 0) continue;
+    if (outcome < 0 || outcome === INVOKE_CODE || invoke < 0 || isUnsettledDump(invoke)) continue;
     if (outcome === TX_OUTCOME.ok) {
       if (retries.isRepeatedOk(row)) continue;
       begin(retries.firstInvoke(row), row, outcome);

@@ -3,7 +3,7 @@ import type { Relay } from '../../network/relay.js';
 import type { ClientProcess } from '../workload/client-process.js';
 import { accountsInArguments } from '../workload/operation.js';
 import { type ClientSession, createSession, type OperationRequest } from '../workload/session.js';
-import type { UnresolvedTransaction } from './final-reads.js';
+import { accountEntriesOf, type UnresolvedTransaction } from './final-reads.js';
 import { isPhaseBefore } from './phase.js';
 import type { RunContext } from './run-context.js';
 
@@ -15,6 +15,8 @@ export interface RunClients {
   readonly harness: ClientSession;
   /** Transactions that completed as `info`. */
   readonly unresolved: readonly UnresolvedTransaction[];
+  /** For each account of an applied transfer: the newest acknowledged version, or Infinity if a result had none. */
+  readonly acknowledged: ReadonlyMap<string, number>;
   /** Returns the number of operations in progress, including the harness's. */
   openCount(): number;
   /** Returns the number of operations that the scenario's clients have completed. */
@@ -35,9 +37,18 @@ export interface RunClientsOptions {
 
 export function createRunClients(run: RunContext, { relay, processes, isSilent }: RunClientsOptions): RunClients {
   const unresolved: UnresolvedTransaction[] = [];
+  const acknowledged = new Map<string, number>();
   let openCount = 0;
   let completedCount = 0;
   let harnessTarget: string | undefined;
+
+  function noteAcknowledged({ operation, arguments: args }: OperationRequest, legs: unknown): void {
+    const entries = accountEntriesOf(legs);
+    for (const account of accountsInArguments(operation, args)) {
+      const version = entries.find((leg) => leg.account === account)?.version ?? Infinity;
+      acknowledged.set(account, Math.max(version, acknowledged.get(account) ?? 0));
+    }
+  }
 
   function createTrackedSession(client: string): ClientSession {
     const session = processes.get(client) ?? createBuiltInSession(run, relay, client);
@@ -57,6 +68,7 @@ export function createRunClients(run: RunContext, { relay, processes, isSilent }
           if (completion?.kind === 'info' && completion.tx !== undefined) {
             unresolved.push({ tx: completion.tx, nodes: nodesInvolved(run, request) });
           }
+          if (completion?.result.result === 'applied') noteAcknowledged(request, completion.result.legs);
           done(completion);
         });
       },
@@ -68,6 +80,7 @@ export function createRunClients(run: RunContext, { relay, processes, isSilent }
     sessions,
     harness: createTrackedSession(HARNESS),
     unresolved,
+    acknowledged,
     openCount: () => openCount,
     completedCount: () => completedCount,
     harnessTarget: () => harnessTarget,

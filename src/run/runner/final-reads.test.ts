@@ -18,8 +18,7 @@ function pagesRequested(page: (after: string | undefined) => Page, accounts: Rec
   let isDone = false;
   runFinalReads(
     harness,
-    { nodes: ['n1'], accounts },
-    [],
+    { nodes: ['n1'], accounts, unresolved: [] },
     { isSuspected: () => false, isUndisturbed: () => true },
     () => {
       isDone = true;
@@ -75,8 +74,7 @@ test.each([
   const done = jest.fn();
   runFinalReads(
     harness,
-    { nodes: ['n1', 'n2'], accounts: {} },
-    unresolved,
+    { nodes: ['n1', 'n2'], accounts: {}, unresolved },
     { isSuspected: () => false, isUndisturbed: () => isUndisturbed },
     done,
   );

@@ -1,6 +1,6 @@
 import type { Header } from '../../history/header.js';
 import type { SingleRequestOperation } from '../workload/operation.js';
-import type { ClientSession, OperationCompletion } from '../workload/session.js';
+import type { ClientSession, OperationCompletion, OperationRequest } from '../workload/session.js';
 
 /** A transaction whose outcome its client never learned, and the nodes that may know it. */
 export interface UnresolvedTransaction {
@@ -16,40 +16,73 @@ export interface NodeLiveness {
   isUndisturbed(node: string): boolean;
 }
 
+/** What the harness asks for at the end of a run. */
+export interface FinalReadPlan extends Pick<Header, 'nodes' | 'accounts'> {
+  unresolved: readonly UnresolvedTransaction[];
+  /** Present if the system did not settle and offers a linearizable read. */
+  confirmation?: Confirmation | undefined;
+}
+
 /**
- * Reads every account at every node, then queries the outcome of every unresolved transaction. The requests are recorded
- * as operations of the harness's own client. Outcome queries skip suspected nodes, and nodes that have already timed out
- * with no fault to explain it, because each query would cost a full timeout.
+ * In a system that is still active, a transfer that is missing from a dump may be lost or merely not applied yet. A
+ * linearizable read tells the two apart: a slow system does not reply to it, or replies with the transfer included.
+ */
+export interface Confirmation {
+  /** See RunClients.acknowledged. */
+  acknowledged: ReadonlyMap<string, number>;
+  read: Pick<OperationRequest, 'name' | 'operation'>;
+  holders(account: string): readonly string[];
+  now(): number;
+  /** No further read starts once the reads have taken this long, in ns. */
+  budget: number;
+}
+
+/**
+ * Reads every account at every node, queries the outcome of every unresolved transaction, and confirms the accounts that
+ * lag in a dump. The requests are recorded as operations of the harness's own client. After the dumps, it skips
+ * suspected nodes, and nodes that have already timed out with no fault to explain it, because each request would cost a
+ * full timeout.
  */
 export function runFinalReads(
   harness: ClientSession,
-  { nodes, accounts }: Pick<Header, 'nodes' | 'accounts'>,
-  unresolved: readonly UnresolvedTransaction[],
+  { nodes, accounts, unresolved, confirmation }: FinalReadPlan,
   { isSuspected, isUndisturbed }: NodeLiveness,
   done: () => void,
 ): void {
-  const maxPages = Object.keys(accounts).length + EXTRA_PAGES;
-  const toRead = [...nodes];
-  const queries = unresolved.flatMap(({ tx, nodes: targets }) => targets.map((at) => ({ tx, at })));
   const unresponsive = new Set<string>();
-  const client: Pick<ClientSession, 'perform'> = {
-    perform: (request, then) =>
-      harness.perform(request, (completion) => {
-        if (completion?.timedOut === true && isUndisturbed(request.at)) unresponsive.add(request.at);
-        then(completion);
-      }),
-  };
-  function next(): void {
-    const node = toRead.shift();
-    if (node !== undefined) return readAccounts(client, node, maxPages, next);
-    let query = queries.shift();
-    while (query !== undefined && (unresponsive.has(query.at) || isSuspected(query.at))) query = queries.shift();
-    if (query === undefined) return done();
-    const { at, tx } = query;
-    client.perform({ at, name: 'outcome', operation: outcome, arguments: { tx } }, next);
+  const isResponsive = (node: string) => !unresponsive.has(node) && !isSuspected(node);
+  /** The oldest version of each account in any dump. One replica that has a transfer does not show that it survives. */
+  const dumped = new Map<string, number>();
+
+  function* allRequests(): FinalRequests {
+    for (const at of nodes) yield* readAccounts(at, Object.keys(accounts).length + EXTRA_PAGES, dumped);
+    for (const { tx, nodes: targets } of unresolved)
+      for (const at of targets)
+        if (isResponsive(at)) yield { at, name: 'outcome', operation: outcome, arguments: { tx } };
+    if (confirmation === undefined) return;
+    const { acknowledged, read, holders, now, budget } = confirmation;
+    const deadline = now() + budget;
+    for (const [account, version] of acknowledged) {
+      const at = holders(account).find(isResponsive);
+      if (at !== undefined && (dumped.get(account) ?? -1) < version && now() < deadline)
+        yield { at, ...read, arguments: { account } };
+    }
+  }
+
+  const requests = allRequests();
+  function next(previous?: OperationCompletion): void {
+    const { value: request } = requests.next(previous);
+    if (request === undefined) return done();
+    harness.perform(request, (completion) => {
+      if (completion?.timedOut === true && isUndisturbed(request.at)) unresponsive.add(request.at);
+      next(completion);
+    });
   }
   next();
 }
+
+/** Yields requests one at a time, and receives the completion of each. */
+type FinalRequests = Generator<OperationRequest, undefined, OperationCompletion | undefined>;
 
 /** Pages allowed beyond one per known account. This bounds the read if a node keeps inventing accounts. */
 const EXTRA_PAGES = 1000;
@@ -58,25 +91,27 @@ const EXTRA_PAGES = 1000;
  * Reads pages until one is marked as the last or contains no new account. Nodes may order accounts as they like, so that
  * is the only way to detect a node that makes no progress. The last reply shows checkers whether the read was complete.
  */
-function readAccounts(harness: Pick<ClientSession, 'perform'>, at: string, maxPages: number, done: () => void): void {
-  const known = new Set<unknown>();
-  let pages = 0;
-  const readPage = (args: Record<string, unknown>): void =>
-    harness.perform({ at, name: 'dump', operation: dump, arguments: args }, (completion) => {
-      const before = known.size;
-      const accounts = accountNames(completion);
-      for (const account of accounts) known.add(account);
-      const isLast = completion?.result.more !== true || known.size === before || ++pages >= maxPages;
-      if (isLast) done();
-      else readPage({ after: accounts.at(-1) });
-    });
-  readPage({});
+function* readAccounts(at: string, maxPages: number, dumped: Map<string, number>): FinalRequests {
+  const known = new Set<string>();
+  let args = {};
+  for (let page = 0; page < maxPages; page++) {
+    const completion = yield { at, name: 'dump', operation: dump, arguments: args };
+    const before = known.size;
+    for (const { account, version } of accountEntriesOf(completion?.result.accounts)) {
+      known.add(account);
+      if (version !== undefined) dumped.set(account, Math.min(version, dumped.get(account) ?? version));
+      args = { after: account };
+    }
+    if (completion?.result.more !== true || known.size === before) return;
+  }
 }
 
-/** Returns the account names in a page. A user's node may return entries of any shape. */
-function accountNames(completion: OperationCompletion | undefined): string[] {
-  const entries = (completion?.result.accounts ?? []) as ({ account?: unknown } | null)[];
-  return entries.map((entry) => entry?.account).filter((account) => typeof account === 'string');
+/** Returns the entries of a list that name an account. A user's node may return a list of any shape, or none. */
+export function accountEntriesOf(list: unknown): { account: string; version: number | undefined }[] {
+  return (Array.isArray(list) ? list : []).flatMap((entry) => {
+    const { account, version } = entry ?? {};
+    return typeof account === 'string' ? { account, version: typeof version === 'number' ? version : undefined } : [];
+  });
 }
 
 /**
@@ -88,10 +123,9 @@ const dump: SingleRequestOperation = {
   arguments: {},
   draw: () => ({}),
   request: (args) => ({ type: 'dump', ...args }),
-  outcome: ({ type, accounts, more, held }) =>
-    type === 'dump_ok' && Array.isArray(accounts)
-      ? { result: { accounts, more: more === true, ...(held !== undefined && { held }) } }
-      : undefined,
+  // Malformed fields are recorded as they are, so that the checkers do not take a partial dump for a complete one.
+  outcome: ({ type, accounts = null, more, held }) =>
+    type === 'dump_ok' ? { result: { accounts, more: more ?? false, ...(held !== undefined && { held }) } } : undefined,
 };
 
 /** Queries a transaction: `outcome {tx}` -> `outcome_ok {tx, outcome: applied | never | unknown}`. */

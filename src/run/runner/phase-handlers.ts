@@ -2,7 +2,7 @@ import type { Recorder } from '../../history/recorder.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';
-import { type NodeLiveness, runFinalReads } from './final-reads.js';
+import { type Confirmation, type NodeLiveness, runFinalReads } from './final-reads.js';
 import type { RunPhase } from './phase.js';
 import type { RunContext } from './run-context.js';
 import { awaitSettled } from './settle.js';
@@ -17,6 +17,8 @@ export interface ActiveRun {
   isDriverDone: boolean;
   /** Whether the system settled. It is written to the history's seal. */
   isSettled: boolean;
+  /** Whether the system was still active when the settle timeout expired. */
+  hasTimedOut: boolean;
   onFinish(): void;
 }
 
@@ -55,7 +57,7 @@ const working: PhaseHandler = {
   isWaitingFor: (components, id) => isNodeUnresponsive(components, id) || components.supervisor.isUnavailable(id),
 };
 
-/** Heals all faults and waits until the system is quiescent. If it times out, the final reads are skipped. */
+/** Heals all faults and waits until the system is quiescent, or until the settle timeout expires. */
 const settling: PhaseHandler = {
   enter(active) {
     const { run, components } = active;
@@ -67,7 +69,8 @@ const settling: PhaseHandler = {
       active.isSettled = inTime && !run.header.nodes.some((node) => isNodeUnresponsive(components, node));
       if (active.isSettled) run.record({ v: 'run', k: 'settled' });
       else if (!inTime) run.record({ v: 'run', k: 'unsettled' });
-      run.advanceTo(inTime ? 'final reads' : 'stopping');
+      active.hasTimedOut = !inTime;
+      run.advanceTo('final reads');
     });
   },
   isWaitingFor(components, id) {
@@ -78,16 +81,30 @@ const settling: PhaseHandler = {
 
 /** Reads the final balances from every node, and queries the transactions whose outcome is unknown. */
 const finalReads: PhaseHandler = {
-  enter({ run, components }) {
+  enter({ run, components, isSettled, hasTimedOut }) {
     const { clients, detector } = components;
     const liveness: NodeLiveness = {
       isSuspected: (node) => detector?.isSuspected(node) === true,
       isUndisturbed: (node) => isNodeUndisturbed(components, node),
     };
-    runFinalReads(clients.harness, run.header, clients.unresolved, liveness, () => run.advanceTo('stopping'));
+    const plan = {
+      nodes: run.header.nodes,
+      accounts: run.header.accounts,
+      // In an active system, an outcome could change between the dumps and the query.
+      unresolved: hasTimedOut ? [] : clients.unresolved,
+      confirmation: isSettled ? undefined : planConfirmation(run, clients.acknowledged),
+    };
+    runFinalReads(clients.harness, plan, liveness, () => run.advanceTo('stopping'));
   },
   isWaitingFor: ({ clients }, id) => id === clients.harnessTarget(),
 };
+
+function planConfirmation(run: RunContext, acknowledged: Confirmation['acknowledged']): Confirmation | undefined {
+  const name = run.system.spec.recency?.latest?.[0];
+  if (name === undefined) return undefined;
+  const read = { name, operation: run.system.operations[name]! };
+  return { acknowledged, read, holders: run.holders, now: run.host.now, budget: run.scenario.limits.timeout };
+}
 
 /** How long to wait for processes to exit, in ns. It exceeds the time after which a host kills them. */
 const STOP_TIMEOUT = 10e9;

@@ -146,7 +146,7 @@ test('cancels the driver and skips the final reads when the run is aborted', () 
   expect([history.ending, runner.broken()]).toEqual(['sealed', 'interrupted']);
 });
 
-test('skips the final reads if the system does not settle in time', () => {
+test('reads the final balances even if the system does not settle in time', () => {
   const { history, phases } = setup(
     {
       start(context, done) {
@@ -156,7 +156,7 @@ test('skips the final reads if the system does not settle in time', () => {
     },
     'faults: [{when: {message: balance}, delay: 10s}]\nlimits: {quiet: 100ms, settle: 1s}',
   ).run();
-  expect(phases).toEqual(['starting', 'settling', 'stopping', 'finished']);
+  expect(phases).toEqual(['starting', 'settling', 'final reads', 'stopping', 'finished']);
   expect(milestones(history)).toEqual(['healed', 'unsettled', 'done']);
 });
 

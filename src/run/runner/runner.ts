@@ -31,7 +31,7 @@ export interface Runner {
   progress(): string;
   /** Writes the buffered events to the sink, so that they survive if this process is killed. */
   flush(): void;
-  /** Returns why the run was aborted: the harness or broker failed, or a node never replied to `init`. */
+  /** Returns why the run was aborted: the harness or broker failed, or a node did not start. */
   broken(): string | undefined;
   /** Returns the error that prevented the history from being written. Such an error aborts the run. */
   writeError(): Error | undefined;
@@ -82,7 +82,7 @@ export function createRunner(options: RunnerOptions): Runner {
       onAllExited: () => PHASE_HANDLERS[phase].onAllExited?.(active!),
       onSilent: endEarly,
     });
-    active = { run, components, driver, recorder, isDriverDone: false, isSettled: false, onFinish };
+    active = { run, components, driver, recorder, isDriverDone: false, isSettled: false, hasTimedOut: false, onFinish };
     if (abortReason === undefined) PHASE_HANDLERS.starting.enter(active);
     else abort(abortReason);
   }

@@ -74,7 +74,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
       + sendToLeader(type, command, share);
 
       - leaderHints.set(clusterOf(src), src);`,
-    kills: ['money-conservation/balance', 'progress/unsettled'],
+    kills: ['progress/unsettled'],
   },
   'refused-past-the-log': {
     bug: 'a participant votes to abort without logging that vote, so it can vote to commit when it is asked again',
