@@ -9,6 +9,7 @@ import { exploreCampaign } from './explore.js';
 import { mutantSearchCampaign } from './mutant-search.js';
 import { mutantsCampaign } from './mutants.js';
 import { outputsCampaign } from './outputs.js';
+import { plantedBugsCampaign } from './planted-bugs/campaign.js';
 import { randomFaultsCampaign } from './random-faults.js';
 import { referenceCampaign } from './reference.js';
 import { replayCampaign } from './replay.js';
@@ -27,6 +28,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   'mutant-search': mutantSearchCampaign,
   mutants: mutantsCampaign,
   outputs: outputsCampaign,
+  'planted-bugs': plantedBugsCampaign,
   'random-faults': randomFaultsCampaign,
   reference: referenceCampaign,
   replay: replayCampaign,
