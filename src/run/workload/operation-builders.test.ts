@@ -24,3 +24,8 @@ test.each([
   const body = { ...reply, msg_id: 7, in_reply_to: 2, tx: 'c1-1' };
   expect(createReplyParser('send', 'applied', 'refused')(body, {})).toEqual(outcome);
 });
+
+test('a transfer gets a new transaction ID unless the step names one', () => {
+  expect(send.request({ to: 'n2', amount: 4 }, 'c1-1', {}).tx).toBe('c1-1');
+  expect(send.request({ to: 'n2', amount: 4, tx: 'a' }, 'c1-2', {}).tx).toBe('a');
+});

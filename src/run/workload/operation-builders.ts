@@ -1,6 +1,13 @@
 import { integerIn } from '../../node-api/random.js';
 import type { SingleRequestOperation } from './operation.js';
 
+/** The schema of the optional argument `tx`. Two steps with the same `tx` are a request and its retry. */
+export const TX_ARGUMENT = {
+  type: 'string',
+  minLength: 1,
+  description: 'the transaction ID, if not a new one; repeating an ID retries the request',
+};
+
 /** Builds an operation that transfers an amount from the contacted node's account to another node's account. */
 export function nodeTransferOperation(name: string, says: string): SingleRequestOperation {
   return {
@@ -9,7 +16,7 @@ export function nodeTransferOperation(name: string, says: string): SingleRequest
       type: 'object',
       additionalProperties: false,
       required: ['to', 'amount'],
-      properties: { to: { type: 'string', format: 'node' }, amount: { type: 'integer' } },
+      properties: { to: { type: 'string', format: 'node' }, amount: { type: 'integer' }, tx: TX_ARGUMENT },
     },
     draw({ at, nodes, amount: [low, high], draw: random }) {
       const others = nodes.filter((node) => node !== at);
@@ -18,7 +25,7 @@ export function nodeTransferOperation(name: string, says: string): SingleRequest
         amount: integerIn(random('amount'), low, high),
       };
     },
-    request: ({ to, amount }, tx) => ({ type: name, to, amount, tx }),
+    request: ({ to, amount, tx }, newTx) => ({ type: name, to, amount, tx: tx ?? newTx }),
     outcome: createReplyParser(name, 'applied', 'refused'),
   };
 }

@@ -1,7 +1,7 @@
 import type { Body } from '../../node-api/message.js';
 import { integerIn } from '../../node-api/random.js';
 import type { SessionMemory, SingleRequestOperation } from '../../run/workload/operation.js';
-import { createReplyParser } from '../../run/workload/operation-builders.js';
+import { createReplyParser, TX_ARGUMENT } from '../../run/workload/operation-builders.js';
 import { type BranchWriteSet, EMPTY_WRITE_SET, unionWriteSets, writeSetOfBody } from './write-set.js';
 
 /** A customer's session state: its clock, and the writes that it has made or seen. */
@@ -34,10 +34,10 @@ function writeOperation(name: 'deposit' | 'withdraw', says: string): SingleReque
       type: 'object',
       additionalProperties: false,
       required: ['amount'],
-      properties: { amount: { type: 'integer' }, request: REQUEST },
+      properties: { amount: { type: 'integer' }, request: REQUEST, tx: TX_ARGUMENT },
     },
     draw: ({ amount: [low, high], draw }) => ({ amount: integerIn(draw('amount'), low, high) }),
-    request: (args, tx, memory) => buildRequest(name, { ...args, tx }, memory),
+    request: (args, newTx, memory) => buildRequest(name, { ...args, tx: args.tx ?? newTx }, memory),
     outcome: trackObservedWrites(name, 'applied', 'refused'),
   };
 }
