@@ -21,9 +21,9 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
   const lateNodes = new Set(config.late);
   let isMember = false;
   let members = node.peers.filter((peer) => !lateNodes.has(peer));
-  /** Unanswered `create` requests, and the number of peers that have not yet acknowledged this node's `Hello`. */
+  /** Unanswered `create` requests, and the peers that have not yet acknowledged this node's `Hello`. */
   let pendingCreates: Message[] = [];
-  let pendingHellos = node.peers.length;
+  const pendingHellos = new Set(node.peers);
 
   const snapshots = createSnapshotRecorder({
     balance: () => balance,
@@ -122,6 +122,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
       if (node.peers.length === 0) finishCreate();
     },
     Hello(message) {
+      if (!isNew(message)) return;
       clock.merge(message);
       if (!members.includes(message.src))
         members = node.peers.filter((peer) => peer === message.src || members.includes(peer));
@@ -129,7 +130,7 @@ export const program: NodeProgram<SnapshotBankConfig> = (node, config) => {
     },
     Hello_ok(message) {
       clock.merge(message);
-      if (isNew(message) && --pendingHellos === 0) finishCreate();
+      if (pendingHellos.delete(message.src) && pendingHellos.size === 0) finishCreate();
     },
     Transfer: onArrival,
     SnapshotToken: onArrival,
