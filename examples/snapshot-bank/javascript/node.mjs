@@ -38,16 +38,19 @@ function change(kind, { tx, amount }) {
 
 // The Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each incoming channel.
 const snapshots = new Map();
+const complete = []; // names of the snapshots that are complete here, in order of completion
 function record(snapshot, isInitiator) {
   report('record', { snapshot, balance });
   const others = [...members].filter((name) => name !== id);
   const arrived = new Map(others.map((name) => [name, []]));
   snapshots.set(snapshot, { balance, arrived, open: new Set(others), isInitiator });
   sendTo(others, { type: 'SnapshotToken', snapshot });
+  if (others.length === 0) complete.push(snapshot);
 }
 function close(snapshot, from) {
   const { arrived, open } = snapshots.get(snapshot);
   open.delete(from);
+  if (open.size === 0) complete.push(snapshot);
   const transfers = arrived.get(from).map(({ tx }) => tx);
   report('channel', { snapshot, from, amount: sumOf(arrived.get(from)), transfers });
 }
@@ -106,7 +109,6 @@ const REQUEST_HANDLERS = {
     return { type: 'snapshot_ok', result: 'begun', snapshot };
   },
   collect(_, body) {
-    const complete = [...snapshots.keys()].filter((name) => snapshots.get(name).open.size === 0);
     const snapshot = body.snapshot ?? complete.at(-1);
     if (!complete.includes(snapshot)) return error(11, 'the snapshot is not complete here');
     const { balance, arrived } = snapshots.get(snapshot);

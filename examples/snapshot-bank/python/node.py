@@ -9,6 +9,7 @@ class Node(link.Node):
         self.names, self.members = [], set()  # all nodes; the nodes that have joined
         self.vclock, self.consumed_ids = collections.Counter(), set()  # (node, msg_id) of every consumed message
         self.transfers, self.snapshots = {}, {}  # by tx; by name
+        self.complete = []  # names of the snapshots that are complete here, in order of completion
         self.create_requests, self.awaiting_hello = [], set()  # pending `create`s; nodes yet to acknowledge our Hello
         self.channels = None  # in manual mode: unconsumed messages, by sender
         self.drain_requests, self.is_draining = [], False  # requests waiting for the channels to be empty
@@ -77,7 +78,7 @@ class Node(link.Node):
                 self.members.add(src)
                 self.send_to([src], type='Hello_ok', in_reply_to=body['msg_id'])
             case 'Hello_ok':
-                self.awaiting_hello.remove(src)
+                self.awaiting_hello.discard(src)
                 self.reply_to_creates()
 
     # The Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each incoming channel.
@@ -87,10 +88,15 @@ class Node(link.Node):
         self.snapshots[name] = {'balance': self.balance, 'channels': channels, 'open': {*channels},
             'is_initiator': is_initiator}
         self.send_to(channels, type='SnapshotToken', snapshot=name)
+        self.note_if_complete(name)
     def close(self, name, src):
         transfers = self.snapshots[name]['channels'][src]
         self.report('channel', snapshot=name, **total(src, transfers), transfers=[body['tx'] for body in transfers])
         self.snapshots[name]['open'].remove(src)
+        self.note_if_complete(name)
+    def note_if_complete(self, name):
+        if not self.snapshots[name]['open']:
+            self.complete.append(name)
 
     # Requests from clients and the harness. Returns None if the reply will be sent later.
     def handle_request(self, src, body):
@@ -145,9 +151,8 @@ class Node(link.Node):
         return response
 
     def collect(self, name):
-        complete = [key for key, snapshot in self.snapshots.items() if not snapshot['open']]
-        name = name or (complete[-1] if complete else None)
-        if name not in complete:
+        name = name or (self.complete[-1] if self.complete else None)
+        if name not in self.complete:
             return error(11, 'the snapshot is not complete here')
         balance, channels = self.snapshots[name]['balance'], self.snapshots[name]['channels']
         return {'type': 'collect_ok', 'result': 'collected', 'snapshot': name, 'account': self.id, 'balance': balance,
