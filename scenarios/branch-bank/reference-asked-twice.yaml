@@ -10,4 +10,3 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 0ms, duplicate: 1, only: {from: c1}}
   - {at: 0ms, duplicate: 1, only: {from: c2}}
-limits: {settle: 10s}

@@ -7,4 +7,3 @@ seed: 1
 config: {initialBalance: 200}
 workload: {clients: 4, operations: 60, mix: {deposit: 2, withdraw: 1, query: 3}, amount: [1, 20], route: any}
 network: {delay: {exponential: 20ms}}
-limits: {settle: 10s}

@@ -10,4 +10,3 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 30ms, for: 200ms, partition: [[n1, n2], [n3]]}
   - {at: 240ms, for: 60ms, partition: {oneWay: [[n1], [n2]]}}
-limits: {settle: 10s}

@@ -4,8 +4,6 @@
 scenario: messages are lost, duplicated and reordered
 system: branch-bank
 seed: 2
-host: sim
 config: {initialBalance: 10}
 workload: {clients: 3, operations: 36, mix: {deposit: 3, withdraw: 4, query: 2}, amount: [1, 5], route: any}
 network: {delay: {exponential: 5ms}, order: any, loss: 0.25, duplicate: 0.25}
-limits: {settle: 10s}

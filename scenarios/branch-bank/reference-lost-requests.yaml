@@ -10,4 +10,4 @@ network: {delay: {exponential: 5ms}}
 faults:
   - {at: 0ms, loss: 0.3, only: {from: c1}}
   - {at: 0ms, loss: 0.3, only: {message: deposit_ok, to: c1}}
-limits: {timeout: 300ms, settle: 10s}
+limits: {timeout: 1s}

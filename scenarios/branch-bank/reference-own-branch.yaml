@@ -8,4 +8,3 @@ nodes: {count: 4}
 config: {initialBalance: 10}
 workload: {clients: 4, operations: 48, mix: {deposit: 3, withdraw: 4, query: 1}, amount: [1, 5], route: own}
 network: {delay: {exponential: 10ms}}
-limits: {settle: 10s}

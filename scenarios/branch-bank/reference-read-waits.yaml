@@ -3,14 +3,14 @@
 # that query until it has the deposit. It replies to c2, which has seen no writes, immediately.
 scenario: query waits for its session's write
 system: branch-bank
-config: {initialBalance: 100, retransmitMs: 250}
-faults:
-  - {when: {message: propagate_deposit, from: n1, to: n2, nth: 1}, delay: 250ms}
+config: {initialBalance: 100}
 steps:
+  - {fault: {partition: {oneWay: [[n1], [n2]]}}, as: split}
   - {client: c1, at: n1, do: {deposit: {amount: 40}}, expect: {balance: 140}}
-  - together:
-      - {client: c1, at: n2, do: query, expect: {balance: 140}}
-      - {client: c2, at: n2, do: query, expect: {balance: 100}}
+  - {client: c2, at: n2, do: query, expect: {balance: 100}}
+  - {fault: {partition: {oneWay: [[n1], [n2]]}, for: 250ms}}
+  - {heal: split}
+  - {client: c1, at: n2, do: query, expect: {balance: 140}}
   - {client: c1, at: n3, do: {withdraw: {amount: 140}}, expect: {result: applied, balance: 0}}
   - {client: c1, at: n2, do: {withdraw: {amount: 1}}, expect: refused}
 finally: {balances: {joint: 0}}

@@ -5,12 +5,14 @@
 scenario: concurrent withdrawals overdraw the account
 system: branch-bank
 config: {initialBalance: 100}
-network: {delay: {constant: 10ms}}
 steps:
+  - {fault: {partition: [[n1], [n2]]}, as: split}
   - together:
       - {client: c1, at: n1, do: {withdraw: {amount: 100}}, as: first, expect: {result: applied}}
       - {client: c2, at: n2, do: {withdraw: {amount: 80}}, as: second, expect: {result: applied}}
-  - {until: settled}
+  - {heal: split}
+  - {client: c1, at: n3, do: query}
+  - {client: c2, at: n3, do: query}
   - {client: c3, at: n3, do: query, expect: {balance: -80}}
   - {client: c3, at: n1, do: {withdraw: {amount: 1}}, expect: refused}
 finally: {balances: {joint: -80}}

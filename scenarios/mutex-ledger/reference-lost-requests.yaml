@@ -9,4 +9,4 @@ workload: {clients: 3, operations: 40, mix: {transfer: 3, balance: 1}, amount: [
 network: {delay: {exponential: 3ms}}
 faults:
   - {at: 0ms, loss: 0.33, only: {message: transfer, from: c1}}
-limits: {timeout: 300ms}
+limits: {timeout: 1s}

@@ -4,7 +4,6 @@
 scenario: ring, bridge, majority and minority partitions
 system: mutex-ledger
 seed: 9
-host: sim
 nodes: {count: 5}
 config: {initialBalance: 10}
 workload: {clients: 5, operations: 50, mix: {transfer: 3, balance: 1}, amount: [1, 6]}

@@ -4,7 +4,6 @@
 scenario: long delays and partitions that hold messages
 system: mutex-ledger
 seed: 3
-host: sim
 nodes: {count: 5}
 config: {initialBalance: 10}
 workload: {clients: 10, operations: 60, mix: {transfer: 4, balance: 1}, amount: [1, 8]}

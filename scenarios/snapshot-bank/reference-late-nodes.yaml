@@ -23,6 +23,7 @@ steps:
   - {client: master, at: n1, do: {send: {to: n3, amount: 100}}, expect: {result: applied, balance: 0}}
   - {client: master, at: n3, do: {send: {to: n1, amount: 5}}, expect: {result: applied}}
   - {client: observer, at: n3, do: {snapshot: {snapshot: second}}, expect: ok}
+  - {until: settled}
   - {client: master, at: n3, do: {receive: {from: n1}}, expect: {message: Transfer, amount: 100}}
   - together:
       - {client: c1, at: n1, do: receiveAll}

@@ -9,9 +9,11 @@ steps:
   - {client: master, at: n1, do: {send: {to: n2, amount: 300}}, expect: {result: applied}}
   - {client: master, at: n2, do: {send: {to: n1, amount: 100}}, expect: {result: applied}}
   - {client: master, at: n1, do: {send: {to: n2, amount: 400}}, expect: {result: applied}}
+  - {until: settled}
   - {client: master, at: n2, do: {receive: {from: n1}}, expect: {message: Transfer, amount: 300}}
   - {client: observer, at: n1, do: {snapshot: {snapshot: s1}}, expect: ok}
   - {client: master, at: n2, do: receive, expect: {message: Transfer, amount: 400}}
+  - {until: settled}
   - {client: master, at: n2, do: receive, expect: {message: SnapshotToken}}
   - together:
       - {client: c1, at: n1, do: receiveAll, expect: ok}

@@ -4,7 +4,6 @@
 scenario: concurrent snapshots under long delays and partitions
 system: snapshot-bank
 seed: 3
-host: sim
 nodes: {count: 4}
 config: {initialBalance: 100}
 workload: {clients: 8, operations: 44, mix: {send: 8, snapshot: 3, collect: 1}, amount: [1, 40], think: {exponential: 25ms}}

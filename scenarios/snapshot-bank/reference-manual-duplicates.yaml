@@ -1,0 +1,37 @@
+# yaml-language-server: $schema=../../specs/scenario.schema.json
+# Every message between nodes is duplicated and waits in its channel. receive must skip the copies and keep each channel
+# in order. A waiting transfer is not in the balance, and after keep, new messages must wait again.
+scenario: duplicates wait in manual channels
+system: snapshot-bank
+nodes: {count: 3}
+config: {manual: true, initialBalance: 100}
+network: {duplicate: 1}
+steps:
+  - {client: master, at: n2, do: {send: {to: n1, amount: 5}}, expect: ok}
+  - {client: master, at: n3, do: {send: {to: n1, amount: 7}}, expect: ok}
+  - {client: observer, at: n2, do: {snapshot: {snapshot: s1}}, expect: ok}
+  - {client: master, at: n2, do: {send: {to: n1, amount: 11}}, expect: ok}
+  - {client: master, at: n3, do: {send: {to: n1, amount: 7}}, expect: ok}
+  - {until: settled}
+  - {client: master, at: n1, do: balance, expect: {balance: 100}}
+  - {client: master, at: n1, do: {receive: {from: n3}}, expect: {message: Transfer, amount: 7, balance: 107}}
+  - {client: master, at: n1, do: {receive: {from: n2}}, expect: {message: Transfer, amount: 5, balance: 112}}
+  - {client: master, at: n1, do: {receive: {from: n2}}, expect: {message: SnapshotToken}}
+  - {client: master, at: n1, do: {receive: {from: n2}}, expect: {message: Transfer, amount: 11, balance: 123}}
+  - {client: master, at: n1, do: {receive: {from: n2}}, as: empty-channel, expect: fail}
+  - {client: observer, at: n1, do: {collect: {snapshot: s1}}, as: early-collect, expect: fail}
+  - together:
+      - {client: c1, at: n1, do: receiveAll, expect: ok}
+      - {client: c2, at: n2, do: receiveAll, expect: ok}
+      - {client: c3, at: n3, do: receiveAll, expect: ok}
+  - {until: settled}
+  - {client: c1, at: n1, do: keep, expect: ok}
+  - {client: master, at: n2, do: {send: {to: n1, amount: 1}}, expect: ok}
+  - {until: settled}
+  - {client: master, at: n1, do: receive, expect: {message: Transfer, amount: 1, balance: 131}}
+  - {client: master, at: n1, do: receive, as: only-a-copy-left, expect: fail}
+  - {client: observer, at: n1, do: {collect: {snapshot: s1}}, expect: {balance: 112}}
+  - {client: observer, at: n2, do: {collect: {snapshot: s1}}, expect: {balance: 95}}
+  - {client: observer, at: n3, do: {collect: {snapshot: s1}}, expect: {balance: 86}}
+finally: {balances: {n1: 131, n2: 83, n3: 86}}
+limits: {timeout: 10s, quiet: 1s}
