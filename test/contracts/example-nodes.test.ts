@@ -63,7 +63,7 @@ const EXAMPLES: Example[] = [
     line: 'balance += change;',
     buggyLine: 'balance = Math.max(balance + change, 0);',
     message:
-      /money-conservation\/balance: n\d reported balance 0 for account \w+ after c\d's withdraw c\d-1 \(amount \d+\)\. Expected -80\b/,
+      /money-conservation\/balance: n\d reported balance 0 for account \w+ after c\d's withdrawal c\d-1 \(amount \d+\)\. Expected -80\b/,
   },
   {
     system: 'paxos-bank',
