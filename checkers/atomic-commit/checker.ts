@@ -77,7 +77,23 @@ function check(history: History): Findings {
     }
   }
   checkBothApplied(findings);
+  noteUnreportedEffects(findings);
   return findings.done({ decided: counts.committed + counts.aborted, ...counts });
+}
+
+/** The rules on effects cannot pass if decisions were sent to prepared nodes, but no node ever reports executing one. */
+function noteUnreportedEffects({ history, unjudged }: FindingsBuilder): void {
+  const transactions = [...crossClusterTransactionsOf(history).values()];
+  for (const [decision, effect] of [
+    ['commit', 'post'],
+    ['abort', 'release'],
+  ] as const) {
+    const kind = history.header.spec.postings![effect];
+    const isDue = (one: CrossClusterTransaction) => firstCommitAction(one, decision) && firstCommitAction(one, 'hold');
+    if (kind === undefined || history.kindOf('node', kind) >= 0 || !transactions.some(isDue)) continue;
+    if (whyNoFinalState(history) ?? whyNoQuorum(history)) continue;
+    unjudged(['reversal', 'split', 'unilateral'], 'unsupported', `no node reports "${kind}" events`);
+  }
 }
 
 /** A transaction must not get both a commit and an abort message, whichever participants send them. */

@@ -224,7 +224,7 @@ function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, r
  * acknowledged it, so the requirement is only that some node has applied it by the time the system settles.
  */
 function checkAcknowledged(
-  { history, lazyViolation }: FindingsBuilder,
+  { history, lazyViolation, unjudged }: FindingsBuilder,
   appliedByNode: AppliedByNode,
   request: TransferRequest,
   applied: number,
@@ -234,12 +234,13 @@ function checkAcknowledged(
   const replicas =
     groups === undefined ? [request.appliedAt] : nodes.filter((node) => isInvolvedNode(history, request, node));
   if (!replicas.every((node) => reportedPostingsOf(history).reporting.has(node))) return;
-  if (groups !== undefined && whyNoFinalState(history) !== undefined) return;
   const reports = (groups === undefined ? replicas : nodes).map(
     (node) => appliedByNode.get(node)?.get(request.tx)?.row ?? Infinity,
   );
   const first = Math.min(...reports);
-  if (first < by) return;
+  const notFinal = groups === undefined ? undefined : whyNoFinalState(history);
+  if (notFinal !== undefined && first === Infinity) unjudged('lost', ...notFinal);
+  if (notFinal !== undefined || first < by) return;
   const problem = groups === undefined ? `${request.appliedAt} had not applied it` : 'no node applied it';
   lazyViolation('lost', () =>
     withCause(

@@ -135,8 +135,9 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
   };
   for (const [process, { owners }] of locksByProcess) {
     for (const owner of isAlive(history, process) ? owners.values() : [])
-      if (!mayHaveReleased(history, owner, settled))
-        report(owner.node, formatIncarnation(history, process), owner, owner.row);
+      if (mayHaveReleased(history, owner, settled))
+        findings.unjudged('left', 'unsupported', `${owner.node} does not report when it releases a lock`);
+      else report(owner.node, formatIncarnation(history, process), owner, owner.row);
   }
   for (const { node, held, rows } of finalReadsOf(history).dumps)
     for (const one of held) report(node, node, one, rows[0]);
