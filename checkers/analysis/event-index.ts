@@ -12,6 +12,15 @@ export function rowsOfKind(history: History, v: EventSourceName, k: string | und
 }
 
 /**
+ * Returns, for each entry of `history.kinds`, whether it is one of these kinds of local event. The names are looked up,
+ * not compared, so that `checkOnSoundEvidence` sees what a checker depends on even if no such event occurs.
+ */
+export function localEventMask(history: History, names: readonly string[]): boolean[] {
+  const wanted = names.map((name) => history.kindOf('node', name));
+  return history.kinds.map((_, kind) => wanted.includes(kind));
+}
+
+/**
  * Returns an event's transaction id from the `tx` column, or else the `tx` field of its body, which may have any type.
  */
 export function txAt(history: History, row: number): unknown {

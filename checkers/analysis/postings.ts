@@ -161,7 +161,11 @@ function readPostings(history: History): Omit<ReportedPostings, 'reporting'> {
     [writeSets?.apply, 0],
     [postings?.post, 0],
   ]);
-  const signs = history.kinds.map(({ v, k }) => (v === 'node' ? kinds.get(k) : undefined));
+  const signs = history.kinds.map((): number | undefined => undefined);
+  for (const [k, sign] of kinds) {
+    const kind = history.kindOf('node', k ?? '');
+    if (kind >= 0) signs[kind] = sign;
+  }
   const all: ReportedPosting[] = [];
   let malformed = -1;
   const fields = createFieldScanner(history, FIELDS);

@@ -99,7 +99,8 @@ function addConsumed({ order }: DeliverySpec, messageOf: Int32Array, add: Add, f
 /** Finds the nodes' sends of the ordered message types. Sends with equal `id` fields are copies of the first one. */
 function readMessages(history: History, { messages: types, id }: DeliverySpec) {
   const send = history.kindOf('relay', 'send');
-  const isTracked = history.types.map((type) => types.includes(type));
+  const tracked = types.map((type) => history.typeOf(type));
+  const isTracked = history.types.map((_, type) => tracked.includes(type));
   const isNode = history.processes.map(({ role }) => role === 'node');
   const identify = createIdentity(history, id ?? []);
   const byId = new Map<string, number>();

@@ -18,6 +18,11 @@ export interface Checker {
    * By default the remedy asks for local events or the Ts-Seen header.
    */
   evidence?: string;
+  /**
+   * True if the checker may report a violation just because nodes report no local events. Built-in checkers never do.
+   * Such a checker is not run again without the events when some of them are bad.
+   */
+  mayAssumeEvents?: boolean;
   /** JSON Schema of the checker's options. Absent if it takes none. */
   options?: { type: 'object'; additionalProperties: false; properties: Readonly<Record<string, CheckerOption>> };
   check(history: History, options: Record<string, unknown>, budget?: TimeBudget): Findings;

@@ -1,5 +1,6 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
 import { NOT_SETTLED } from './preconditions.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
@@ -14,7 +15,7 @@ export function runChecker(
   options: Record<string, unknown> = {},
   budget?: TimeBudget,
 ): Verdict {
-  const findings = checker.check(history, options, budget);
+  const findings = checkOnSoundEvidence(checker, history, (view) => checker.check(view, options, budget));
   const { violations, counts, warnings = [], unjudged = [], certificate } = findings;
   const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged } };
   const undecided = violations.length > 0 ? undefined : whyUnknown(checker, history, findings);
@@ -37,9 +38,12 @@ interface Undecided {
   cause: Pick<UncheckedRule, 'reason' | 'why'>;
 }
 
+/** Reasons that explain why a checker's counters are zero, so they take precedence over `vacuous`. */
+const BLOCKING_REASONS: readonly UnknownReason[] = ['broken-checker', 'unsupported', 'bad-evidence'];
+
 function whyUnknown(checker: Checker, history: History, { counts, unjudged = [] }: Findings): Undecided | undefined {
   const decisive = unjudged.filter(({ rule }) => isDecisive(checker, rule));
-  const blocking = decisive.find(({ reason }) => reason === 'broken-checker' || reason === 'unsupported');
+  const blocking = decisive.find(({ reason }) => BLOCKING_REASONS.includes(reason));
   if (blocking !== undefined) return { reason: blocking.reason, cause: blocking };
   if (history.ending === 'torn') {
     const reason = 'incomplete-history';
@@ -77,6 +81,7 @@ function remedyFor(
 ): string | undefined {
   if (host === 'import' && why === NOT_SETTLED) return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
+  if (reason === 'bad-evidence') return undefined;
   if (reason === 'unsupported' && misplaced)
     return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;
   const kinds = Object.keys(spec.events).join(', ');

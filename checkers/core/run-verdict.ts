@@ -4,6 +4,7 @@ import { finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/ownership.js';
 import { formatGaveUp } from '../diagnosis/gave-up.js';
+import { FINAL_READ_RULES } from './bad-evidence.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence, truncateMessage } from './findings.js';
 import { formatTimes } from './format-times.js';
@@ -23,7 +24,7 @@ export interface RunVerdict {
   verdict: 'pass' | 'fail' | 'unknown';
   /** The reason for the verdict, for display. */
   because: string;
-  /** Names of default checks whose verdict is unknown. They do not make the run's verdict unknown. */
+  /** Names of default checks that had nothing to check. They do not make the run's verdict unknown. */
   notExercised: string[];
   /** Warnings, such as a property that the run did not exercise. They do not affect the verdict. */
   remarks: string[];
@@ -48,7 +49,7 @@ export interface RunVerdictOptions {
  * - the system did not settle and its final balances were not read, or
  * - no safety check passed.
  *
- * Otherwise it passes. Default checks that are unknown are listed as not exercised.
+ * Otherwise it passes, even if a default check is unknown. Those that had nothing to check are listed as not exercised.
  */
 export function computeRunVerdict(
   verdicts: readonly Verdict[],
@@ -64,11 +65,20 @@ export function computeRunVerdict(
   const [passed, failed, unknown] = (['pass', 'fail', 'unknown'] as const).map((verdict) =>
     checks.filter((check) => check.verdict === verdict),
   );
-  const notExercised = unknown.filter(({ isNamed }) => !isNamed).map(({ checker }) => checker);
+  const [notExercised, notChecked] = [true, false].map((isVacuous) =>
+    unknown
+      .filter(({ isNamed, reason }) => !isNamed && (reason === 'vacuous') === isVacuous)
+      .map(({ checker }) => checker),
+  );
   const undecided = unknown.filter(({ isNamed }) => isNamed);
   const { unchecked, warnings } = checkProperties(history, verdicts, promises);
   const common = { notExercised, remarks: [...runWarningsOf(history), ...warnings], onTrust: [] };
-  if (failed.length > 0) return { verdict: 'fail', because: formatFailed(failed), ...common };
+  if (failed.length > 0)
+    return {
+      verdict: 'fail',
+      because: formatFailed(inReportOrder(verdicts).filter(({ verdict }) => verdict === 'fail')),
+      ...common,
+    };
 
   // A reason without a standard remedy means that local events are missing. Black-box nodes need not report those.
   const trusted = unchecked.filter(
@@ -76,13 +86,17 @@ export function computeRunVerdict(
   );
   const hasSafetyPass = passed.some(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
   const because =
-    formatUndecided(undecided.filter(({ reason }) => !blackBox || reason !== 'unsupported')) ??
+    formatUndecided(
+      undecided.filter(({ reason }) => !blackBox || (reason !== 'unsupported' && reason !== 'bad-evidence')),
+    ) ??
     whyNothingSucceeded(history) ??
     formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
     whyFinalBalancesUnread(history) ??
     (hasSafetyPass ? undefined : 'no safety check passed, so the run does not show that the system is correct');
   if (because !== undefined) return { verdict: 'unknown', because, ...common };
-  const missing = notExercised.length === 0 ? '' : `; not exercised: ${notExercised.join(', ')}`;
+  const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
+    .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
+    .join('');
   const onTrust = [...trusted.map(({ says }) => says), ...undecided.map(({ by }) => by!.says)];
   return {
     ...common,
@@ -90,6 +104,12 @@ export function computeRunVerdict(
     because: `${passed.map((one) => one.checker).join(', ')} passed${missing}`,
     onTrust,
   };
+}
+
+/** Returns the checks with `protocol` first if other rules were not checked because of bad evidence. */
+export function inReportOrder(checks: readonly Verdict[]): readonly Verdict[] {
+  if (!checks.some(({ coverage }) => coverage.unjudged.some(({ reason }) => reason === 'bad-evidence'))) return checks;
+  return checks.toSorted((a, b) => Number(b.checker === 'protocol') - Number(a.checker === 'protocol'));
 }
 
 /** Violations that often cause others: a node died, or misreported the order of its events. */
@@ -162,7 +182,8 @@ interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
 
 function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): string | undefined {
   if (first === undefined) return undefined;
-  const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${first.evidence}`;
+  const evidence = first.reason === 'bad-evidence' ? 'nodes report each such event, as specified' : first.evidence;
+  const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`;
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
   return `could not check that ${first.says}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;
 }
@@ -189,7 +210,9 @@ function checkProperties(history: History, verdicts: readonly Verdict[], promise
     } else if (!isExercised || missing?.reason === 'precondition') warnings.push(`not exercised: ${says}`);
     else if (missing !== undefined) unchecked.push({ says, evidence, ...missing });
     else if (undecided !== undefined)
-      warnings.push(`no violation was found, but it is not confirmed that ${says}: ${undecided.why}`);
+      warnings.push(
+        `it was checked that ${says}, but ${undecided.checker} could not check its stricter rules: ${undecided.why}`,
+      );
   }
   for (const [kind, times] of expectsSuccess && host !== 'import' ? findNeverSucceeded(history) : []) {
     const why = `${kind} was requested ${formatTimes(times)} and never succeeded`;
@@ -238,9 +261,6 @@ function whyNotExercised(attempted: number, refused: number): Pick<UncheckedProp
 
 /** If a kind of operation never succeeds in this many attempts, the run is unknown. Fewer failures may be bad luck. */
 const MIN_FAILURES_FOR_UNKNOWN = 10;
-
-/** Rules that need no local events, only replies to `dump`. */
-const FINAL_READ_RULES = ['money-conservation/total', 'money-conservation/grand-total'];
 
 function findMissingEvidence(
   { header }: History,

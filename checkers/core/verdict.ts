@@ -28,6 +28,7 @@ export const UNKNOWN_REASONS = [
   'budget',
   'unsupported',
   'broken-checker',
+  'bad-evidence',
 ] as const;
 
 export interface Violation {

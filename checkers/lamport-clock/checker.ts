@@ -2,6 +2,7 @@ import type { LamportClockSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createBroadcastTracker, createClockFilter, formatNodeEvent } from '../analysis/clocks.js';
 import { createConsumptionCursor } from '../analysis/consumption.js';
+import { localEventMask } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, step, unsupportedFindings } from '../core/findings.js';
@@ -82,7 +83,6 @@ function check(history: History): Findings {
 type State = ReturnType<typeof createState>;
 
 function createState(history: History, { ticks, receives = [], restart, broadcast }: LamportClockSpec) {
-  const kindMask = (kinds: string[]) => history.kinds.map(({ v, k }) => v === 'node' && kinds.includes(k));
   return {
     history,
     findings: createFindings(history),
@@ -93,8 +93,8 @@ function createState(history: History, { ticks, receives = [], restart, broadcas
     latest: new Map<string, Incarnation>(),
     send: history.kindOf('relay', 'send'),
     /** For each event kind: whether it is a local event that must tick the clock, or one that reports a receive. */
-    isTick: kindMask(ticks),
-    isReceive: kindMask(receives),
+    isTick: localEventMask(history, ticks),
+    isReceive: localEventMask(history, receives),
     mayRestart: restart === 'fresh',
     mayShareTick: broadcast !== 'own-ticks',
     /** Receives that advance the clock more than necessary. Lamport allows this, so it is only a warning. */

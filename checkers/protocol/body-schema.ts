@@ -51,6 +51,23 @@ export function findBodyProblem(
   return validate(findings, row, type);
 }
 
+/**
+ * Returns true if a body lacks a field or has one of the wrong shape, so that other checkers would misread it. A value
+ * that is merely out of range, such as a negative balance, is a clear claim and remains evidence. So does a body with an
+ * invalid clock, because the clock checkers report that themselves.
+ */
+export function isUnreadableBody(body: Record<string, unknown>, schema: object): boolean {
+  const validate = compile(schema);
+  if (typeof validate === 'string' || validate(withoutEnvelope(body))) return false;
+  return validate.errors!.some((error) => !isOutOfRange(error) && !/^\/v?clock\b/.test(error.instancePath));
+}
+
+/** `if` errors only repeat the errors of their branch. A tuple of the wrong length, such as a ballot, has the wrong shape. */
+function isOutOfRange({ keyword, parentSchema }: ErrorObject): boolean {
+  if (keyword === 'minItems' || keyword === 'maxItems') return parentSchema?.items?.type === 'object';
+  return keyword === 'minimum' || keyword === 'maximum' || keyword === 'if';
+}
+
 /** Cached by schema object, because all simulated runs of a system share its schemas. */
 const validators = new WeakMap<object, ReturnType<typeof createValidator>>();
 
@@ -60,7 +77,13 @@ let ajv: Ajv | undefined;
 
 /** Returns the compiled validator, or the error message if the schema is invalid. */
 function compile(schema: object): ValidateFunction | string {
-  ajv ??= createAjv({ strict: false, validateFormats: false, code: { optimize: false } });
+  ajv ??= createAjv({
+    strict: false,
+    validateFormats: false,
+    allErrors: true,
+    verbose: true,
+    code: { optimize: false },
+  });
   try {
     return ajv.compile(schema);
   } catch (error) {

@@ -1,12 +1,14 @@
 import { findUnreportedReceives } from '../../src/history/consumption.js';
 import { HARNESS, NODE_KINDS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
+import type { EvidenceDefect } from '../analysis/missing-events.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, endSentence, step } from '../core/findings.js';
-import { findBodyProblem, messageContractOf } from './body-schema.js';
+import { findBodyProblem, isUnreadableBody, messageContractOf } from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
 import { summarizeExit, truncateNodeText } from './exit-summary.js';
 
@@ -35,10 +37,17 @@ export const protocol: Checker = {
   }),
   needs: { publications: 'a message or local event from a node' },
   evidence: "the schemas in the system's spec are valid",
-  check,
+  check: (history) => scanOf(history).findings,
 };
 
-function check(history: History): Findings {
+/** The publications that other checkers would misread or overlook: malformed, unknown, garbled and lost ones. */
+export function unreadablePublicationsOf(history: History): readonly EvidenceDefect[] {
+  return [...scanOf(history).defects.values()];
+}
+
+const scanOf = oncePerHistory(scan);
+
+function scan(history: History): { findings: Findings; defects: State['defects'] } {
   const state = createState(history);
   const { counts, isProgram } = state;
   const deliver = history.kindOf('relay', 'deliver');
@@ -56,13 +65,16 @@ function check(history: History): Findings {
     else {
       const to = history.participants[history.to[row]] ?? 'an unknown recipient';
       const summary = `${node} sent ${to} a payload that is not a valid message: ${history.why(row)}`;
+      noteDefect(state, row, 'a payload that cannot be parsed', () =>
+        history.to[row] < 0 ? everything(state) : { messages: typesOnLink(state, row) },
+      );
       state.violation('garbled', endSentence(summary), step(`${node} publishes the payload`, row));
     }
   }
   warnOnReusedIds(state);
   checkContradictoryReplies(state);
   checkRecvEvents(state);
-  return state.done(counts);
+  return { findings: state.done(counts), defects: state.defects };
 }
 
 type State = ReturnType<typeof createState>;
@@ -80,6 +92,8 @@ function createState(history: History) {
      * For each process: whether it is a program under test. This covers all nodes, and clients that run as processes.
      */
     isProgram: Uint8Array.from(history.processes, ({ role }) => Number(role === 'node')),
+    /** The unreadable publications, by the description of their defect. */
+    defects: new Map<string, EvidenceDefect>(),
     counts: { publications: 0, messages: 0, events: 0, replies: 0 },
     /** The role of each participant. */
     roles: history.participants.map((name) =>
@@ -132,6 +146,9 @@ function onMessage(state: State, row: number, node: string): void {
   state.messageIds[history.process[row]].push(history.msgId[row]);
   checkEnvelope(state, row, problem, () => `${node} sent ${to} a message of type "${type}"`);
   if (message === undefined) {
+    noteDefect(state, row, `a message of the unknown type "${type}"`, () => ({
+      messages: [type, ...typesOnLink(state, row)],
+    }));
     const summary = `${node} sent ${to} a message of type "${type}", which the ${spec.name} contract does not define.`;
     return violation(
       'unknown-type',
@@ -139,6 +156,8 @@ function onMessage(state: State, row: number, node: string): void {
       step(`${node} sends "${type}" (known types: ${Object.keys(spec.messages).join(', ')})`, row),
     );
   }
+  if (problem !== undefined && isUnreadableBody(history.body(row), message.body))
+    noteDefect(state, row, `a malformed "${type}" message`, () => ({ messages: [type] }));
   if (role === 'unknown')
     return report('direction', `a message of type "${type}" to ${to}, which is neither a node nor a client`);
   const sender = history.processes[history.process[row]].role;
@@ -152,10 +171,13 @@ function onMessage(state: State, row: number, node: string): void {
 }
 
 function onEvent(state: State, row: number, node: string, kind: string): void {
-  const { spec, violation, contract, counts } = state;
+  const { history, spec, violation, contract, counts } = state;
   counts.events++;
   const schema = contract.events.get(kind);
   if (schema === undefined) {
+    noteDefect(state, row, `an event of the unknown kind "${kind}"`, () => ({
+      events: [kind, ...Object.keys(spec.events)],
+    }));
     const summary = `${node} reported the event "${kind}", which the ${spec.name} contract does not define.`;
     return violation(
       'unknown-type',
@@ -166,11 +188,39 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   const problem = findBodyProblem(state, row, kind, schema);
   checkEnvelope(state, row, problem, () => `${node} reported "${kind}"`);
   if (problem === undefined) return;
+  if (isUnreadableBody(history.body(row), schema))
+    noteDefect(state, row, `a malformed "${kind}" event`, () => ({ events: [kind] }));
   violation(
     'malformed',
     `${node} reported a malformed "${kind}" event: ${problem}.`,
     step(`${node} reports "${kind}"`, row),
   );
+}
+
+/** Records a publication that fits the description `what`, and the evidence that it makes unreliable. */
+function noteDefect(
+  { history, defects }: State,
+  row: number,
+  what: string,
+  affected: () => Omit<EvidenceDefect, 'why'>,
+): void {
+  getOrCreate(defects, what, () => ({
+    why: `${nodeAt(history, row)} published ${what} (event ${row})`,
+    rows: [],
+    ...affected(),
+  })).rows!.push(row);
+}
+
+/** The types that an unreadable message could stand for: all that its sender may send to its recipient. */
+function typesOnLink({ history, spec, roles }: State, row: number): string[] {
+  const [sender, recipient] = [history.processes[history.process[row]].role, roles[history.to[row]]];
+  return Object.entries(spec.messages)
+    .filter(([, { from, to }]) => [sender, 'any'].includes(from) && [recipient, 'any'].includes(to))
+    .map(([type]) => type);
+}
+
+function everything({ spec }: State): Omit<EvidenceDefect, 'why'> {
+  return { events: Object.keys(spec.events), messages: Object.keys(spec.messages) };
 }
 
 /** If a message is delivered more than once, a reply is taken to refer to the first copy. */
@@ -258,7 +308,8 @@ function checkSeenCoversRequest(state: State, row: number, request: number, node
 }
 
 /** Checks the Ts-Seq and Ts-Seen headers against the recorder's own counts. */
-function checkOrderHeaders({ history, violation, deliveries, seen, ahead }: State, row: number, node: string): void {
+function checkOrderHeaders(state: State, row: number, node: string): void {
+  const { history, violation, deliveries, seen, ahead } = state;
   const process = history.process[row];
   const consumed = history.seen[row];
   const isTooFar = consumed > deliveries[process];
@@ -273,6 +324,8 @@ function checkOrderHeaders({ history, violation, deliveries, seen, ahead }: Stat
   const claimed = history.claimedSeq[row];
   const lost = claimed < 0 ? 0 : claimed - history.seq[row] - ahead[process];
   if (lost === 0) return;
+  const why = `a publication of ${node} was lost before event ${row}`;
+  if (lost > 0) getOrCreate(state.defects, 'lost', () => ({ why, ...everything(state) }));
   const cause =
     lost > 0
       ? `${lost === 1 ? 'One publication was' : `${lost} publications were`} lost.`

@@ -29,13 +29,14 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
   if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields:\n${missing.join('\n')}`);
 
   const custom = checker as CustomChecker;
-  const { name, says, rules, needs, evidence } = custom;
+  const { name, says, rules, needs, evidence, mayAssumeEvents = true } = custom;
   const broken = (why: string) => uncheckedFindings(custom, 'broken-checker', `${label} ${why}`);
   return {
     name,
     says,
     rules,
     needs,
+    mayAssumeEvents,
     ...(evidence !== undefined && { evidence }),
     check(history, options, budget) {
       try {

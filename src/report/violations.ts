@@ -1,3 +1,4 @@
+import { inReportOrder } from '../../checkers/core/run-verdict.js';
 import type { Verdict, Violation } from '../../checkers/core/verdict.js';
 
 /** A violation with the number that `--violation` takes. */
@@ -12,7 +13,9 @@ export interface NumberedViolation {
  * report that shows one violation per rule has the numbers 1, 2, 3 without gaps.
  */
 export function numberViolations(checks: readonly Verdict[]): NumberedViolation[] {
-  const all = checks.flatMap(({ checker, violations }) => violations.map((violation) => ({ checker, violation })));
+  const all = inReportOrder(checks).flatMap(({ checker, violations }) =>
+    violations.map((violation) => ({ checker, violation })),
+  );
   const seenRules = new Set<string>();
   const firsts: typeof all = [];
   const repeats: typeof all = [];

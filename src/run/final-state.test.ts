@@ -52,12 +52,12 @@ function createBank(behavior: Behavior): NodeProgram<unknown> {
   return (node) => {
     if (node.id === 'n2' && ++starts > 1 && behavior.failsRestart) throw new Error('cannot recover');
     const tick = () => {
-      node.send(node.peers[0]!, { type: 'TICK' });
+      node.send(node.peers[0]!, { type: 'NACK', ballot: [1, node.id] });
       node.after(100, tick);
     };
     if (behavior.isChatty) node.after(100, tick);
     return {
-      TICK() {},
+      NACK() {},
       ...Object.fromEntries(
         Object.entries(replies).map(([type, reply]) => [
           type,
@@ -99,6 +99,7 @@ limits: {settle: 3s}`;
 }
 
 const lagging = () => ({ accounts: INITIAL, more: false });
+const MALFORMED = /^unknown: .*n2 published a malformed "dump_ok"/;
 const LOST = /^fail: money-conservation\/balance: the final linearizable read returned balance 10 for account/;
 
 describe('a run that does not settle', () => {
@@ -177,15 +178,15 @@ describe('the final balances of a settled run', () => {
   test.each<[string, Behavior, RegExp]>([
     ['lack a credit, without versions', { omitsVersions: true, losesCredit: true }, /^fail: .*never credited/],
     ['lack a transfer, without versions', { omitsVersions: true, losesTransfer: true }, /^fail: .*never debited/],
-    ['are right, without versions', { omitsVersions: true }, /^unknown: .*without a version/],
+    ['are right, without versions', { omitsVersions: true }, /^unknown: .*published a malformed/],
     [
       'have a malformed entry on an early page',
       atN2((all, _, after) => ({ accounts: after ? [all[1]] : [{ account: '1' }], more: !after })),
-      /^unknown: .*page 1 of n2's dump has an entry without a numeric "balance"/,
+      MALFORMED,
     ],
-    ['are not a list', atN2(() => ({ accounts: {}, more: false })), /^unknown: .*has no "accounts" array/],
-    ['have a malformed "held"', atN2((accounts) => ({ accounts, more: false, held: {} })), /^unknown: .*"held"/],
-    ['have a malformed "more"', atN2((all) => ({ accounts: [all[0]], more: 1 })), /^unknown: .*n2 did not return/],
+    ['are not a list', atN2(() => ({ accounts: {}, more: false })), MALFORMED],
+    ['have a malformed "held"', atN2((accounts) => ({ accounts, more: false, held: {} })), MALFORMED],
+    ['have a malformed "more"', atN2((all) => ({ accounts: [all[0]], more: 1 })), MALFORMED],
     ['are rejected by one node', atN2(() => ({ type: 'error', code: 10 })), /^unknown: .*n2 did not return/],
     ['get an indefinite error', atN2(() => ({ type: 'error', code: 13 })), /^unknown: .*n2 did not return/],
   ])('%s', (_what, behavior, expected) => {

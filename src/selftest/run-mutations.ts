@@ -153,10 +153,11 @@ function tryMutation(
   };
   const changed = parseHistory(bytes(), `${mutation} at event ${site.row}`);
   const responsible = requests.filter(({ name }) => rules.some((rule) => rule.startsWith(`${name}/`)));
-  const duties = runCheckers(changed, responsible).map(({ checker, verdict, coverage }): DetectionResult => {
+  const duties = runCheckers(changed, responsible).map(({ checker, verdict, reason, coverage }): DetectionResult => {
     const own = rules.filter((rule) => rule.startsWith(`${checker}/`));
     const notChecked = coverage.unjudged.find(({ rule }) => own.includes(`${checker}/${rule}`));
-    const isFound = verdict === 'fail';
+    // A mutation that leaves events malformed or missing is reported as such, and the checker must not accuse.
+    const isFound = verdict === 'fail' || reason === 'bad-evidence';
     return {
       checker,
       rules: own,

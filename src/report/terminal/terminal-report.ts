@@ -95,10 +95,14 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
   ];
 }
 
-function describePass({ checks }: Report): string {
+function describePass({ checks, notExercised }: Report): string {
   const passed = checks.filter((check) => check.verdict === 'pass');
   const level = passed.length === 1 ? passed[0]!.options.level : undefined;
-  return typeof level === 'string' ? `${level} holds.` : `${pluralize(passed.length, 'check')} passed.`;
+  const summary = typeof level === 'string' ? `${level} holds.` : `${pluralize(passed.length, 'check')} passed.`;
+  const unknown = checks.filter(({ checker, verdict }) => verdict === 'unknown' && !notExercised.includes(checker));
+  return unknown.length === 0
+    ? summary
+    : `${summary} Not decided: ${unknown.map(({ checker }) => checker).join(', ')}.`;
 }
 
 function formatLabeledLine(kind: ReportOutcome['kind'], label: string, text: string, layout: TextLayout): string[] {

@@ -1,0 +1,270 @@
+import type { History } from '../../src/history/history.js';
+import { crossClusterTransactionsOf, firstCommitAction, votersOf } from '../atomic-commit/two-phase-commit.js';
+import { getOrCreate, groupByKey } from './collections.js';
+import { rowsOfKind, txAt } from './event-index.js';
+import { finalReadsOf } from './final-reads.js';
+import { isAlive, nodeAt } from './incarnations.js';
+import { excludeIfPeersReport, nodesOmittingEvent } from './omitted-events.js';
+import { oncePerHistory } from './once-per-history.js';
+import { ownershipTimelineOf } from './ownership.js';
+import { parseInstances } from './paxos-fields.js';
+import { accountActionsOf, reportedPostingsOf } from './postings.js';
+import { clientResultsOf } from './replies.js';
+import { rejectedAt, transferRequestsOf } from './transfer-requests.js';
+
+/** Evidence that no rule may rest on. */
+export interface EvidenceDefect {
+  /** What is wrong, as a clause. */
+  why: string;
+  /** The kinds of local event and the message types that it makes unreliable. */
+  events?: readonly string[];
+  messages?: readonly string[];
+  /** The publications that have the defect. */
+  rows?: number[];
+}
+
+/**
+ * Finds kinds of local event that a node reports, but not every time. An event counts as missing only if the node's own
+ * messages, replies or other events show that the action happened. Otherwise its absence means that the node skipped
+ * the action, which is for the checkers to judge.
+ */
+export const missingEventsOf = oncePerHistory((history): readonly EvidenceDefect[] => {
+  if (!history.kinds.some(({ v, k }) => v === 'node' && Object.hasOwn(history.header.spec.events, k))) return [];
+  const defects = new Map<string, EvidenceDefect>();
+  for (const find of [
+    findPostings,
+    findHolds,
+    findReleases,
+    findExecutions,
+    findOwnVotes,
+    findSectionEvents,
+    findSnapshotEvents,
+  ])
+    for (const { kinds, node, proof } of find(history)) {
+      if (defects.has(kinds.join()) || kinds.every((kind) => neverReports(history, node, kind))) continue;
+      const why = `an event is missing: ${node} ${proof}, but did not report the "${kinds.join('" or "')}" event for it`;
+      defects.set(kinds.join(), { why, events: kinds });
+    }
+  return [...defects.values()];
+});
+
+/** Each kind of local event is optional. Checkers allow for a program that never reports one. */
+function neverReports(history: History, node: string, kind: string): boolean {
+  return excludeIfPeersReport(history, kind, nodesOmittingEvent(history, kind)).has(node);
+}
+
+interface Omission {
+  /** The missing event has one of these kinds. */
+  kinds: string[];
+  node: string;
+  /** What the node evidently did, as a predicate. */
+  proof: string;
+}
+
+/** Each version of an account is one change, so a node that has reached version n must have reported n changes. */
+function* findPostings(history: History): Iterable<Omission> {
+  const { transit, writeSets, postings, hashChain } = history.header.spec;
+  const kinds = [transit?.debit, transit?.credit, writeSets?.apply, postings?.post, hashChain?.append].filter(
+    (kind) => kind !== undefined,
+  );
+  const { all, reporting } = reportedPostingsOf(history);
+  const { movesOf } = ownershipTimelineOf(history);
+  for (const [node, own] of groupByKey(all, ({ node }) => node)) {
+    if (!reporting.has(node)) continue;
+    const byAccount = groupByKey(own, ({ account }) => account);
+    const final = finalReadsOf(history).dumps.find((dump) => dump.node === node)?.accounts ?? [];
+    const newest = new Map<string, { version: number; row: number }>(final);
+    for (const posting of own)
+      if (posting.version > (newest.get(posting.account)?.version || 0)) newest.set(posting.account, posting);
+    for (const [account, { version, row }] of newest) {
+      const reported = byAccount.get(account)?.length ?? 0;
+      if (version > reported && movesOf(account).length === 0)
+        yield {
+          kinds,
+          node,
+          proof: `changed account ${account} (it is at version ${version} in event ${row}, after ${reported} reported ${reported === 1 ? 'change' : 'changes'})`,
+        };
+    }
+  }
+}
+
+/** A node that aborts a prepared transaction, or applies one that it voted for once it is decided, has held its change. */
+function* findHolds(history: History): Iterable<Omission> {
+  const { hold } = history.header.spec.postings ?? {};
+  if (hold === undefined) return;
+  for (const transaction of crossClusterTransactionsOf(history).values()) {
+    const { tx, actions } = transaction;
+    const holders = new Set(actions.filter(({ kind }) => kind === 'hold').map(({ node }) => node));
+    const decidedAt = firstCommitAction(transaction, 'commit')?.row ?? Infinity;
+    const voters = [...votersOf(transaction)].map((group) => firstCommitAction(transaction, 'vote', group)!.node);
+    for (const { kind, node, group, row } of actions) {
+      if (holders.has(node) || !(kind === 'release' || (kind === 'post' && voters.includes(node) && row > decidedAt)))
+        continue;
+      const isPrepared = ['hold', 'vote', 'prepare'] as const;
+      if (isPrepared.some((sign) => firstCommitAction(transaction, sign, group)))
+        yield { kinds: [hold], node, proof: `prepared ${tx} (it completes the transaction in event ${row})` };
+    }
+  }
+}
+
+/** After an abort, a node has released its lock if it uses the account again, or if its dump no longer lists the lock. */
+function* findReleases(history: History): Iterable<Omission> {
+  const { release } = history.header.spec.postings ?? {};
+  if (release === undefined) return;
+  for (const actions of groupByKey(
+    accountActionsOf(history),
+    ({ process, account }) => `${process} ${account}`,
+  ).values())
+    for (const [i, { action, tx, node, process, account }] of actions.entries()) {
+      const next = actions[i + 1];
+      // A lock that was taken on top of another one is a violation in itself.
+      if (action !== 'hold' || next?.tx === tx || actions[i - 1]?.action === 'hold') continue;
+      const request = transferRequestsOf(history).get(tx);
+      const abort = firstCommitAction(crossClusterTransactionsOf(history).get(tx)!, 'abort');
+      const abortedAt = Math.min(abort?.row ?? Infinity, (request && rejectedAt(request)) ?? Infinity);
+      const dump = finalReadsOf(history).dumps.find((one) => one.node === node);
+      if (dump?.held.some((one) => one.tx === tx) || actions.some((one, k) => k > i && one.tx === tx)) continue;
+      const listsLocks =
+        dump?.isComplete && isAlive(history, process) && Array.isArray(history.body(dump.rows[0]).held);
+      const row = next?.row ?? (listsLocks ? dump.rows[0] : -1);
+      if (abortedAt < row)
+        yield {
+          kinds: [release],
+          node,
+          proof: `released account ${account} after ${tx} aborted (it is free in event ${row})`,
+        };
+    }
+}
+
+/** A node that skips a slot, but changes accounts for that slot's transaction, has executed it. */
+function* findExecutions(history: History): Iterable<Omission> {
+  const { events, ordered } = history.header.spec.consensus ?? {};
+  if (events === undefined) return;
+  const { ofNode } = ownershipTimelineOf(history);
+  const txBySlot = new Map<string, unknown>();
+  const slotsByProcess = new Map<number, Set<number>>();
+  for (const row of rowsOfKind(history, 'node', events.execute)) {
+    const { number, phase } = history.body(row);
+    if (phase !== ordered || typeof number !== 'number') continue;
+    txBySlot.set(`${ofNode(nodeAt(history, row))} ${number}`, txAt(history, row));
+    getOrCreate(slotsByProcess, history.process[row], () => new Set()).add(number);
+  }
+  const checkpoint = history.typeOf(history.header.spec.consensus!.messages.checkpoint ?? '');
+  const restored = new Set<number>();
+  for (const row of checkpoint < 0 ? [] : rowsOfKind(history, 'relay', 'deliver'))
+    if (history.type[history.ref[row]] === checkpoint) restored.add(history.process[row]);
+  for (const [process, slots] of slotsByProcess) {
+    const { participant: node, life } = history.processes[process];
+    // A node that restores its state reports the changes without executing their slots.
+    for (const next of life > 1 || restored.has(process) ? [] : slots) {
+      const tx = slots.has(next - 1) ? undefined : txBySlot.get(`${ofNode(node)} ${next - 1}`);
+      if (typeof tx !== 'string') continue;
+      const change = accountActionsOf(history).find((one) => one.process === process && one.tx === tx);
+      if (change !== undefined)
+        yield {
+          kinds: [events.execute],
+          node,
+          proof: `executed slot ${next - 1} (it acts on ${tx} in event ${change.row})`,
+        };
+    }
+  }
+}
+
+/**
+ * A leader that executes its own proposal exactly one vote short of a majority has counted its own vote. If it never
+ * reports that vote, although it goes on to report others or stays up, then only the event is missing.
+ */
+function* findOwnVotes(history: History): Iterable<Omission> {
+  const { messages, events } = history.header.spec.consensus ?? {};
+  if (messages === undefined || events === undefined) return;
+  const { ofNode, nodes } = ownershipTimelineOf(history);
+  const sendersBy = (rows: Iterable<number>, field: string) => {
+    const senders = new Map<string, Map<string, number>>();
+    for (const row of rows)
+      for (const [{ key }] of parseInstances(history.body(row)[field]) ?? []) {
+        const node = nodeAt(history, row);
+        getOrCreate(
+          getOrCreate(senders, `${ofNode(node)} ${key}`, () => new Map()),
+          node,
+          () => row,
+        );
+      }
+    return senders;
+  };
+  const ownVotes = rowsOfKind(history, 'node', events.vote);
+  const lastVotes = new Map(Array.from(ownVotes, (row) => [history.process[row], row]));
+  const voters = sendersBy([...ownVotes, ...sendsOfType(history, messages.vote)], 'accepted');
+  let proposers: typeof voters | undefined;
+  for (const row of rowsOfKind(history, 'node', events.execute)) {
+    const [node, process] = [nodeAt(history, row), history.process[row]];
+    const [[instance] = []] = parseInstances([history.body(row)]) ?? [];
+    const key = `${ofNode(node)} ${instance?.key}`;
+    if (voters.get(key)?.has(node) || !(isAlive(history, process) || lastVotes.get(process)! > row)) continue;
+    const votes = [...(voters.get(key)?.values() ?? [])].filter((vote) => vote < row).length;
+    if (votes !== Math.floor(nodes[ofNode(node)]?.length / 2)) continue;
+    proposers ??= sendersBy(
+      messages.propose.flatMap((type) => [...sendsOfType(history, type)]),
+      'entries',
+    );
+    if (proposers.get(key)?.has(node))
+      yield {
+        kinds: [events.vote],
+        node,
+        proof: `counted its own vote for slot ${instance!.number} (it executes the slot in event ${row})`,
+      };
+  }
+}
+
+/** A request message implies a request event. A release message implies that the node entered and left. */
+function* findSectionEvents(history: History): Iterable<Omission> {
+  const spec = history.header.spec.mutualExclusion;
+  if (spec === undefined) return;
+  const { request, release } = spec.messages;
+  for (const [kind, type] of [
+    [spec.request, request],
+    [spec.enter, release],
+    [spec.leave, release],
+  ])
+    for (const row of withoutEvent(history, kind, sendsOfType(history, type), 'request'))
+      yield {
+        kinds: [kind],
+        node: nodeAt(history, row),
+        proof: `sent ${type} for request ${history.body(row).request} (event ${row})`,
+      };
+}
+
+/** A node that sends a marker has recorded its state. One that returns a channel to a client has recorded it. */
+function* findSnapshotEvents(history: History): Iterable<Omission> {
+  const { record, channel, marker = '' } = history.header.spec.snapshots ?? {};
+  if (record === undefined || channel === undefined) return;
+  const channels = rowsOfKind(history, 'node', channel);
+  for (const row of withoutEvent(history, record, sendsOfType(history, marker), 'snapshot'))
+    yield {
+      kinds: [record],
+      node: nodeAt(history, row),
+      proof: `sent a marker for snapshot ${history.body(row).snapshot} (event ${row})`,
+    };
+  const recorded = new Set(
+    Array.from(channels, (row) => `${nodeAt(history, row)} ${history.body(row).snapshot} ${history.body(row).from}`),
+  );
+  for (const { row, node, result } of clientResultsOf(history))
+    for (const entry of Array.isArray(result.channels) ? result.channels : [])
+      if (!recorded.has(`${node} ${result.snapshot} ${entry?.from}`))
+        yield {
+          kinds: [channel],
+          node,
+          proof: `returned the channel from ${entry?.from} in snapshot ${result.snapshot} (event ${row})`,
+        };
+}
+
+function sendsOfType(history: History, name: string): Int32Array {
+  const type = history.typeOf(name);
+  return rowsOfKind(history, 'relay', 'send').filter((row) => history.type[row] === type);
+}
+
+/** Returns those of `rows` whose process never reports an event of `kind` with the same value of `field`. */
+function withoutEvent(history: History, kind: string, rows: Int32Array, field: string): Int32Array {
+  const keyOf = (row: number) => `${history.process[row]} ${history.body(row)[field]}`;
+  const reported = new Set(Array.from(rowsOfKind(history, 'node', kind), keyOf));
+  return rows.filter((row) => !reported.has(keyOf(row)));
+}

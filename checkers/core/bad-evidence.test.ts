@@ -1,0 +1,202 @@
+import { adaptCustomChecker, type CustomChecker } from '../../src/app/custom-checker.js';
+import type { History } from '../../src/history/history.js';
+import { numberViolations } from '../../src/report/violations.js';
+import { editableEventsOf } from '../../src/selftest/editable-event.js';
+import type { HistoryEditor } from '../../src/selftest/history-editor.js';
+import { SYSTEMS } from '../../src/systems/registry.js';
+import {
+  checkDamaged,
+  editHistory,
+  listDamage,
+  simulateHistory,
+} from '../../test/support/checkers/damaged-histories.js';
+import { violatedRules } from './expected-verdict.js';
+import { runChecker } from './run-checker.js';
+import { computeRunVerdict } from './run-verdict.js';
+
+const TWO_CLUSTERS = simulateHistory(`
+scenario: transfers that commit and abort
+system: shard-bank
+nodes: {count: 4}
+config: {items: 4, clusters: 2}
+steps:
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 3, amount: 3}}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 3, amount: 9}}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 3, amount: 1}}}
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}}`);
+
+const rowsOf = (history: History, name: string) =>
+  editableEventsOf(history).filter(({ v, k, type }) => (v === 'node' ? k : type) === name);
+
+const misspell = (name: string, field: string) => (editor: HistoryEditor) => {
+  for (const { id, body } of rowsOf(TWO_CLUSTERS, name)) editor.setBody(id, { [field]: undefined, typo: body[field] });
+};
+
+function reportOn(history: History, blackBox = false) {
+  const { checks } = checkDamaged(history);
+  const { promises } = SYSTEMS[history.header.system].spec;
+  const unknown = checks.filter(({ reason }) => reason === 'bad-evidence').map(({ checker }) => checker);
+  const verdict = computeRunVerdict(checks, history.header.checks, history, { promises, blackBox });
+  return { ...verdict, checks, unknown, violated: violatedRules(checks) };
+}
+
+test.each([
+  ['post', 'account', 'lock-safety'],
+  ['execute', 'tx', 'consensus'],
+  ['ACCEPTED', 'accepted', 'consensus'],
+])('a misspelled field %s.%s violates only protocol/malformed, and %s is not checked', (name, field, checker) => {
+  const report = reportOn(editHistory(TWO_CLUSTERS, misspell(name, field)));
+  expect(report.violated).toEqual(['protocol/malformed']);
+  expect(report.unknown).toContain(checker);
+  expect(report.notExercised).not.toContain(checker);
+});
+
+test('a checker that does not read the malformed events keeps its verdict', () => {
+  const { checks } = reportOn(editHistory(TWO_CLUSTERS, misspell('execute', 'tx')));
+  expect(checks.find(({ checker }) => checker === 'lock-safety')!.verdict).toBe('pass');
+});
+
+test('messages with the names of another protocol violate only protocol/unknown-type', () => {
+  const names = { PREPARE: 'RequestVote', ACK: 'Vote', ACCEPT: 'AppendEntries', ACCEPTED: 'Appended' };
+  const report = reportOn(
+    editHistory(TWO_CLUSTERS, (editor) => {
+      for (const [old, type] of Object.entries(names))
+        for (const { id } of rowsOf(TWO_CLUSTERS, old)) editor.setBody(id, { type });
+    }),
+  );
+  expect(report.violated).toEqual(['protocol/unknown-type']);
+  expect(report.unknown).toContain('consensus');
+});
+
+describe.each(['post', 'hold', 'release'])('if every node omits its first "%s" event', (kind) => {
+  const omitFirst = (editor: HistoryEditor) => {
+    const firsts = new Map(
+      rowsOf(TWO_CLUSTERS, kind)
+        .reverse()
+        .map(({ node, id }) => [node, id]),
+    );
+    for (const id of firsts.values()) editor.drop(id);
+  };
+
+  test('no rule is violated', () => {
+    expect(reportOn(editHistory(TWO_CLUSTERS, omitFirst)).violated).toEqual([]);
+  });
+
+  if (kind !== 'release')
+    test('the run is undecided because an event is missing, and passes as a black box', () => {
+      const history = editHistory(TWO_CLUSTERS, omitFirst);
+      const because = expect.stringMatching(`an event is missing: .* the "${kind}" event`);
+      expect(reportOn(history)).toMatchObject({ verdict: 'unknown', because });
+      expect(reportOn(history, true).verdict).toBe('pass');
+    });
+});
+
+test.each([
+  ['a malformed event', misspell('post', 'account'), 'protocol/malformed'],
+  ['a malformed message', misspell('ACCEPT', 'entries'), 'protocol/malformed'],
+  [
+    'a missing event',
+    (editor: HistoryEditor) => editor.drop(rowsOf(TWO_CLUSTERS, 'post')[0].id),
+    'money-conservation/',
+  ],
+])('money that is missing from the final balances is still a violation next to %s', (_, damage, headline) => {
+  const report = reportOn(
+    editHistory(TWO_CLUSTERS, (editor) => {
+      damage(editor);
+      for (const { id, body } of editableEventsOf(TWO_CLUSTERS))
+        if (Array.isArray(body.accounts))
+          editor.setBody(id, {
+            accounts: body.accounts.map((one) => (one.account === '3' ? { ...one, balance: 10 } : one)),
+          });
+    }),
+  );
+  expect(report.violated).toContain('money-conservation/balance');
+  expect(report.because.startsWith(headline)).toBe(true);
+  const [{ checker, violation }] = numberViolations(report.checks);
+  expect(`${checker}/${violation.rule}`.startsWith(headline)).toBe(true);
+});
+
+describe('a custom checker that requires a post event for account 1', () => {
+  const custom: CustomChecker = {
+    name: 'posts',
+    says: 'account 1 is changed',
+    rules: { none: { says: 'account 1 has a post event', kind: 'safety' } },
+    needs: { events: 'an event' },
+    check(history) {
+      const isPost = (kind: number, row: number) =>
+        history.kinds[kind].k === 'post' && history.body(row).account === '1';
+      const violations = history.kind.some(isPost) ? [] : [{ rule: 'none', summary: 'no post.', events: [0] }];
+      return { violations, counts: { events: history.length } };
+    },
+  };
+  const rename = (editor: HistoryEditor) => {
+    for (const { id } of rowsOf(TWO_CLUSTERS, 'post')) editor.set(id, { k: 'posted' });
+  };
+
+  test.each([
+    ['misspelled', misspell('post', 'account')],
+    ['renamed', rename],
+  ])('is not checked if those events are %s', (_, damage) => {
+    const verdict = runChecker(adaptCustomChecker(custom, 'posts'), editHistory(TWO_CLUSTERS, damage));
+    expect(verdict).toMatchObject({ verdict: 'unknown', reason: 'bad-evidence' });
+  });
+});
+
+/** For each system: a small scenario, and for each kind of event or message a checker that certainly rests on it. */
+const SYSTEM_CASES: Record<string, [scenario: string, dependents: Record<string, string>]> = {
+  'mutex-ledger': [
+    'nodes: {count: 2}\nworkload: {clients: 2, operations: 3, mix: {transfer: 1}}',
+    {
+      request: 'mutual-exclusion',
+      enter: 'mutual-exclusion',
+      leave: 'mutual-exclusion',
+      block: 'hash-chain',
+      REQUEST: 'mutual-exclusion',
+      transfer_ok: 'exactly-once',
+      dump_ok: 'replica-agreement',
+    },
+  ],
+  'snapshot-bank': [
+    `nodes: {count: 2}
+steps:
+  - {client: c1, at: n1, do: {send: {to: n2, amount: 3}}}
+  - {client: c1, at: n1, do: {snapshot: {snapshot: s}}}
+  - {client: c1, at: n1, do: {send: {to: n2, amount: 1}}}
+  - {until: settled}
+  - {client: c1, at: n1, do: {collect: {snapshot: s}}}
+  - {client: c1, at: n2, do: {collect: {snapshot: s}}}`,
+    {
+      debit: 'money-conservation',
+      credit: 'money-conservation',
+      record: 'snapshot-consistency',
+      channel: 'snapshot-consistency',
+      Transfer: 'money-conservation',
+      SnapshotToken: 'snapshot-consistency',
+    },
+  ],
+  'branch-bank': [
+    'nodes: {count: 2}\nworkload: {clients: 2, operations: 4, mix: {deposit: 1, withdraw: 1}, amount: [1, 2]}',
+    { apply: 'exactly-once', propagate_deposit: 'causal-delivery', deposit_ok: 'read-your-writes' },
+  ],
+  'paxos-bank': [
+    'nodes: {count: 3}\nconfig: {items: 4}\nworkload: {clients: 1, operations: 2, mix: {transfer: 1}, amount: [1, 2]}',
+    { accepted: 'consensus', execute: 'consensus', post: 'exactly-once', ACCEPT: 'consensus', ACCEPTED: 'consensus' },
+  ],
+};
+
+test.each(Object.entries(SYSTEM_CASES))(
+  'no damage to a history of %s causes an accusation or a pass',
+  (system, [text, dependents]) => {
+    const history = simulateHistory(`scenario: a correct run\nsystem: ${system}\n${text}`);
+    const problems = listDamage(history, ([first]) => [first])
+      .filter(({ name, subject }) => subject in dependents && name.endsWith('(all)') !== name.startsWith('omit'))
+      .flatMap(({ name, subject, apply }) => {
+        const { checks, accusations } = checkDamaged(editHistory(history, apply));
+        const passed = checks.filter(({ checker, verdict }) => checker === dependents[subject] && verdict === 'pass');
+        // A leader's own vote is not needed if the votes of its followers make a majority.
+        if (name.startsWith('omit accepted')) passed.length = 0;
+        return [...accusations, ...passed.map(({ checker }) => `${checker} passes`)].map((what) => `${name}: ${what}`);
+      });
+    expect(problems).toEqual([]);
+  },
+);

@@ -1,0 +1,181 @@
+import { HARNESS } from '../../src/history/event.js';
+import type { History, Kind } from '../../src/history/history.js';
+import { isCertainlyValid } from '../../src/support/schema-fast-path.js';
+import { missingEventsOf } from '../analysis/missing-events.js';
+import { oncePerHistory } from '../analysis/once-per-history.js';
+import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { clientRepliesOf } from '../analysis/replies.js';
+import { protocol, unreadablePublicationsOf } from '../protocol/checker.js';
+import type { Checker, Findings } from './checker.js';
+import { truncateMessage, uncheckedFindings } from './findings.js';
+
+/** Rules that need no local events, only replies to `dump`. */
+export const FINAL_READ_RULES = ['money-conservation/total', 'money-conservation/grand-total'];
+
+/**
+ * Runs `check` so that no result rests on events or messages that are malformed, unknown or missing.
+ *
+ * Checkers do not declare what they read, so their reads are observed. If a checker reads none of the bad evidence, its
+ * findings stand. Otherwise its rules are not checked, and it runs again without that source of evidence. What it finds
+ * then, such as money missing from the final balances, is still a violation.
+ */
+export function checkOnSoundEvidence(
+  checker: Checker,
+  history: History,
+  check: (history: History) => Findings,
+): Findings {
+  const bad = checker === protocol ? undefined : badEvidenceOf(history);
+  if (bad === undefined) return check(history);
+  let why: string | undefined;
+  const onRead = (reason: string | undefined) => {
+    why ??= reason;
+  };
+  const view = observeReads(history, bad, onRead);
+  const findings = check(checker.mayAssumeEvents ? observeNames(view, bad, onRead) : view);
+  if (why === undefined) return findings;
+
+  const unchecked = uncheckedFindings(checker, 'bad-evidence', truncateMessage(why));
+  if (checker.mayAssumeEvents) return unchecked;
+  const { violations, counts, unjudged = [] } = check(soundPartOf(history));
+  const isDecided = (rule: string) =>
+    violations.some((violation) => violation.rule === rule) ||
+    (FINAL_READ_RULES.includes(`${checker.name}/${rule}`) && !unjudged.some((one) => one.rule === rule));
+  return { violations, counts, unjudged: unchecked.unjudged.filter(({ rule }) => !isDecided(rule)) };
+}
+
+/** Each map gives the reason why an entry cannot be relied on. */
+interface BadEvidence {
+  /** By kind of local event. */
+  events: Map<string, string>;
+  /** By message type. */
+  messages: Map<string, string>;
+  /** By the event that ends an operation whose result was copied from an unreadable reply. */
+  results: Map<number, string>;
+  /** Those results that do not even say whether the operation was applied. */
+  indefinite: Set<number>;
+}
+
+const badEvidenceOf = oncePerHistory((history): BadEvidence | undefined => {
+  // A spec that does not ask for the protocol check, such as that of an imported log, need not list every name.
+  if (!history.header.spec.checks.includes(protocol.name)) return undefined;
+  // An unreadable event also looks like a missing one. In reverse order, the first and better reason is the one kept.
+  const defects = [...unreadablePublicationsOf(history), ...missingEventsOf(history)].reverse();
+  if (defects.length === 0) return undefined;
+  const reasonsBy = <Key>(keysOf: (defect: (typeof defects)[number]) => readonly Key[] | undefined) =>
+    new Map(defects.flatMap((defect) => (keysOf(defect) ?? []).map((key) => [key, defect.why] as const)));
+  return {
+    events: reasonsBy(({ events }) => events),
+    messages: reasonsBy(({ messages }) => messages),
+    ...findBadResults(
+      history,
+      reasonsBy(({ rows }) => rows),
+    ),
+  };
+});
+
+function findBadResults(history: History, unreadable: ReadonlyMap<number, string>) {
+  const { end, ending, isHarness } = clientOperationsOf(history);
+  const [results, indefinite] = [new Map<number, string>(), new Set<number>()];
+  for (const { row, operation } of clientRepliesOf(history)) {
+    if (!unreadable.has(row) || ending[operation] !== ENDED_OK || isHarness(operation)) continue;
+    results.set(end[operation], unreadable.get(row)!);
+    const { body } = history.header.spec.messages[history.types[history.type[row]]] ?? {};
+    const schema = (body as { properties?: Record<string, Record<string, unknown>> } | undefined)?.properties?.result;
+    if (schema !== undefined && !isCertainlyValid(history.body(row).result, schema)) indefinite.add(end[operation]);
+  }
+  const [, why] = [...unreadable].find(([row]) => history.participants[history.to[row]] === HARNESS) ?? [];
+  for (const [operation, row] of end.entries()) if (why !== undefined && isHarness(operation)) results.set(row, why);
+  return { results, indefinite };
+}
+
+type OnRead = (why: string | undefined) => void;
+
+/**
+ * Returns a view of the history that calls `onRead` when a checker looks up a bad kind or type, or reads a bad body.
+ * The view has its own cache of analyses, because a cached analysis would hide the reads behind it.
+ */
+function observeReads(history: History, { events, messages, results }: BadEvidence, onRead: OnRead): History {
+  const whyByKind = history.kinds.map(({ v, k }) => (v === 'node' ? events.get(k) : undefined));
+  const whyByType = history.types.map((type) => messages.get(type));
+  const observeBody =
+    <Body>(read: (row: number) => Body) =>
+    (row: number) => {
+      onRead(whyByKind[history.kind[row]] ?? whyByType[history.type[row]] ?? results.get(row));
+      return read(row);
+    };
+  return {
+    ...history,
+    readings: new Map(),
+    kindOf(v, k) {
+      if (v === 'node') onRead(events.get(k));
+      return history.kindOf(v, k);
+    },
+    typeOf(name) {
+      onRead(messages.get(name));
+      return history.typeOf(name);
+    },
+    body: observeBody(history.body),
+    bodyText: observeBody(history.bodyText),
+    bodyBytes: observeBody(history.bodyBytes),
+  };
+}
+
+/** A custom checker may compare names instead of looking them up, so for it, seeing a bad name counts as a read too. */
+function observeNames(history: History, { events, messages }: BadEvidence, onRead: OnRead): History {
+  const observed = (name: string, why: string | undefined) => ({
+    enumerable: true,
+    get() {
+      onRead(why);
+      return name;
+    },
+  });
+  const types = [...history.types];
+  for (const [i, type] of history.types.entries()) Object.defineProperty(types, i, observed(type, messages.get(type)));
+  const kinds = history.kinds.map(({ v, k }) =>
+    v === 'node' ? Object.defineProperty({ v, k }, 'k', observed(k, events.get(k))) : { v, k },
+  );
+  return { ...history, types, kinds };
+}
+
+/** A kind that no checker looks for. Hidden events keep their place, so that witnesses refer to the right events. */
+const HIDDEN: Kind = { v: 'run', k: 'hidden' };
+const NO_BYTES = new Uint8Array(0);
+
+/**
+ * The history as if nodes reported no local events. If messages are bad too, only what the clients and the harness saw
+ * remains. A result that does not say what happened becomes an operation with an unknown outcome.
+ */
+const soundPartOf = oncePerHistory((history): History => {
+  const { messages, indefinite } = badEvidenceOf(history)!;
+  const { spec, config, conditions } = history.header;
+  // Without messages, nothing shows the money that was lost on the way or left unconsumed, so no state is final.
+  const mayEndInFlight = spec.transit !== undefined && (config.manual === true || conditions.loss);
+  const isHiddenKind = ({ v, k }: Kind) =>
+    v === 'node' || (messages.size > 0 && (v === 'relay' || (k === 'settled' && mayEndInFlight)));
+  const kinds = history.kinds.map((kind) => (isHiddenKind(kind) ? HIDDEN : kind));
+  const kindOf: History['kindOf'] = (v, k) => kinds.findIndex((kind) => kind.v === v && kind.k === k);
+  if (kindOf('client', 'info') < 0) kinds.push({ v: 'client', k: 'info' });
+  const kind = history.kind.map((old, row) => (indefinite.has(row) ? kindOf('client', 'info') : old));
+  const isHidden = (row: number) => kinds[kind[row]] === HIDDEN;
+  const hideColumn = <Column extends Int32Array | Float64Array>(column: Column, missing: number) =>
+    column.map((value, row) => (isHidden(row) ? missing : value)) as Column;
+  const hideBody =
+    <Body>(read: (row: number) => Body, empty: Body) =>
+    (row: number) =>
+      isHidden(row) || indefinite.has(row) ? empty : read(row);
+  return {
+    ...history,
+    readings: new Map(),
+    kinds,
+    kind,
+    kindOf,
+    type: hideColumn(history.type, -1),
+    ref: hideColumn(history.ref, -1),
+    clock: hideColumn(history.clock, Number.NaN),
+    body: hideBody(history.body, {}),
+    bodyText: hideBody(history.bodyText, ''),
+    bodyBytes: hideBody(history.bodyBytes, NO_BYTES),
+    bodyStart: hideBody(history.bodyStart, 0),
+    bodyLength: hideBody(history.bodyLength, 0),
+  };
+});
