@@ -2,12 +2,15 @@ import type { ConsensusSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../analysis/collections.js';
 import { formatIncarnation, incarnationEndKindsOf, nodeAt } from '../analysis/incarnations.js';
+import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { parseBallot, parseInstances } from '../analysis/paxos-fields.js';
 import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';
+import { transferRequestsOf } from '../analysis/transfer-requests.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 import { firstStateLoss } from '../core/preconditions.js';
+import { createArrivals } from './arrivals.js';
 
 /**
  * Checks write-ahead logging: a node must sync a vote or promise before sending it, and must recover it after a restart.
@@ -23,6 +26,7 @@ export const durability: Checker = {
     again: 'a restarted node replays each change in its log at most once',
   }),
   needs: { acknowledged: 'a vote or promise from a node whose disk events are recorded, as in simulation' },
+  evidence: 'votes and promises follow the spec, and every node reports the changes that it recovers',
   check,
 };
 
@@ -48,47 +52,44 @@ function check(history: History): Findings {
 }
 
 /**
- * Returns a per-event check that votes and promises are durable when they are sent. A node can only log a request after
- * first receiving it, so some write after that delivery must be durable.
+ * Returns a per-event check that votes and promises are durable when they are sent. A node can only log a ballot or a
+ * value after first receiving it, so some write after that delivery must be durable.
  */
 function createAcknowledgmentCheck(
   findings: FindingsBuilder,
   disks: Disks,
-  { messages }: ConsensusSpec,
+  spec: ConsensusSpec,
   counts: { acknowledged: number },
 ) {
   const { history } = findings;
   const [send, deliver] = ['send', 'deliver'].map((k) => history.kindOf('relay', k));
-  const [vote, promise] = [messages.vote, messages.promise].map(history.typeOf);
-  const proposals = messages.propose.map(history.typeOf);
-  /** The event at which each node first received each topic, keyed by node and topic. */
-  const firstReceived = new Map<string, number>();
-
-  /** Returns a message's topics: its ballot, followed by one (ballot, slot) pair for each slot in the field `list`. */
-  function topicsOf(row: number, list: string): string[] {
-    const body = history.body(row);
-    const ballot = parseBallot(body.ballot);
-    const instances = parseInstances(body[list]) ?? [];
-    return ballot === undefined ? [] : [ballot.key, ...instances.map(([{ key }]) => `${ballot.key} ${key}`)];
-  }
+  const [vote, promise] = [spec.messages.vote, spec.messages.promise].map(history.typeOf);
+  const arrivals = createArrivals(history, spec);
 
   return (row: number): void => {
     const [kind, type] = [history.kind[row], history.type[row]];
+    if (kind === deliver) arrivals.onDeliver(row);
+    if (kind !== send || type < 0 || (type !== vote && type !== promise)) return;
     const node = nodeAt(history, row);
-    if (kind === deliver) {
-      const sent = history.ref[row];
-      for (const topic of topicsOf(sent, proposals.includes(history.type[sent]) ? 'entries' : ''))
-        getOrCreate(firstReceived, `${node} ${topic}`, () => row);
-    }
-    if (kind !== send || (type !== vote && type !== promise)) return;
-    const [ballot, ...instances] = topicsOf(row, type === vote ? 'accepted' : '');
-    const receivedRows = (type === vote ? instances : [ballot]).flatMap(
-      (topic) => firstReceived.get(`${node} ${topic}`) ?? [],
-    );
+    const body = history.body(row);
+    const [ballot, instances] = [parseBallot(body.ballot), type === vote ? parseInstances(body.accepted) : []];
+    if (ballot === undefined || instances === undefined)
+      return findings.unjudged('unsafe', 'unsupported', `event ${row} has no valid ballot or slot list`);
+    const arrivedRows =
+      type === vote
+        ? instances.map(([instance]) => arrivals.ofValue(node, ballot, instance))
+        : [arrivals.ofBallot(node, ballot)];
+    const receivedRows = arrivedRows.filter(Number.isFinite);
+    if (receivedRows.length < arrivedRows.length)
+      findings.unjudged('unsafe', 'ambiguous', `${node} acknowledges something that it never received (event ${row})`);
     if (receivedRows.length === 0) return;
     counts.acknowledged++;
     const since = Math.max(...receivedRows);
-    if (disks.diskOf(node).lastDurable > since) return;
+    const { lastDurable } = disks.diskOf(node);
+    if (lastDurable > since) return;
+    const unreadable = arrivals.firstUnreadable(node);
+    if (lastDurable > unreadable)
+      return findings.unjudged('unsafe', 'unsupported', `${node} received an unreadable message (event ${unreadable})`);
     const [reply, request] = type === vote ? ['vote', 'proposal'] : ['promise', 'ballot'];
     findings.lazyViolation('unsafe', () => {
       const { cause, writeStep } = explainUnsynced(node, disks.diskOf(node), since);
@@ -134,12 +135,22 @@ function createRecoveryCheck(findings: FindingsBuilder, disks: Disks, counts: { 
   /** For each node and account: the latest change that the node's log must contain. */
   const durable = new Map<string, Map<string, ReportedPosting>>();
   const isReady = new Set<number>();
+  const { post } = history.header.spec.postings!;
+  const silent = excludeIfPeersReport(history, post, nodesOmittingEvent(history, post));
+  const wasAppliedBefore = (row: number) =>
+    [...transferRequestsOf(history).values()].some(({ applied }) => applied !== undefined && applied < row);
 
   /** Runs when a restarted node is ready. It must have recovered every durable change, and none twice. */
   function checkRecoveredState(process: number, row: number): void {
     counts.recovered++;
     const { participant } = history.processes[process];
     const name = formatIncarnation(history, process);
+    if (silent.has(participant) && wasAppliedBefore(row))
+      findings.unjudged(
+        ['lost', 'again'],
+        'unsupported',
+        `${participant} does not report the changes that it recovers`,
+      );
     const known = new Map<string, ReportedPosting>();
     for (const posting of posted[process]) {
       if (posting.row > row) break;
