@@ -1,5 +1,5 @@
 import { addIfAbsent } from '../analysis/collections.js';
-import { formatIncarnation } from '../analysis/incarnations.js';
+import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import {
   formatDifferingValues,
   formatPaxosValue,
@@ -11,6 +11,7 @@ import {
 } from '../analysis/paxos-fields.js';
 import { step } from '../core/findings.js';
 import { checkNewLeaderProposal } from './new-view.js';
+import { mayBeConsumed } from './receipts.js';
 import {
   formatBallot,
   type PaxosEvent,
@@ -23,7 +24,7 @@ import {
 /** Records that a node leads a ballot. It either reported that or proposed in the ballot. */
 export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEvent): void {
   const ballotState = state.ballotStateOf(group, ballot);
-  const { leader, promises } = ballotState;
+  const { leader, messages } = ballotState;
   const [cluster, name] = [state.formatCluster(group), formatBallot(ballot)];
   if (leader?.node === node) return;
   if (leader !== undefined) {
@@ -36,16 +37,18 @@ export function onLead(state: PaxosState, { row, node, group, ballot }: PaxosEve
   }
   ballotState.leader = { node, row };
   if (state.withoutVoteEvents.has(node)) state.silentLeaders.set(group, node);
+  const consumed = messages.filter((send) => mayBeConsumed(state.history, send, row));
+  const promises = new Map(consumed.toReversed().map((send) => [nodeAt(state.history, send), send]));
+  const unseen = [...ballotState.promises.values()].filter((promise) => !promises.has(promise.node));
   // A leader promises its own ballot without sending a message.
   const promised = promises.size + Number(!promises.has(node));
   if (state.isMajority(promised, group)) return;
   state.lazyViolation('leader', () => [
     `${node} led ${cluster} in ${name} without a quorum of promises (${state.formatFraction(promised, group)}).`,
-    quorumStep(
-      state,
-      'promise',
-      Array.from(promises.values(), (one) => one.row),
-    ),
+    ...(promises.size === 0 && unseen.length > 0
+      ? []
+      : [quorumStep(state, 'promise', [...promises.values()].reverse())]),
+    ...unseen.map((one) => step(`${one.node} promises, but ${node} has not consumed that promise yet`, one.row)),
     step(`${node} starts leading anyway`, row),
   ]);
 }
@@ -115,7 +118,9 @@ export function onVotes(state: PaxosState, event: PaxosEvent, leader: string): v
         step(`${node} votes in ${formatBallot(ballot)}`, row),
       ]);
     }
-    if (leaderGroup !== group || tally.votes.has(node)) continue;
+    if (leaderGroup !== group) continue;
+    if (leader !== node) tally.messages.push(row);
+    if (tally.votes.has(node)) continue;
     tally.votes.set(node, row);
     if (state.isMajority(tally.votes.size, group)) tally.chosen ??= row;
   }

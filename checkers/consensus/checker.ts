@@ -7,8 +7,9 @@ import { unsupportedFindings } from '../core/findings.js';
 import { firstStateLoss } from '../core/preconditions.js';
 import { onLead, onProposals, onVotes } from './ballots.js';
 import { checkChosenEffects, checkPaxosAgreement, onCatchUp, onCommit, onExecute } from './chosen.js';
+import { onOutcome, onPost } from './outcomes.js';
 import { onPrepare, onPromise } from './promises.js';
-import { createPaxosState, isChosen, type PaxosEvent, type PaxosState } from './state.js';
+import { createPaxosState, isChosen, type PaxosEvent, type PaxosState, type VoteTally } from './state.js';
 
 /**
  * Checks Paxos within each cluster. A value is chosen when a majority of the cluster votes for it in one ballot. The
@@ -24,7 +25,8 @@ export const consensus: Checker = {
     promise:
       "a promise reports the acceptor's votes accurately and completely, and the acceptor never votes in a lower ballot, even after a restart",
     'new-view': 'for each slot, a new leader proposes the highest-ballot value reported in the promises of its quorum',
-    unchosen: 'a value is declared chosen or executed only after a quorum of its own cluster has voted for it',
+    unchosen:
+      'a value is declared chosen, executed or acknowledged only after the votes of a quorum of its own cluster have arrived',
     order: 'slots are executed in order, without gaps',
   }),
   needs: { chosen: 'a value that a quorum of a cluster voted for' },
@@ -37,16 +39,34 @@ function check(history: History): Findings {
   if (spec.consensus === undefined)
     return unsupportedFindings(consensus, `the spec of ${spec.name} does not name its Paxos messages`);
   const stateLoss = firstStateLoss(history);
-  const upTo = stateLoss?.row ?? history.length;
-  const state = readPaxosState(history, spec.consensus, upTo);
+  const state = createPaxosState(history, spec.consensus);
+  const handle = createReader(state, spec.consensus);
+  // Stop at an unreadable event. It may be the very vote or promise that justifies what follows.
+  let upTo = 0;
+  while (upTo < (stateLoss?.row ?? history.length) && state.unreadable.length === 0) handle(upTo++);
   checkPaxosAgreement(state);
   checkChosenEffects(state, upTo);
+  for (const row of state.unreadable)
+    state.unjudged(Object.keys(consensus.rules), 'unsupported', `event ${row} has no valid ballot or slot list`);
   if (stateLoss !== undefined) state.unjudged(Object.keys(consensus.rules), 'precondition', stateLoss.why);
+  checkExecutionsReported(state, spec.consensus);
   const chosen = [...state.tallies.values()].filter((tallies) => tallies.some(isChosen));
   const ballots = [...state.ballots.values()].filter(
     ({ leader, promises }) => leader !== undefined || promises.size > 0,
   );
   return state.done({ chosen: chosen.length, ballots: ballots.length });
+}
+
+/** Only `execute` events show the order of execution. A cluster that chose a transaction and reports none is not checked. */
+function checkExecutionsReported(state: PaxosState, { events: { execute } }: ConsensusSpec): void {
+  const { history } = state;
+  if (!Object.hasOwn(history.header.spec.events, execute)) return;
+  for (const node of state.withoutExecutions) {
+    const hasChosen = (tally: VoteTally) =>
+      tally.group === state.groupOf(node) && isChosen(tally) && tally.value.tx !== null;
+    if ([...state.tallies.values()].flat().some(hasChosen))
+      return state.unjudged('order', 'unsupported', `${node} does not report the slots that it executes`);
+  }
 }
 
 /** Reads all ballots and votes before the event `upTo`, checking the per-event rules on the way. */
@@ -64,6 +84,8 @@ function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (
   const { history } = state;
   const [send, execute] = [history.kindOf('relay', 'send'), history.kindOf('node', events.execute)];
   const catchUp = history.typeOf(messages.catchUp ?? '');
+  const post = history.kindOf('node', history.header.spec.postings?.post ?? '');
+  const background = new Set(history.header.spec.background.map(history.typeOf));
   /** Each handler comes with the name of the body field that lists its slots, if there is one. */
   const byKind = new Map<number, [Handler, string?]>([
     [history.kindOf('node', events.lead), [onLead]],
@@ -81,16 +103,14 @@ function createReader(state: PaxosState, { messages, events }: ConsensusSpec): (
 
   return (row) => {
     if (history.kind[row] === execute) return onExecute(state, row);
+    if (history.kind[row] === post && state.withoutExecutions.has(nodeAt(history, row))) return onPost(state, row);
     const isSend = history.kind[row] === send && history.processes[history.process[row]].role === 'node';
     if (isSend && catchUp >= 0 && history.type[row] === catchUp) return onCatchUp(state, row);
     const [handler, list] = (isSend ? byType.get(history.type[row]) : byKind.get(history.kind[row])) ?? [];
-    if (handler === undefined) return;
+    if (handler === undefined) return isSend && !background.has(history.type[row]) ? onOutcome(state, row) : undefined;
     const body = history.body(row);
     const [ballot, instances] = [parseBallot(body.ballot), list === undefined ? [] : parseInstances(body[list])];
-    if (ballot === undefined || instances === undefined) {
-      const why = `event ${row} has no valid ballot or slot list`;
-      return state.unjudged(Object.keys(consensus.rules), 'unsupported', why);
-    }
+    if (ballot === undefined || instances === undefined) return state.markUnreadable(row);
     const node = nodeAt(history, row);
     const event = { row, node, group: state.groupOf(node), ballot, instances };
     handler(state, event, history.participants[history.to[row]] ?? node);

@@ -13,6 +13,7 @@ import {
 import { accountActionsOf, reportedPostingsOf } from '../analysis/postings.js';
 import { step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
+import { checkChosenClaim } from './quorum.js';
 import {
   formatBallot,
   isChosen,
@@ -25,22 +26,20 @@ import {
 
 /** Checks a leader's commit message, which declares slots chosen. */
 export function onCommit(state: PaxosState, { row, node, group, ballot, instances }: PaxosEvent): void {
-  for (const [instance] of instances) {
-    const tallies = state.talliesOf(group, instance);
-    if (tallies.some(isChosen)) continue;
-    const votes = tallies.find((tally) => tally.ballot.key === ballot.key)?.votes ?? new Map<string, number>();
-    const slot = state.formatSlot(group, instance);
-    const mayBeChosen =
-      state.withoutVoteEvents.has(node) && state.isMajority(votes.size + Number(!votes.has(node)), group);
-    if (mayBeChosen) state.unjudged('unchosen', 'unsupported', whyVotesUnknown(node));
-    else
-      reportUnchosen(
-        state,
-        { group, instance, votes },
-        `${node} declared ${slot} chosen in ${formatBallot(ballot)}`,
-        step(`${node} declares ${slot} chosen`, row),
-      );
-  }
+  for (const [instance] of instances)
+    checkChosenClaim(state, {
+      row,
+      group,
+      subject: instance.key,
+      tallies: state.talliesOf(group, instance),
+      describe() {
+        const slot = state.formatSlot(group, instance);
+        return {
+          past: `${node} declared ${slot} chosen in ${formatBallot(ballot)}`,
+          present: `${node} declares ${slot} chosen`,
+        };
+      },
+    });
 }
 
 /** Checks a catch-up message. Its recipient cannot verify the values in it, so they must really be chosen. */
@@ -48,23 +47,21 @@ export function onCatchUp(state: PaxosState, row: number): void {
   const { history } = state;
   const node = nodeAt(history, row);
   const group = state.groupOf(node);
-  for (const [instance, entry] of parseInstances(history.body(row).chosen) ?? []) {
+  const instances = parseInstances(history.body(row).chosen);
+  if (instances === undefined) return state.unjudged('unchosen', 'unsupported', `event ${row} has no valid slot list`);
+  for (const [instance, entry] of instances) {
     const value = parseProposedValue(entry.value);
-    if (state.mayBeChosen(group, instance, value)) continue;
-    const tallies = state.talliesOf(group, instance);
-    const chosen = tallies.find(isChosen);
-    const [claimed, chosenName] =
-      chosen === undefined ? [formatPaxosValue(value)] : formatDifferingValues(value, chosen.value);
-    const votes = tallies.findLast((tally) => !valuesDiffer(tally.value, value))?.votes ?? new Map();
-    const [to, type] = [history.participants[history.to[row]], history.types[history.type[row]]];
-    const claim = `${to} a ${type} that gives the chosen value of ${state.formatSlot(group, instance)} as ${claimed}`;
-    reportUnchosen(
-      state,
-      chosen ?? { group, instance, votes },
-      `${node} sent ${claim}`,
-      step(`${node} sends ${claim}`, row),
-      chosenName,
-    );
+    const tallies = state.talliesOfValue(group, instance, value);
+    const rival = state.talliesOf(group, instance).find((tally) => isChosen(tally) && !tallies.includes(tally));
+    const describe = () => {
+      const [claimed, rivalName] =
+        rival === undefined ? [formatPaxosValue(value)] : formatDifferingValues(value, rival.value);
+      const [to, type] = [history.participants[history.to[row]], history.types[history.type[row]]];
+      const claim = `${to} a ${type} that gives the chosen value of ${state.formatSlot(group, instance)} as ${claimed}`;
+      const missing = rivalName && `the cluster had chosen ${rivalName}`;
+      return { past: `${node} sent ${claim}`, present: `${node} sends ${claim}`, missing };
+    };
+    checkChosenClaim(state, { row, group, subject: instance.key, tallies, rival, describe });
   }
 }
 
@@ -72,49 +69,24 @@ export function onCatchUp(state: PaxosState, row: number): void {
 export function onExecute(state: PaxosState, row: number): void {
   const { history } = state;
   const [[instance] = []] = parseInstances([history.body(row)]) ?? [];
-  if (instance === undefined) return;
-  const tx = String(txAt(history, row));
+  const tx = txAt(history, row);
+  if (instance === undefined || tx === undefined)
+    return state.unjudged(['unchosen', 'order'], 'unsupported', `event ${row} has no valid slot or transaction`);
   const group = state.groupOf(nodeAt(history, row));
   if (instance.phase === state.ordered) checkExecutionOrder(state, row, group, instance);
-  const tallies = state.talliesOf(group, instance);
-  if (tallies.some((tally) => isChosen(tally) && tally.value.tx === tx)) return;
-  const [node, entry] = [
-    formatIncarnation(history, history.process[row]),
-    `${tx} in ${state.formatSlot(group, instance)}`,
-  ];
-  const chosen = tallies.find(isChosen);
-  const votes = new Map(tallies.flatMap((tally) => [...tally.votes]));
-  const silent = state.silentLeaders.get(group);
-  if (chosen === undefined && silent !== undefined) state.unjudged('unchosen', 'unsupported', whyVotesUnknown(silent));
-  else
-    reportUnchosen(
-      state,
-      chosen ?? { group, instance, votes },
-      `${node} executed ${entry}`,
-      step(`${node} executes ${entry}`, row),
-    );
-}
-
-function whyVotesUnknown(leader: string): string {
-  return `leader ${leader} does not report its own votes`;
-}
-
-/**
- * Reports the use of an unchosen value. Takes either the tally of the value that was chosen instead, or just the votes.
- */
-function reportUnchosen(
-  state: PaxosState,
-  { group, instance, votes, value }: Pick<VoteTally, 'group' | 'instance' | 'votes'> & Partial<VoteTally>,
-  observed: string,
-  offense: ViolationStep,
-  chosenName?: string,
-): void {
-  if (!addIfAbsent(state.reportedKeys, `unchosen ${group} ${instance.key}`)) return;
-  const why =
-    value === undefined
-      ? `the slot had no quorum (votes from ${state.formatFraction(votes.size, group)})`
-      : `the cluster had chosen ${chosenName ?? formatPaxosValue(value)}`;
-  state.violation('unchosen', `${observed}, but ${why}.`, quorumStep(state, 'vote', votes.values()), offense);
+  const all = state.talliesOf(group, instance);
+  checkChosenClaim(state, {
+    row,
+    group,
+    subject: instance.key,
+    tallies: all.filter(({ value }) => value.tx === tx),
+    rival: all.find((tally) => isChosen(tally) && tally.value.tx !== tx),
+    describe() {
+      const node = formatIncarnation(history, history.process[row]);
+      const entry = `${String(tx)} in ${state.formatSlot(group, instance)}`;
+      return { past: `${node} executed ${entry}`, present: `${node} executes ${entry}` };
+    },
+  });
 }
 
 /** Slots must be executed in ascending order, and only when every earlier slot is chosen. */
@@ -131,8 +103,10 @@ function checkExecutionOrder(state: PaxosState, row: number, group: number, { nu
       step(`${node} then executes slot ${number}`, row),
     ]);
   const upTo = state.chosenUpTo(group);
-  if (upTo >= number - 1 || state.silentLeaders.has(group) || !addIfAbsent(state.reportedKeys, `gap ${group} ${upTo}`))
-    return;
+  if (upTo >= number - 1) return;
+  const silent = state.silentLeaders.get(group);
+  if (silent !== undefined) return state.skipForSilentLeader('order', silent);
+  if (!addIfAbsent(state.reportedKeys, `gap ${group} ${upTo}`)) return;
   state.lazyViolation('order', () => [
     `${node} executed slot ${number} before a value was chosen for slot ${upTo + 1}. That slot can no longer be executed in order.`,
     step(`${node} executes slot ${last?.number}, its last before the gap`, last?.row),
@@ -148,6 +122,11 @@ export function checkPaxosAgreement(state: PaxosState): void {
   for (const all of state.tallies.values()) {
     const tallies = all.toSorted((a, b) => (isLowerBallot(a.ballot, b.ballot) ? -1 : 1));
     const first = tallies.findIndex(isChosen);
+    for (const [index, tally] of tallies.slice(0, first < 0 ? undefined : first).entries()) {
+      const isOverruled = tallies.slice(index + 1).some(({ value }) => valuesDiffer(value, tally.value));
+      const silent = isOverruled ? state.findSilentVoter(tally.group, [tally]) : undefined;
+      if (silent !== undefined) state.skipForSilentLeader('agreement', silent);
+    }
     if (first < 0) continue;
     const others = tallies.slice(first + 1).filter(({ value }) => valuesDiffer(value, tallies[first].value));
     const conflicting = others.find(isChosen) ?? others[0];

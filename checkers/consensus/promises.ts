@@ -10,9 +10,17 @@ import {
   valuesDiffer,
 } from '../analysis/paxos-fields.js';
 import { step } from '../core/findings.js';
-import { formatBallot, isChosen, latestVoteOf, type PaxosEvent, type PaxosPromise, type PaxosState } from './state.js';
+import {
+  formatBallot,
+  isChosen,
+  latestVoteOf,
+  type PaxosEvent,
+  type PaxosPromise,
+  type PaxosState,
+  type VoteTally,
+} from './state.js';
 
-/** Records which slots a candidate is missing. If its prepare has no `progress`, promises need not report any votes. */
+/** Records which slots a candidate is missing. A prepare without `progress` leaves that unknown. */
 export function onPrepare(state: PaxosState, { row, group, ballot }: PaxosEvent): void {
   const { executed, open } = (state.history.body(row).progress ?? {}) as Record<string, unknown>;
   const ballotState = state.ballotStateOf(group, ballot);
@@ -31,11 +39,15 @@ export function onPromise(state: PaxosState, { row, node, group, ballot, instanc
   const promise: PaxosPromise = { row, node, to, ballot, reportedVotes: new Map() };
   for (const [instance, entry] of instances) {
     const votedIn = parseBallot(entry.ballot);
-    promise.reportedVotes.set(instance.key, votedIn && { ballot: votedIn, value: parseProposedValue(entry.value) });
+    if (votedIn === undefined) return state.markUnreadable(row);
+    promise.reportedVotes.set(instance.key, { ballot: votedIn, value: parseProposedValue(entry.value) });
+    const tally = state.talliesOf(group, instance).find((one) => one.ballot.key === votedIn.key);
+    tally?.messages.push(row);
     if (checkLatestVote(state, group, promise, instance)) checkInventedVote(state, group, promise, instance);
   }
   checkOmittedVotes(state, group, promise);
   getOrCreate(state.ballotStateOf(group, ballot).promises, node, () => promise);
+  state.ballotStateOf(group, ballot).messages.push(row);
   const known = state.promised.get(node);
   if (known === undefined || isLowerBallot(known.ballot, ballot)) state.promised.set(node, promise);
 }
@@ -54,11 +66,9 @@ function checkLatestVote(
   const [latest, reported] = [latestVoteOf(tallies, node), reportedVotes.get(instance.key)];
   if (latest === undefined || reported === undefined || latest.isDisputed) return true;
   const { ballot, value } = reported;
-  // If leaders do not report their own votes, any proposed value may have been chosen.
-  const mayBeChosen =
-    state.silentLeaders.has(group) || tallies.some((tally) => tally.ballot.key === ballot.key && isChosen(tally));
   const isOther = ballot.key === latest.ballot.key && value.tx !== latest.value.tx;
-  if (!isOther && (mayBeChosen || !isLowerBallot(ballot, latest.ballot))) return true;
+  const inBallot = tallies.filter((tally) => tally.ballot.key === ballot.key);
+  if (!isOther && (!isLowerBallot(ballot, latest.ballot) || mayBeChosen(state, group, inBallot))) return true;
   const vote = formatPaxosValue(latest.value);
   state.lazyViolation('promise', () => [
     `${node}'s promise to ${to} reported a vote for ${formatPaxosValue(value)} in ${state.formatSlot(group, instance)} under ${formatBallot(ballot)}, but its latest vote was for ${vote} under ${formatBallot(latest.ballot)}.`,
@@ -66,6 +76,14 @@ function checkLatestVote(
     step(`${node} promises and reports a different vote`, row),
   ]);
   return false;
+}
+
+/** Whether one of the tallies may have a quorum. If that depends on an unreported vote, the rule is not checked. */
+function mayBeChosen(state: PaxosState, group: number, tallies: readonly VoteTally[]): boolean {
+  if (tallies.some(isChosen)) return true;
+  const silent = state.findSilentVoter(group, tallies);
+  if (silent !== undefined) state.skipForSilentLeader('promise', silent);
+  return silent !== undefined;
 }
 
 /**
@@ -86,7 +104,7 @@ function checkInventedVote(state: PaxosState, group: number, promise: PaxosPromi
   const mayBeLed =
     isLowerBallot(reported.ballot, promise.ballot) || state.ballotStateOf(group, reported.ballot).leader !== undefined;
   if (
-    (mayBeLed && state.mayBeChosen(group, instance, reported.value)) ||
+    (mayBeLed && mayBeChosen(state, group, state.talliesOfValue(group, instance, reported.value))) ||
     !addIfAbsent(state.reportedKeys, `invented ${row}`)
   )
     return;
@@ -112,6 +130,13 @@ function checkOmittedVotes(
 ): void {
   const { history, ordered } = state;
   const { missing } = state.ballotStateOf(group, ballot);
+  const hasPrepares = history.header.spec.consensus?.messages.prepare !== undefined;
+  if (hasPrepares && !Number.isFinite(missing?.beyond)) {
+    const isOmitted = (instance: PaxosInstance) =>
+      !reportedVotes.has(instance.key) && latestVoteOf(state.talliesOf(group, instance), node) !== undefined;
+    if (state.instancesIn(group, 0).some(isOmitted))
+      state.unjudged('promise', 'unsupported', `it is unknown which slots ${to} asked for in ${formatBallot(ballot)}`);
+  }
   if (missing === undefined) return;
   const open = [...missing.open].flatMap((number) => state.instancesIn(group, number - 1, number));
   for (const instance of [

@@ -4,7 +4,7 @@ import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../analysis/collections.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { firstAbove } from '../analysis/numbers.js';
-import { nodesOmittingEvent } from '../analysis/omitted-events.js';
+import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import {
   isLowerBallot,
   type ObservedBallot,
@@ -27,6 +27,8 @@ export interface BallotState {
   leader?: { node: string; row: number };
   /** Each acceptor's first promise for this ballot. */
   promises: Map<string, PaxosPromise>;
+  /** All promise messages, including repeated ones. */
+  messages: number[];
 }
 
 /** An acceptor's promise to a candidate. */
@@ -35,8 +37,8 @@ export interface PaxosPromise {
   node: string;
   to: string;
   ballot: ObservedBallot;
-  /** The reported vote for each slot key. Undefined if the entry has no valid ballot. */
-  reportedVotes: Map<string, { ballot: ObservedBallot; value: PaxosValue } | undefined>;
+  /** The reported vote for each slot key. */
+  reportedVotes: Map<string, { ballot: ObservedBallot; value: PaxosValue }>;
 }
 
 /** Whether a promise reports a vote for the slot in the given ballot or a higher one. */
@@ -62,6 +64,15 @@ export interface VoteTally {
   votes: Map<string, number>;
   /** The vote event that completed a quorum, if any. */
   chosen?: number;
+  /** All messages that carry one of the votes: vote messages, including repeated ones, and promises that report one. */
+  messages: number[];
+  /** True once a node has treated the value as chosen, and may have known that it is. */
+  isLearned?: boolean;
+}
+
+/** Returns the leader of the tally's ballot. */
+export function proposerOf({ proposal, ballot }: VoteTally): string {
+  return proposal?.node ?? ballot.node;
 }
 
 export function isChosen({ chosen }: VoteTally): boolean {
@@ -88,6 +99,7 @@ export type PaxosState = ReturnType<typeof createPaxosState>;
 export function createPaxosState(history: History, { events, ordered = '' }: ConsensusSpec) {
   const { names, nodes, ofNode } = holdersOf(history.header);
   const withoutVoteEvents = nodesOmittingEvent(history, events.vote);
+  const nodesWithout = (kind = '') => excludeIfPeersReport(history, kind, nodesOmittingEvent(history, kind));
   const alone = nodes.flatMap(([node, ...others], group): [number, string][] =>
     others.length === 0 && withoutVoteEvents.has(node) ? [[group, node]] : [],
   );
@@ -95,22 +107,33 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
   const tallies = new Map<string, VoteTally[]>();
   const ballots = new Map<string, BallotState>();
   const talliesOf = (group: number, { key }: Pick<PaxosInstance, 'key'>) => tallies.get(`${group} ${key}`) ?? [];
+  const talliesByTx = new Map<string, VoteTally[]>();
+  const isMajority = (count: number, group: number) => count * 2 > nodes[group].length;
+  const findings = createFindings(history);
+  const unreadable: number[] = [];
   const upTo = nodes.map(() => 0);
   /** For each cluster: the slots that have tallies, sorted by number. */
   const logs = new Map<number, { numbers: number[]; instances: PaxosInstance[] }>();
   const logOf = (group: number) => getOrCreate(logs, group, () => ({ numbers: [], instances: [] }));
   return {
-    ...createFindings(history),
+    ...findings,
     groupOf: ofNode,
     /** The phase whose slots must be executed in order. */
     ordered,
     /** Nodes that never emit a local event for the votes they cast as leader. */
     withoutVoteEvents,
+    /** Nodes whose program does not report the slots that it executes. */
+    withoutExecutions: nodesWithout(events.execute),
+    /** Nodes whose program does not report the changes that it puts on hold. */
+    withoutHolds: nodesWithout(history.header.spec.postings?.hold),
     /**
      * For each cluster: a leader that is in `withoutVoteEvents`, if there has been one. The only node of a single-node
      * cluster counts from the start, because it leads without sending any message.
      */
     silentLeaders,
+    /** The Paxos messages and events that could not be parsed. The state is incomplete from the first one on. */
+    unreadable,
+    markUnreadable: (row: number) => void unreadable.push(row),
     /** Keyed by cluster and slot. */
     tallies,
     /** Keyed by cluster and ballot. */
@@ -119,7 +142,7 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
     promised: new Map<string, PaxosPromise>(),
     /** The last slot that each process executed. */
     executed: new Map<number, { number: number; row: number }>(),
-    isMajority: (count: number, group: number) => count * 2 > nodes[group].length,
+    isMajority,
     /** Formats a count as `1 of 3 nodes`. */
     formatFraction: (count: number, group: number) => `${count} of ${nodes[group].length} nodes`,
     formatCluster: (group: number) => names[group] || 'the cluster',
@@ -129,7 +152,11 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
       return names[group] ? `${slot} of ${names[group]}` : slot;
     },
     ballotStateOf: (group: number, ballot: ObservedBallot) =>
-      getOrCreate(ballots, `${group} ${ballot.key}`, (): BallotState => ({ group, ballot, promises: new Map() })),
+      getOrCreate(
+        ballots,
+        `${group} ${ballot.key}`,
+        (): BallotState => ({ group, ballot, promises: new Map(), messages: [] }),
+      ),
     talliesOf,
     getOrCreateTally(group: number, instance: PaxosInstance, ballot: ObservedBallot, value: PaxosValue): VoteTally {
       const all = getOrCreate(tallies, `${group} ${instance.key}`, () => {
@@ -140,15 +167,29 @@ export function createPaxosState(history: History, { events, ordered = '' }: Con
         return [];
       });
       const known = all.find((tally) => tally.ballot.key === ballot.key);
-      if (known === undefined) all.push({ group, instance, ballot, value, votes: new Map() });
-      return known ?? all[all.length - 1];
+      if (known !== undefined) return known;
+      const tally: VoteTally = { group, instance, ballot, value, votes: new Map(), messages: [] };
+      all.push(tally);
+      if (value.tx !== null) getOrCreate(talliesByTx, `${group} ${value.tx}`, () => []).push(tally);
+      return tally;
     },
-    /** Whether the value may be chosen. If a leader does not report its own votes, any proposed value may be. */
-    mayBeChosen: (group: number, instance: PaxosInstance, value: PaxosValue) =>
-      talliesOf(group, instance).some(
-        (tally) =>
-          (isChosen(tally) || silentLeaders.has(group)) && (tally.isDisputed || !valuesDiffer(tally.value, value)),
-      ),
+    talliesOfTx: (group: number, tx: string) => talliesByTx.get(`${group} ${tx}`) ?? [],
+    /** Returns the tallies of a slot whose votes may be for the value. */
+    talliesOfValue: (group: number, instance: PaxosInstance, value: PaxosValue) =>
+      talliesOf(group, instance).filter((tally) => tally.isDisputed || !valuesDiffer(tally.value, value)),
+    /** Returns a leader whose unreported vote would complete a quorum in one of the tallies, if there is one. */
+    findSilentVoter(group: number, candidates: readonly VoteTally[]): string | undefined {
+      if (isMajority(1, group)) return silentLeaders.get(group);
+      const tally = candidates.find((one) => {
+        if (!withoutVoteEvents.has(proposerOf(one))) return false;
+        const voters = new Set([proposerOf(one), ...one.messages.map((send) => nodeAt(history, send))]);
+        return isMajority(voters.size, group);
+      });
+      return tally && proposerOf(tally);
+    },
+    /** Marks a rule as not checked, because its verdict depends on a vote that a leader does not report. */
+    skipForSilentLeader: (rule: string, leader: string) =>
+      findings.unjudged(rule, 'unsupported', `leader ${leader} does not report its own votes`),
     /** Returns the slots with `above < number <= last`. */
     instancesIn(group: number, above: number, last = Number.POSITIVE_INFINITY): PaxosInstance[] {
       const { numbers, instances } = logOf(group);

@@ -14,4 +14,4 @@ faults:
   - {when: {message: ACCEPT, from: n1, to: n2, nth: 1}, loss: 1}
   - {when: {message: ACCEPT, from: n1, to: n3, nth: 1}, loss: 1}
   - {when: {message: transfer_ok, nth: 1}, for: 2s, crash: n1}
-expect: {fail: [exactly-once/lost, money-conservation/balance]}
+expect: {fail: [consensus/unchosen, exactly-once/lost, money-conservation/balance]}

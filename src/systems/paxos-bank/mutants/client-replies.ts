@@ -14,7 +14,7 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
       + const legs = [legOf(from, -amount), legOf(to, amount)];
       + if (begin({ tx, from, to, amount, ...clusters }))
       +   return reply(request, { type: 'transfer_ok', result: 'applied', tx, legs });`,
-    kills: ['exactly-once/lost', 'money-conservation/balance'],
+    kills: ['consensus/unchosen', 'exactly-once/lost', 'money-conservation/balance'],
   },
   'failed-and-kept': {
     bug: 'a leader without a quorum reports a transfer as failed but keeps it in the log, where it is applied later',
