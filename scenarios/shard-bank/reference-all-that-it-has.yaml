@@ -4,7 +4,7 @@
 scenario: transfers of the whole balance and of more
 system: shard-bank
 nodes: {count: 6}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 60000}  # no election timer fires, so only requests change the leader
 steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 10}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 3, to: 11, amount: 10}}, expect: {result: applied}}
@@ -12,3 +12,4 @@ steps:
   - {client: c1, at: n1, do: {transfer: {from: 3, to: 11, amount: 1}}, expect: refused}
   - {client: c1, at: n4, do: {transfer: {from: 11, to: 3, amount: 21}}, expect: refused}
 finally: {balances: {1: 0, 2: 20, 3: 0, 11: 20}}
+limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}

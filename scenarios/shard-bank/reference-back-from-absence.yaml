@@ -3,12 +3,16 @@
 # before it replies.
 scenario: read from a node that missed a transfer
 system: shard-bank
-nodes: {count: 6}
-config: {items: 20}
+nodes: {count: 3}
+config: {items: 20, patienceMs: 60000}  # no election timer fires, so only requests change the leader
 steps:
+  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}}
-  - {client: c2, at: n3, do: {balance: {account: 1}}}
-faults:
-  - {when: {message: transfer, from: c1, nth: 1}, for: 1s, partition: [[n1, n2], [n3]]}
-checks: [{serializability: {level: strict-serializable}}]
+  - {until: leader of g1, as: old, others: [absent, voter]}
+  - {fault: {partition: {isolate: absent}, drop: true}, as: split}
+  - {client: c1, at: old, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
+  - {fault: {partition: [[absent, c2], [old]], drop: true}}  # so that the leader's heartbeats do not update it first
+  - {heal: split}
+  - {client: c2, at: absent, do: {balance: {account: 1}}, expect: {balance: 8}}
+checks: [default, {serializability: {level: strict-serializable}}]
+limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}

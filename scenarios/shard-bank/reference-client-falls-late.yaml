@@ -1,15 +1,18 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A client crashes after sending its commit to one of two clusters. The other cluster is prepared and receives no
+# A client crashes after its commit has reached one of two clusters. The other cluster is prepared and receives no
 # decision, so it asks the first cluster and then commits too.
 scenario: client crashes while it sends its decision
 system: shard-bank
 nodes: {count: 6}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}}
+  - {until: leader of g1, as: sender}
+  - {until: leader of g2, as: receiver}
+  - {fault: {partition: {oneWay: [[c1], [n4, n5, n6]]}, drop: true, only: {message: 2PC-COMMIT}}}
+  - {fault: {when: {message: 2PC-ACK, to: c1}, crash: c1}}
+  - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 4, via: receiver}}}
   - {until: settled}
-  - {client: c2, at: n4, do: {balance: {account: 11}}, expect: {balance: 14}}
-faults:
-  - {when: {message: 2PC-COMMIT, from: c1, nth: 1}, crash: c1}
-limits: {quiet: 2s}
-finally: {balances: {1: 6, 11: 14}}
+  - {client: c2, at: receiver, do: {balance: {account: 11}}, expect: {balance: 14}}
+  - {client: c2, at: receiver, do: {transfer: {from: 11, to: 12, amount: 14}}, expect: {result: applied}}
+finally: {balances: {1: 6, 11: 0, 12: 24}}
+limits: {timeout: 20s, start: 30s}

@@ -4,7 +4,7 @@
 scenario: clients and nodes crash
 system: shard-bank
 nodes: {count: 6}
-config: {items: 40, heartbeatMs: 10, patienceMs: 50, checkpointEvery: 10}
+config: {items: 40, heartbeatMs: 50, patienceMs: 250, checkpointEvery: 10}
 workload: {clients: 5, operations: 80, mix: {transfer: 5, balance: 1}, amount: [1, 6], think: {uniform: [0ms, 30ms]}}
 network: {delay: {exponential: 2ms}}
 faults:
@@ -12,5 +12,5 @@ faults:
   - {when: {message: 2PC-PREPARED, to: c2, nth: 6}, for: 10ms, crash: c2}
   - {when: {message: 2PC-COMMIT, from: c3, nth: 3}, for: 10ms, crash: c3}
   - {when: {message: 2PC-ACK, to: c4, nth: 5}, for: 10ms, crash: c4}
-  - {random: {every: {uniform: [50ms, 200ms]}, of: {crash: 2, loss: 2, partition: 1}, for: {uniform: [10ms, 100ms]}}}
-limits: {quiet: 2s, settle: 60s}
+  - {for: 3s, random: {every: {uniform: [50ms, 200ms]}, of: {crash: 2, loss: 2, partition: 1}, for: {uniform: [10ms, 100ms]}}}
+limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}

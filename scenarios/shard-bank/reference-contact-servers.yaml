@@ -4,7 +4,7 @@
 scenario: contact servers take over from each other
 system: shard-bank
 nodes: {count: 9}
-config: {items: 60}
+config: {items: 60, heartbeatMs: 200, patienceMs: 60000}  # no election timer fires, so only requests change the leader
 steps:
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 21, amount: 1}}, expect: {result: applied}}
   - {client: c1, at: n2, do: {transfer: {from: 1, to: 21, amount: 2, via: n5}}, expect: {result: applied}}
@@ -12,3 +12,4 @@ steps:
   - {client: c1, at: n7, do: {transfer: {from: 41, to: 1, amount: 4, via: n1}}, expect: {result: applied}}
   - {client: c2, at: n2, do: {balance: {account: 1}}, expect: {balance: 8}}
 finally: {balances: {1: 8, 2: 13, 21: 13, 41: 6}}
+limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}

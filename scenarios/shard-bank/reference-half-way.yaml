@@ -4,15 +4,18 @@
 scenario: reads never observe half of a transfer
 system: shard-bank
 nodes: {count: 6}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
-  - {until: settled}
-  - together:
-      - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}}
-      - {client: c2, at: n1, after: 300ms, do: {balance: {account: 1}}}
-      - {client: c3, at: n4, after: 350ms, do: {balance: {account: 11}}}
-faults:
-  - {when: {message: ACCEPTED, to: n1}, delay: 20ms}
-  - {when: {message: 2PC-PREPARED, nth: 2}, for: 600ms, partition: [[c1], [n4, n5, n6]]}
-  - {when: {message: 2PC-PREPARED, nth: 2}, for: 600ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
-checks: [{serializability: {level: strict-serializable}}]
+  - {until: leader of g1, as: sender}
+  - {until: leader of g2, as: receiver}
+  - {fault: {partition: [[n1, n2, n3], [n4, n5, n6]]}, as: split}
+  - {fault: {partition: {oneWay: [[c1], [n4, n5, n6]]}, only: {message: 2PC-COMMIT}}, as: decision-held}
+  - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 1, via: receiver}}, background: true}
+  - {until: {message: 2PC-ACK, to: c1}}
+  - {client: c2, at: sender, do: {balance: {account: 1}}}
+  - {client: c3, at: receiver, do: {balance: {account: 11}}, background: true}
+  - {wait: 1s}
+  - {heal: decision-held}
+  - {heal: split}
+checks: [default, {serializability: {level: strict-serializable}}]
+limits: {timeout: 20s, start: 30s}

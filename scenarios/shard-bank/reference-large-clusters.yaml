@@ -1,16 +1,19 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# Two clusters of five nodes each lose two nodes. The remaining three are a quorum, so reads and transfers, including
-# cross-cluster ones, must succeed.
+# Two clusters of five nodes each lose two nodes, and the second its leader. The remaining three are a quorum, so reads
+# and transfers, including cross-cluster ones, must succeed.
 scenario: clusters of five work with two nodes down
 system: shard-bank
 nodes: {count: 10}
-config: {items: 20, clusters: 2}
+config: {items: 20, clusters: 2, heartbeatMs: 200, patienceMs: 60000}  # no election timer fires, so only requests change the leader
 steps:
-  - {until: settled}
   - {client: c1, at: n1, do: {balance: {account: 1}}, expect: {balance: 10}}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 1}}, expect: {result: applied}}
-  - {client: c2, at: n7, do: {transfer: {from: 11, to: 12, amount: 11}}, expect: {result: applied}}
-faults:
-  - {when: {message: transfer, from: c1, nth: 1}, crash: [n4, n5, n8, n9]}
+  - {client: c1, at: n6, do: {transfer: {from: 13, to: 14, amount: 1}}, expect: {result: applied}}
+  - {until: settled}
+  - {until: leader of g1, as: sender, others: [first-follower, second-follower]}
+  - {until: leader of g2, as: old-leader, others: [third-follower, receiver]}
+  - {fault: {crash: [first-follower, second-follower, old-leader, third-follower]}}
+  - {client: c1, at: sender, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 1, via: receiver}}, expect: {result: applied}}
+  - {client: c2, at: receiver, do: {transfer: {from: 11, to: 12, amount: 11}}, expect: {result: applied}}
 finally: {balances: {1: 8, 2: 11, 11: 0, 12: 21}}
+limits: {quiet: 1s, settle: 30s, timeout: 20s, start: 30s}

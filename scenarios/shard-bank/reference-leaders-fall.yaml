@@ -5,11 +5,13 @@ scenario: leaders crash with transfers in flight
 system: shard-bank
 seed: 1
 nodes: {count: 3}
-config: {items: 6, heartbeatMs: 20, patienceMs: 100}
+config: {items: 6, heartbeatMs: 30, patienceMs: 150}
 workload: {clients: 4, operations: 40, mix: {transfer: 1}, amount: [1, 6], route: any, think: {uniform: [0ms, 20ms]}}
-network: {delay: {exponential: 8ms}, order: any, loss: 0.1}
+network: {delay: {exponential: 8ms}, order: any}
 faults:
-  - {for: 1s, random: {every: {uniform: [20ms, 80ms]}, of: {crash: 1}, for: {uniform: [1ms, 5ms]}}}
+  - {at: 0ms, loss: 0.1}
+  - {for: 1s, random: {every: {uniform: [100ms, 300ms]}, of: {crash: 1}, for: {uniform: [1ms, 5ms]}}}
   - {when: {event: accepted, nth: 6}, for: 200ms, crash: leader of g1}
   - {when: {event: accepted, nth: 14}, for: 200ms, crash: leader of g1}
   - {when: {event: accepted, nth: 22}, for: 200ms, crash: leader of g1}
+limits: {quiet: 2s, settle: 60s, timeout: 20s, start: 30s}

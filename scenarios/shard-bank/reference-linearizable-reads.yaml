@@ -5,12 +5,13 @@ scenario: linearizable reads during leader changes
 system: shard-bank
 seed: 1
 nodes: {count: 6}
-config: {items: 12, heartbeatMs: 10, patienceMs: 50, checkpointEvery: 10}
+config: {items: 12, heartbeatMs: 50, patienceMs: 250, checkpointEvery: 10}
 workload: {clients: 4, operations: 80, mix: {transfer: 2, balance: 3}, amount: [1, 6], route: any, think: {uniform: [0ms, 40ms]}}
 network: {delay: {exponential: 2ms}}
 faults:
-  - {at: 100ms, for: 200ms, partition: {isolate: leader of g1}}
-  - {at: 300ms, for: 200ms, pause: leader of g2}
-  - {at: 600ms, for: 200ms, pause: leader of g1}
-  - {at: 800ms, for: 200ms, crash: leader of g2}
-checks: [money-conservation, exactly-once, {serializability: {level: strict-serializable}}]
+  - {when: {message: balance_ok, nth: 5}, for: 800ms, partition: {isolate: leader of g1}}
+  - {when: {message: balance_ok, nth: 15}, for: 800ms, pause: leader of g2}
+  - {when: {message: balance_ok, nth: 25}, for: 800ms, pause: leader of g1}
+  - {when: {message: balance_ok, nth: 35}, for: 800ms, crash: leader of g2}
+checks: [default, {serializability: {level: strict-serializable}}]
+limits: {timeout: 20s, start: 30s}

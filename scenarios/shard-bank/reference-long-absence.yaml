@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A node is down for so long that the others trim the log entries that it needs. It installs a checkpoint and must then
-# have every balance.
+# The first leader is down for so long that the others trim the log entries that it needs. It installs a checkpoint and
+# must then have every balance.
 scenario: node catches up from a checkpoint after a long outage
 system: shard-bank
 seed: 1
@@ -8,4 +8,5 @@ nodes: {count: 3}
 config: {items: 6, checkpointEvery: 5}
 workload: {clients: 2, operations: 30, mix: {transfer: 1}, amount: [1, 3]}
 faults:
-  - {when: {event: execute, nth: 3}, for: 10s, crash: n3}
+  - {when: {event: execute, nth: 3}, crash: leader of g1}
+limits: {timeout: 20s, start: 30s}

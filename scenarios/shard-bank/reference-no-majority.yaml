@@ -4,14 +4,16 @@
 scenario: cluster loses its quorum
 system: shard-bank
 nodes: {count: 9}
-config: {items: 60}
+config: {items: 60, heartbeatMs: 150, patienceMs: 750}
 steps:
-  - together:
-      - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}}
-      - {client: c2, at: n1, do: {transfer: {from: 3, to: 21, amount: 1}}}
-      - {client: c3, at: n4, do: {transfer: {from: 22, to: 4, amount: 1}}}
-      - {client: c4, at: n4, do: {transfer: {from: 23, to: 41, amount: 1}}, expect: {result: applied}}
-faults:
-  - {at: 0ms, for: 2500ms, crash: n2}
-  - {at: 0ms, for: 2500ms, crash: n3}
-limits: {quiet: 2s}
+  - {until: leader of g1, as: survivor, others: [first-follower, second-follower]}
+  - {until: leader of g2, as: healthy}
+  - {until: leader of g3, as: receiver}
+  - {fault: {crash: [first-follower, second-follower]}, as: down}
+  - {client: c4, at: healthy, do: {transfer: {from: 23, to: 41, amount: 1, via: receiver}}, expect: {result: applied}}
+  - {client: c1, at: survivor, do: {transfer: {from: 1, to: 2, amount: 1}}, background: true}
+  - {client: c2, at: survivor, do: {transfer: {from: 3, to: 21, amount: 1, via: healthy}}, background: true}
+  - {client: c3, at: healthy, do: {transfer: {from: 22, to: 4, amount: 1, via: survivor}}, background: true}
+  - {until: {message: 2PC-ABORT, from: c3}}
+  - {heal: down}
+limits: {timeout: 20s, start: 30s}

@@ -4,6 +4,7 @@
 scenario: clients coordinate their transfers
 system: shard-bank
 nodes: {count: 9}
-config: {items: 60}
+config: {items: 60, heartbeatMs: 150, patienceMs: 750}
 workload: {clients: 4, operations: 80, mix: {transfer: 3, balance: 1, balance-copy: 1}, amount: [1, 6]}
 expect: pass
+limits: {timeout: 20s, start: 30s}
