@@ -6,6 +6,9 @@ system: shard-bank
 nodes: {count: 6}
 config: {items: 20, heartbeatMs: 100, patienceMs: 60000}  # no election timer fires, so only requests change the leader
 steps:
+  # On a slow machine, retries at other nodes would start elections until the client gives up on the votes.
+  - {fault: {partition: [[c1], [n2, n3, n5, n6]], drop: true}}
+  - {client: c1, at: n4, do: {balance: {account: 11}}, expect: {balance: 10}}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 10}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 3, to: 11, amount: 10}}, expect: {result: applied}}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: refused}

@@ -6,8 +6,9 @@ system: shard-bank
 nodes: {count: 6}
 config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
-  - {until: leader of g1, as: sender}
-  - {until: leader of g2, as: receiver}
+  - {until: leader of g1, as: sender, others: [spare-1, spare-2]}
+  - {until: leader of g2, as: receiver, others: [spare-3, spare-4]}
+  - {fault: {partition: [[c1], [spare-1, spare-2, spare-3, spare-4]], drop: true}}  # no competing elections
   - {fault: {partition: [[n1, n2, n3], [n4, n5, n6]]}, as: split}
   - {fault: {partition: {oneWay: [[c1], [n4, n5, n6]]}, only: {message: 2PC-COMMIT}}, as: decision-held}
   - {client: c1, at: sender, do: {transfer: {from: 1, to: 11, amount: 1, via: receiver}}, background: true}

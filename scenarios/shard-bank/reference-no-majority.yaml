@@ -7,8 +7,9 @@ nodes: {count: 9}
 config: {items: 60, heartbeatMs: 150, patienceMs: 750}
 steps:
   - {until: leader of g1, as: survivor, others: [first-follower, second-follower]}
-  - {until: leader of g2, as: healthy}
-  - {until: leader of g3, as: receiver}
+  - {until: leader of g2, as: healthy, others: [spare-1, spare-2]}
+  - {until: leader of g3, as: receiver, others: [spare-3, spare-4]}
+  - {fault: {partition: [[c4], [spare-1, spare-2, spare-3, spare-4]], drop: true}}  # no competing elections
   - {fault: {crash: [first-follower, second-follower]}, as: down}
   - {client: c4, at: healthy, do: {transfer: {from: 23, to: 41, amount: 1, via: receiver}}, expect: {result: applied}}
   - {client: c1, at: survivor, do: {transfer: {from: 1, to: 2, amount: 1}}, background: true}

@@ -36,7 +36,7 @@ testSystem(shardBank, {
   ],
   'few-payments-between-clusters': ['old-leader-obeyed', 'prepared-as-plain', 'doubt-taken-for-abort'],
   'leaders-fall': ['gaps-passed-over'],
-  'all-that-it-has': ['decision-under-a-new-number'],
+  'votes-lost': ['decision-under-a-new-number'],
   'clients-fall': ['held-by-client'],
 });
 
