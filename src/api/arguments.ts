@@ -13,7 +13,7 @@ export function validateOptions(options: unknown, functionName: string, types: R
   for (const [name, value] of Object.entries(options)) {
     if (!known.includes(name)) throw unknownValueError(`${functionName} option`, name, known);
     const type = Array.isArray(value) ? 'list' : typeof value;
-    if (value !== undefined && type !== types[name])
+    if (value !== undefined && value !== null && type !== types[name])
       throw new UsageError(`the ${name} option must be a ${types[name]}, but got ${describeArgument(value)}.`);
   }
 }

@@ -1,4 +1,4 @@
-import { validateBankOption } from '../app/check-selection.js';
+import { isJepsenBankLog } from '../app/check-selection.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import { LOG_FORMATS, readLog } from '../history/import/formats.js';
@@ -67,8 +67,8 @@ export function readHistory(file: string, options: ReadOptions = {}): History {
       ...(negativeBalances !== undefined && { negativeBalances }),
       ...(preloaded !== undefined && { preloaded }),
     });
-    if (total !== undefined) validateBankOption(history, file, 'the total option');
-    if (negativeBalances === true) validateBankOption(history, file, 'the negativeBalances option');
+    if ((total !== undefined || negativeBalances === true) && !isJepsenBankLog(history))
+      process.emitWarning(`total and negativeBalances apply only to a Jepsen bank test, and ${file} is not one.`);
     rememberSourceFile(history, file);
     return history;
   });

@@ -79,10 +79,7 @@ function withDefaultLevel(check: CheckRequest): CheckRequest {
 
 const DEFAULT_LEVEL = 'serializable';
 
-/** Throws UsageError unless the log is a Jepsen bank test. `option` is a setting that has no effect on other logs. */
-export function validateBankOption({ header }: History, name: string, option: string): void {
-  if (header.spec.totals !== undefined && header.host === 'import') return;
-  throw new UsageError(
-    `${option} applies only to a Jepsen bank test (transfers and reads of all accounts), and ${name} is not one.`,
-  );
+/** True for a Jepsen bank test, the only kind of log that the settings `total` and `negativeBalances` apply to. */
+export function isJepsenBankLog({ header }: History): boolean {
+  return header.spec.totals !== undefined && header.host === 'import';
 }

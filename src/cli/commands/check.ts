@@ -22,12 +22,13 @@ import {
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
+  misappliedBankFlags,
   parseCheckFlags,
   printImportWarnings,
   readLogWithFlags,
-  rejectFlags,
   startTimeBudget,
   validateCheckFlags,
+  warnIgnoredFlags,
 } from '../flags/check-flags.js';
 import { addRequirementFlags, formatRequirementFlags, type RequirementFlags } from '../flags/requirement-flags.js';
 import { writeCertificate } from '../output/certificate-file.js';
@@ -78,18 +79,24 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
       startTimeBudget(options);
       if (options.system !== undefined) {
         const { format, total, negativeBalances, preloaded } = options;
-        rejectFlags(
+        if (format !== undefined)
+          throw new UsageError('--format cannot be used with assignment outputs, which --system and --input describe.');
+        warnIgnoredFlags(
           {
-            '--format': format,
             '--total': total,
             '--negative-balances': negativeBalances,
             [preloaded ? '--preloaded' : '--no-preloaded']: preloaded,
           },
           'with assignment outputs, which --system and --input describe',
+          console,
         );
       }
       if (areSubmissions(files, options)) {
-        rejectFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file');
+        warnIgnoredFlags(
+          { '--certificate': options.certificate },
+          'with submissions, because it writes one file',
+          console,
+        );
         ensureReportFilesWritable(options);
         return finish(checkSubmissions(files, selection, options, console));
       }
@@ -108,6 +115,8 @@ export const addCheckCommand: AddCommand = (program, console, finish) => {
           progress.show(name, 'reading');
           const budget = startTimeBudget(options);
           const history = read();
+          const [misapplied] = misappliedBankFlags(history, name, options);
+          if (misapplied !== undefined) throw new UsageError(misapplied);
           const onProgress = (text: string): void => progress.show(name, text);
           const checks = runSelectedChecks(history, selection, onProgress, budget);
           const report = {

@@ -16,8 +16,8 @@ import {
   parseCheckFlags,
   printImportWarnings,
   readLogWithFlags,
-  rejectFlags,
   validateCheckFlags,
+  warnIgnoredFlags,
 } from '../flags/check-flags.js';
 import { parseIntegerFlag } from '../flags/numbers.js';
 import { writeHtmlReport } from '../output/html-file.js';
@@ -55,7 +55,7 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
       ensureFileWritable('--output', outputPath);
       const selection = await parseCheckFlags(options);
       const history = readLogWithFlags(file, options);
-      printImportWarnings(history, file, console);
+      printImportWarnings(history, file, console, options);
       const checks = runSelectedChecks(history, selection);
       if (violationNumber !== undefined && violationNumber > numberViolations(checks).length)
         throw new UsageError(
@@ -71,15 +71,17 @@ export const addReportCommand: AddCommand = (program, console, finish) => {
 
 function compareHistories(file: string, other: string, options: Options, console: CliConsole): number {
   const { violation, checker, level, model } = options;
-  rejectFlags(
-    { '--violation': violation, '--checker': checker, '--level': level, '--model': model },
+  if (violation !== undefined) throw new UsageError('--violation cannot be used when comparing two histories.');
+  warnIgnoredFlags(
+    { '--checker': checker, '--level': level, '--model': model },
     'when comparing two histories',
+    console,
   );
   const outputPath = options.output ?? defaultOutputPath(file, 'difference');
   ensureFileWritable('--output', outputPath);
   const [first, second] = [file, other].map((name) => ({ name, history: readLogWithFlags(name, options) }));
   const runs = [first!, second!] as const;
-  for (const { name, history } of runs) printImportWarnings(history, name, console);
+  for (const { name, history } of runs) printImportWarnings(history, name, console, options);
   const difference = findFirstDifference(first!.history, second!.history);
   writeOutputFile('--output', outputPath, renderDifferencePage(difference, runs));
   const summary =

@@ -62,7 +62,7 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       validateCheckFlags(options);
       const checkSelection = await parseCheckFlags(options);
       const history = readLogWithFlags(file, options);
-      printImportWarnings(history, file, console);
+      printImportWarnings(history, file, console, options);
       const lines =
         number !== undefined
           ? showViolation(history, number, checkSelection, console)

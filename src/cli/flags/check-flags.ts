@@ -1,5 +1,5 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
-import { type CheckSelection, validateBankOption, validateCheckSelection } from '../../app/check-selection.js';
+import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '../../app/check-selection.js';
 import { loadCheckers } from '../../app/checker-files.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
@@ -65,27 +65,37 @@ export async function parseCheckFlags(
   };
 }
 
-/** Reads a log as the flags describe it. Throws HistoryError, or UsageError if a flag does not apply to the log. */
+/** Reads a log as the flags describe it. Throws HistoryError. */
 export function readLogWithFlags(path: string, { format, total, negativeBalances, preloaded }: CheckFlags): History {
-  const history = readLog(path, format, {
+  return readLog(path, format, {
     ...(preloaded !== undefined && { preloaded }),
     ...(total !== undefined && { totalAmount: Number(total) }),
     ...(negativeBalances === true && { negativeBalances }),
   });
-  if (total !== undefined) validateBankOption(history, path, '--total');
-  if (negativeBalances === true) validateBankOption(history, path, '--negative-balances');
-  return history;
 }
 
-/** Prints what the importer skipped or assumed. */
-export function printImportWarnings(history: History, name: string, { err }: CliConsole): void {
+/** Returns a message for each given flag that needs a Jepsen bank test, if the log is not one. */
+export function misappliedBankFlags(history: History, name: string, { total, negativeBalances }: CheckFlags): string[] {
+  if (isJepsenBankLog(history)) return [];
+  return givenFlags({ '--total': total, '--negative-balances': negativeBalances }).map(
+    (flag) =>
+      `${flag} applies only to a Jepsen bank test (transfers and reads of all accounts), and ${name} is not one.`,
+  );
+}
+
+/** Prints what the importer skipped or assumed, and the flags that it could not apply. */
+export function printImportWarnings(history: History, name: string, { err }: CliConsole, flags: CheckFlags = {}): void {
+  for (const message of misappliedBankFlags(history, name, flags)) err(`${escapeTerminal(message)}\n`);
   for (const warning of importWarningsOf(history)) err(`${escapeTerminal(`${name}: ${warning}.`)}\n`);
 }
 
-/** Throws UsageError if any of these flags was given. `context` completes "cannot be used". */
-export function rejectFlags(given: Record<string, unknown>, context: string): void {
-  const flag = Object.keys(given).find((name) => given[name] !== undefined);
-  if (flag !== undefined) throw new UsageError(`${flag} cannot be used ${context}.`);
+/** Warns about each given flag. They are not errors, because existing scripts may pass them. `context` completes "has no effect". */
+export function warnIgnoredFlags(flags: Record<string, unknown>, context: string, { err }: CliConsole): void {
+  for (const flag of givenFlags(flags)) err(`${flag} has no effect ${context}.\n`);
+}
+
+function givenFlags(flags: Record<string, unknown>): string[] {
+  return Object.keys(flags).filter((name) => flags[name] !== undefined);
 }
 
 /** Starts the time budget given with `--budget`. Returns undefined if there is no limit. Throws UsageError. */

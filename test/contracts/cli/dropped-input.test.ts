@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { check, run } from '../../../src/api/exports.js';
-import { compiledEntry } from '../../../src/support/package-root.js';
+import { compiledEntry, PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
 /** An option or an input either takes effect or is reported. It is never dropped, and never fills the memory. */
@@ -32,8 +33,10 @@ test('the library passes preloaded to the reader, and suggests it for show', () 
   expect(check(LOG, { preloaded: false }).explain()).toMatch(/^FAIL .*thin-air.*--no-preloaded/s);
 });
 
-test('the library rejects an option that would have no effect', async () => {
-  expect(() => check(LOG, { total: 10 })).toThrow('the total option applies only to a Jepsen bank test');
+test('the library warns about an option without effect, and rejects one of the wrong type', async () => {
+  const warning = once(process, 'warning');
+  expect(check(LOG, { total: 10 }).verdict).toBe(check(LOG).verdict);
+  expect(String(await warning)).toContain('apply only to a Jepsen bank test');
   expect(() => check(LOG, { preloaded: 'no' as never })).toThrow(
     'the preloaded option must be a boolean, but got "no"',
   );
@@ -52,14 +55,23 @@ test('report uses --total', async () => {
   ]);
 });
 
+const BRANCH_BANK = join(PACKAGE_ROOT, 'specs/branch-bank/golden/phase-1');
+const SUBMISSION = ['check', '--system', 'branch-bank', '--input', `${BRANCH_BANK}.json`, `${BRANCH_BANK}.out`];
+
 test.each([
   [['show', LOG, '--total', '10'], '--total applies only to a Jepsen bank test'],
-  [['report', LOG, '--negative-balances'], '--negative-balances applies only to a Jepsen bank test'],
-  [['report', LOG, LOG, '--level', 'causal'], '--level cannot be used when comparing two histories'],
-  [['check', '--system', 'branch-bank', '--input', LOG, LOG, '--total', '1'], '--total cannot be used with assignment'],
-  [['check', '--system', 'branch-bank', '--input', LOG, LOG, '--certificate', LOG], '--certificate cannot be used'],
-])('rejects a flag that would have no effect (%#)', async (args, message) => {
-  expect(await runCli(args)).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+  [
+    ['report', LOG, '-o', join(folder, 'a.html'), '--negative-balances'],
+    '--negative-balances applies only to a Jepsen bank test',
+  ],
+  [
+    ['report', LOG, LOG, '-o', join(folder, 'b.html'), '--level', 'causal'],
+    '--level has no effect when comparing two histories',
+  ],
+  [[...SUBMISSION, '--total', '1'], '--total has no effect with assignment'],
+  [[...SUBMISSION, '--certificate', join(folder, 'c.json')], '--certificate has no effect'],
+])('warns about a flag that has no effect, and still succeeds (%#)', async (args, message) => {
+  expect(await runCli(args)).toMatchObject({ code: 0, err: expect.stringContaining(message) });
 });
 
 test.each(['show', 'report'])('%s warns about skipped operations', async (command) => {
