@@ -56,6 +56,9 @@ function collectBalances(
   { operation, row, node, result }: ClientResult,
   balances: ObservedBalance[],
 ): void {
+  // A collected balance is a past state without a version, which snapshot-consistency checks.
+  const collect = history.header.spec.snapshots?.collect;
+  if (collect !== undefined && clientOperationsOf(history).args(operation).do === collect) return;
   const invoke = clientOperationsOf(history).invoke[operation];
   const name = txAt(history, invoke);
   const tx = typeof name === 'string' ? name : '';

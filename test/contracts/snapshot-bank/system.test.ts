@@ -78,3 +78,9 @@ test('a run passes with a warning if every collect comes too early', () => {
     remarks: ['"collect" was requested 10 times and never succeeded'],
   });
 });
+
+test('collected balances, which have no version, do not leave money-conservation undecided', () => {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-no-income.yaml'));
+  const { checks } = checkInSimulation(scenario);
+  expect(checks.find(({ checker }) => checker === 'money-conservation')!.verdict).toBe('pass');
+});
