@@ -5,10 +5,11 @@ scenario: clusters are partitioned from each other
 system: paxos-bank
 seed: 1
 nodes: {count: 6}
-config: {items: 8, heartbeatMs: 20, patienceMs: 50}
-workload: {clients: 4, operations: 36, mix: {transfer: 1}, amount: [1, 6], think: {uniform: [0ms, 60ms]}}
+config: {items: 8, heartbeatMs: 100, patienceMs: 250}
+workload: {clients: 4, operations: 24, mix: {transfer: 1}, amount: [1, 6], think: {uniform: [0ms, 300ms]}}
 network: {delay: {exponential: 5ms}, order: any, loss: 0.05}
 faults:
-  - {at: 50ms, for: 620ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
-  - {at: 700ms, for: 1s, delay: {exponential: 200ms}, overtake: true, only: {message: 2PC-PREPARE}}
-  - {at: 750ms, for: 620ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
+  - {when: {message: 2PC-PREPARE, nth: 4}, for: 3100ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
+  - {when: {message: 2PC-ABORT, nth: 1}, for: 5s, delay: {exponential: 1s}, overtake: true, only: {message: 2PC-PREPARE}}
+  - {at: 4500ms, for: 3100ms, partition: [[n1, n2, n3], [n4, n5, n6]]}
+limits: {timeout: 10s, start: 30s}

@@ -5,12 +5,13 @@ scenario: linearizable reads during leader changes
 system: paxos-bank
 seed: 1
 nodes: {count: 6}
-config: {items: 12, heartbeatMs: 10, patienceMs: 50, checkpointEvery: 10}
-workload: {clients: 4, operations: 80, mix: {transfer: 2, balance-linearizable: 3}, amount: [1, 6], route: any, think: {uniform: [0ms, 40ms]}}
+config: {items: 12, heartbeatMs: 100, patienceMs: 500, checkpointEvery: 10}
+workload: {clients: 4, operations: 80, mix: {transfer: 2, balance-linearizable: 3}, amount: [1, 6], route: any, think: {uniform: [0ms, 200ms]}}
 network: {delay: {exponential: 2ms}}
 faults:
-  - {at: 100ms, for: 200ms, partition: {isolate: leader of g1}}
-  - {at: 300ms, for: 200ms, pause: leader of g2}
-  - {at: 600ms, for: 200ms, pause: leader of g1}
-  - {at: 800ms, for: 200ms, crash: leader of g2}
-checks: [money-conservation, exactly-once, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
+  - {when: {message: balance_ok, nth: 4}, for: 1500ms, partition: {isolate: leader of g1}}
+  - {when: {message: balance_ok, nth: 14}, for: 1500ms, pause: leader of g2}
+  - {when: {message: balance_ok, nth: 24}, for: 1500ms, pause: leader of g1}
+  - {when: {message: balance_ok, nth: 34}, for: 1500ms, crash: leader of g2}
+checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
+limits: {timeout: 10s, start: 30s}

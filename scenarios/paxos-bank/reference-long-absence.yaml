@@ -5,7 +5,8 @@ scenario: node catches up from a checkpoint after a long outage
 system: paxos-bank
 seed: 1
 nodes: {count: 3}
-config: {items: 6, checkpointEvery: 5}
+config: {items: 6, heartbeatMs: 100, patienceMs: 500, checkpointEvery: 5}
 workload: {clients: 2, operations: 30, mix: {transfer: 1}, amount: [1, 3]}
 faults:
   - {when: {event: execute, nth: 3}, for: 10s, crash: n3}
+limits: {timeout: 10s, start: 30s}

@@ -4,16 +4,22 @@
 scenario: new leader fills the gap left by a lost proposal
 system: paxos-bank
 nodes: {count: 3}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - together:
-      - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}}
-      - {client: c2, at: n1, do: {transfer: {from: 3, to: 4, amount: 1}}}
-  - {wait: 3s}
-  - {client: c3, at: n2, do: {transfer: {from: 5, to: 6, amount: 1}}, expect: {result: applied}}
-faults:
-  - {when: {message: ACCEPT, from: n1, to: n2, nth: 1}, loss: 1}
-  - {when: {message: ACCEPT, from: n1, to: n3, nth: 1}, loss: 1}
-  - {when: {message: ACCEPTED, to: n1, nth: 3}, for: 2s, crash: n1}
-finally: {balances: {3: 9, 4: 11, 5: 9, 6: 11}}
+  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {result: applied}}
+  - {until: leader of g1, as: old, others: [a, b]}
+  - {fault: {partition: [[c1], [a, b]], drop: true}, as: no-retry}
+  - {fault: {loss: 1, only: {message: ACCEPT}}, as: lost}
+  - {client: c1, at: old, do: {transfer: {from: 1, to: 2, amount: 1}}, background: true}
+  - {until: {message: ACCEPT, nth: 2}}
+  - {heal: lost}
+  - {fault: {when: {message: ACCEPTED}, crash: old}, as: down}
+  - {client: c2, at: old, do: {transfer: {from: 3, to: 4, amount: 1}}, background: true}
+  - {until: leader of g1, among: [a, b]}
+  - {heal: down}
+  - {until: settled}
+  - {heal: no-retry}
+  - {client: c3, at: a, do: {transfer: {from: 5, to: 6, amount: 1}}, expect: {result: applied}}
+finally: {balances: {5: 9, 6: 11}}
+limits: {timeout: 10s, start: 30s}

@@ -1,16 +1,24 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The receiver's account is locked by another transfer, so the participant votes to abort. Its votes are lost for a
-# while. The transfer must stay aborted however often the coordinator retries. If an election intervenes, the two
-# transfers do not conflict and both may be applied.
+# The receiver's account is locked by another transfer, so the participant votes to abort. Its votes are lost until the
+# account is free again. The transfer must stay aborted however often the coordinator retries.
 scenario: vote to abort is lost repeatedly
 system: paxos-bank
 nodes: {count: 6}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - together:
-      - {client: c1, at: n4, do: {transfer: {from: 11, to: 2, amount: 1}}}
-      - {client: c2, at: n1, after: 100ms, do: {transfer: {from: 1, to: 11, amount: 1}}}
-faults:
-  - {when: {message: 2PC-PREPARE, nth: 1}, for: 400ms, loss: 1, only: {message: 2PC-PREPARED}}
-  - {when: {message: 2PC-PREPARE, nth: 1}, for: 1500ms, loss: 1, only: {message: 2PC-ABORT}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {until: leader of g1, as: coordinator}
+  - {until: leader of g2, as: participant}
+  - {fault: {loss: 1, only: {message: 2PC-PREPARED}}, as: no-vote}
+  - {fault: {loss: 1, only: {message: 2PC-ABORT}}, as: no-refusal}
+  - {client: c1, at: participant, do: {transfer: {from: 11, to: 2, amount: 1}}, background: true}
+  - {until: {message: 2PC-PREPARED}}
+  - {client: c2, at: coordinator, do: {transfer: {from: 1, to: 11, amount: 1}}, background: true}
+  - {until: {message: 2PC-ABORT}}
+  - {heal: no-vote}
+  - {wait: 1500ms}
+  - {heal: no-refusal}
+  - {until: settled}
+  - {client: c3, at: n1, do: {transfer: {from: 1, to: 11, amount: 2}}, expect: {result: applied}}
+limits: {timeout: 10s, start: 30s}

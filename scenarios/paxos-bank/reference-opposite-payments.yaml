@@ -4,8 +4,9 @@
 scenario: concurrent transfers in opposite directions
 system: paxos-bank
 nodes: {count: 6}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
+  - {until: settled}
   - together:
       - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}}
       - {client: c2, at: n4, do: {transfer: {from: 11, to: 1, amount: 3}}}
@@ -17,3 +18,4 @@ finally:
     - {balances: {1: 5, 11: 15}}
     - {balances: {1: 12, 11: 8}}
     - {balances: {1: 8, 11: 12}}
+limits: {timeout: 10s, start: 30s}

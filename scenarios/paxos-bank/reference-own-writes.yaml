@@ -5,7 +5,8 @@ scenario: read-your-writes from followers
 system: paxos-bank
 seed: 1
 nodes: {count: 6}
-config: {items: 6}
+config: {items: 6, heartbeatMs: 100, patienceMs: 500}
 workload: {clients: 4, operations: 80, mix: {transfer: 2, balance-own-writes: 3}, amount: [1, 3], route: any}
 network: {delay: {exponential: 10ms}}
-checks: [money-conservation, exactly-once, read-your-writes, monotonic-reads]
+checks: [default, read-your-writes, monotonic-reads]
+limits: {timeout: 10s, start: 30s}

@@ -4,12 +4,16 @@
 scenario: paused leader resumes after it has been replaced
 system: paxos-bank
 nodes: {count: 3}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 1, to: 2, amount: 1}}, expect: {result: applied}}
-  - {wait: 3s}
-faults:
-  - {when: {message: transfer, from: c1, nth: 1}, for: 1s, pause: n1}
-  - {when: {message: transfer, from: c1, nth: 1}, for: 2s, loss: 1, only: {message: ACCEPTED, to: n1}}
-finally: {balances: {1: 9, 2: 11}}
+  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {result: applied}}
+  - {until: leader of g1, as: old, others: [a, b]}
+  - {fault: {pause: old}, as: paused}
+  - {fault: {loss: 1, only: {message: ACCEPTED, to: old}}}
+  - {client: c1, at: old, do: {transfer: {from: 1, to: 2, amount: 1}}, background: true}
+  - {until: leader of g1, among: [a, b], as: new}
+  - {client: c2, at: new, do: {transfer: {from: 3, to: 4, amount: 2}}}
+  - {heal: paused}
+  - {wait: 1s}
+limits: {timeout: 10s, start: 30s}

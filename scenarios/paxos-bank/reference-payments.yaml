@@ -5,5 +5,6 @@ scenario: transfers within and between clusters
 system: paxos-bank
 seed: 1
 nodes: {count: 9}
-config: {items: 30}
+config: {items: 30, heartbeatMs: 100, patienceMs: 500}
 workload: {clients: 4, operations: 60, mix: {transfer: 4, balance: 1}, amount: [1, 6], route: any}
+limits: {timeout: 10s, start: 30s}

@@ -4,14 +4,16 @@
 scenario: deposed leader receives a linearizable read
 system: paxos-bank
 nodes: {count: 3}
-config: {items: 20}
+config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n2, do: {balance-eventual: {account: 3}}}
-  - {wait: 1200ms}
-  - {client: c1, at: n2, do: {transfer: {from: 1, to: 2, amount: 1}}}
-  - {client: c2, at: n1, do: {balance-linearizable: {account: 1}}}
-faults:
-  - {when: {message: balance, from: c1, nth: 1}, for: 1300ms, pause: n1}
-  - {when: {message: balance, from: c1, nth: 1}, for: 2s, partition: [[n1], [n2, n3]]}
-checks: [{linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
+  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {result: applied}}
+  - {until: leader of g1, as: old, others: [a, b]}
+  - {fault: {pause: old}, as: paused}
+  - {fault: {partition: [[old, c2], [a, b]]}}
+  - {until: leader of g1, among: [a, b], as: new}
+  - {client: c1, at: new, do: {transfer: {from: 1, to: 2, amount: 1}}}
+  - {client: c2, at: old, do: {balance-linearizable: {account: 1}}, background: true}
+  - {heal: paused}
+checks: [default, {linearizability: {model: bank}}, {serializability: {level: strict-serializable}}]
+limits: {timeout: 10s, start: 30s}
