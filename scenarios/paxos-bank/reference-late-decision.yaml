@@ -15,6 +15,6 @@ steps:
   - {client: c1, at: n2, do: {balance-own-writes: {account: 11}}, background: true}
   - {client: c3, at: n2, do: {transfer: {from: 11, to: 12, amount: 3}}, background: true}
   - {client: c4, at: n1, do: {transfer: {from: 2, to: 11, amount: 1}}}
-  - {wait: 4s}
+  - {wait: 7s}
   - {heal: lost}
 limits: {timeout: 10s, start: 30s}
