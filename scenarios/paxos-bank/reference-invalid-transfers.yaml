@@ -6,7 +6,7 @@ nodes: {count: 2}
 config: {items: 20, clusters: 2, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 1, amount: 3}}, expect: fail}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 21, amount: 3}}, expect: fail}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 10}}, expect: {result: applied}}

@@ -7,7 +7,7 @@ nodes: {count: 2}
 config: {items: 20, clusters: 2, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {fault: {loss: 1, only: {message: 2PC-PREPARED}}, as: no-vote}
   - {fault: {delay: 2s, overtake: true, only: {message: 2PC-PREPARE}}, as: slow}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}, background: true}

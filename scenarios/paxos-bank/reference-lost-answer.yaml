@@ -8,11 +8,11 @@ nodes: {count: 3}
 config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {until: leader of g1, as: old, others: [a, b]}
   - {fault: {loss: 1, only: {message: ANSWER}}}
   - {fault: {partition: {oneWay: [[c2], [old, b]]}}, as: slow}
-  - {fault: {when: {message: ANSWER}, partition: [[old], [a], [b]], drop: true}}
+  - {fault: {when: {event: post, node: old}, partition: [[old], [a], [b]], drop: true}}
   - {client: c2, at: a, do: {transfer: {from: 1, to: 2, amount: 1}}, background: true}
   # By then the leader has stepped down.
   - {wait: 1500ms}

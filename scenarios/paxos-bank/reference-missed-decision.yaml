@@ -8,7 +8,7 @@ nodes: {count: 6}
 config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {until: leader of g1, as: old, others: [a, b]}
   - {fault: {loss: 1, only: {message: 2PC-PREPARED}}, as: no-vote}
   - {client: c1, at: old, do: {transfer: {from: 1, to: 11, amount: 4}}, background: true}

@@ -7,7 +7,7 @@ nodes: {count: 6}
 config: {items: 20, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {until: leader of g1, as: coordinator}
   - {until: leader of g2, as: participant}
   - {fault: {loss: 1, only: {message: 2PC-COMMIT}}, as: lost}

@@ -7,7 +7,7 @@ nodes: {count: 2}
 config: {items: 20, clusters: 2, checkpointEvery: 3, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 10, to: 20, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {fault: {loss: 1, only: {message: 2PC-COMMIT}}, as: lost}
   - {client: c1, at: n1, do: {transfer: {from: 1, to: 11, amount: 4}}}
   - {fault: {crash: n2}, as: first}

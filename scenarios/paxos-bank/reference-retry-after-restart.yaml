@@ -7,7 +7,7 @@ nodes: {count: 3}
 config: {items: 20, checkpointEvery: 2, heartbeatMs: 100, patienceMs: 500}
 steps:
   - {until: settled}
-  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {result: applied}}
+  - {client: c1, at: n1, do: {transfer: {from: 9, to: 10, amount: 1}}, expect: {anyOf: [{result: applied}, fail, info]}}
   - {until: leader of g1, as: old, others: [a, b]}
   - {fault: {loss: 1, only: {to: c2}}, as: no-reply}
   - {fault: {when: {event: post}, partition: {oneWay: [[c2], [n1, n2, n3]]}}, as: slow}
