@@ -28,12 +28,7 @@ testSystem(paxosBank, {
     'unknown-acknowledged',
     'refusal-kept-back',
   ],
-  'coordinator-falls': [
-    'elected-by-half',
-    'credited-when-asked',
-    'aborted-by-participant',
-    'speaker-never-changes',
-  ],
+  'coordinator-falls': ['elected-by-half', 'credited-when-asked', 'aborted-by-participant', 'speaker-never-changes'],
   'inherited-decision': ['prepared-as-plain'],
   'no-majority': ['last-record-dropped'],
   'lost-proposal': ['gaps-left-open'],
