@@ -15,7 +15,7 @@ import { explainStaleRead } from '../diagnosis/stale-read.js';
  */
 export const recency: Checker = {
   name: 'recency',
-  says: 'a linearizable read is never older than what any client observed before it, and a session read is never older than what its own session observed',
+  says: 'a linearizable read is at least as new as what any client observed, and a session read as what its own session observed',
   rules: safetyRules({
     latest: 'a linearizable read returns a version at least as new as any that a client observed before the read began',
     'own-writes': 'a session read returns a version at least as new as any that the same client observed before',

@@ -118,7 +118,7 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
   'forged-subject': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "ts\.\w+\.out\.n3\.1\.n1"\.$/m, 'both'],
   'forged-envelope': [
     0,
-    /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type RELEASE, but its src field is "n3"\.$/m,
+    /^FAIL {2}protocol\/envelope: n2 sent n1 a message of type "RELEASE", but its src field is "n3"\.$/m,
   ],
   'endless-flood': [
     0,
@@ -126,7 +126,7 @@ const EXPECTED_RESULTS: Record<string, [code: number, output: RegExp, brokers?: 
     'both',
   ],
   'endless-trespassing': [0, /^FAIL {2}protocol\/misbehaved: n2 tried to publish to "not\.its\.own"\.$/m, 'both'],
-  'hostile-words': [0, /^ +n2 sent n1 a message of type \\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
+  'hostile-words': [0, /^ +n2 sent n1 a message of type "\\x1b\[2J\\x1b\]0;pwned\\x07\\r\\nPASS {2}/m],
   'death-inside': [0, /^FAIL {2}protocol\/died: n3 exited unexpectedly \(code 3: exiting while holding the lock\)\. /m],
   'killed-wrapper': [0, /^FAIL {2}protocol\/died: n2 exited unexpectedly \(SIGKILL\)\.$/m],
   'stopped-node': [0, /^PASS {2}\d checks passed\.$/m, 'both'],

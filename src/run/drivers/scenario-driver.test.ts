@@ -32,7 +32,7 @@ test('aliases keep their nodes after the role has moved, and the history names t
     ]),
   );
   expect([verdict.verdict, unmet]).toEqual(['pass', []]);
-  expect(bodies(log, 'fault', 'begin').map(({ entry }) => entry)).toEqual([
+  expect(bodies(log!, 'fault', 'begin').map(({ entry }) => entry)).toEqual([
     { partition: [['n1'], ['n2', 'n3']], drop: true },
     { loss: 1, only: { from: 'n1' } },
   ]);
@@ -54,7 +54,7 @@ test('steps can follow the messages of a background operation', () => {
     ]),
   );
   expect([verdict.verdict, unmet]).toEqual(['pass', []]);
-  expect(['begin', 'missed'].map((k) => bodies(log, 'fault', k).length)).toEqual([1, 1]);
+  expect(['begin', 'missed'].map((k) => bodies(log!, 'fault', k).length)).toEqual([1, 1]);
 });
 
 test.each([
@@ -70,7 +70,7 @@ test.each([
   const { log, verdict, unmet, broken } = checkInSimulation(parse(steps, 'finally: {balances: {1: 8}}'));
   const because = `step 3 timed out waiting for ${awaited}`;
   expect([verdict.verdict, verdict.because, unmet, broken]).toEqual(['unknown', because, [], undefined]);
-  expect([earlyStopReason(log), checkRecordedExpectations(log, 't').unmet]).toEqual([because, []]);
+  expect([earlyStopReason(log!), checkRecordedExpectations(log!, 't').unmet]).toEqual([because, []]);
 });
 
 test.each([

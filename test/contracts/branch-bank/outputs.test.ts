@@ -85,7 +85,7 @@ describe('rejects an output with', () => {
       '{"customer-request-id":3,"logical_clock":3,"interface":"propogate_withdraw","comment":"event_sent to branch 1"},';
     expect(checkGolden(2, (output) => output.replace(received, received + sent)).violations).toMatchObject({
       'money-conservation/overdraft':
-        "customer-2's withdraw request-3 (amount 5000) was applied, but account joint held at most 415 at branch-2.",
+        "customer-2's withdrawal request-3 (amount 5000) was applied, but account joint held at most 415 at branch-2.",
       'protocol/misprint':
         'branch-2 propagates a withdrawal of 5000 (request 3), but according to its earlier events its balance was at most 400.',
     });
