@@ -129,7 +129,7 @@ describe.each(['paxos-bank', 'shard-bank'])('the final balances of %s', (system)
       'are not required from a cluster that is down',
       [{ v: 'run', k: 'crash', node: 'n2' } as const, SETTLED],
       'pass',
-      /not exercised: money/,
+      /not checked: money/,
     ],
   ])('%s', (_, end, verdict, because) => {
     expect(checkRun(system, PAID, end, dump('a', 15)).run).toMatchObject({
