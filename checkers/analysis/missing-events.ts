@@ -26,7 +26,7 @@ export interface EvidenceDefect {
 /**
  * Finds kinds of local event that a node reports, but not every time. An event counts as missing only if the node's own
  * messages, replies or other events show that the action happened. Otherwise its absence means that the node skipped
- * the action, which is for the checkers to judge.
+ * the action, which the checkers decide.
  */
 export const missingEventsOf = oncePerHistory((history): readonly EvidenceDefect[] => {
   if (!history.kinds.some(({ v, k }) => v === 'node' && Object.hasOwn(history.header.spec.events, k))) return [];
