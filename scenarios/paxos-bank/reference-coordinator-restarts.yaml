@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The coordinator crashes after the client was told that its transfer is applied, and before the participant learns
-# that. It must recover the decision and give it to the participant.
+# The coordinator acknowledges a transfer to the client, and crashes before the participant learns the decision.
+# After its restart, it must recover the decision and send it to the participant.
 scenario: coordinator restarts after it has decided
 system: paxos-bank
 nodes: {count: 2}

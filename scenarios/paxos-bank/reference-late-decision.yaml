@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# The coordinator commits and tells the client, but its decision is lost for seconds. The participant must keep waiting
+# The coordinator commits and replies to the client, but its decision is lost for seconds. The participant must wait
 # with the account locked: it may not abort, spend from the account, or serve a read of the old balance. When it asks
 # again, the coordinator has aborted another transfer since, and must not confuse the two.
 scenario: decision to commit takes long to reach the participant

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../specs/scenario.schema.json
-# A follower forwards a transfer, the leader applies it, and then the cluster falls apart before the follower gets the
+# A follower forwards a transfer, the leader applies it, and then the cluster loses its quorum before the follower gets the
 # result. All retries are rejected because there is no leader. The follower must not reject the first request too: a
-# definite error would tell the client that the transfer had no effect.
+# definite error would guarantee that the transfer had no effect.
 scenario: reply to a forwarded transfer is lost
 system: paxos-bank
 nodes: {count: 3}
