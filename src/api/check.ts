@@ -9,7 +9,7 @@ import { buildHistoryReport, runSelectedChecks } from '../app/history-report.js'
 import { formatStartFlags } from '../app/import-options.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import {
   importFile,

@@ -4,11 +4,12 @@ export type { CustomChecker as Checker } from '../../checkers/core/custom-checke
 export { step } from '../../checkers/core/findings.js';
 export type { Verdict, Violation } from '../../checkers/core/verdict.js';
 export type { CustomModel as Model, ModelInput } from '../app/guard-model.js';
-export type { SystemSpec } from '../history/header.js';
-export type { History } from '../history/history.js';
-export type { Body as MessageBody, Message } from '../node-api/message.js';
-export type { Handlers, NodeContext, NodeProgram } from '../node-api/program.js';
-export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../reshard/problem.js';
+export { bank } from '../catalog/bank.js';
+export { branchBank } from '../catalog/branch-bank.js';
+export { mutexLedger } from '../catalog/mutex-ledger.js';
+export { paxosBank } from '../catalog/paxos-bank.js';
+export { shardBank } from '../catalog/shard-bank.js';
+export { snapshotBank } from '../catalog/snapshot-bank.js';
 export {
   accountsInArguments,
   type ClientContext,
@@ -23,17 +24,16 @@ export {
   type ProgramReply,
   type SessionMemory,
   type SingleRequestOperation,
-} from '../run/workload/operation.js';
-export { createReplyParser, noArgumentOperation } from '../run/workload/operation-builders.js';
+} from '../clients/operation.js';
+export { createReplyParser, noArgumentOperation } from '../clients/operation-builders.js';
+export type { SystemSpec } from '../history/header.js';
+export type { History } from '../history/history.js';
+export type { Body as MessageBody, Message } from '../node-api/message.js';
+export type { Handlers, NodeContext, NodeProgram } from '../node-api/program.js';
+export type { PlannedMove, ReshardOptions, ReshardPlan, ReshardProblem } from '../reshard/problem.js';
 export type { ArgumentContext, OperationDefinition, SystemDocument } from '../scenario/system-file/definition.js';
-export { bank } from '../systems/bank/system.js';
-export { branchBank } from '../systems/branch-bank/system.js';
-export { defineSystem, type SystemDefinition } from '../systems/define-system.js';
-export { mutexLedger } from '../systems/mutex-ledger/system.js';
-export { paxosBank } from '../systems/paxos-bank/system.js';
-export { shardBank } from '../systems/shard-bank/system.js';
-export { snapshotBank } from '../systems/snapshot-bank/system.js';
-export { ConfigError, type Mutant, type System } from '../systems/system.js';
+export { defineSystem, type SystemDefinition } from '../system-api/define-system.js';
+export { ConfigError, type Mutant, type System } from '../system-api/system.js';
 export { type CheckOptions, check, type Log, type Property } from './check.js';
 export { createPublicFindings as createFindings } from './findings.js';
 export { historyOf, type Operation, type ReadOptions, readHistory } from './histories.js';

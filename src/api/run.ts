@@ -11,7 +11,7 @@ import { isBuiltInSystem, openSystemFile } from '../run/open-system.js';
 import { runScenario } from '../run/run.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { describeArgument, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption, validateMinOk } from './check.js';
 import { ensureTimersAdvance } from './fake-timers.js';

@@ -4,8 +4,8 @@ import { isBuiltInSystem, ownCheckersOf } from '../run/open-system.js';
 import { adoptFullSystem } from '../scenario/system-file/full-system.js';
 import { formatFieldPath, type SystemFileSource } from '../scenario/system-file/source.js';
 import { createSchemaValidator } from '../scenario/validate/validator.js';
-import type { SystemDefinition } from '../systems/define-system.js';
-import type { System } from '../systems/system.js';
+import type { SystemDefinition } from '../system-api/define-system.js';
+import type { System } from '../system-api/system.js';
 
 /** A system as the library accepts it: a built-in name, the path of a system file, or an object. */
 // biome-ignore lint/suspicious/noExplicitAny: the configuration type differs per system.

@@ -5,7 +5,7 @@ import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../chec
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { recordedCheckersOf } from '../run/recorded-system.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { eventualSetCheckOf } from './eventual-consistency.js';
 import { findNamedModel, MODEL_NAMES, UNSUPPORTED_MODELS } from './model-names.js';
 import { ensureSystemOfHistory } from './system-argument.js';

@@ -6,7 +6,7 @@ import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../scenario/scenario-error.js';
 import { didYouMean } from '../support/did-you-mean.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { UsageError } from './usage-error.js';
 
 /**

@@ -6,7 +6,7 @@ import { standInSystemOf } from '../run/recorded-system.js';
 import type { UnmetExpectation } from '../run/result.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 
 /**
  * Checks a recorded history against the steps and final balances that its scenario expects, as `run` does. Returns a

@@ -3,7 +3,7 @@ import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:pat
 import { globSync } from 'tinyglobby';
 import { systemReference } from '../run/open-system.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
 const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');

@@ -1,12 +1,13 @@
 import { CheckerError } from '../../checkers/core/checker.js';
+import { SystemFileError } from '../clients/system-file-error.js';
 import { FaultError } from '../faults/fault.js';
 import { HistoryError } from '../history/io/errors.js';
 import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import { RunEndedError, StepError } from '../run/live/errors.js';
-import { SystemFileError } from '../run/workload/system-file-error.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { redactUrls } from '../support/redact.js';
-import { AssignmentInputError, ConfigError } from '../systems/system.js';
+import { AssignmentInputError } from '../system-api/assignment.js';
+import { ConfigError } from '../system-api/system.js';
 import { UsageError } from './usage-error.js';
 import { fileSystemErrorMessage } from './write-errors.js';
 

@@ -2,7 +2,8 @@ import { CommanderError } from 'commander';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import { HistoryError } from '../history/io/errors.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
-import { AssignmentInputError, ConfigError } from '../systems/system.js';
+import { AssignmentInputError } from '../system-api/assignment.js';
+import { ConfigError } from '../system-api/system.js';
 import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
 

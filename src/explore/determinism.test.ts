@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { mutexLedger } from '../catalog/mutex-ledger.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { openScenario } from '../run/open-scenario.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { mutexLedger } from '../systems/mutex-ledger/system.js';
 import { firstDivergence, runTwice } from './determinism.js';
 
 type Program = NodeProgram<never>;

@@ -1,10 +1,10 @@
+import { SYSTEMS } from '../catalog/registry.js';
 import { parseHistory } from '../history/io/read.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import type { Host } from '../hosts/host.js';
 import { createEventQueue } from '../hosts/sim/event-queue.js';
 import { createSimulator } from '../hosts/sim/simulator.js';
 import { parseScenario } from '../scenario/parse.js';
-import { SYSTEMS } from '../systems/registry.js';
 import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createFailureDetector } from './failure-detector.js';

@@ -1,11 +1,11 @@
 import { violatedRules } from '../../checkers/core/expected-verdict.js';
+import { SYSTEMS } from '../catalog/registry.js';
 import { parseHistory } from '../history/io/read.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import { createSimulator } from '../hosts/sim/simulator.js';
 import type { Body } from '../node-api/message.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { parseScenario } from '../scenario/parse.js';
-import { SYSTEMS } from '../systems/registry.js';
 import { checkRun } from './check-run.js';
 import { createScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader } from './header.js';

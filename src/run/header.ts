@@ -4,7 +4,7 @@ import { usesStdio } from '../node-api/transport.js';
 import { conditionsOf } from '../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../scenario/scenario.js';
 import { VERSION } from '../support/package-root.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { recordedScenarioSource } from './outside.js';
 import { recordSystem } from './recorded-system.js';
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
+import { SYSTEMS } from '../catalog/registry.js';
 import type { EventLine } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { parseHistory } from '../history/io/read.js';
@@ -7,7 +8,6 @@ import { createRecorder } from '../history/io/recorder/jsonl-recorder.js';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import { createRelay } from '../network/relay.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { SYSTEMS } from '../systems/registry.js';
 import { createRunHeader } from './header.js';
 import { openScenario } from './open-scenario.js';
 

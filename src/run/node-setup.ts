@@ -1,8 +1,8 @@
+import type { SingleRequestOperation } from '../clients/operation.js';
 import { createLazyJson } from '../history/json/lazy-json.js';
 import type { Relay } from '../network/relay.js';
 import type { Body, Message } from '../node-api/message.js';
-import type { System } from '../systems/system.js';
-import type { SingleRequestOperation } from './workload/operation.js';
+import type { System } from '../system-api/system.js';
 
 /** Sends a system's setup requests, one at a time, to each incarnation that has replied to `init`. */
 export interface NodeSetup {

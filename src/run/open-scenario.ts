@@ -4,7 +4,7 @@ import { loadScenario } from '../scenario/load.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { Scenario } from '../scenario/scenario.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { CHECKER_REGISTRY, openSystemFile, systemReference } from './open-system.js';
 
 /** The checkers, options and rules that a scenario may refer to. */

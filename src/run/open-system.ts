@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Checker, CheckerError } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
+import { SYSTEMS } from '../catalog/registry.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
 import { isSystemPath, loadSystemFile } from '../scenario/system-file/load.js';
-import { SYSTEMS } from '../systems/registry.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 
 /** The built-in checkers, with their options and rules. */
 export const CHECKER_REGISTRY: ScenarioRegistries['checkers'] = Object.fromEntries(

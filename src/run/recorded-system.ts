@@ -1,10 +1,10 @@
 import type { Checker } from '../../checkers/core/checker.js';
 import { uncheckedFindings } from '../../checkers/core/findings.js';
+import type { ClientOperation } from '../clients/operation.js';
 import type { Header } from '../history/header.js';
-import { defineSystem } from '../systems/define-system.js';
-import type { System } from '../systems/system.js';
+import { defineSystem } from '../system-api/define-system.js';
+import type { System } from '../system-api/system.js';
 import { isBuiltInSystem, ownCheckersOf } from './open-system.js';
-import type { ClientOperation } from './workload/operation.js';
 
 /** Returns the fields of a history's header that describe the system. A built-in one's properties are found by its name. */
 export function recordSystem(system: System): Pick<Header, 'spec' | 'custom'> {

@@ -8,7 +8,7 @@ import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import { createSimulator, type SimulatorOptions } from '../hosts/sim/simulator.js';
 import type { NodeProgram } from '../node-api/program.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, scenarioProcesses } from './header.js';

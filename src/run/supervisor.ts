@@ -1,4 +1,5 @@
 import { summarizeExit } from '../../checkers/protocol/exit-summary.js';
+import type { ClientProcess } from '../clients/client-process.js';
 import type { NodeAction } from '../faults/fault.js';
 import { type EventLine, HARNESS } from '../history/event.js';
 import { createLazyJson } from '../history/json/lazy-json.js';
@@ -7,7 +8,6 @@ import type { Relay } from '../network/relay.js';
 import type { InitFields } from '../node-api/program.js';
 import { STDIO_INIT_MSG_ID } from '../node-api/transport.js';
 import { createTimeoutScheduler } from './timeouts.js';
-import type { ClientProcess } from './workload/client-process.js';
 
 /**
  * Manages the lifecycle of the nodes and client processes of a run: it starts, initializes, kills, pauses, restarts and

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
+import { SYSTEMS } from '../catalog/registry.js';
 import { FAULTS } from '../faults/registry.js';
-import { SYSTEMS } from '../systems/registry.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 import { createScenarioDocument, type ScenarioDocument } from './document.js';
 import type { CompleteRegistries, ScenarioRegistries } from './registries.js';
 import { resolveScenario } from './resolve/resolve.js';

@@ -1,5 +1,5 @@
 import type { Fault } from '../faults/fault.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 
 /** The checkers, systems and faults that a scenario may name. */
 export interface ScenarioRegistries {

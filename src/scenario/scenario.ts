@@ -1,10 +1,10 @@
+import type { KeyDistribution } from '../clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../faults/fault.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 import type { DurationDistribution } from '../node-api/duration.js';
 import type { Transport } from '../node-api/transport.js';
 import type { ReshardOptions } from '../reshard/problem.js';
-import type { KeyDistribution } from '../run/workload/account-sampler.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 
 /** A validated scenario. Defaults are filled in, and durations are in nanoseconds. */
 export interface Scenario {

@@ -4,7 +4,7 @@ import { openScenario } from '../run/open-scenario.js';
 import { checkInSimulation } from '../run/simulate.js';
 import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import type { System } from '../systems/system.js';
+import type { System } from '../system-api/system.js';
 
 /** The result of running one mutant on several seeds. The field names appear in `selftest --json`. */
 export interface MutantResult {

@@ -1,12 +1,12 @@
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { withCheckerSilenced } from '../../test/support/selftest/silence-checker.js';
+import { SYSTEMS } from '../catalog/registry.js';
 import type { EventLine } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { historyFromEvents } from '../history/io/hand-written.js';
 import { SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { checkInSimulation } from '../run/simulate.js';
 import { parseScenario } from '../scenario/parse.js';
-import { SYSTEMS } from '../systems/registry.js';
 import { HISTORY_MUTATIONS, type HistoryMutationName } from './mutations/catalog.js';
 import { rulesNeverViolated, runSystemMutants } from './run-mutants.js';
 import { type MutationAttempt, type MutationReport, runHistoryMutations } from './run-mutations.js';

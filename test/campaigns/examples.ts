@@ -1,10 +1,10 @@
 import { basename, join } from 'node:path';
 import { bundledScenarioFiles } from '../../src/app/scenario-files.js';
+import { BANK_SYSTEMS } from '../../src/catalog/registry.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { withNodeCommand, withSeed } from '../../src/scenario/overrides.js';
 import type { Scenario } from '../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { BANK_SYSTEMS } from '../../src/systems/registry.js';
 import type { Campaign } from './campaign.js';
 import { requireAllPass } from './require-all-pass.js';
 

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import type { NodeRun, Scenario } from '../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
 
 /** Returns the name of every mutant, as system/mutant. */
 export function allMutantNames(): string[] {

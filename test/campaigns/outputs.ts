@@ -1,5 +1,7 @@
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
+import { parseSnapshotScript } from '../../src/assignments/snapshot-bank/script.js';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../src/cli/assignment/input-scenario.js';
 import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
 import { parseHistory } from '../../src/history/io/read.js';
@@ -7,8 +9,6 @@ import { RECORDED_SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../src/run/simulate.js';
 import { withSeed } from '../../src/scenario/overrides.js';
 import { parseScenario } from '../../src/scenario/parse.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
-import { parseSnapshotScript } from '../../src/systems/snapshot-bank/assignment/script.js';
 import type { Campaign } from './campaign.js';
 import { withMoneyMoved, withOneNumberChanged } from './outputs/alter-output.js';
 import { randomPaxosInput } from './outputs/paxos-bank-input.js';

@@ -1,5 +1,5 @@
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { integerIn, keyedRandom, randomSequence } from '../../src/node-api/random.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
 
 export type ScenarioRandom = ReturnType<typeof createScenarioRandom>;
 

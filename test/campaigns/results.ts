@@ -8,8 +8,7 @@ export function currentCommit(): string {
   const git = (...args: string[]) =>
     execFileSync('git', args, { cwd: PACKAGE_ROOT, encoding: 'utf8', stdio: 'pipe' }).trim();
   try {
-    // Result files written by campaigns and benchmarks do not change the code under test.
-    const changes = git('status', '--porcelain', '--untracked-files=no', '--', '.', ':!bench/results');
+    const changes = git('status', '--porcelain', '--untracked-files=no');
     return git('rev-parse', 'HEAD') + (changes === '' ? '' : ' with changes');
   } catch {
     return 'unknown';

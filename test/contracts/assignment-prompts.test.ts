@@ -1,14 +1,15 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { createCommandOutput } from '../../src/cli/assignment/command-output.js';
 import { assignmentStep } from '../../src/cli/assignment/input-scenario.js';
 import { formatPromptError } from '../../src/cli/assignment/prompt-error.js';
 import { openLiveRun } from '../../src/run/live/live-run.js';
 import { parseLiveScenario } from '../../src/run/live/live-scenario.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
-import { AssignmentInputError, type ClusterSetup, type PromptAction } from '../../src/systems/system.js';
+import { AssignmentInputError, type ClusterSetup } from '../../src/system-api/assignment.js';
+import type { PromptAction } from '../../src/system-api/prompt.js';
 
 const out = mkdtempSync(join(tmpdir(), 'assignment-prompts-'));
 afterAll(() => rmSync(out, { recursive: true }));

@@ -9,7 +9,7 @@ export const BUNDLE_ENTRIES = [
   'src/distributed/conformance/record-worker.ts',
   'src/explore/shrink/confirm-worker.ts',
   'src/explore/worker.ts',
-  'src/hosts/process/child.ts',
+  'src/run/child.ts',
   'src/hosts/sim/lockstep/monitor-worker.ts',
   'src/nats/embedded-broker/worker.ts',
   'src/run/live/check-worker.ts',

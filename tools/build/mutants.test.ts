@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
 
 const DIFFS = Object.entries(SYSTEMS).flatMap(([system, { mutants }]) =>
   Object.entries(mutants).flatMap(([name, { diff }]) => (diff === undefined ? [] : [{ system, name, diff }])),

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
 import { mutantBundlePath } from '../../src/systems/mutant.js';
 import { applyMutantDiff } from '../../src/systems/mutant-diff.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
 
 /** This script builds every mutant, reports those that fail to build, and removes stale files of earlier builds. */
 const began = new Date();

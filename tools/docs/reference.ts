@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { CHECKERS } from '../../checkers/registry.js';
+import { SYSTEMS } from '../../src/catalog/registry.js';
 import { createFullProgram } from '../../src/cli/program.js';
 import { FAULTS } from '../../src/faults/registry.js';
 import { SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';
@@ -11,7 +12,6 @@ import { editorSchema, schemaForSystem } from '../../src/scenario/schema/scenari
 import { GENERATOR_WORDS } from '../../src/scenario/system-file/generator-schema.js';
 import { systemEditorSchema } from '../../src/scenario/system-file/schema.js';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
-import { SYSTEMS } from '../../src/systems/registry.js';
 import { asSentence, inlineCode, markdownTable } from './markdown.js';
 import { type DocumentedSchema, describeValue, schemaTable } from './schema-table.js';
 

@@ -87,7 +87,7 @@ test('every checker, fault and system is registered', () => {
   const forgotten = [
     ...unregistered('checkers', /^export const \w+: Checker\b/m),
     ...unregistered('src/faults', /^export const \w+: Fault\b/m),
-    ...unregistered('src/systems', /^export const \w+: System\b/m),
+    ...unregistered('src/catalog', /^export const \w+: System\b/m),
   ];
   expect(forgotten).toEqual([]);
 });

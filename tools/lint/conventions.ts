@@ -6,14 +6,15 @@ export interface Ban {
 }
 
 /** Code that must give the same result for the same seed. It may not use real time, global randomness or promises. */
-const DETERMINISTIC = /^(checkers|src\/(systems|reshard|node-api|faults|network|run\/(workload|drivers)))\//;
+const DETERMINISTIC =
+  /^(checkers|src\/(system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/drivers))\//;
 
 /**
  * Code that interprets a scenario's data. A worker accepts that data from a queue, so this code may not touch files,
  * processes or the network. The exceptions read a path from the command line, or a shipped file by a validated name.
  */
 export const SCENARIO_INTERPRETERS =
-  /^(?!src\/(scenario\/(system-file\/|source-file\.)|systems\/(mutant|spec-file)\.))(checkers|src\/(scenario|systems|reshard|node-api|faults|network|run\/(workload|drivers|runner|resharding)))\//;
+  /^(?!src\/(scenario\/(system-file\/|source-file\.)|systems\/(mutant|spec-file)\.))(checkers|src\/(scenario|system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/(drivers|runner|resharding)))\//;
 
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
@@ -35,7 +36,7 @@ export const BANS: readonly Ban[] = [
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
-    files: /^(?!src\/cli\/|src\/hosts\/process\/|links\/|bench\/|test\/campaigns\/).*\.ts$/,
+    files: /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },
@@ -46,7 +47,7 @@ export const BANS: readonly Ban[] = [
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, RegExp>> = {
   '@babel': /^test\/campaigns\/checker-mutation\//,
-  ajv: /^(checkers\/|src\/(support\/schema-fast-path\.|history\/io\/|scenario\/|systems\/))/,
+  ajv: /^(checkers\/|src\/(support\/schema-fast-path\.|history\/io\/|scenario\/|systems\/|assignments\/))/,
   commander: /^(src\/cli|bench|test\/campaigns|tools\/docs)\//,
   '@jest': /^tools\/jest\//,
   'jest-circus': /^tools\/jest\//,

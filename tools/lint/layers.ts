@@ -2,18 +2,11 @@ import { posix } from 'node:path';
 
 const BASE = ['src/support', 'src/history'];
 const NODE_API = [...BASE, 'src/node-api'];
-const SYSTEMS = [...NODE_API, 'src/reshard', 'src/run/workload', 'src/systems'];
-const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/run/workload', 'src/hosts'];
-const RUNS = [
-  ...SYSTEMS,
-  ...HOSTS,
-  'src/history/io',
-  'src/faults',
-  'src/outside',
-  'src/scenario',
-  'src/run',
-  'checkers',
-];
+const SYSTEM_API = [...NODE_API, 'src/clients', 'src/system-api', 'checkers'];
+const SYSTEMS = [...SYSTEM_API, 'src/reshard', 'src/systems'];
+const CATALOG = [...SYSTEMS, 'src/assignments', 'src/catalog'];
+const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/clients', 'src/hosts'];
+const RUNS = [...CATALOG, ...HOSTS, 'src/history/io', 'src/faults', 'src/outside', 'src/scenario', 'src/run'];
 const APP = [...RUNS, 'src/history/import', 'src/report', 'src/app'];
 const PRODUCT = [...APP, 'src/verify', 'src/explore', 'src/selftest'];
 
@@ -32,15 +25,16 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/node-api': BASE,
   'src/reshard': ['src/support', 'src/node-api'],
   'src/systems/paxos': ['src/node-api'],
-  'src/systems': [...SYSTEMS, 'src/systems/paxos', 'specs', 'checkers'],
+  'src/clients': NODE_API,
+  'src/system-api': SYSTEM_API,
+  'src/systems': [...SYSTEMS, 'src/systems/paxos', 'specs'],
+  'src/assignments': [...SYSTEMS, 'src/systems/paxos'],
+  'src/catalog': CATALOG,
   'src/faults': NODE_API,
   'src/network': [...NODE_API, 'src/faults'],
   'src/nats': [...BASE, 'src/network'],
-  'src/run/workload': NODE_API,
   'src/hosts': HOSTS,
-  // The entry point of a built-in node's process loads the node's program.
-  'src/hosts/process/child.ts': [...HOSTS, 'src/systems', 'src/run'],
-  'src/scenario': [...SYSTEMS, 'src/faults', 'specs', 'checkers'],
+  'src/scenario': [...CATALOG, 'src/faults', 'specs'],
   'src/outside': [...HOSTS, 'src/faults'],
   'src/run': RUNS,
   'src/explore': RUNS,

@@ -8,7 +8,7 @@ import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
-import { AssignmentInputError } from '../../systems/system.js';
+import { AssignmentInputError } from '../../system-api/assignment.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';

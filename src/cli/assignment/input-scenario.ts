@@ -7,7 +7,7 @@ import type {
   AssignmentInput,
   AssignmentOperation,
   AssignmentPrinter,
-} from '../../systems/system.js';
+} from '../../system-api/assignment.js';
 import { clientOfOperation, createCommandOutput } from './command-output.js';
 
 /**

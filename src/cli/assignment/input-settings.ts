@@ -1,7 +1,8 @@
 import { UsageError } from '../../app/usage-error.js';
 import { parseLiveScenario } from '../../run/live/live-scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
-import type { InputSettings, System } from '../../systems/system.js';
+import type { InputSettings } from '../../system-api/assignment.js';
+import type { System } from '../../system-api/system.js';
 import { applyClusterFlags, flagProblemError } from '../flags/cluster-flags.js';
 import { collectFlagValues } from '../flags/repeatable.js';
 

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { SET_SUMMARY } from '../../systems/cluster-bank/assignment/printer.js';
+import { SET_SUMMARY } from '../../assignments/cluster-bank/printer.js';
 import {
   type AssignmentCommand,
   type AssignmentInput,
   AssignmentInputError,
   type InputSettings,
-  type System,
-} from '../../systems/system.js';
+} from '../../system-api/assignment.js';
+import type { System } from '../../system-api/system.js';
 import { STANDARD_INPUT } from './read-text.js';
 
 /** Interprets the beginning of an assignment input with the parser for whole files, so that both mean the same. */

@@ -1,6 +1,7 @@
+import { UnknownCommandError } from '../../assignments/prompt-line.js';
 import { didYouMean } from '../../support/did-you-mean.js';
-import { UnknownCommandError } from '../../systems/assignments/prompt-line.js';
-import type { AssignmentInputError, Prompt } from '../../systems/system.js';
+import type { AssignmentInputError } from '../../system-api/assignment.js';
+import type { Prompt } from '../../system-api/prompt.js';
 
 /**
  * Returns the one-line message for an invalid typed line. `otherNames` are the caller's own commands, which may also be

@@ -1,17 +1,17 @@
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import type { History } from '../../history/history.js';
-import { setComparedValues, setImportWarnings } from '../../history/import/warnings.js';
-import { HistoryError } from '../../history/io/errors.js';
-import { parseHistory } from '../../history/io/read.js';
-import { stripLogPrefixes } from '../../support/plain-text.js';
 import {
   applyOutputPatterns,
   type OutputPattern,
   OutputPatternError,
   parseOutputPatterns,
-} from '../../systems/assignments/output-patterns.js';
-import { SYSTEMS } from '../../systems/registry.js';
-import { AssignmentInputError } from '../../systems/system.js';
+} from '../../assignments/output-patterns.js';
+import { SYSTEMS } from '../../catalog/registry.js';
+import type { History } from '../../history/history.js';
+import { setComparedValues, setImportWarnings } from '../../history/import/warnings.js';
+import { HistoryError } from '../../history/io/errors.js';
+import { parseHistory } from '../../history/io/read.js';
+import { stripLogPrefixes } from '../../support/plain-text.js';
+import { AssignmentInputError } from '../../system-api/assignment.js';
 import { formatConfigFlags, parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 

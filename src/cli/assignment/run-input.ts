@@ -1,12 +1,12 @@
 import { chooseHost, externalNodesOf } from '../../app/host-choice.js';
 import { ensureProgramsRunnable } from '../../app/node-programs.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
 import { parseOverrideFlags, type RunFlags, rerunArguments, runAndReport } from '../execution/run-one.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';

@@ -1,13 +1,13 @@
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
-import { SYSTEMS } from '../../systems/registry.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { parseOverrideFlags } from '../execution/run-one.js';
 import { applyClusterFlags, flagProblemError, parseMapFlag } from '../flags/cluster-flags.js';
 import type { BenchFlags } from './bench-flags.js';

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { createOutputDirectory } from '../output/output-paths.js';
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { type CheckSelection, selectChecks } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { UsageError } from '../../app/usage-error.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { detectLogFormat } from '../../history/import/formats.js';
 import { readLogHead } from '../../history/import/source.js';
 import { readHistoryFile } from '../../history/io/read.js';
@@ -13,7 +14,6 @@ import { type MutantResult, rulesNeverViolated, runSystemMutants } from '../../s
 import { type MutationReport, runHistoryMutations } from '../../selftest/run-mutations.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
 import { EXIT } from '../exit-code.js';

@@ -7,7 +7,7 @@ import type { ConformanceScenario, SkipReason } from '../../report/conformance/s
 import { openScenario } from '../../run/open-scenario.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { CliConsole } from '../console.js';
 import type { PlannedRun } from '../execution/execute-runs.js';
 import { parseIntegerFlag } from '../flags/numbers.js';

@@ -14,7 +14,7 @@ import { parseRecordedScenario } from '../../run/open-scenario.js';
 import { isSystemCommand } from '../../run/open-system.js';
 import { withClientCommand, withNodeCommand } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { CliConsole } from '../console.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { formatProgramFlags, type ProgramFlags } from '../flags/program-flags.js';

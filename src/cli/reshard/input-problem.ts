@@ -1,8 +1,8 @@
+import { inferBankLayout } from '../../assignments/cluster-bank/bank-layout.js';
+import { parseTransferSets } from '../../assignments/cluster-bank/input-parser.js';
 import { pluralize } from '../../support/pluralize.js';
-import { inferBankLayout } from '../../systems/cluster-bank/assignment/bank-layout.js';
-import { parseTransferSets } from '../../systems/cluster-bank/assignment/input-parser.js';
+import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
 import { configureClusterBank, createClusterLookup } from '../../systems/cluster-bank/config.js';
-import { type AssignmentFile, AssignmentInputError } from '../../systems/system.js';
 import type { LayoutFlags, ProblemOfFile } from './problem-of-file.js';
 
 export const DEFAULT_INPUT_ITEMS = 9000;

@@ -11,7 +11,7 @@ import { type LiveRun, openLiveRun } from '../../run/live/live-run.js';
 import type { StepDocument } from '../../run/live/live-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import type { ScenarioRunOptions } from '../../run/run.js';
-import type { AssignmentCommand } from '../../systems/system.js';
+import type { AssignmentCommand } from '../../system-api/assignment.js';
 import { createCommandOutput } from '../assignment/command-output.js';
 import { assignmentStep } from '../assignment/input-scenario.js';
 import type { CliConsole } from '../console.js';

@@ -1,5 +1,5 @@
+import { SYSTEMS } from '../../catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import { completeShellLine } from './completion.js';
 
 test.each([

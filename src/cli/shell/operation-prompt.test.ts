@@ -1,6 +1,6 @@
-import { noArgumentOperation } from '../../run/workload/operation-builders.js';
-import { defineSystem } from '../../systems/define-system.js';
-import { mutexLedger } from '../../systems/mutex-ledger/system.js';
+import { mutexLedger } from '../../catalog/mutex-ledger.js';
+import { noArgumentOperation } from '../../clients/operation-builders.js';
+import { defineSystem } from '../../system-api/define-system.js';
 import { completeShellLine } from './completion.js';
 import { createOperationPrompt } from './operation-prompt.js';
 

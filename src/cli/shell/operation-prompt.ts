@@ -1,7 +1,9 @@
-import type { ClientOperation } from '../../run/workload/operation.js';
+import { findPromptCommand, promptLineError, promptUsageError } from '../../assignments/prompt-line.js';
+import type { ClientOperation } from '../../clients/operation.js';
 import { didYouMean } from '../../support/did-you-mean.js';
-import { findPromptCommand, promptLineError, promptUsageError } from '../../systems/assignments/prompt-line.js';
-import type { AssignmentOperation, AssignmentPrinter, Prompt, PromptCommand, System } from '../../systems/system.js';
+import type { AssignmentOperation, AssignmentPrinter } from '../../system-api/assignment.js';
+import type { Prompt, PromptCommand } from '../../system-api/prompt.js';
+import type { System } from '../../system-api/system.js';
 
 const DEFAULT_NODES = ['n1', 'n2', 'n3'];
 

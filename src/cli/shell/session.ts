@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
-import type { ClusterSetup, InputSet, PromptAction, PromptReader } from '../../systems/system.js';
+import type { ClusterSetup } from '../../system-api/assignment.js';
+import type { InputSet, PromptAction, PromptReader } from '../../system-api/prompt.js';
 import { createJoinPrinter } from '../output/join-printer.js';
 import { type CheckedCluster, type ClusterOptions, openShellCluster, type ShellCluster } from './cluster.js';
 import { type ClusterPlan, planCluster, type SystemWithPrompt } from './cluster-plan.js';

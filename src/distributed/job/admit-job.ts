@@ -1,14 +1,14 @@
 import { ensureNodeCommandRunnable } from '../../app/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import { VERSION } from '../../support/package-root.js';
-import { SYSTEMS } from '../../systems/registry.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { findBuildDifference, findProgramDifference, findSystemDifference, type SideNames } from './compare-jobs.js';
 import { whyDocumentRefused, whyNotDistributable } from './describe-job.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { mutexLedger } from '../../catalog/mutex-ledger.js';
 import { parseHistory } from '../../history/io/read.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import type { NodeProgram } from '../../node-api/program.js';
@@ -6,8 +7,7 @@ import { openScenario } from '../../run/open-scenario.js';
 import { builtInProgram, simulate } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { mutexLedger } from '../../systems/mutex-ledger/system.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { replayRecordedRun } from './replay.js';
 import { replayNodes } from './replay-nodes.js';
 

@@ -4,7 +4,7 @@ import type { NodeProgram } from '../../node-api/program.js';
 import { parseRecordedScenario } from '../../run/open-scenario.js';
 import { builtInProgram, simulate } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { type ReplayDifference, replayNodes } from './replay-nodes.js';
 
 export interface ReplayResult {

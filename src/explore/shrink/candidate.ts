@@ -4,7 +4,7 @@ import { withClientCommand } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, PlannedNode, Scenario } from '../../scenario/scenario.js';
 import { redactUrls } from '../../support/redact.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 
 /** A failing scenario during shrinking. Every operation is explicit, so that parts can be removed one at a time. */
 export interface ShrinkCandidate {

@@ -1,5 +1,5 @@
-import { findMigrationOperation } from '../../run/workload/migration.js';
-import type { System } from '../../systems/system.js';
+import { findMigrationOperation } from '../../clients/migration.js';
+import type { System } from '../../system-api/system.js';
 import type { PlannedOperation, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { NodeRun, Scenario } from '../../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import { hashDeliveryOrder } from '../coverage.js';
 import {
   candidateToDocument,

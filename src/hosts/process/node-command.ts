@@ -10,6 +10,6 @@ export type NodeCommand =
 /** Returns the program and arguments that start a node. Built-in programs run through child.ts. */
 export function nodeCommandLine(node: NodeCommand, system: string): readonly string[] {
   if ('command' in node) return node.command;
-  const entry = compiledEntry('src/hosts/process/child.ts');
+  const entry = compiledEntry('src/run/child.ts');
   return [process.execPath, entry, system, 'mutant' in node ? `mutant:${node.mutant}` : 'reference'];
 }

@@ -1,6 +1,6 @@
+import { SystemFileError } from '../../clients/system-file-error.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { integerIn, type KeyedRandom, keyedRandom } from '../../node-api/random.js';
-import { SystemFileError } from '../../run/workload/system-file-error.js';
 import type { ExitStatus, Host, HostListener } from '../host.js';
 import { startBuiltInNode } from './built-in-node.js';
 import { createSimulatedClock, type SimulatedClock } from './clock.js';

@@ -1,10 +1,10 @@
+import type { ClientOperation } from '../../clients/operation.js';
+import type { RunPlacement } from '../../clients/placement.js';
+import type { ClientSession } from '../../clients/session.js';
 import type { NodeAliases } from '../../faults/aliases.js';
 import type { PlannedFault, WaitCondition } from '../../faults/fault.js';
 import type { Timer } from '../../node-api/program.js';
 import type { Resharder } from '../resharding/resharder.js';
-import type { ClientOperation } from '../workload/operation.js';
-import type { RunPlacement } from '../workload/placement.js';
-import type { ClientSession } from '../workload/session.js';
 
 /**
  * Decides which operations the clients perform, and when. The runner starts its driver once all nodes are ready, and moves

@@ -1,9 +1,9 @@
+import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../../clients/account-sampler.js';
+import { accountsInArguments, nodesServing, transferShareOf } from '../../clients/operation.js';
+import type { OperationCompletion, OperationRequest } from '../../clients/session.js';
+import { createStickyContacts, nodeAfter } from '../../clients/sticky-contacts.js';
 import { keyedRandom, pickWeighted } from '../../node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import { accountsByCluster, areNodeAccounts, createAccountSampler } from '../workload/account-sampler.js';
-import { accountsInArguments, nodesServing, transferShareOf } from '../workload/operation.js';
-import type { OperationCompletion, OperationRequest } from '../workload/session.js';
-import { createStickyContacts, nodeAfter } from '../workload/sticky-contacts.js';
 import type { WorkloadContext } from './driver.js';
 
 /** Generates the operations of a workload, and chooses the nodes to contact. */

@@ -1,11 +1,11 @@
+import { type ClientOperation, nodesServing } from '../../clients/operation.js';
+import type { RunPlacement } from '../../clients/placement.js';
+import type { ClientSession, OperationCompletion } from '../../clients/session.js';
 import { type NodeAliases, replaceAliases } from '../../faults/aliases.js';
 import type { WaitCondition } from '../../faults/fault.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { OperationStep, ReshardingStep, ScenarioStep, UntilStep } from '../../scenario/scenario.js';
 import type { Resharder } from '../resharding/resharder.js';
-import { type ClientOperation, nodesServing } from '../workload/operation.js';
-import type { RunPlacement } from '../workload/placement.js';
-import type { ClientSession, OperationCompletion } from '../workload/session.js';
 import type { DriverContext } from './driver.js';
 
 export interface StepExecutorPorts {

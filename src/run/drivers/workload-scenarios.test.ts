@@ -1,10 +1,10 @@
 import { createTestPlacement } from '../../../test/support/run/placement.js';
+import { BANK_SYSTEMS, SYSTEMS } from '../../catalog/registry.js';
 import { extractOperations } from '../../explore/shrink/freeze.js';
 import { HARNESS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { BANK_SYSTEMS, SYSTEMS } from '../../systems/registry.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
 import { checkInSimulation, runInSimulation } from '../simulate.js';
 import type { WorkloadContext } from './driver.js';

@@ -1,8 +1,8 @@
 import { createTestPlacement } from '../../../test/support/run/placement.js';
+import type { ClientOperation } from '../../clients/operation.js';
+import type { ClientSession, OperationRequest } from '../../clients/session.js';
 import { createEventQueue } from '../../hosts/sim/event-queue.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
-import type { ClientOperation } from '../workload/operation.js';
-import type { ClientSession, OperationRequest } from '../workload/session.js';
 import { createRequestGenerator } from './requests.js';
 import { runWorkload, type WorkloadPorts } from './workload.js';
 

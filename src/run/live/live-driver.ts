@@ -1,3 +1,4 @@
+import type { OperationCompletion } from '../../clients/session.js';
 import { FAULTS } from '../../faults/registry.js';
 import type { OperationStep, Scenario, ScenarioStep } from '../../scenario/scenario.js';
 import type { DriverContext } from '../drivers/driver.js';
@@ -5,7 +6,6 @@ import type { ScenarioDriver } from '../drivers/scenario-driver.js';
 import { createStepExecutor, type StepExecutor, stepExecutorPortsOf, type UntilOutcome } from '../drivers/steps.js';
 import type { ScenarioRunOptions } from '../run.js';
 import { findFaultUnsupportedBy } from '../unsupported-faults.js';
-import type { OperationCompletion } from '../workload/session.js';
 import { StepError } from './errors.js';
 import { createStepResolver, type ResolvedStep, type StepDocument } from './live-scenario.js';
 

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { findMigrationOperation } from '../../clients/migration.js';
 import type { EventLine } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { replaceHistoryHeader } from '../../history/io/replace-header.js';
@@ -8,7 +9,6 @@ import { createRunHeader } from '../header.js';
 import type { RunResult } from '../result.js';
 import { runScenario, type ScenarioRunOptions, type StartedRun } from '../run.js';
 import type { RunProgress } from '../runner/progress.js';
-import { findMigrationOperation } from '../workload/migration.js';
 import { checkSoFar, checkSoFarInWorker, type HistorySoFar, readHistorySoFar } from './check-so-far.js';
 import { RunEndedError } from './errors.js';
 import { createLiveDriver, type StepOutcome } from './live-driver.js';

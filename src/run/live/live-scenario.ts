@@ -1,7 +1,7 @@
 import { parseScenario } from '../../scenario/parse.js';
 import type { Scenario, ScenarioStep } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../open-scenario.js';
 import { StepError } from './errors.js';
 

@@ -1,5 +1,5 @@
-import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../workload/migration.js';
-import type { PlacementMap } from '../workload/placement.js';
+import { MAX_ACCOUNTS_PER_MIGRATION, type MigrationArguments } from '../../clients/migration.js';
+import type { PlacementMap } from '../../clients/placement.js';
 
 export interface RequestedMove {
   account: string;

@@ -1,11 +1,11 @@
+import type { MigrationArguments } from '../../clients/migration.js';
+import type { ClientOperation } from '../../clients/operation.js';
+import type { RunPlacement } from '../../clients/placement.js';
+import type { ClientSession } from '../../clients/session.js';
 import type { NewEvent } from '../../history/event.js';
 import { planResharding } from '../../reshard/plan.js';
 import { DEFAULT_RESHARD_WINDOW, type ReshardPlan } from '../../reshard/problem.js';
 import type { MoveRequest, ReshardRequest } from '../../scenario/scenario.js';
-import type { MigrationArguments } from '../workload/migration.js';
-import type { ClientOperation } from '../workload/operation.js';
-import type { RunPlacement } from '../workload/placement.js';
-import type { ClientSession } from '../workload/session.js';
 import { moveAccounts, type RequestedMove } from './move-accounts.js';
 
 /**

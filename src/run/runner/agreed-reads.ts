@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { FinalRead } from '../../systems/system.js';
+import type { FinalRead } from '../../system-api/system.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
 import type { RoundReader } from './read-in-rounds.js';

@@ -1,4 +1,4 @@
-import type { CatchUpReader } from '../../systems/system.js';
+import type { CatchUpReader } from '../../system-api/system.js';
 import type { RoundReader } from './read-in-rounds.js';
 
 /** The pause after a round without progress starts at this many ns, and doubles up to `limits.quiet`. */

@@ -1,8 +1,8 @@
+import { type ClientProcess, createClientProcess } from '../../clients/client-process.js';
 import { HARNESS } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
 import type { Relay } from '../../network/relay.js';
 import type { Supervisor } from '../supervisor.js';
-import { type ClientProcess, createClientProcess } from '../workload/client-process.js';
 import type { RunContext } from './run-context.js';
 
 export interface ClientProcessesPorts {

@@ -1,10 +1,10 @@
+import type { ClientProcess } from '../../clients/client-process.js';
+import { accountEntriesOf, accountsInArguments } from '../../clients/operation.js';
+import { type ClientSession, createSession, type OperationRequest } from '../../clients/session.js';
 import { ADMIN_CLIENT, harnessOf } from '../../history/event.js';
 import type { Relay } from '../../network/relay.js';
-import type { EndedOperation } from '../../systems/system.js';
+import type { EndedOperation } from '../../system-api/system.js';
 import { hasAdminClient } from '../header.js';
-import type { ClientProcess } from '../workload/client-process.js';
-import { accountEntriesOf, accountsInArguments } from '../workload/operation.js';
-import { type ClientSession, createSession, type OperationRequest } from '../workload/session.js';
 import type { UnresolvedTransaction } from './final-reads.js';
 import { createMigrationTracker, type MigrationTracker } from './migration-tracker.js';
 import { isPhaseBefore } from './phase.js';

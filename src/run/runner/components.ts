@@ -1,4 +1,5 @@
 import { messageContractOf } from '../../../checkers/protocol/body-schema.js';
+import { createMsgIdCounter } from '../../clients/session.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
 import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
@@ -10,7 +11,6 @@ import { scenarioClients, stdioNodesOf } from '../header.js';
 import { createNodeSetup, setupRequestsOf } from '../node-setup.js';
 import { createPublishQuota } from '../publish-quota.js';
 import { createSupervisor } from '../supervisor.js';
-import { createMsgIdCounter } from '../workload/session.js';
 import { createClientProcesses } from './client-processes.js';
 import { createRunClients } from './clients.js';
 import { applyFaultAction, deliverMessage, type RunComponents } from './dispatch.js';

@@ -1,3 +1,4 @@
+import type { ClientProcess } from '../../clients/client-process.js';
 import type { NodeAction } from '../../faults/fault.js';
 import { HARNESS, harnessOf } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
@@ -17,7 +18,6 @@ import type { FloodLimit } from '../flood-limit.js';
 import type { NodeSetup } from '../node-setup.js';
 import type { PublishQuota } from '../publish-quota.js';
 import type { Supervisor } from '../supervisor.js';
-import type { ClientProcess } from '../workload/client-process.js';
 import type { RunClients } from './clients.js';
 import type { RunContext } from './run-context.js';
 

@@ -1,8 +1,8 @@
+import { MIGRATION_FEATURE, type MigrationArguments } from '../../clients/migration.js';
+import { accountsInArguments } from '../../clients/operation.js';
+import type { OperationRequest } from '../../clients/session.js';
 import { holdersOf } from '../../history/groups.js';
 import { hasAdminClient } from '../header.js';
-import { MIGRATION_FEATURE, type MigrationArguments } from '../workload/migration.js';
-import { accountsInArguments } from '../workload/operation.js';
-import type { OperationRequest } from '../workload/session.js';
 import type { RunContext } from './run-context.js';
 
 /** Follows the migrations among a run's operations, whichever client performs them. */

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { findMigrationOperation } from '../../clients/migration.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { Recorder } from '../../history/recorder.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { hasAdminClient } from '../header.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
 import { createUnsupportedFeatureEvent } from '../unsupported-features.js';
-import { findMigrationOperation } from '../workload/migration.js';
 import { createRoundReader } from './agreed-reads.js';
 import { isAnyParticipantBusy, isNodeUndisturbed, isNodeUnresponsive } from './components.js';
 import type { RunComponents } from './dispatch.js';

@@ -1,4 +1,4 @@
-import type { OperationCompletion } from '../workload/session.js';
+import type { OperationCompletion } from '../../clients/session.js';
 import type { RunComponents } from './dispatch.js';
 import type { RunContext } from './run-context.js';
 

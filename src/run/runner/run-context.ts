@@ -1,10 +1,10 @@
+import type { RunPlacement } from '../../clients/placement.js';
 import type { OutsideFaults } from '../../faults/outside-plan.js';
 import type { NewEvent } from '../../history/event.js';
 import type { Header } from '../../history/header.js';
 import type { Host } from '../../hosts/host.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../systems/system.js';
-import type { RunPlacement } from '../workload/placement.js';
+import type { System } from '../../system-api/system.js';
 import type { RunPhase } from './phase.js';
 
 /** What the runner offers to the components of a run. */

@@ -1,15 +1,15 @@
+import { SYSTEMS } from '../../catalog/registry.js';
+import type { OperationCompletion } from '../../clients/session.js';
 import type { History } from '../../history/history.js';
 import { parseHistory } from '../../history/io/read.js';
 import { memorySink } from '../../history/io/recorder/sinks.js';
 import { createSimulator } from '../../hosts/sim/simulator.js';
 import { parseScenario } from '../../scenario/parse.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { createRunHeader } from '../header.js';
 import { SCENARIO_CONTEXT } from '../open-scenario.js';
 import { sinkRecorderFactory } from '../recording.js';
 import { builtInProgram } from '../simulate.js';
-import type { OperationCompletion } from '../workload/session.js';
 import { formatRunProgress } from './progress.js';
 import { createRunner } from './runner.js';
 

@@ -1,13 +1,13 @@
+import { createRunPlacement } from '../../clients/placement.js';
 import type { OutsideFaults } from '../../faults/outside-plan.js';
 import { holdersOf } from '../../history/groups.js';
 import type { Header } from '../../history/header.js';
 import type { Recorder } from '../../history/recorder.js';
 import type { Host, HostListener } from '../../hosts/host.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { ClientDriver } from '../drivers/driver.js';
 import { createTimeoutScheduler } from '../timeouts.js';
-import { createRunPlacement } from '../workload/placement.js';
 import { createRunComponents } from './components.js';
 import { createHostListener } from './dispatch.js';
 import { isPhaseBefore, type RunPhase } from './phase.js';

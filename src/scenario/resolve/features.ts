@@ -1,5 +1,5 @@
-import { MIGRATION_FEATURE } from '../../run/workload/migration.js';
-import type { System } from '../../systems/system.js';
+import { MIGRATION_FEATURE } from '../../clients/migration.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 
 type RawMap = Record<string, unknown>;

@@ -1,5 +1,5 @@
 import type { Transport } from '../../node-api/transport.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { PlannedNode } from '../scenario.js';
 import { MAX_SCENARIO_NODES } from '../schema/nodes.js';

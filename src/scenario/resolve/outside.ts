@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import type { OutsideCommand, OutsidePlan } from '../../faults/outside-plan.js';
 import { parseDuration } from '../../node-api/duration.js';
 import { parseHostAndPort } from '../../support/host-and-port.js';
-import type { OutsideSection, System } from '../../systems/system.js';
+import type { OutsideSection, System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import { resolvePositiveDuration } from './durations.js';
 

@@ -1,4 +1,4 @@
-import { SYSTEMS } from '../../systems/registry.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { possibleResults } from './possible-results.js';
 
 test.each([

@@ -1,6 +1,6 @@
+import { findMigrationOperation, type MigrationArguments } from '../../clients/migration.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
-import { findMigrationOperation, type MigrationArguments } from '../../run/workload/migration.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { MoveRequest, ReshardingStep, ReshardRequest } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';

@@ -1,10 +1,10 @@
+import { accountsByCluster } from '../../clients/account-sampler.js';
+import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
 import { ADMIN_CLIENT, HARNESS, NODE_KINDS } from '../../history/event.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
-import { accountsByCluster } from '../../run/workload/account-sampler.js';
-import { MIGRATION_FEATURE } from '../../run/workload/migration.js';
 import { didYouMean } from '../../support/did-you-mean.js';
-import type { ConfigError, System } from '../../systems/system.js';
+import type { ConfigError, System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { CompleteRegistries } from '../registries.js';
 import type { Scenario, ScenarioLimits } from '../scenario.js';

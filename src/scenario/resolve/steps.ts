@@ -1,8 +1,8 @@
+import { MIGRATION_FEATURE, type MigrationArguments } from '../../clients/migration.js';
+import { accountsInArguments } from '../../clients/operation.js';
 import { HARNESS, ID_PATTERN, MAELSTROM_HARNESS, MAELSTROM_SERVICES } from '../../history/event.js';
 import type { Group } from '../../history/header.js';
-import { MIGRATION_FEATURE, type MigrationArguments } from '../../run/workload/migration.js';
-import { accountsInArguments } from '../../run/workload/operation.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { AllowedOutcome, OperationStep, ScenarioStep, ValueRule } from '../scenario.js';
 import { STEP_OUTCOMES } from '../schema/steps.js';

@@ -1,8 +1,8 @@
+import { areNodeAccounts, type KeyDistribution } from '../../clients/account-sampler.js';
+import { findMigrationOperation } from '../../clients/migration.js';
+import { transferShareOf } from '../../clients/operation.js';
 import { parseDuration } from '../../node-api/duration.js';
-import { areNodeAccounts, type KeyDistribution } from '../../run/workload/account-sampler.js';
-import { findMigrationOperation } from '../../run/workload/migration.js';
-import { transferShareOf } from '../../run/workload/operation.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { ScenarioWorkload } from '../scenario.js';
 import { resolveDuration, resolvePositiveDuration, resolveSpan } from './durations.js';

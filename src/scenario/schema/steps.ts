@@ -1,4 +1,4 @@
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
 import { triggerPatternSchema } from './faults.js';
 import { MOVE_STEP, RESHARD_STEP } from './resharding.js';

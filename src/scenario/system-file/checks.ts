@@ -4,7 +4,7 @@ import { type Checker, CheckerError } from '../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../../checkers/core/custom-checker.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
 import { findUnmetRequirement } from './requirements.js';

@@ -1,4 +1,4 @@
-import type { ClientProgram, OperationCoroutine } from '../../run/workload/operation.js';
+import type { ClientProgram, OperationCoroutine } from '../../clients/operation.js';
 import { guardUserFunction, JSON_OBJECT, MESSAGE_BODY, type ReturnContract } from './user-code.js';
 
 const COROUTINE: ReturnContract = {

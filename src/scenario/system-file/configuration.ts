@@ -1,4 +1,4 @@
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { type GrammarSchema, recordSchema } from '../schema/definitions.js';
 import type { SystemDocument } from './definition.js';
 import type { SystemFileSource } from './source.js';

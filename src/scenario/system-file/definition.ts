@@ -1,8 +1,8 @@
 import type { CustomChecker } from '../../../checkers/core/custom-checker.js';
+import type { ClientProgram, SessionMemory } from '../../clients/operation.js';
 import type { Conditions, SystemSpec } from '../../history/header.js';
 import type { Body } from '../../node-api/message.js';
-import type { ClientProgram, SessionMemory } from '../../run/workload/operation.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 
 type Fields = Record<string, unknown>;
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CHECKERS } from '../../../checkers/registry.js';
-import type { ClientOperation } from '../../run/workload/operation.js';
+import type { ClientOperation } from '../../clients/operation.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { defineSystem, type SystemDefinition } from '../../systems/define-system.js';
-import type { System } from '../../systems/system.js';
+import { defineSystem, type SystemDefinition } from '../../system-api/define-system.js';
+import type { System } from '../../system-api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { guardClientProgram } from './client-program.js';
 import { resolveNodeCommand } from './compile.js';

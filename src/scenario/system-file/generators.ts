@@ -1,6 +1,6 @@
+import type { GenerationContext } from '../../clients/operation.js';
+import { SystemFileError } from '../../clients/system-file-error.js';
 import { integerIn } from '../../node-api/random.js';
-import type { GenerationContext } from '../../run/workload/operation.js';
-import { SystemFileError } from '../../run/workload/system-file-error.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { ArgumentContext } from './definition.js';

@@ -1,6 +1,6 @@
+import { SystemFileError } from '../../clients/system-file-error.js';
 import type { SystemSpec } from '../../history/header.js';
-import { SystemFileError } from '../../run/workload/system-file-error.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';

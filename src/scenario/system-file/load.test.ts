@@ -1,9 +1,9 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { GenerationContext, SingleRequestOperation } from '../../clients/operation.js';
 import { CHECKER_REGISTRY } from '../../run/open-system.js';
-import type { GenerationContext, SingleRequestOperation } from '../../run/workload/operation.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 import { ScenarioError } from '../scenario-error.js';
 import { loadSystemFile } from './load.js';
 

@@ -1,5 +1,5 @@
-import { SYSTEMS } from '../../systems/registry.js';
-import type { System } from '../../systems/system.js';
+import { SYSTEMS } from '../../catalog/registry.js';
+import type { System } from '../../system-api/system.js';
 import type { ScenarioRegistries } from '../registries.js';
 import { compileSystem } from './compile.js';
 import type { SystemDocument } from './definition.js';

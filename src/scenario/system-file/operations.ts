@@ -1,12 +1,12 @@
-import type { MessageSpec } from '../../history/header.js';
-import type { Body } from '../../node-api/message.js';
 import type {
   ClientOperation,
   ClientProgram,
   OperationCoroutine,
   SingleRequestOperation,
-} from '../../run/workload/operation.js';
-import { TX_ARGUMENT } from '../../run/workload/operation-builders.js';
+} from '../../clients/operation.js';
+import { TX_ARGUMENT } from '../../clients/operation-builders.js';
+import type { MessageSpec } from '../../history/header.js';
+import type { Body } from '../../node-api/message.js';
 import { recordSchema } from '../schema/definitions.js';
 import { guardClientProgram } from './client-program.js';
 import type { OperationDefinition } from './definition.js';

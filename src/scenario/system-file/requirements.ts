@@ -1,6 +1,6 @@
 import { RECORDED_OBJECT_OPERATIONS } from '../../../checkers/linearizability/recorded-objects.js';
 import type { SystemSpec } from '../../history/header.js';
-import type { System } from '../../systems/system.js';
+import type { System } from '../../system-api/system.js';
 
 /** The sections without which a checker can never reach a verdict. The system needs at least one from each list. */
 const REQUIRED_SECTIONS: Readonly<Record<string, readonly (readonly (keyof SystemSpec)[])[]>> = {

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { UPDATE_GOLDEN } from '../../../test/support/golden.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { CHECKER_REGISTRY } from '../../run/open-system.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { SYSTEMS } from '../../systems/registry.js';
 import { systemEditorSchema } from './schema.js';
 
 const FILE = join(PACKAGE_ROOT, 'specs/system.schema.json');

@@ -3,8 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { SystemFileError } from '../../run/workload/system-file-error.js';
-import { ConfigError } from '../../systems/system.js';
+import { SystemFileError } from '../../clients/system-file-error.js';
+import { ConfigError } from '../../system-api/system.js';
 import { ScenarioError } from '../scenario-error.js';
 
 const load = createRequire(import.meta.url);

@@ -1,12 +1,7 @@
+import type { ClientContext, ClientOperation, ClientProgram, OperationCoroutine } from '../../clients/operation.js';
+import { TX_ARGUMENT } from '../../clients/operation-builders.js';
 import { ERROR_CODES } from '../../history/error-codes.js';
 import type { Body } from '../../node-api/message.js';
-import type {
-  ClientContext,
-  ClientOperation,
-  ClientProgram,
-  OperationCoroutine,
-} from '../../run/workload/operation.js';
-import { TX_ARGUMENT } from '../../run/workload/operation-builders.js';
 import { CLUSTER_READ_ARGUMENTS, clusterTransferArguments } from '../cluster-bank/operation-arguments.js';
 
 /** The entry of `features` in `init_ok` by which a node offers the `journal` request. */

@@ -1,7 +1,10 @@
-import type { BankFile } from './assignment/bank-file.js';
-
 /** The account that every branch replicates. */
 export const JOINT_ACCOUNT = 'joint';
+
+/**
+ * The assignment's phases: 1 is replication, 2 is logical clocks, and 3 is read-your-writes. Each uses different keys.
+ */
+export type BranchPhase = 1 | 2 | 3;
 
 /** The configuration that every node receives in `init`. */
 export interface BranchConfig {
@@ -15,7 +18,7 @@ export interface BranchConfig {
    * The assignment phase to print, and the assignment's IDs for the clients and nodes. Absent if there is no assignment
    * output.
    */
-  original?: { phase: BankFile['phase']; customers: number[]; branches: number[] };
+  original?: { phase: BranchPhase; customers: number[]; branches: number[] };
 }
 
 const LABELS = { type: 'array', items: { type: 'integer' } };

@@ -1,6 +1,6 @@
 import type { Group } from '../../history/header.js';
 import type { EventFields } from '../../node-api/message.js';
-import { ConfigError } from '../system.js';
+import { ConfigError } from '../../system-api/system.js';
 
 /** The configuration that every node of paxos-bank and shard-bank receives in `init`. */
 export interface ClusterBankConfig {

@@ -1,5 +1,5 @@
+import type { ClientProgram, GenerationContext, OperationCoroutine } from '../../clients/operation.js';
 import { integerIn } from '../../node-api/random.js';
-import type { ClientProgram, GenerationContext, OperationCoroutine } from '../../run/workload/operation.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
 

@@ -1,7 +1,7 @@
 import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
+import type { GenerationContext } from '../../clients/operation.js';
 import { integerIn } from '../../node-api/random.js';
-import type { GenerationContext } from '../../run/workload/operation.js';
-import type { System } from '../system.js';
+import type { System } from '../../system-api/system.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { closedObjectSchema, defineMaelstromSystem } from './define.js';
 import { countSchema, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';

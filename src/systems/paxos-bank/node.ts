@@ -1,7 +1,7 @@
+import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { errorBody } from '../../node-api/errors.js';
 import type { Body, Message } from '../../node-api/message.js';
 import type { Handlers, NodeProgram } from '../../node-api/program.js';
-import { MIGRATION_FEATURE } from '../../run/workload/migration.js';
 import { createClusterAccounts, type TransferCommand } from '../cluster-bank/accounts.js';
 import { createClusterLookup, createRequestValidator } from '../cluster-bank/config.js';
 import { createFinalReadHandlers } from '../cluster-bank/final-read-handlers.js';

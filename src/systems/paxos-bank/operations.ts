@@ -1,4 +1,3 @@
-import type { Body } from '../../node-api/message.js';
 import {
   accountEntriesOf,
   type ClientContext,
@@ -6,7 +5,8 @@ import {
   type ClientProgram,
   type OperationCoroutine,
   type SessionMemory,
-} from '../../run/workload/operation.js';
+} from '../../clients/operation.js';
+import type { Body } from '../../node-api/message.js';
 import {
   CLUSTER_READ_ARGUMENTS,
   clusterTransferArguments,

@@ -1,9 +1,5 @@
-import type { ClientOperation } from '../../run/workload/operation.js';
-import {
-  createReplyParser,
-  noArgumentOperation,
-  nodeTransferOperation,
-} from '../../run/workload/operation-builders.js';
+import type { ClientOperation } from '../../clients/operation.js';
+import { createReplyParser, noArgumentOperation, nodeTransferOperation } from '../../clients/operation-builders.js';
 
 const NAME = { type: 'string', minLength: 1, description: 'the name of the snapshot' };
 

@@ -1,5 +1,5 @@
+import { bank } from '../../../src/catalog/bank.js';
 import { BANK_LEVEL_NAMES } from '../../../src/history/bank-consistency.js';
-import { bank } from '../../../src/systems/bank/system.js';
 import { readSystemReadme, testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(bank);

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { branchBank } from '../../../src/catalog/branch-bank.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runInSimulation } from '../../../src/run/simulate.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { branchBank } from '../../../src/systems/branch-bank/system.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 const open = (file: string) => openScenario(join(PACKAGE_ROOT, 'scenarios/branch-bank', file));

@@ -57,7 +57,7 @@ function lifecycleOf(node: string): string[] {
 /** Returns a node command that records its pid and its environment, and then becomes the reference. */
 function recordingNode(system: string): { command: string; pid(): number; environment(): string } {
   const script = join(folder, 'node.sh');
-  const child = join(PACKAGE_ROOT, 'dist/src/hosts/process/child.js');
+  const child = join(PACKAGE_ROOT, 'dist/src/run/child.js');
   const lines = [
     `echo $$ >${folder}/pid`,
     'env | grep ^TOUCHSTONE_',

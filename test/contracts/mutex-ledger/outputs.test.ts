@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
+import { mutexLedger } from '../../../src/catalog/mutex-ledger.js';
 import { parseHistory } from '../../../src/history/io/read.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { mutexLedger } from '../../../src/systems/mutex-ledger/system.js';
 
 // A program's output for a script is checked command by command.
 

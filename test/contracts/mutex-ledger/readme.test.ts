@@ -1,5 +1,5 @@
+import { mutexLedger } from '../../../src/catalog/mutex-ledger.js';
 import { blockHash, GENESIS_HASH, HASH_PROFILES } from '../../../src/history/block-hash.js';
-import { mutexLedger } from '../../../src/systems/mutex-ledger/system.js';
 import { readSystemReadme, testSystemReadme } from '../../support/systems/readme-contract.js';
 
 const readme = readSystemReadme('mutex-ledger');

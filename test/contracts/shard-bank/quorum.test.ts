@@ -1,8 +1,8 @@
+import { shardBank } from '../../../src/catalog/shard-bank.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/cli/assignment/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { shardBank } from '../../../src/systems/shard-bank/system.js';
 import { checkAssignmentOutput } from '../../campaigns/outputs.js';
 
 /** Runs an assignment input and checks its output. Returns the lines that show transfers and changed balances. */

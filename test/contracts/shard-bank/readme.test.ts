@@ -1,4 +1,4 @@
-import { shardBank } from '../../../src/systems/shard-bank/system.js';
+import { shardBank } from '../../../src/catalog/shard-bank.js';
 import { testSystemReadme } from '../../support/systems/readme-contract.js';
 
 testSystemReadme(shardBank);

@@ -1,8 +1,8 @@
+import { shardBank } from '../../../src/catalog/shard-bank.js';
 import { explainUnknown } from '../../../src/report/terminal/check-table.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { shardBank } from '../../../src/systems/shard-bank/system.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(shardBank, {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { SYSTEMS } from '../../../src/catalog/registry.js';
+import { snapshotBank } from '../../../src/catalog/snapshot-bank.js';
 import { replayNodes } from '../../../src/explore/replay/replay-nodes.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { builtInProgram, checkInSimulation, runInSimulation } from '../../../src/run/simulate.js';
 import { withSeed } from '../../../src/scenario/overrides.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import { SYSTEMS } from '../../../src/systems/registry.js';
-import { snapshotBank } from '../../../src/systems/snapshot-bank/system.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
 testSystem(snapshotBank, {

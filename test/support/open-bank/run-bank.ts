@@ -1,9 +1,9 @@
+import { bank } from '../../../src/catalog/bank.js';
 import type { NodeProgram } from '../../../src/node-api/program.js';
 import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { BankConfig } from '../../../src/systems/bank/config.js';
-import { bank } from '../../../src/systems/bank/system.js';
 
 /** Random partitions, crashes and message loss throughout a workload of 300 operations. */
 export const ROUGH_BANK_RUN = {

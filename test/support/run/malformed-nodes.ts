@@ -1,6 +1,7 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIncompleteReply, unreadablePublicationsOf } from '../../../checkers/protocol/checker.js';
 import { buildRunReport } from '../../../src/app/run-report.js';
+import { SYSTEMS } from '../../../src/catalog/registry.js';
 import type { Body } from '../../../src/node-api/message.js';
 import type { NodeContext, NodeProgram } from '../../../src/node-api/program.js';
 import { runToJson } from '../../../src/report/json.js';
@@ -10,7 +11,6 @@ import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { runInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import { SYSTEMS } from '../../../src/systems/registry.js';
 
 const CLUSTER_WORKLOAD = 'workload: {clients: 2, operations: 4, amount: [1, 9]}';
 

@@ -1,3 +1,4 @@
+import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/clients/operation.js';
 import type { Group, SystemSpec } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
 import { parseHistory } from '../../../src/history/io/read.js';
@@ -13,9 +14,8 @@ import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { sinkRecorderFactory } from '../../../src/run/recording.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { builtInProgram } from '../../../src/run/simulate.js';
-import type { ClientContext, ClientProgram, OperationCoroutine } from '../../../src/run/workload/operation.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
-import type { System } from '../../../src/systems/system.js';
+import type { System } from '../../../src/system-api/system.js';
 
 /**
  * A test bank with two clusters of ten accounts each. The client performs a transfer itself: it debits one account with

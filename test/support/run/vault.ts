@@ -9,7 +9,7 @@ import { sinkRecorderFactory } from '../../../src/run/recording.js';
 import { createRunner } from '../../../src/run/runner/runner.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
-import type { System } from '../../../src/systems/system.js';
+import type { System } from '../../../src/system-api/system.js';
 
 /**
  * A test system for the simulated disk: one node that stores entries in a log and is crashed repeatedly while clients

@@ -1,3 +1,4 @@
+import type { ClientOperation } from '../../../src/clients/operation.js';
 import { crash } from '../../../src/faults/crash.js';
 import { delay } from '../../../src/faults/delay.js';
 import { loss } from '../../../src/faults/loss.js';
@@ -5,9 +6,8 @@ import { partition } from '../../../src/faults/partition.js';
 import { createRandomFault } from '../../../src/faults/random.js';
 import { reorder } from '../../../src/faults/reorder.js';
 import { skew } from '../../../src/faults/skew.js';
-import type { ClientOperation } from '../../../src/run/workload/operation.js';
 import type { CompleteRegistries } from '../../../src/scenario/registries.js';
-import { ConfigError, type System } from '../../../src/systems/system.js';
+import { ConfigError, type System } from '../../../src/system-api/system.js';
 
 /** Small, fixed registries, so that tests do not change when a system, fault or checker is added. */
 export const TEST_REGISTRIES: CompleteRegistries = {

@@ -1,7 +1,7 @@
 import { runCheckers } from '../../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../../checkers/core/run-verdict.js';
+import { branchBank } from '../../../src/catalog/branch-bank.js';
 import { parseHistory } from '../../../src/history/io/read.js';
-import { branchBank } from '../../../src/systems/branch-bank/system.js';
 
 /** Checks an output against an input. Returns the verdict and all violations. */
 export function checkBranchOutput(input: unknown[], output: unknown[]) {

@@ -9,7 +9,7 @@ import { checkInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
-import type { System } from '../../../src/systems/system.js';
+import type { System } from '../../../src/system-api/system.js';
 import { expectGolden } from '../golden.js';
 
 /**

@@ -1,0 +1,210 @@
+import { groupByOverlap } from '../../support/group-by-overlap.js';
+import { type ReplicasLine, selectHolderBalances } from './account-holders.js';
+import type { NodeAvailability } from './availability.js';
+import { accountsOfCommand, type BankLayout } from './bank-layout.js';
+import type { OutputHistoryBuilder } from './history-builder.js';
+import type { TransferSet } from './input-parser.js';
+import type { ClusterOutputLine } from './output-parser.js';
+import type { PossibleOwners } from './possible-owners.js';
+import type { ReplicaProgress } from './replica-progress.js';
+
+type TableRow = Extract<ClusterOutputLine, { kind: 'table-row' }>;
+type Balances = { [account: string]: number };
+
+/** Adds the balances in an assignment output to the history, as read operations. */
+export interface BalanceRecorder {
+  /** The number of reads and prints that have been recorded, not counting eventual reads. */
+  count(): number;
+  /** Whether balances have been recorded since the last reset, and all of them are the initial one. */
+  showsOnlyInitialBalances(): boolean;
+  /** Records that all accounts return to their initial balance now. */
+  reset(): void;
+  /** Records a read of an account's current balance. */
+  recordRead(account: string, balance: number, line: number): void;
+  /** Records a read of a balance that the account had at some time since the last reset. */
+  recordEventualRead(account: string, balance: number, line: number): void;
+  /**
+   * Records a row of PrintDB's balances. Those of a disconnected node must all date from one moment before it
+   * failed. `table` has the rows that were printed with this one.
+   */
+  recordTableRow(printed: TableRow, table: readonly ClusterOutputLine[]): void;
+  /** Records the lines of one PrintBalance, by the same rules. */
+  recordReplicas(printed: readonly ReplicasLine[], account: string | undefined): void;
+  /** Records the balances of disconnected nodes. Call it after the last set. */
+  finish(): void;
+  /** Returns a connected node that owns an account used by the input but is not in `nodes`. */
+  findMissingNode(nodes: ReadonlySet<number>): number | undefined;
+}
+
+export function createBalanceRecorder(
+  bank: BankLayout,
+  sets: readonly TransferSet[],
+  availability: NodeAvailability,
+  owners: PossibleOwners,
+  progress: ReplicaProgress,
+  history: OutputHistoryBuilder,
+): BalanceRecorder {
+  const { tick, addOperation, reportError, reportUnreadable } = history;
+  const touched = sets.flatMap(({ commands }) => commands.map(accountsOfCommand));
+  const used = [...new Set(touched.flat())].filter((account) => accountExists(account, bank));
+  const isUsed = new Set(used);
+  const linked = groupByOverlap(touched, (accounts) => accounts).map(({ names }) => names);
+  const eventualReads = new Set<string>();
+  /** The balances printed for each disconnected node, by node and outage. They must not change during the outage. */
+  const frozen = new Map<string, { at: string; span: readonly [number, number]; line: number; balances: Balances }>();
+  /** When the accounts last had their initial balance. */
+  let resetAt = 0;
+  let readerCount = 0;
+  let count = 0;
+  /** The distinct balances since the last reset. */
+  const seen = new Set<number>();
+
+  /** Records that a node had all of these balances at one moment between `from` and `to`. */
+  function recordSnapshot(at: string, [from, to]: readonly [number, number], balances: Balances, line: number): void {
+    for (const names of linked) {
+      const own = Object.fromEntries(names.filter((name) => name in balances).map((name) => [name, balances[name]]));
+      if (Object.keys(own).length === 0) continue;
+      const response = { result: 'read', line, balances: own };
+      addOperation(`${at}-${++readerCount}`, [from - 0.5, Math.max(from, to) + 0.9], { do: 'balance', at }, response);
+    }
+  }
+
+  function freeze(at: string, span: readonly [number, number], balances: Balances, line: number): void {
+    const key = `${at} ${span}`;
+    const before = frozen.get(key)?.balances ?? {};
+    const changed = Object.keys(balances).find((account) => account in before && before[account] !== balances[account]);
+    if (changed === undefined) frozen.set(key, { at, span, line, balances: { ...before, ...balances } });
+    else {
+      const [earlier, later] = [before[changed], balances[changed]];
+      reportError(
+        `${at} was disconnected, but its balance for account ${changed} changes from ${earlier} to ${later}`,
+        line,
+      );
+    }
+  }
+
+  /**
+   * Returns a test for the accounts that a cluster's rows answer for. If an account has several possible owners, that is
+   * the one that lists it. If none does, its balance must be the initial one whichever owns it.
+   */
+  function createOwnerTest(cluster: number, table: readonly ClusterOutputLine[]): (account: string) => boolean {
+    const listed = new Map<number, Set<string>>();
+    for (const row of table) {
+      if (row.kind !== 'table-row' || row.balances === undefined || availability.staleSpanOf(row.node)) continue;
+      const accounts = listed.get(availability.clusterOf(row.node)) ?? new Set();
+      for (const [account] of row.balances) accounts.add(account);
+      listed.set(availability.clusterOf(row.node), accounts);
+    }
+    return (account) => {
+      const possible = owners.now(account);
+      if (!possible.includes(cluster)) return false;
+      if (listed.get(cluster)?.has(account) === true) return true;
+      return possible.every((other) => other === cluster || listed.get(other)?.has(account) === false);
+    };
+  }
+
+  /** Returns the balances in a table row. An account of the input that the row omits has its initial balance. */
+  function balancesOfRow(printed: TableRow, table: readonly ClusterOutputLine[]): Balances | undefined {
+    const { node, balances } = printed;
+    if (balances === undefined) return undefined;
+    const cluster = availability.clusterOf(node);
+    const isStale = availability.staleSpanOf(node) !== undefined;
+    // A node that is behind may or may not have taken part in a move, so its moved accounts are left out.
+    const isComparable = (name: string) => !isStale || owners.ever(name).length === 1;
+    const ownsAccount = createOwnerTest(cluster, table);
+    const own = used.filter((name) => isComparable(name) && ownsAccount(name));
+    const foreign = balances.find(([name]) => !(isStale ? owners.ever : owners.now)(name).includes(cluster));
+    if (foreign !== undefined)
+      reportError(`n${node} lists account ${foreign[0]}, which belongs to another cluster`, printed.line);
+    const valid = balances.filter((balance) => balance !== foreign && isComparable(balance[0]));
+    return {
+      ...Object.fromEntries(own.map((name) => [name, bank.initialBalance])),
+      ...Object.fromEntries(valid),
+    };
+  }
+
+  /** Records one node's balances, as current if it is up to date and as a snapshot otherwise. */
+  function recordNodeBalances(node: number, balances: Balances | undefined, line: number): void {
+    const at = `n${node}`;
+    const span = availability.staleSpanOf(node);
+    if (balances === undefined) {
+      if (span === undefined) reportError(`${at} was connected, but the output shows no balances for it`, line);
+      else if (!availability.mayBeDown(node))
+        reportUnreadable(`${at} has recovered, but line ${line} shows no balances for it`);
+      return;
+    }
+    for (const [account, balance] of Object.entries(balances)) {
+      seen.add(balance);
+      if (owners.ever(account).length === 1)
+        progress.addBalance({ node, account, balance, line, lag: availability.lagOf(node), downSince: span?.[1] });
+      if (!isUsed.has(account) && balance !== bank.initialBalance)
+        reportError(
+          `${at} shows balance ${balance} for account ${account}, but no transfer involves that account`,
+          line,
+        );
+      else if (span === undefined && isUsed.has(account)) {
+        const response = { result: 'read', line, balances: { [account]: balance } };
+        addOperation('reader', [tick(), tick()], { do: 'balance', at, account }, response);
+      }
+    }
+    if (span === undefined) return;
+    const [since, until] = span;
+    if (until === undefined) recordSnapshot(at, [since, tick()], balances, line);
+    else freeze(at, [since, until], balances, line);
+  }
+
+  return {
+    count: () => count,
+    showsOnlyInitialBalances: () => seen.size === 1 && seen.has(bank.initialBalance),
+    reset() {
+      resetAt = tick();
+      seen.clear();
+    },
+    recordRead(account, balance, line) {
+      count++;
+      seen.add(balance);
+      const response = { result: 'read', account, balance, line };
+      addOperation('reader', [tick(), tick()], { do: 'balance', account }, response);
+    },
+    recordEventualRead(account, balance, line) {
+      const key = `${resetAt} ${account} ${balance}`;
+      // Skip a balance that is already known to be possible. Too many concurrent reads would exhaust the search budget.
+      if (balance === bank.initialBalance || eventualReads.has(key)) return;
+      eventualReads.add(key);
+      const response = { result: 'read', account, balance, line };
+      addOperation(`copy-${++readerCount}`, [resetAt, tick()], { do: 'balance', account, read: 'eventual' }, response);
+    },
+    recordTableRow(printed, table) {
+      count++;
+      recordNodeBalances(printed.node, balancesOfRow(printed, table), printed.line);
+    },
+    recordReplicas(printed, account) {
+      count++;
+      if (account === undefined)
+        return reportError(
+          'the line lists balances but no account is named: expected "PrintBalance(101)" before it',
+          printed[0].line,
+        );
+      for (const { node, balance, line } of selectHolderBalances(
+        printed,
+        account,
+        availability,
+        owners,
+        history,
+        bank.initialBalance,
+      ))
+        recordNodeBalances(node, balance === undefined ? undefined : { [account]: balance }, line);
+    },
+    finish() {
+      for (const { at, span, line, balances } of frozen.values()) recordSnapshot(at, span, balances, line);
+    },
+    findMissingNode(nodes) {
+      const sole = used.map(owners.now).filter((clusters) => clusters.length === 1);
+      return availability.findMissingNode([...new Set(sole.flat())].sort(), nodes);
+    },
+  };
+}
+
+export function accountExists(account: string, { config: { items } }: BankLayout): boolean {
+  return Number(account) >= 1 && Number(account) <= items;
+}

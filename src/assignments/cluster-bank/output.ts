@@ -1,0 +1,184 @@
+import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
+import { readSystemSpec } from '../../systems/spec-file.js';
+import { createOutputHeader } from '../output-header.js';
+import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
+import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
+import {
+  accountsOfCommand,
+  type BankLayout,
+  inferBankLayout,
+  letterOfAccount,
+  warnOfUnknownAccount,
+} from './bank-layout.js';
+import { type AssignmentVariant, parseAssignmentInput } from './input.js';
+import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
+import { createOutputContext } from './output-context.js';
+import { createOutputConverter } from './output-converter.js';
+import { type ClusterOutputLine, parseClusterOutput, splitTables } from './output-parser.js';
+import { mergeRepeatedOutcomes } from './repeated-outcomes.js';
+import { matchReshardPrints } from './reshard-checks.js';
+import type { ReshardParserContext } from './reshard-parser.js';
+import { transferTupleKey } from './transfer-tuple.js';
+import { findUnmatchedLines } from './unmatched-lines.js';
+
+/** The limit of the history format. */
+const MAX_CLIENTS = 50_000;
+
+const UNREAD_REMEDY =
+  'No value was compared. To get a verdict, describe such lines in a file and pass it with --patterns';
+
+/**
+ * Returns a function that converts an assignment output into a history of transfers and reads. Transfers between two
+ * barriers (a read, a node failure, a print, a new set) are concurrent. A disconnected node's balances date from some
+ * time before it failed. The `linearizability` checker then decides whether any order explains all of the balances.
+ */
+export function createClusterOutputReader(
+  system: string,
+  { items, resetsBetweenSets, canReshard }: Pick<AssignmentVariant, 'items' | 'resetsBetweenSets' | 'canReshard'>,
+) {
+  return (
+    input: AssignmentFile,
+    outputs: readonly AssignmentFile[],
+    warn: (text: string) => void = () => {},
+    onCompared: (values: number) => void = () => {},
+    settings: InputSettings = {},
+  ): string[] => {
+    const sets = parseAssignmentInput(input, canReshard);
+    const bank = inferBankLayout(items, sets, input.file, settings);
+    const warning = warnOfUnknownAccount(bank, sets);
+    if (warning !== undefined) warn(warning);
+    const requested = sets.map(
+      ({ commands }) => new Set(commands.filter((command) => command.kind === 'transfer').map(transferTupleKey)),
+    );
+    const context = createOutputContext(sets, bank);
+    const resharding: ReshardParserContext = {
+      clusters: bank.config.clusters,
+      requestsResharding: sets.some(({ commands }) => commands.some(isReshardCommand)),
+      hasTransfer: (from, to, amount) => context.countTransfers(from, to, amount) > 0,
+    };
+    const parsed = outputs.map(({ text }) => parseClusterOutput(text, context, canReshard ? resharding : undefined));
+    const parts = parsed.map(({ lines }) => lines);
+    rejectOverlappingOutputs(
+      outputs,
+      parts.map((part) => part.flatMap(uniqueFactsOf)),
+    );
+    const printed = parts.flat();
+    const unmatched = new Map<ClusterOutputLine, string>();
+    const printedBySet = mergeRepeatedOutcomes(sets, splitBySet(sets, requested, printed), (entry, why) =>
+      unmatched.set(entry, why),
+    );
+    const hasSetHeadings = printed.some(({ kind }) => kind === 'set');
+    for (const [entry, why] of findUnmatchedLines(sets, printedBySet, hasSetHeadings)) unmatched.set(entry, why);
+    // Line numbers order a commit and a print only within one file.
+    for (const entry of outputs.length > 1 ? printed : [])
+      if (entry.kind === 'transfer' && (entry.commitLine !== undefined || (entry.wasQueued && entry.result === 'done')))
+        unmatched.set(entry, 'shows a transfer that commits late, which cannot be ordered across several files');
+    const unread = parsed.flatMap(({ lines, unread }, i): UnreadLine[] => {
+      const written = unmatched.size === 0 ? [] : outputs[i].text.split('\n');
+      const others = lines
+        .filter((entry) => unmatched.has(entry))
+        .map((entry) => ({ line: entry.line, text: written[entry.line - 1], why: unmatched.get(entry)! }));
+      return [...unread, ...others].map((one) => (outputs.length > 1 ? { ...one, file: outputs[i].file } : one));
+    });
+    if (unread.length > 0) return historyOfUnreadLines(system, unread, printed.length > 0, UNREAD_REMEDY);
+    if (printed.length === 0) {
+      const why =
+        'the output has no transfers or balances: expected lines such as "101→102: 4" or "Node 1: 101=6, 102=14"';
+      throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
+    }
+    const unchecked = new Set(sets.flatMap(({ commands }) => commands.flatMap(uncheckedPrintsOf)));
+    if (unchecked.size > 0) warn(`the output of ${[...unchecked].join(' and ')} is not checked and may be absent`);
+    onCompared(printedBySet.flat().reduce((sum, entry) => sum + countValues(entry), 0));
+    const printsReads = printed.some(({ kind }) => kind === 'transfer' || kind === 'read');
+    // Without headings, a print at the start of a set cannot be told from one at the end of the previous set.
+    const reshardPrints = hasSetHeadings
+      ? undefined
+      : matchReshardPrints(
+          sets.flatMap(({ commands }) => commands),
+          printed.flatMap((entry) => (entry.kind === 'reshard' ? [entry.print] : [])),
+        );
+    const { hasLetters } = bank;
+    const converter = createOutputConverter(bank, sets, {
+      resetsBetweenSets: resetsBetweenSets && !hasLetters,
+      hasLetters,
+      printsReads,
+      warn,
+      reshardPrints,
+    });
+    for (const [i, set] of sets.entries()) converter.convertSet(set, printedBySet[i]!, i);
+    converter.finish();
+    if (converter.clients().length > MAX_CLIENTS) {
+      const why = 'the output has too many queued transfers or stale balances to be checked: use a shorter input';
+      throw new AssignmentInputError(outputs.map(({ file }) => file).join(', '), 1, why);
+    }
+    return [formatHeader(system, sets, converter.clients(), bank), ...converter.lines()];
+  };
+}
+
+/** Counts the balances, outcomes, log entries and moves on a line. */
+function countValues(entry: ClusterOutputLine): number {
+  if (entry.kind === 'read') return 1;
+  if (entry.kind === 'transfer') return entry.result === 'unclear' ? 0 : 1;
+  if (entry.kind === 'replicas') return entry.balances.filter(([, balance]) => balance !== undefined).length;
+  if (entry.kind === 'table-row') return entry.balances?.length ?? 0;
+  if (entry.kind === 'log') return entry.entries.length;
+  return entry.kind === 'reshard' ? entry.print.moves.length : 0;
+}
+
+/** Returns the command's name if its output is not checked: its format varies, and it says little about transfers. */
+function uncheckedPrintsOf(command: InputCommand): string[] {
+  return command.kind === 'print' ? (/^(?:PrintView|PrintStatus|Performance)/.exec(command.what) ?? []) : [];
+}
+
+/** Describes what a line shows, if that must not appear in two files of the same output. */
+function uniqueFactsOf(entry: ClusterOutputLine): string[] {
+  if (entry.kind === 'transfer') return [`transfer ${entry.from} → ${entry.to}: ${entry.amount}`];
+  return entry.kind === 'table-row' ? [`the balances of node ${entry.node}`] : [];
+}
+
+function formatHeader(
+  system: string,
+  sets: readonly TransferSet[],
+  clients: string[],
+  { hasLetters, initialBalance }: BankLayout,
+): string {
+  const used = new Set(sets.flatMap(({ commands }) => commands.flatMap(accountsOfCommand)));
+  const checks = [
+    { name: 'linearizability', options: { model: 'bank' }, named: true },
+    { name: 'protocol', options: {}, named: false },
+  ];
+  // An output has no local events, so the system's guarantees cannot be checked and are left out.
+  const spec = { ...readSystemSpec(system), promises: [] };
+  const accounts = Object.fromEntries(
+    [...used].map((account) => [hasLetters ? letterOfAccount(account) : account, initialBalance]),
+  );
+  return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks }));
+}
+
+/**
+ * Assigns lines to sets by their headings and transfers. An output of tables alone has one per set, or only the last
+ * set's. `requested` has the keys of each set's transfers.
+ */
+function splitBySet(
+  sets: readonly TransferSet[],
+  requested: readonly ReadonlySet<string>[],
+  printed: readonly ClusterOutputLine[],
+): ClusterOutputLine[][] {
+  const printedBySet = sets.map((): ClusterOutputLine[] => []);
+  if (!printed.some(({ kind }) => kind === 'set' || kind === 'transfer')) {
+    const tables = splitTables(printed);
+    if (tables.length === sets.length) return tables;
+    printedBySet[sets.length - 1] = [...printed];
+    return printedBySet;
+  }
+  const belongsTo = (entry: ClusterOutputLine, set: number) =>
+    entry.kind !== 'transfer' || requested[set].has(transferTupleKey(entry));
+  let current = 0;
+  for (const entry of printed) {
+    const next = entry.kind === 'set' ? sets.findIndex(({ name }) => name === entry.name) : current;
+    const later = belongsTo(entry, current) ? -1 : sets.findIndex((_, i) => i > current && belongsTo(entry, i));
+    current = Math.max(current, next, later);
+    if (entry.kind !== 'set') printedBySet[current]!.push(entry);
+  }
+  return printedBySet;
+}

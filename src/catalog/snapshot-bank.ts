@@ -1,0 +1,39 @@
+import { readSnapshotInput } from '../assignments/snapshot-bank/input.js';
+import { readSnapshotOutput } from '../assignments/snapshot-bank/output.js';
+import { createSnapshotPrinter } from '../assignments/snapshot-bank/printer.js';
+import { SNAPSHOT_PROMPT } from '../assignments/snapshot-bank/prompt.js';
+import type { System } from '../system-api/system.js';
+import { defineMutants } from '../systems/mutant.js';
+import {
+  resolveSnapshotConfig,
+  SNAPSHOT_CONFIG_SCHEMA,
+  type SnapshotBankConfig,
+} from '../systems/snapshot-bank/config.js';
+import { SNAPSHOT_CLOCK_MUTANTS } from '../systems/snapshot-bank/mutants/clocks.js';
+import { SNAPSHOT_TRANSFER_MUTANTS } from '../systems/snapshot-bank/mutants/money.js';
+import { SNAPSHOT_RECORDING_MUTANTS } from '../systems/snapshot-bank/mutants/snapshots.js';
+import { program } from '../systems/snapshot-bank/node.js';
+import { SNAPSHOT_OPERATIONS } from '../systems/snapshot-bank/operations.js';
+import { readSystemSpec } from '../systems/spec-file.js';
+
+/** Nodes send money to each other while clients take snapshots of the whole bank. */
+export const snapshotBank: System<SnapshotBankConfig> = {
+  name: 'snapshot-bank',
+  says: 'nodes send each other money while observers take Chandy-Lamport snapshots of all accounts and channels',
+  spec: readSystemSpec('snapshot-bank'),
+  configSchema: SNAPSHOT_CONFIG_SCHEMA,
+  configure: resolveSnapshotConfig,
+  accounts: (config) => config.balances,
+  program,
+  mutants: defineMutants('snapshot-bank', {
+    ...SNAPSHOT_RECORDING_MUTANTS,
+    ...SNAPSHOT_CLOCK_MUTANTS,
+    ...SNAPSHOT_TRANSFER_MUTANTS,
+  }),
+  operations: SNAPSHOT_OPERATIONS,
+  standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
+  readInput: (text, file) => [readSnapshotInput(text, file)],
+  prompt: SNAPSHOT_PROMPT,
+  createPrinter: createSnapshotPrinter,
+  readOutput: readSnapshotOutput,
+};

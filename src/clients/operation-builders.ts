@@ -1,0 +1,58 @@
+import { integerIn } from '../node-api/random.js';
+import type { SingleRequestOperation } from './operation.js';
+
+/** The schema of the optional argument `tx`. Two steps with the same `tx` are a request and its retry. */
+export const TX_ARGUMENT = {
+  type: 'string',
+  minLength: 1,
+  description: 'the transaction ID, if not a new one; repeating an ID retries the request',
+};
+
+/** Builds an operation that transfers an amount from the contacted node's account to another node's account. */
+export function nodeTransferOperation(name: string, says: string): SingleRequestOperation {
+  return {
+    says,
+    arguments: {
+      type: 'object',
+      additionalProperties: false,
+      required: ['to', 'amount'],
+      properties: { to: { type: 'string', format: 'node' }, amount: { type: 'integer' }, tx: TX_ARGUMENT },
+    },
+    draw({ at, nodes, sampler, amount: [low, high], draw: random }) {
+      const others = nodes.filter((node) => node !== at);
+      return {
+        to: sampler?.pair(random)[1] ?? others[integerIn(random('to'), 0, others.length - 1)] ?? at,
+        amount: integerIn(random('amount'), low, high),
+      };
+    },
+    request: ({ to, amount, tx }, newTx) => ({ type: name, to, amount, tx: tx ?? newTx }),
+    outcome: createReplyParser(name, 'applied', 'refused'),
+  };
+}
+
+/**
+ * Builds an operation that takes no arguments and has one possible `result`.
+ *
+ * @example
+ * const ping = noArgumentOperation('ping', 'read', 'check that the node replies'); // expects {type: 'ping_ok', result: 'read'}
+ */
+export function noArgumentOperation(name: string, result: string, says: string): SingleRequestOperation {
+  return {
+    says,
+    arguments: { type: 'object', additionalProperties: false, properties: {} },
+    draw: () => ({}),
+    request: () => ({ type: name }),
+    outcome: createReplyParser(name, result),
+  };
+}
+
+/**
+ * Builds a parser for `<name>_ok` replies with one of these results. It keeps all fields but the type and message IDs.
+ *
+ * @example
+ * const outcome = createReplyParser('withdraw', 'applied', 'refused');
+ */
+export function createReplyParser(name: string, ...results: string[]): SingleRequestOperation['outcome'] {
+  return ({ type, msg_id: _msgId, in_reply_to: _inReplyTo, ...result }) =>
+    type === `${name}_ok` && results.includes(result.result as string) ? { result } : undefined;
+}
