@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { stableLatencies } from '../set/stable-latency.js';
-import { getOrCreate } from './collections.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';

@@ -1,7 +1,7 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner } from '../../src/history/json/field-scanner.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { txAt } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';

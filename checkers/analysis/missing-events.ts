@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { crossClusterTransactionsOf, firstCommitAction, votersOf } from '../atomic-commit/two-phase-commit.js';
-import { getOrCreate, groupByKey } from './collections.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { finalReadsOf } from './final-reads.js';
 import { isAlive, lastRestoresOf, nodeAt, runMilestonesOf } from './incarnations.js';

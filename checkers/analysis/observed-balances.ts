@@ -1,9 +1,9 @@
 import type { History } from '../../src/history/history.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { nodeAt } from './incarnations.js';
-import { firstAbove } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf } from './operations.js';
 import { ownershipTimelineOf } from './ownership.js';

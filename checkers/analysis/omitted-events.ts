@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** Message types that show that a node did something: it sent one of `sent` and received one of `received`. */

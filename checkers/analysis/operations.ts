@@ -2,7 +2,7 @@ import { harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
-import { addIfAbsent } from './collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /** How an operation ended: not at all, with a result, provably without effect, or with an unknown outcome. */

@@ -1,8 +1,8 @@
 import { type AccountHolders, holdersOf } from '../../src/history/groups.js';
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from './collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { rowsOfKind, txAt } from './event-index.js';
-import { firstAbove } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { findOwnershipSigns, untrackedAccountsOf } from './unreported-moves.js';
 

@@ -1,6 +1,6 @@
 /** Parses the Paxos fields of messages and local events. Nodes may send anything, so every field is validated. */
 
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 
 /** Ballots are ordered by number, then by node. */
 export interface ObservedBallot {

@@ -3,7 +3,7 @@ import type { TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
-import { addIfAbsent, getOrCreate } from './collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { finalReadsOf } from './final-reads.js';
 import { nodeAt } from './incarnations.js';

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { lastRestoresOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 import { ownershipTimelineOf } from './ownership.js';

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { type FinalDump, finalReadsOf } from './final-reads.js';
-import { sum } from './numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 import { reportedPostingsOf } from './postings.js';
 import { balanceChangeOf, rejectedAt, transferRequestsOf } from './transfer-requests.js';

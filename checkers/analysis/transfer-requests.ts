@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from './collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_INFO, ENDED_OK } from './operations.js';
 import { clientRepliesOf, isDefiniteErrorReply, type ObservedReply } from './replies.js';

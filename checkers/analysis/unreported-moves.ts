@@ -1,6 +1,6 @@
 import { holdersOf } from '../../src/history/groups.js';
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from './collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from './event-index.js';
 import { nodeAt } from './incarnations.js';
 import { type MigrationRequest, migrationRequestsOf } from './migration-requests.js';

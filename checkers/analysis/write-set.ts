@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { firstAbove } from './numbers.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { oncePerHistory } from './once-per-history.js';
 
 /**

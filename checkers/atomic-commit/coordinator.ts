@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../analysis/collections.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';

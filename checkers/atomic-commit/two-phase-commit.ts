@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { isAlive, nodeAt } from '../analysis/incarnations.js';

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
-import { firstAbove } from '../analysis/numbers.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import { formatBrokenAssumption } from '../core/preconditions.js';

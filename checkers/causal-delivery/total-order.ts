@@ -1,4 +1,4 @@
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import type { ApplicationDeliveries } from './deliveries.js';

@@ -1,4 +1,4 @@
-import { addIfAbsent, appendCompact } from '../analysis/collections.js';
+import { addIfAbsent, appendCompact } from '../../src/support/collections.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import {
   formatDifferingValues,

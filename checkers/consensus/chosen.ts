@@ -1,4 +1,4 @@
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { txAt } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import {

@@ -1,4 +1,4 @@
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import {
   formatDifferingValues,

@@ -1,4 +1,4 @@
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { formatPaxosValue } from '../analysis/paxos-fields.js';
 import { step } from '../core/findings.js';

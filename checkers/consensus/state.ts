@@ -1,9 +1,9 @@
 import type { ConsensusSpec } from '../../src/history/consensus-spec.js';
 import { holdersOf } from '../../src/history/groups.js';
 import type { History } from '../../src/history/history.js';
-import { appendCompact, getOrCreate } from '../analysis/collections.js';
+import { appendCompact, getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { firstAbove } from '../analysis/numbers.js';
 import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import {
   createInstanceMap,

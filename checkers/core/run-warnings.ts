@@ -1,7 +1,7 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { didYouMean } from '../../src/support/did-you-mean.js';
-import { getOrCreate } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';

@@ -1,5 +1,5 @@
 import type { WorkloadOperation } from '../../src/history/workload-log.js';
-import { firstAbove } from '../analysis/numbers.js';
+import { firstAbove } from '../../src/support/numbers.js';
 
 /** The values from `min` to `max`, inclusive. */
 export interface CounterRange {

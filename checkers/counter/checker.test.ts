@@ -1,9 +1,9 @@
+import { sum } from '../../src/support/numbers.js';
 import {
   generateWorkload,
   type RandomObject,
   type RandomOperation,
 } from '../../test/support/checkers/random-workloads.js';
-import { sum } from '../analysis/numbers.js';
 import { counter } from './checker.js';
 import { findReachableSums } from './final-values.js';
 

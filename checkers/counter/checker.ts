@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
 import type { WorkloadOperation } from '../../src/history/workload-log.js';
+import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { sum } from '../analysis/numbers.js';
 import {
   type FinalPhase,
   findFinalPhase,

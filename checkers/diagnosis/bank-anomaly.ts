@@ -1,9 +1,9 @@
 import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { getOrCreate } from '../analysis/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { sum } from '../analysis/numbers.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { accountSumsOf, acknowledgedBalance } from '../analysis/open-bank/account-sums.js';
 import {

@@ -1,6 +1,6 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../analysis/collections.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';

@@ -1,6 +1,6 @@
 import type { ConsensusSpec } from '../../src/history/consensus-spec.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import {
   type ObservedBallot,

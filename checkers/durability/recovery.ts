@@ -1,4 +1,4 @@
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation, incarnationEndKindsOf, nodeAt } from '../analysis/incarnations.js';
 import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
 import { type ReportedPosting, reportedPostingsOf } from '../analysis/postings.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { addIfAbsent, appendCompact, getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { addIfAbsent, appendCompact, getOrCreate, groupByKey } from '../analysis/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, isAlive, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';

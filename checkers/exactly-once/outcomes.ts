@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { finalReadsOf, type OutcomeReply } from '../analysis/final-reads.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { migrationRequestsOf } from '../analysis/migration-requests.js';

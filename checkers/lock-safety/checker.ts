@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, isAlive, runMilestonesOf } from '../analysis/incarnations.js';
 import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';

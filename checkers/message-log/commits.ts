@@ -1,4 +1,4 @@
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { firstEntryFrom, formatLogMessage, logCallStep, type ObservedLog, observationStep } from './logs.js';
 import type { LogOperations } from './operations.js';

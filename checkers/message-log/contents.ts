@@ -1,5 +1,5 @@
 import type { ValueToken } from '../../src/history/transactions/tokens.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate, groupByKey } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import {
   firstEntryFrom,

@@ -1,6 +1,6 @@
 import { harnessOf } from '../../src/history/event.js';
 import type { Header } from '../../src/history/header.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import {

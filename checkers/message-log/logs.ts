@@ -1,5 +1,5 @@
 import { formatToken, type TokenTable, type ValueToken } from '../../src/history/transactions/tokens.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 import type { LogCall, LogOperations } from './operations.js';

@@ -1,4 +1,4 @@
-import { sum } from '../analysis/numbers.js';
+import { sum } from '../../src/support/numbers.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import type { BalanceChange, ExpectedBalance } from './balance.js';
 import type { MoneyContext } from './context.js';

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { rowsOfKind } from '../analysis/event-index.js';
-import { sum } from '../analysis/numbers.js';
 import { observedBalancesOf } from '../analysis/observed-balances.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { parseTransferTerms } from '../analysis/transfer-requests.js';

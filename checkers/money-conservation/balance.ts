@@ -1,6 +1,6 @@
 import { HARNESS } from '../../src/history/event.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { hasSubsetSum, subsetSums } from '../../src/support/subset-sum.js';
-import { addIfAbsent } from '../analysis/collections.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { type Explanation, step } from '../core/findings.js';
 import { firstUntoleratedRestart } from '../core/preconditions.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../analysis/collections.js';
-import { firstAbove } from '../analysis/numbers.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
 import { balanceChangeOf, type TransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
 

@@ -1,4 +1,4 @@
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { step } from '../core/findings.js';
 import type { MoneyContext, TransferDecision } from './context.js';

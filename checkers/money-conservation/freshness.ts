@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { isAlive } from '../analysis/incarnations.js';
-import { firstAbove } from '../analysis/numbers.js';
 import { localObservedBalancesOf, type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import type { TransferRequest } from '../analysis/transfer-requests.js';

@@ -1,8 +1,8 @@
 import { BANK_LEVELS, bankLevelOf } from '../../src/history/bank-consistency.js';
+import { addIfAbsent } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { addIfAbsent } from '../analysis/collections.js';
 import { hasEndedUnsettled } from '../analysis/final-reads.js';
-import { sum } from '../analysis/numbers.js';
 import { accountSumsOf, acknowledgedBalance, findUnreachableBalance } from '../analysis/open-bank/account-sums.js';
 import { type BankCall, limitsOf, openBankOf, type ReadCall } from '../analysis/open-bank/calls.js';
 import { areStampsConfirmed } from '../analysis/open-bank/evidence.js';

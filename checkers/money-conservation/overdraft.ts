@@ -1,4 +1,4 @@
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';

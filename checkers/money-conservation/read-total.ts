@@ -1,4 +1,4 @@
-import { sum } from '../analysis/numbers.js';
+import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type Explanation, step } from '../core/findings.js';
 import type { MoneyContext } from './context.js';

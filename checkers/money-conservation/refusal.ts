@@ -1,4 +1,4 @@
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { observedBalancesOf } from '../analysis/observed-balances.js';
 import { lastRepliesOf } from '../analysis/replies.js';
 import { step, withCause } from '../core/findings.js';

@@ -1,6 +1,6 @@
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { type FinalBalance, type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
-import { sum } from '../analysis/numbers.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-outcomes.js';
 import { balanceChangeOf, rejectedAt } from '../analysis/transfer-requests.js';

@@ -1,12 +1,12 @@
 import { HARNESS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { collapseRanges } from '../../src/support/collapse-ranges.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
-import { groupByKey } from '../analysis/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { liveNodesOf } from '../analysis/incarnations.js';
-import { sum } from '../analysis/numbers.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-outcomes.js';
 import { balanceChangeOf } from '../analysis/transfer-requests.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, parseIntegerAt } from '../../src/history/json/field-scanner.js';
-import { addIfAbsent, appendCompact, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, appendCompact, getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate, groupByKey } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { isAlive, nodeAt } from '../analysis/incarnations.js';
 import { type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';

@@ -1,8 +1,8 @@
 import type { History } from '../../src/history/history.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { firstAbove, sum } from '../../src/support/numbers.js';
 import { hasSubsetSum } from '../../src/support/subset-sum.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
-import { firstAbove, sum } from '../analysis/numbers.js';
 import { type ObservedBalance, observedBalancesOf } from '../analysis/observed-balances.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { postingKeyOf, reportedPostingsOf } from '../analysis/postings.js';

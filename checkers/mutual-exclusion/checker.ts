@@ -1,7 +1,7 @@
 import { createHappensBefore } from '../../src/history/happens-before.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History, Process } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';

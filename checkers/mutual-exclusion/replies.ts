@@ -1,5 +1,5 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, createConsumptionCursor } from '../analysis/consumption.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';

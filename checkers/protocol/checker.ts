@@ -1,6 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';

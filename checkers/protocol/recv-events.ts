@@ -1,5 +1,5 @@
 import { findUnreportedReceives } from '../../src/history/consumption.js';
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import { type FindingsBuilder, step } from '../core/findings.js';

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { appendCompact } from '../analysis/collections.js';
+import { appendCompact } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf } from '../analysis/operations.js';

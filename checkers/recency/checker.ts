@@ -1,6 +1,6 @@
 import type { RecencySpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { isOpenBank } from '../analysis/open-bank/calls.js';
 import { checkBankFreshness } from '../analysis/open-bank/freshness.js';
 import { clientOperationsOf } from '../analysis/operations.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { getOrCreate, groupByKey } from '../analysis/collections.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { isOpenBank } from '../analysis/open-bank/calls.js';

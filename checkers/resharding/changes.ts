@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent } from '../analysis/collections.js';
+import { addIfAbsent } from '../../src/support/collections.js';
 import { observedBalancesOf } from '../analysis/observed-balances.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';

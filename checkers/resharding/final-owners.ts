@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { formatMigration } from '../analysis/migration-requests.js';

@@ -1,4 +1,4 @@
-import { groupByKey } from '../analysis/collections.js';
+import { groupByKey } from '../../src/support/collections.js';
 import { formatIncarnation, isAlive, lastRestoresOf, runMilestonesOf } from '../analysis/incarnations.js';
 import { formatMigration } from '../analysis/migration-requests.js';
 import { type FindingsBuilder, step, withCause } from '../core/findings.js';

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { getOrCreate } from '../analysis/collections.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { nodeAt } from '../analysis/incarnations.js';

@@ -1,9 +1,9 @@
 import type { History } from '../../src/history/history.js';
-import { groupByKey } from '../analysis/collections.js';
+import { groupByKey } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { formatMigration } from '../analysis/migration-requests.js';
-import { firstAbove } from '../analysis/numbers.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { untrackedAccountsOf } from '../analysis/unreported-moves.js';

@@ -1,6 +1,6 @@
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 import { formatMigration } from '../analysis/migration-requests.js';
-import { firstAbove } from '../analysis/numbers.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { untrackedAccountsOf } from '../analysis/unreported-moves.js';
 import { type FindingsBuilder, step } from '../core/findings.js';

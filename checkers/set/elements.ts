@@ -1,7 +1,7 @@
 import type { ValueToken } from '../../src/history/transactions/tokens.js';
 import type { WorkloadOperation } from '../../src/history/workload-log.js';
-import { getOrCreate } from '../analysis/collections.js';
-import { firstAbove } from '../analysis/numbers.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { firstAbove } from '../../src/support/numbers.js';
 
 /** What a history shows about one element of a set. */
 export interface SetElement {

@@ -1,6 +1,6 @@
 import { ERROR_CODES } from '../../src/history/error-codes.js';
+import { firstAbove, sum } from '../../src/support/numbers.js';
 import { isAlive } from '../analysis/incarnations.js';
-import { firstAbove, sum } from '../analysis/numbers.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { step } from '../core/findings.js';
 import type { SnapshotContext } from './analysis.js';

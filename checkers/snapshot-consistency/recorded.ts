@@ -1,7 +1,7 @@
 import { parseValueAt } from '../../src/history/json/field-scanner.js';
-import { addIfAbsent, getOrCreate } from '../analysis/collections.js';
+import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
-import { sum } from '../analysis/numbers.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { formatTransfer } from '../analysis/transfer-requests.js';
 import { step } from '../core/findings.js';

@@ -1,4 +1,4 @@
-import { sum } from '../analysis/numbers.js';
+import { sum } from '../../src/support/numbers.js';
 
 /** A model of a bank with FIFO channels, driven by a script's commands. */
 export interface ScriptModel {

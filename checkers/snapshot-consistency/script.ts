@@ -1,6 +1,6 @@
 import type { SnapshotSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { sum } from '../analysis/numbers.js';
+import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { safetyRules } from '../core/checker.js';
 import { type FindingsBuilder, step } from '../core/findings.js';

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { getOrCreate } from '../analysis/collections.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { type Checker, type Findings, livenessRules } from '../core/checker.js';

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../checkers/analysis/collections.js';
 import type { Checker, Findings, TimeBudget } from '../../checkers/core/checker.js';
 import { createFindings, uncheckedFindings, unsupportedFindings } from '../../checkers/core/findings.js';
 import { linearizability } from '../../checkers/linearizability/checker.js';
@@ -7,6 +6,7 @@ import { checkPartitions } from '../../checkers/linearizability/report-partition
 import type { TimedOp } from '../../checkers/linearizability/search.js';
 import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
+import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, type ModelCall } from './guard-model.js';
 import { UsageError } from './usage-error.js';

@@ -1,6 +1,6 @@
+import { getOrCreate } from '../../../src/support/collections.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { hasSubsetSum } from '../../../src/support/subset-sum.js';
-import { getOrCreate } from '../collections.js';
-import { firstAbove } from '../numbers.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { type BalanceLimit, changeBy, openBankOf, type TransferCall } from './calls.js';
 

@@ -1,6 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import { rowsOfKind } from '../event-index.js';
 import { finalReadsOf } from '../final-reads.js';
 import { oncePerHistory } from '../once-per-history.js';

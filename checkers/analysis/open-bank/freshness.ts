@@ -1,8 +1,8 @@
 import { BANK_LEVELS, bankLevelOf } from '../../../src/history/bank-consistency.js';
 import { HARNESS } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
-import { getOrCreate } from '../collections.js';
 import { type AccountSum, accountSumsOf, addToSum, EMPTY_SUM, findUnreachableBalance } from './account-sums.js';
 import { type BankCall, changeBy, limitsOf, openBankOf, type TransferCall } from './calls.js';
 import { areStampsConfirmed } from './evidence.js';

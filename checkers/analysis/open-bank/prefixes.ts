@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { firstAbove } from '../numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { accountSumsOf, acknowledgedBalance } from './account-sums.js';
 import { type BankCall, changeBy, limitsOf, openBankOf, type TransferCall } from './calls.js';
 import { findMovements } from './subsets.js';

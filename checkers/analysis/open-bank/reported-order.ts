@@ -1,6 +1,6 @@
+import { getOrCreate } from '../../../src/support/collections.js';
 import { createMinHeap } from '../../../src/support/min-heap.js';
 import type { Explanation } from '../../core/findings.js';
-import { getOrCreate } from '../collections.js';
 import type { BankCall } from './calls.js';
 import { callStep, formatCallResult, formatTransferCall } from './format.js';
 import { type Counter, formatStamps } from './stamps.js';

@@ -1,6 +1,6 @@
+import { addIfAbsent } from '../../../src/support/collections.js';
 import type { Findings } from '../../core/checker.js';
 import { createFindings } from '../../core/findings.js';
-import { addIfAbsent } from '../collections.js';
 import { formatIncarnation } from '../incarnations.js';
 import { operationNoun } from '../transfer-requests.js';
 import { type SessionAnalysis, writerOf } from './log.js';

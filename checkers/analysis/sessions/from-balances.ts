@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../collections.js';
-import { firstAbove } from '../numbers.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { clientOperationsOf, ENDED_FAIL } from '../operations.js';
 import { parseTransferTerms } from '../transfer-requests.js';
 import { packWriteId } from '../write-set.js';

@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { getOrCreate } from '../collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import { clientOperationsOf } from '../operations.js';
 import { isSequenceNumber } from '../write-set.js';
 import type { ResultDecoder } from './steps.js';

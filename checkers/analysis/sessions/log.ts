@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../../src/history/json/interner.js';
-import { firstAbove } from '../numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { oncePerHistory } from '../once-per-history.js';
 import { type ClientOperations, clientOperationsOf, ENDED_OK } from '../operations.js';
 import { hasExtraWrite } from '../write-set.js';

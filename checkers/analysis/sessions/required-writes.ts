@@ -1,4 +1,4 @@
-import { firstAbove } from '../numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { hasExtraWrite, unpackWriteId } from '../write-set.js';
 import type { SessionAnalysis } from './log.js';
 import type { SessionReadState, SessionStep, WriteId } from './steps.js';

@@ -1,8 +1,8 @@
 import type { History } from '../../../src/history/history.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import type { Findings } from '../../core/checker.js';
 import { step } from '../../core/findings.js';
 import { finalReadsOf } from '../final-reads.js';
-import { firstAbove } from '../numbers.js';
 import { parseWriteSet, unpackWriteId, withExtraWrite } from '../write-set.js';
 import {
   createSessionFindings,

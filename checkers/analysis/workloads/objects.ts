@@ -7,7 +7,7 @@ import {
   type WorkloadLog,
   type WorkloadOperation,
 } from '../../../src/history/workload-log.js';
-import { groupByKey } from '../collections.js';
+import { groupByKey } from '../../../src/support/collections.js';
 import { recordedWorkloadLogOf } from './recorded.js';
 
 /** One set, counter or ID generator. Objects with different keys are independent. */

@@ -1,4 +1,4 @@
-import { firstAbove, sum } from '../../analysis/numbers.js';
+import { firstAbove, sum } from '../../../src/support/numbers.js';
 import { type BankLedger, isFullRead, type ObservationEntry, type TransferEntry } from './ledger.js';
 import { isExactBalance, maxBalance, minBalance } from './model.js';
 

@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
+import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { nodeAt } from '../../analysis/incarnations.js';
-import { sum } from '../../analysis/numbers.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
 import { type Explanation, step, withCause } from '../../core/findings.js';
 import { explainStaleRead } from '../../diagnosis/stale-read.js';

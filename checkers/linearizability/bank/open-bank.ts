@@ -1,5 +1,5 @@
 import type { History } from '../../../src/history/history.js';
-import { firstAbove } from '../../analysis/numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { type BankCall, openBankOf } from '../../analysis/open-bank/calls.js';
 import { bankEvidenceOf } from '../../analysis/open-bank/evidence.js';
 import { explainReplayError, replayCalls, sortByStamps } from '../../analysis/open-bank/reported-order.js';

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import type { SequentialModel, TimedOp } from '../search.js';
 import { createTransitionTable, type SearchMeter } from './transitions.js';
 

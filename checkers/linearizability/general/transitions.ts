@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import type { SequentialModel } from '../search.js';
 
 /** The work that a search has done since it last yielded, and the memory that it keeps until it ends. */

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import type { PartitionSearch, SearchProgress } from '../partition.js';
 import type { LinearizationFailure } from '../search.js';
 import { type Configuration, linearizedOrderOf, type SearchSpace } from './space.js';

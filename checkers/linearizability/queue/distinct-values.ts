@@ -1,4 +1,4 @@
-import { firstAbove } from '../../analysis/numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import type { TimedOp } from '../search.js';
 import type { QueueOp } from './model.js';
 import { pairQueueCalls, type QueueViolation, type Stay } from './stays.js';

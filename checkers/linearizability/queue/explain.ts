@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
-import { groupByKey } from '../../analysis/collections.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { type Explanation, step } from '../../core/findings.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';

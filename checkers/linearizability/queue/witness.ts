@@ -1,5 +1,5 @@
 import { createMinHeap } from '../../../src/support/min-heap.js';
-import { firstAbove } from '../../analysis/numbers.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { NEVER_DEQUEUED, type Stay } from './stays.js';
 
 /** A dequeue finds the queue empty just after the event `time`, when no value is certain to be in it. */

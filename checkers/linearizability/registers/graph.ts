@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 
 /** The completion time of an indeterminate call, and any other time that never comes. */
 export const NEVER = Number.POSITIVE_INFINITY;

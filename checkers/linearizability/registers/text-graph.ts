@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import type { TimedOp } from '../search.js';
 import { createGraphBuilder, type GraphBuilder, type RegisterEffect, UNREAD_VALUE, type ValueGraph } from './graph.js';
 import type { RegisterOp } from './model.js';

@@ -1,6 +1,6 @@
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { createVersionTable, internKey, internVersion } from '../../../src/history/transactions/version-table.js';
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 
 /** Indexes of the operations, on one value or two, that show that a register is not linearizable. */
 export type ZoneConflict = readonly number[];

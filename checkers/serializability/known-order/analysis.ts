@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../analysis/collections.js';
+import { getOrCreate } from '../../../src/support/collections.js';
 import type { SearchBudget } from '../../core/search-budget.js';
 import { type DependencyGraph, EDGE_TYPE } from '../graph/dependency-graph.js';
 import { type ClientOrder, clientOrderOf, ISOLATION_LEVELS, type IsolationLevel, type LevelFamily } from '../levels.js';

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../checkers/analysis/collections.js';
+import { getOrCreate } from '../../support/collections.js';
 import type { TransferSet } from './input-parser.js';
 import type { ClusterOutputLine } from './output-line.js';
 import { transferTupleKey } from './transfer-tuple.js';

@@ -1,7 +1,7 @@
-import { addIfAbsent, groupByKey } from '../../../checkers/analysis/collections.js';
-import { sum } from '../../../checkers/analysis/numbers.js';
 import { type ReportedPosting, reportedPostingsOf } from '../../../checkers/analysis/postings.js';
 import type { History } from '../../history/history.js';
+import { addIfAbsent, groupByKey } from '../../support/collections.js';
+import { sum } from '../../support/numbers.js';
 
 /**
  * Computes the bank's money from the postings that nodes report. Returns each event at which the sum changes, with the

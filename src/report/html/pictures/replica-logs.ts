@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../../checkers/analysis/collections.js';
 import { rowsOfKind, txAt } from '../../../../checkers/analysis/event-index.js';
 import { nodeAt } from '../../../../checkers/analysis/incarnations.js';
 import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
@@ -14,6 +13,7 @@ import type { Violation } from '../../../../checkers/core/verdict.js';
 import { type PaxosTrace, paxosTraceOf, transactionNamedBy } from '../../../../checkers/diagnosis/paxos-trace.js';
 import { holdersOf } from '../../../history/groups.js';
 import type { History } from '../../../history/history.js';
+import { getOrCreate } from '../../../support/collections.js';
 import { renderFigure } from './figure.js';
 import { type LogEntry, type LogSlot, renderLogTable } from './log-table.js';
 
