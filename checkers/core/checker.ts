@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { UserError } from '../../src/support/user-error.js';
 import type { Coverage, UncheckedRule, Violation } from './verdict.js';
 
 /** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
@@ -75,7 +76,7 @@ export interface Findings {
 }
 
 /** An invalid check request: an unknown checker, an invalid option, or a custom checker of the wrong shape. */
-export class CheckerError extends Error {
+export class CheckerError extends UserError {
   constructor(message: string) {
     super(message);
     this.name = 'CheckerError';

@@ -1,7 +1,8 @@
 import { didYouMean } from '../support/did-you-mean.js';
+import { UserError } from '../support/user-error.js';
 
 /** An invalid command line or API call. The message states what is wrong and how to fix it. */
-export class UsageError extends Error {
+export class UsageError extends UserError {
   constructor(message: string) {
     super(message);
     this.name = 'UsageError';

@@ -1,4 +1,5 @@
 import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
+import { UserError } from '../support/user-error.js';
 
 /**
  * The interface that every fault implements. Each fault has its own file and an entry in registry.ts. Faults are pure:
@@ -137,7 +138,7 @@ export interface FaultTargets {
 }
 
 /** A fault entry is invalid for this scenario. The message states what was expected. */
-export class FaultError extends Error {
+export class FaultError extends UserError {
   constructor(
     message: string,
     /** Path of the offending value, relative to the fault's entry. */

@@ -1,4 +1,5 @@
 import { maskPasswords } from '../support/redact.js';
+import { UserError } from '../support/user-error.js';
 
 /** One error in a scenario file, with its position. */
 export interface ScenarioProblem {
@@ -18,7 +19,7 @@ export interface ScenarioProblem {
 }
 
 /** Thrown for an invalid scenario. Holds all its errors in file order. */
-export class ScenarioError extends Error {
+export class ScenarioError extends UserError {
   constructor(readonly problems: readonly ScenarioProblem[]) {
     super(formatScenarioProblems(problems));
     this.name = 'ScenarioError';

@@ -1,5 +1,6 @@
 import type { EventLine } from '../history/event.js';
 import type { History } from '../history/history.js';
+import { UserError } from '../support/user-error.js';
 
 /** An assignment input or output: its file name, for use in messages, and its content. */
 export interface AssignmentFile {
@@ -103,7 +104,7 @@ export interface RecordedEvents {
 }
 
 /** An error in an assignment input or output. The message starts with file:line. */
-export class AssignmentInputError extends Error {
+export class AssignmentInputError extends UserError {
   constructor(
     file: string,
     line: number,

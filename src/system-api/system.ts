@@ -2,6 +2,7 @@ import type { CustomChecker } from '../../checkers/core/custom-checker.js';
 import type { ClientOperation } from '../clients/operation.js';
 import type { Group, Header, SystemSpec } from '../history/header.js';
 import type { NodeProgram } from '../node-api/program.js';
+import { UserError } from '../support/user-error.js';
 import type { AssignmentFile, AssignmentInput, AssignmentPrinter, InputSettings } from './assignment.js';
 import type { Prompt } from './prompt.js';
 
@@ -130,7 +131,7 @@ export interface Mutant<Config = Record<string, unknown>> {
 }
 
 /** An invalid system configuration. `path` locates the offending value within `config`. */
-export class ConfigError extends Error {
+export class ConfigError extends UserError {
   constructor(
     message: string,
     readonly path: readonly (string | number)[] = [],

@@ -1,8 +1,10 @@
+import { UserError } from '../../support/user-error.js';
+
 /**
  * A history cannot be read or written, and the user must fix it. The message gives the location, the problem and a
  * hint.
  */
-export class HistoryError extends Error {
+export class HistoryError extends UserError {
   constructor(
     /** The file name, or a label such as "standard input". */
     readonly file: string,
