@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { createSupersededReadTest } from '../../src/history/superseded-reads.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { runMilestonesOf } from './incarnations.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
@@ -70,7 +71,7 @@ export const finalReadsOf = oncePerHistory((history) => {
     if (operations.ending[i] === ENDED_OK && isLinearizable) final.linearizable.push({ invoke: row, row: end });
     // A read that only confirms a dump may time out in a correct system.
     if (typeof node !== 'string' || (isLinearizable && dumps.size > 0)) continue;
-    const isSystemsOwn = spec.open === true || (requestType !== 'dump' && requestType !== 'outcome');
+    const isSystemsOwn = !traitsOf(spec).hasStandardFinalRead || (requestType !== 'dump' && requestType !== 'outcome');
     final.operations.push(i);
     const before = dumps.get(node);
     const isNextPage = before !== undefined && before.rows.length > 0 && !before.isComplete;

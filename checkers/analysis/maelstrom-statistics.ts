@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { stableLatencies } from '../set/stable-latency.js';
 import { rowsOfKind } from './event-index.js';
@@ -52,7 +53,7 @@ export const maelstromStatisticsOf: (history: History) => MaelstromStatistics = 
 export function reportedStatisticsOf(history: History): MaelstromStatistics | undefined {
   const { spec, scenario } = history.header;
   const hasTargets = (scenario as { targets?: unknown } | null)?.targets !== undefined;
-  return spec.maelstrom === true || hasTargets ? maelstromStatisticsOf(history) : undefined;
+  return traitsOf(spec).reportsMessageStatistics || hasTargets ? maelstromStatisticsOf(history) : undefined;
 }
 
 function countOutcomes(history: History): Pick<MaelstromStatistics, 'operations' | 'byOperation'> {

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { crossClusterTransactionsOf, firstCommitAction, votersOf } from '../atomic-commit/two-phase-commit.js';
 import { rowsOfKind, txAt } from './event-index.js';
@@ -346,7 +347,7 @@ function* findSectionEvents(history: History): Iterable<Omission> {
     for (const row of withoutEvent(history, kind, sendsOfType(history, type), 'request')) {
       const number = history.body(row).request;
       // The messages of a user's own protocol need not carry the number.
-      if (number === undefined && history.header.spec.open) continue;
+      if (number === undefined && !traitsOf(history.header.spec).prescribesProtocol) continue;
       yield { kinds: [kind], node: nodeAt(history, row), proof: `sent ${type} for request ${number} (event ${row})` };
     }
 }

@@ -1,5 +1,6 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
@@ -105,8 +106,8 @@ function remedyFor(
   if (reason === 'bad-evidence') return undefined;
   // No evidence is missing if the reason names the flag that resolves it.
   if (reason === 'ambiguous' && why.includes('; pass --')) return undefined;
-  if (reason === 'unsupported' && misplaced && spec.maelstrom) return undefined;
-  if (reason === 'unsupported' && misplaced && spec.open && system !== 'bank')
+  if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;
+  if (reason === 'unsupported' && misplaced && traitsOf(spec).hasOwnOperations && system !== 'bank')
     return 'adapt the system file to this check (see docs/own-system.md), or remove the check';
   if (reason === 'unsupported' && misplaced)
     return host === 'import' ? undefined : `remove this check, because it does not apply to ${system}`;

@@ -1,6 +1,7 @@
 import { type CallLog, callLogOf } from '../../src/history/call-log.js';
 import type { History } from '../../src/history/history.js';
 import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog, objectLogOf } from '../../src/history/object-log.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import { TX_OUTCOME } from '../../src/history/transactions/model.js';
 import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
@@ -73,7 +74,7 @@ function check(history: History, { model }: Record<string, unknown>, timeLimit?:
     if (result.violations.length === 0 || history.header.spec.totals === undefined) return result;
     return { ...result, warnings: [...(result.warnings ?? []), adviseOnJepsenBank(history.header)] };
   }
-  if (log === undefined && history.header.spec.open && Object.hasOwn(OBJECT_KINDS, String(model)))
+  if (log === undefined && traitsOf(history.header.spec).hasOwnOperations && Object.hasOwn(OBJECT_KINDS, String(model)))
     return checkRecordedObjects(history, model as ObjectKind, timeLimit);
   if (log === undefined) {
     const why = model === undefined ? 'no model was given' : `the history has no operations on a ${model}`;

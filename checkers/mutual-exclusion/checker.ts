@@ -1,6 +1,7 @@
 import { createHappensBefore } from '../../src/history/happens-before.js';
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History, Process } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -67,7 +68,8 @@ function check(history: History): Findings {
   const why = whySectionsAreHidden(history, spec.mutualExclusion, state.reporting, silent);
   if (why !== undefined) state.unjudged(Object.keys(mutualExclusion.rules), 'unsupported', why);
   for (const type of spec.mutualExclusion.guards?.messages ?? [])
-    if (spec.open && history.typeOf(type) < 0) state.warn(`no node sent the guarded message "${type}"`);
+    if (traitsOf(spec).allowsUndeclaredNames && history.typeOf(type) < 0)
+      state.warn(`no node sent the guarded message "${type}"`);
   const outstanding = checkStuck(state);
   const { contended } = state;
   const entered = reader.sections.filter((section) => section.entered !== undefined).length;
@@ -201,7 +203,8 @@ function checkGuardedWork(state: State, row: number): void {
   if (!state.reporting.has(participant)) return void state.silent.add(participant);
   const name = formatIncarnation(history, process);
   // A user's operations have no tx. In a built-in system, a request without one could repeat any earlier transfer.
-  const request = history.header.spec.open && history.ref[row] >= 0 ? history.ref[row] : undefined;
+  const request =
+    traitsOf(history.header.spec).hasOwnOperations && history.ref[row] >= 0 ? history.ref[row] : undefined;
   const since = purpose !== 'answer' ? undefined : tx >= 0 ? requestedAt.get(tx) : request;
   const last = latest.get(participant);
   if (purpose === 'guarded' && !reader.isInside(process)) {

@@ -1,5 +1,6 @@
 import type { MutualExclusionSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 
@@ -14,7 +15,7 @@ export function whySectionsAreHidden(
   silent: ReadonlySet<string>,
 ): string | undefined {
   if (silent.size > 0) return `${[...silent].join(', ')} used the critical section but did not report entering it`;
-  if (spec.guards !== undefined || !history.header.spec.open) return undefined;
+  if (spec.guards !== undefined || !traitsOf(history.header.spec).hasOwnOperations) return undefined;
   // In a user's system without guards, any operation may need the critical section.
   const replies = clientRepliesOf(history).filter(({ row }) => history.types[history.type[row]] !== 'error');
   const serving = new Set(replies.map(({ row }) => nodeAt(history, row)));

@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import { formatIncarnation, runMilestonesOf } from '../analysis/incarnations.js';
@@ -61,7 +62,7 @@ function check(history: History): Findings {
     // An indefinite error also counts as a reply.
     else if (ending[i] !== ENDED_INFO || replyRows.get(i)! <= end[i]) counts.answered++;
     else if (isDisturbed(invoke[i], end[i])) counts.disturbed++;
-    else if (history.header.spec.maelstrom) timeouts.push(i);
+    else if (traitsOf(history.header.spec).toleratesErrors) timeouts.push(i);
     else if (untolerated === undefined && end[i] < lastNodeEvent) reportUnanswered(findings, i, replyRows.get(i));
   }
   if (timeouts.length > 0) warnOfTimeouts(findings, timeouts);
@@ -161,7 +162,7 @@ function checkEndOfRun({ history, violation, unjudged, warn }: FindingsBuilder):
     );
   for (const { row, node, requestType, why } of unanswered) {
     const what = FINAL_REQUEST_NAMES.get(requestType) ?? `"${requestType}" request`;
-    if (history.header.spec.maelstrom) warn(`${node} did not reply to the final ${what}`);
+    if (traitsOf(history.header.spec).toleratesErrors) warn(`${node} did not reply to the final ${what}`);
     else
       violation(
         'silent',

@@ -3,6 +3,7 @@ import { NODE_KINDS } from '../../src/history/event.js';
 import type { MessageSpec, SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { type BodyShape, compileShape, matchesShape } from '../../src/history/json/body-shape.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { createAjv, isCertainlyValid } from '../../src/support/schema-fast-path.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { isRequestedAmount } from './request-terms.js';
@@ -115,7 +116,7 @@ function createValidator(schema: object) {
       if (matchesShape(shape, history.bodyBytes(row), history.bodyStart(row))) return undefined;
     }
     const body = history.body(row);
-    const path = history.header.spec.open ? undefined : findUnsafeNumber(body, '');
+    const path = traitsOf(history.header.spec).allowsAnyNumber ? undefined : findUnsafeNumber(body, '');
     if (path !== undefined) return `the number at ${path} is not an integer below 2^53`;
     const fields = isClosed ? withoutEnvelope(body) : body;
     if (interpreted === COMPILE_THRESHOLD || !isCertainlyValid(fields, schema as Record<string, unknown>)) {

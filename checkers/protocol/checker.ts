@@ -1,5 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
@@ -69,7 +70,7 @@ function scan(history: History): { findings: Findings } & Pick<State, 'defects' 
     counts.publications++;
     checkOrderHeaders(state, row, node);
     if (v === 'node') onEvent(state, row, node, k);
-    else if (k === 'send') (state.spec.maelstrom ? onMaelstromMessage : onMessage)(state, row, node);
+    else if (k === 'send') (traitsOf(state.spec).hasStrictEnvelopes ? onMessage : onMaelstromMessage)(state, row, node);
     else {
       const to = history.participants[history.to[row]];
       const summary = `${node} ${describeGarbled(to, history.why(row))}`;
@@ -80,7 +81,7 @@ function scan(history: History): { findings: Findings } & Pick<State, 'defects' 
     }
   }
   warnOnReusedIds(state);
-  if (!history.header.spec.maelstrom) checkContradictoryReplies(state);
+  if (traitsOf(history.header.spec).hasStrictEnvelopes) checkContradictoryReplies(state);
   checkRecvEvents(state);
   return { findings: state.done(counts), defects: state.defects, incompleteReplies: state.incompleteReplies };
 }
@@ -161,7 +162,8 @@ function onMessage(state: State, row: number, node: string): void {
   const to = history.participants[history.to[row]] ?? '';
   const role = state.roles[history.to[row]] ?? 'unknown';
   const message = contract.messages.get(type);
-  const isInternal = spec.open && role === 'node' && history.processes[history.process[row]].role === 'node';
+  const isInternal =
+    traitsOf(spec).allowsUndeclaredNames && role === 'node' && history.processes[history.process[row]].role === 'node';
   // The nodes of an open system may also forward a client's request, or its reply, unchanged.
   const isUnlisted = message === undefined && spec.listsAllMessages === true;
   if (isInternal && !isUnlisted && (message?.from !== 'node' || message.to !== 'node')) {
@@ -172,9 +174,9 @@ function onMessage(state: State, row: number, node: string): void {
   const sendStep = () => step(`${node} sends ${type} to ${to}`, row);
   const report = (rule: string, summary: string) => violation(rule, `${node} sent ${summary}.`, sendStep());
   counts.messages++;
-  if (!spec.open) state.messageIds[history.process[row]].push(history.msgId[row]);
+  if (traitsOf(spec).prescribesProtocol) state.messageIds[history.process[row]].push(history.msgId[row]);
   checkEnvelope(state, row, problem, () => `${node} sent ${to} a message of type "${type}"`);
-  if (message === undefined && spec.open && role === 'unknown')
+  if (message === undefined && traitsOf(spec).allowsUndeclaredNames && role === 'unknown')
     return report('direction', `a message of type "${type}" to ${to}, which is neither a node nor a client`);
   if (message === undefined) {
     noteDefect(state, row, `a message of the unknown type "${type}"`, () => ({
@@ -227,7 +229,7 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   const { history, spec, violation, contract, counts } = state;
   counts.events++;
   const schema = contract.events.get(kind);
-  if (schema === undefined && spec.open) return;
+  if (schema === undefined && traitsOf(spec).allowsUndeclaredNames) return;
   if (schema === undefined) {
     noteDefect(state, row, `an event of the unknown kind "${kind}"`, () => ({
       events: [kind, ...Object.keys(spec.events)],

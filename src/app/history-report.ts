@@ -6,6 +6,7 @@ import type { Verdict } from '../../checkers/core/verdict.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { History } from '../history/history.js';
 import { comparedValuesOf, importWarningsOf, skippedWriteOf } from '../history/import/warnings.js';
+import { traitsOf } from '../history/traits.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
 import { type CheckSelection, LEVEL_CHECKER, selectChecks } from './check-selection.js';
@@ -119,6 +120,8 @@ function isAllStdio({ scenario, nodes, spec }: History['header']): boolean {
   const recorded = (scenario as { nodes?: Entry & Record<string, Entry> } | null)?.nodes;
   return nodes.every((id) => {
     const run = recorded?.[id]?.run ?? recorded?.run;
-    return run?.transport === undefined ? spec.maelstrom && run?.command !== undefined : run.transport === 'stdio';
+    return run?.transport === undefined
+      ? traitsOf(spec).defaultTransport === 'stdio' && run?.command !== undefined
+      : run.transport === 'stdio';
   });
 }

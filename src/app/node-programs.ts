@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { traitsOf } from '../history/traits.js';
 import { findMissingScript, searchPathFolders, whyNotRunnable } from '../hosts/process/executable-check.js';
 import { isSystemCommand } from '../run/open-system.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -55,7 +56,7 @@ export function ensureNodeCommandRunnable(command: readonly string[], flag: 'nod
 }
 
 function noProgramError({ name, node, spec }: System, id: string): UsageError {
-  if (spec.maelstrom)
+  if (traitsOf(spec).defaultTransport === 'stdio')
     return new UsageError(
       `${id} has no program to run, because ${name} has no built-in node. Pass your Maelstrom node with --node COMMAND, or set "nodes: {run: {command: [...]}}" in the scenario. Example nodes are in ${join(PACKAGE_ROOT, 'examples', 'maelstrom')}.`,
     );

@@ -1,3 +1,4 @@
+import { traitsOf } from '../history/traits.js';
 import { TRANSPORTS, type Transport } from '../node-api/transport.js';
 import { withClientCommand, withNodeCommand, withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -27,11 +28,12 @@ export function createScenarioOverride(overrides: RunOverrides): (scenario: Scen
   const clientCommand = client === undefined ? undefined : splitCommand(client, '--client');
   return (scenario) => {
     const seeded = seed === undefined ? scenario : withSeed(scenario, seed);
-    if (mix === true && scenario.definition.spec.open && scenario.nodes.slice(1).some(({ run }) => !('command' in run)))
+    const traits = traitsOf(scenario.definition.spec);
+    if (mix === true && !traits.prescribesProtocol && scenario.nodes.slice(1).some(({ run }) => !('command' in run)))
       throw new UsageError(
         `--mix cannot be used here. ${scenario.system} does not specify the messages between nodes, so your node and the reference implementation would not understand each other.`,
       );
-    if (clientCommand !== undefined && scenario.definition.spec.maelstrom)
+    if (clientCommand !== undefined && !traits.allowsClientPrograms)
       throw new UsageError(`--client cannot be used here. ${scenario.system} has only Maelstrom's built-in clients.`);
     const ids = mix === true ? [scenario.nodes[0]!.id] : undefined;
     const withNodes = nodeCommand === undefined ? seeded : withNodeCommand(seeded, nodeCommand, ids, transport);

@@ -1,5 +1,6 @@
 import { ID_PATTERN, type NewEvent } from '../history/event.js';
 import type { LazyJson } from '../history/json/lazy-json.js';
+import type { SystemTraits } from '../history/traits.js';
 import { type Envelope, payloadBytes } from '../node-api/envelope.js';
 import type { Packet } from './links.js';
 import { scanPayload } from './payload.js';
@@ -36,11 +37,7 @@ export interface PublicationIntakeOptions {
   participants: readonly string[];
   nodes: readonly string[];
   background: readonly string[];
-  /** See SystemSpec.open. */
-  isOpen?: boolean | undefined;
-  /** See SystemSpec.maelstrom. */
-  isMaelstrom?: boolean | undefined;
-  services?: readonly string[] | undefined;
+  traits: SystemTraits;
   now(): number;
   record(event: NewEvent): void;
 }
@@ -49,9 +46,9 @@ export interface PublicationIntakeOptions {
 const UNTYPED = 'untyped';
 
 export function createPublicationIntake(options: PublicationIntakeOptions): PublicationIntake {
-  const { now, record, isOpen = false, isMaelstrom = false } = options;
+  const { now, record, traits } = options;
   const nodes = new Set(options.nodes);
-  const servers = new Set([...nodes, ...(options.services ?? [])]);
+  const servers = new Set([...nodes, ...traits.services]);
   const background = new Set(options.background);
   /** The number of publications, by participant and incarnation. */
   const counts = new Map(options.participants.map((id) => [id, new Map<number, number>()]));
@@ -68,21 +65,24 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
       const seq = nextSeq(from, incarnation);
       const envelope = payload instanceof Uint8Array ? undefined : payload;
       // Maelstrom's clients ignore what they do not wait for, so a node may send them anything as well.
-      const isInternal = isMaelstrom ? servers.has(from) : isOpen && nodes.has(from) && nodes.has(to);
+      const isInternal = traits.hasStrictEnvelopes
+        ? traits.allowsUndeclaredNames && nodes.has(from) && nodes.has(to)
+        : servers.has(from);
       const info =
         (envelope && scanFields(envelope.body, 'message')) ??
         scanPayload(payloadBytes(payload), 'message', isInternal ? UNTYPED : undefined);
       // An open system may use fractions, large numbers and `msg_id: null`. Its schemas decide what clients accept.
-      if (isOpen) info.problem = undefined;
+      if (traits.allowsAnyNumber) info.problem = undefined;
       if (info.malformed !== undefined) {
         record({ ...malformedPayloadEvent(info, payloadBytes(payload)), node: from, life: incarnation, seq, to });
         return undefined;
       }
       const type = info.type!;
       // Maelstrom gives these fields no meaning, so a node may use them for its own purposes.
-      if (isMaelstrom) info.tx = info.clock = undefined;
+      if (!traits.hasStrictEnvelopes) info.tx = info.clock = undefined;
       // Maelstrom does not check the sender, and nodes rely on that to forward a client's request.
-      const isSrcKept = info.src === from || (isMaelstrom && servers.has(to) && counts.has(info.src ?? ''));
+      const isSrcKept =
+        info.src === from || (!traits.hasStrictEnvelopes && servers.has(to) && counts.has(info.src ?? ''));
       record({
         v: 'relay',
         k: 'send',
@@ -97,7 +97,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
         tx: info.tx,
         claimedSeq: claimedSeqOf(order, seq),
         seen: seenOf(order),
-        why: isMaelstrom ? undefined : findPublicationProblem(info, order, from, to),
+        why: traits.hasStrictEnvelopes ? findPublicationProblem(info, order, from, to) : undefined,
         body: envelope?.body ?? info.body,
       });
       const isEnvelopeKept = envelope !== undefined || (isSrcKept && info.dest === to);
@@ -121,7 +121,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
       const seq = nextSeq(node, incarnation);
       const lazy = payload instanceof Uint8Array ? undefined : payload;
       const info = (lazy && scanFields(lazy, 'event')) ?? scanPayload(payloadBytes(payload), 'event');
-      if (isOpen) info.problem = undefined;
+      if (traits.allowsAnyNumber) info.problem = undefined;
       if (order.malformed !== undefined) info.malformed = order.malformed;
       if (info.malformed === undefined && !ID_PATTERN.test(info.kind!)) {
         info.malformed = `the event kind ${JSON.stringify(info.kind!.slice(0, 40))} is not a valid identifier`;

@@ -1,8 +1,8 @@
 import type { FaultTargets, NodeAction, PlannedFault } from '../faults/fault.js';
 import type { OutsideFaults } from '../faults/outside-plan.js';
-import { HARNESS } from '../history/event.js';
 import type { ScopedRole } from '../history/groups.js';
 import type { LazyJson } from '../history/json/lazy-json.js';
+import { type SystemTraits, traitsOf } from '../history/traits.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Timer } from '../node-api/program.js';
 import { type ConditionWatcher, createConditionWatcher } from './conditions.js';
@@ -15,7 +15,7 @@ import { createRoleTracker } from './roles.js';
 import { createPacketRouter } from './router.js';
 import { startService } from './services/service-host.js';
 
-export interface RelayOptions extends ReceiverOptions {
+export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'services'> {
   seed: number;
   clients: readonly string[];
   network: BaselineNetwork;
@@ -27,10 +27,7 @@ export interface RelayOptions extends ReceiverOptions {
   outsideTargets?: FaultTargets['outside'];
   /** Message types, such as heartbeats, that do not keep the system from settling. */
   background: readonly string[];
-  /** See SystemSpec.open. */
-  isOpen?: boolean | undefined;
-  /** See SystemSpec.maelstrom. */
-  isMaelstrom?: boolean | undefined;
+  traits?: SystemTraits;
   /** The message types that the system's spec defines. If absent, no type is unknown. */
   knownTypes?: ReadonlySet<string>;
   /** The roles that faults may name in place of a node. */
@@ -80,31 +77,22 @@ export interface Relay
 const LONG_DELAY = 1e9;
 
 export function createRelay(options: RelayOptions): Relay {
-  const {
-    seed,
-    nodes,
-    clients,
-    now,
-    schedule,
-    record,
-    harness = HARNESS,
-    services = [],
-    isMaelstrom = false,
-  } = options;
+  const { seed, nodes, clients, now, schedule, record, traits = traitsOf(undefined) } = options;
+  const { harness, services } = traits;
   const participants = [...nodes, ...clients, ...services, harness];
   const roles = createRoleTracker(options.roles ?? {});
   const injector = createFaultInjector(options.faults, seed, {
     now,
     schedule,
     record,
-    targets: { nodes, clients, outside: options.outsideTargets, partitionsDrop: isMaelstrom },
+    targets: { nodes, clients, outside: options.outsideTargets, partitionsDrop: traits.partitionsDrop },
     outside: options.outside,
     roles,
     onFaultEnd: () => router.resume(),
     apply: options.applyFault,
   });
   const watcher = createConditionWatcher(roles);
-  const intake = createPublicationIntake({ ...options, participants });
+  const intake = createPublicationIntake({ ...options, participants, traits });
   const serviceHandlers = new Map(
     services.map((name) => [name, startService(name, seed, (to, reply) => relay.publish(name, 1, to, reply, {}))]),
   );
@@ -150,7 +138,7 @@ export function createRelay(options: RelayOptions): Relay {
         if (from !== harness && to !== harness) activityCount++;
       }
       if (options.knownTypes?.has(packet.type) === false && nodes.includes(from)) lastUnknownType = packet.due;
-      if (isMaelstrom && to !== harness) receivers.admitServers(from);
+      if (services.length > 0 && to !== harness) receivers.admitServers(from);
       router.route(packet);
       watcher.onSend(packet);
     },

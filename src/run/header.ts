@@ -1,5 +1,6 @@
-import { ADMIN_CLIENT, MAELSTROM_HARNESS, MAELSTROM_SERVICES } from '../history/event.js';
+import { ADMIN_CLIENT } from '../history/event.js';
 import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
+import { traitsOf } from '../history/traits.js';
 import { usesStdio } from '../node-api/transport.js';
 import { conditionsOf } from '../scenario/conditions.js';
 import type { PlannedNode, Scenario } from '../scenario/scenario.js';
@@ -18,6 +19,7 @@ export function createRunHeader(
 ): Header {
   const nodes = scenario.nodes.map((node) => node.id);
   const groups = system.groups?.(scenario.config, nodes);
+  const { harness, services } = traitsOf(system.spec);
   return {
     touchstone: 'history',
     format: groups === undefined ? HISTORY_FORMAT : GROUPED_HISTORY_FORMAT,
@@ -32,7 +34,7 @@ export function createRunHeader(
     ...(groups && { groups }),
     nodes,
     clients: [...scenarioClients(scenario), ...(hasAdminClient(scenario) ? [ADMIN_CLIENT] : [])],
-    ...(system.spec.maelstrom && { harness: MAELSTROM_HARNESS, services: [...MAELSTROM_SERVICES] }),
+    ...(services.length > 0 && { harness, services: [...services] }),
     seed: scenario.seed,
     checks: scenario.checks,
     conditions: conditionsOf(scenario),

@@ -56,7 +56,7 @@ export interface SupervisorPorts {
   /** The sender of `init`. The default is `harness`. */
   harness?: string;
   /** Whether stdio nodes get `init` without `config` and `seed`, as Maelstrom sends it. */
-  isMaelstrom?: boolean | undefined;
+  omitsConfig?: boolean | undefined;
   config: Record<string, unknown>;
   seed: number;
   /** How long a node may take to reply to `init`, in ns. */
@@ -167,7 +167,7 @@ export function createSupervisor(ports: SupervisorPorts): Supervisor {
     const body = createLazyJson({
       type: 'init',
       msg_id: ports.clients.has(id) ? (incarnation - 1) * MSG_IDS_PER_INCARNATION : nodeMsgId,
-      ...(ports.isMaelstrom && isStdio(id) ? ids : init),
+      ...(ports.omitsConfig && isStdio(id) ? ids : init),
     });
     relay.publish(harness, 1, id, { src: harness, dest: id, body }, {});
   }

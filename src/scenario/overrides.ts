@@ -1,3 +1,4 @@
+import { traitsOf } from '../history/traits.js';
 import { type Transport, usesStdio } from '../node-api/transport.js';
 import { redactUrls } from '../support/redact.js';
 import type { Scenario } from './scenario.js';
@@ -19,9 +20,12 @@ export function withNodeCommand(
 ): Scenario {
   const isReplaced = (id: string): boolean => ids?.includes(id) ?? true;
   const inheritsStdio = scenario.nodes.some((node) => isReplaced(node.id) && usesStdio(node.run));
-  const isMaelstrom = scenario.definition.spec.maelstrom === true;
-  const chosen = transport ?? (inheritsStdio || isMaelstrom ? 'stdio' : 'nats');
-  const run = { command: [...command], ...((chosen === 'stdio' || isMaelstrom) && { transport: chosen }) };
+  const { defaultTransport } = traitsOf(scenario.definition.spec);
+  const chosen = transport ?? (inheritsStdio ? 'stdio' : defaultTransport);
+  const run = {
+    command: [...command],
+    ...((chosen === 'stdio' || defaultTransport === 'stdio') && { transport: chosen }),
+  };
   // The source is recorded in the history.
   const recorded = { run: { ...run, command: command.map(redactUrls) } };
   const declared = (documentOf(scenario).nodes ?? {}) as { count?: number; ids?: string[] };

@@ -34,6 +34,12 @@ export const BANS: readonly Ban[] = [
     words: /\bMath\s*\.\s*(?!(abs|ceil|clz32|floor|imul|max|min|round|sign|sqrt|trunc|fround|LN2|PI)\b)\w+/,
     instead: 'exact arithmetic: these functions may differ from one machine to the next',
   },
+  {
+    // The exceptions define a system, or offer Maelstrom's workloads by name.
+    files: /^(?!src\/(history\/traits\.|scenario\/system-file\/|cli\/(maelstrom\/|commands\/init\.)))(src|checkers)\//,
+    words: /\bspec\s*\??\.\s*(maelstrom|open)\b/,
+    instead: 'a named trait from traitsOf(spec)',
+  },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
     files: /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,

@@ -1,5 +1,6 @@
 import type { Header } from '../../../src/history/header.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { rowsOfKind } from '../event-index.js';
 import { finalReadsOf } from '../final-reads.js';
@@ -10,7 +11,7 @@ import { type Stamps, stampsIn } from './stamps.js';
 
 /** Whether the history is of `system: bank`, or of a system that extends it. Only its replies to clients are known. */
 export function isOpenBank({ spec }: Header): boolean {
-  return spec.open === true && spec.totals !== undefined;
+  return !traitsOf(spec).prescribesProtocol && spec.totals !== undefined;
 }
 
 interface Call {

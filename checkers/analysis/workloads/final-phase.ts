@@ -1,5 +1,6 @@
 import { harnessOf } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { traitsOf } from '../../../src/history/traits.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
 import { whyNoFinalState } from '../../core/preconditions.js';
 import { nodeAt } from '../incarnations.js';
@@ -35,7 +36,7 @@ export function findFinalPhase(history: History, { log, operations, ofKey }: Wor
   if (hasMarkedFinalRead(operations)) {
     candidates = candidates.filter(({ isMarkedFinal }) => isMarkedFinal);
     hadTime = 'yes';
-  } else if (history.header.spec.open) {
+  } else if (!traitsOf(history.header.spec).hasStandardFinalRead) {
     // In a run of an open system, only the harness waits for convergence before it reads.
     const gap = whyNoFinalState(history)?.[1] ?? 'the system has no "finalRead", so its final state was not read';
     return { reads: [], hadTime: 'no', gap };

@@ -6,6 +6,7 @@ import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import { parseDuration } from '../../node-api/duration.js';
 import type { BenchmarkFigures } from '../../report/benchmark/figures.js';
 import { flattenBenchmarkFigures, formatBenchmarkFigures } from '../../report/benchmark/render.js';
@@ -126,7 +127,7 @@ function renderResults(figures: BenchmarkFigures, history: History, width: numbe
   const counters = computeNodeCounters(history);
   const table = [
     'Counters per node, including the warm-up:',
-    ...formatNodeCounters(counters, width, history.header.spec.open).map(escapeTerminal),
+    ...formatNodeCounters(counters, width, !traitsOf(history.header.spec).prescribesProtocol).map(escapeTerminal),
   ];
   const lines = formatBenchmarkFigures(figures);
   return {

@@ -1,11 +1,10 @@
 import { findPromptCommand, promptLineError, promptUsageError } from '../../assignments/prompt-line.js';
 import type { ClientOperation } from '../../clients/operation.js';
+import { traitsOf } from '../../history/traits.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import type { AssignmentOperation, AssignmentPrinter } from '../../system-api/assignment.js';
 import type { Prompt, PromptCommand } from '../../system-api/prompt.js';
 import type { System } from '../../system-api/system.js';
-
-const DEFAULT_NODES = ['n1', 'n2', 'n3'];
 
 interface ArgumentSchema {
   type?: string | string[];
@@ -36,7 +35,7 @@ export function createOperationPrompt(system: System): Prompt {
   };
   return {
     commands: [...commands, doCommand],
-    defaultCluster: { nodes: system.spec.maelstrom ? ['n0', 'n1', 'n2'] : DEFAULT_NODES, config: {} },
+    defaultCluster: { nodes: [0, 1, 2].map((i) => `n${traitsOf(system.spec).firstNodeNumber + i}`), config: {} },
     open: (cluster) => ({
       parse(line) {
         const typed = splitValues(line);

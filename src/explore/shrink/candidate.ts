@@ -1,3 +1,4 @@
+import { traitsOf } from '../../history/traits.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { isSystemCommand, systemLocator } from '../../run/open-system.js';
 import { withClientCommand } from '../../scenario/overrides.js';
@@ -116,7 +117,7 @@ function nodesOf(nodes: readonly PlannedNode[], system: System): ScenarioFields 
   const others = nodes.filter((_, i) => serialized[i] !== mostCommon);
   const run: NodeRun = JSON.parse(mostCommon);
   const isDefault = system.node === undefined ? 'reference' in run : isSystemCommand(system, run);
-  const isNamed = system.spec.maelstrom === true && nodes.some(({ id }, i) => id !== `n${i}`);
+  const isNamed = traitsOf(system.spec).allowsNodeNames && nodes.some(({ id }, i) => id !== `n${i}`);
   return {
     ...(isNamed ? { ids: nodes.map(({ id }) => id) } : { count: nodes.length }),
     ...(!isDefault && { run: runOf(run) }),

@@ -1,6 +1,7 @@
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { traitsOf } from '../../history/traits.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatThroughput } from '../benchmark/render.js';
 import { measurePacedThroughput } from '../benchmark/throughput.js';
@@ -180,7 +181,7 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
 /** Formats the throughput of a workload with a rate. A benchmark has metrics, and prints them itself. */
 function formatPace({ metrics }: Report, history: History, layout: TextLayout): string[] {
   // Errors are ordinary results in Maelstrom's workloads, so successes per second would understate the rate.
-  if (history.header.spec.maelstrom) return [];
+  if (traitsOf(history.header.spec).toleratesErrors) return [];
   const throughput = metrics === undefined ? measurePacedThroughput(history) : undefined;
   return throughput === undefined ? [] : wrapText('  ', 4, `throughput: ${formatThroughput(throughput)}`, layout, 2);
 }

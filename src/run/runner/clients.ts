@@ -2,6 +2,7 @@ import type { ClientProcess } from '../../clients/client-process.js';
 import { accountEntriesOf, accountsInArguments } from '../../clients/operation.js';
 import { type ClientSession, createSession, type OperationRequest } from '../../clients/session.js';
 import { ADMIN_CLIENT, harnessOf } from '../../history/event.js';
+import { traitsOf } from '../../history/traits.js';
 import type { Relay } from '../../network/relay.js';
 import type { EndedOperation } from '../../system-api/system.js';
 import { hasAdminClient } from '../header.js';
@@ -127,7 +128,7 @@ function createBuiltInSession(run: RunContext, relay: Relay, client: string, nex
     started: relay.started,
     stopped: relay.stopped,
     placement: run.placement.of(client),
-    acceptsAnyReplier: run.system.spec.open,
+    acceptsAnyReplier: traitsOf(run.system.spec).acceptsAnyReplier,
     nextMsgId,
   });
 }

@@ -3,6 +3,7 @@ import { createMsgIdCounter } from '../../clients/session.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
 import { harnessOf } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
+import { traitsOf } from '../../history/traits.js';
 import { createRelay } from '../../network/relay.js';
 import { STDIO_INIT_MSG_ID } from '../../node-api/transport.js';
 import { createFailureDetector, formatSilentSince } from '../failure-detector.js';
@@ -30,16 +31,16 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
   const { seed, limits } = scenario;
   const { now, schedule } = host;
   const processClients = scenario.client === undefined ? [] : scenarioClients(scenario);
-  const isMaelstrom = run.system.spec.maelstrom;
+  const traits = traitsOf(run.system.spec);
   const harness = harnessOf(header);
   const stdioNodes = stdioNodesOf(scenario);
-  const nextHarnessMsgId = createMsgIdCounter(stdioNodes.size > 0 || isMaelstrom ? STDIO_INIT_MSG_ID + 1 : 1);
+  const nextHarnessMsgId = createMsgIdCounter(
+    stdioNodes.size > 0 || traits.defaultTransport === 'stdio' ? STDIO_INIT_MSG_ID + 1 : 1,
+  );
 
   const relay = createRelay({
     seed,
-    harness,
-    services: header.services,
-    isMaelstrom,
+    traits,
     nodes: header.nodes,
     clients: header.clients,
     processClients,
@@ -49,8 +50,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     outsideTargets: outsideTargetsOf(scenario.outside),
     mayAddFaults: scenario.live !== undefined,
     background: run.system.spec.background,
-    isOpen: run.system.spec.open,
-    ...(!run.system.spec.open && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
+    ...(!traits.allowsUndeclaredNames && { knownTypes: new Set(messageContractOf(run.system.spec).messages.keys()) }),
     roles: rolesOf(header),
     now,
     schedule,
@@ -76,7 +76,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
   });
   const supervisor = createSupervisor({
     harness,
-    isMaelstrom,
+    omitsConfig: !traits.sendsConfigInInit,
     stdioNodes,
     awaitedRequest: (node, incarnation) => setup.awaitedRequest(node, incarnation) ?? 'init',
     nodes: header.nodes,
@@ -107,7 +107,7 @@ export function createRunComponents(run: RunContext, events: RunComponentEvents)
     run.abort,
     elapsedSeconds,
   );
-  const floodLimit = isMaelstrom ? createFloodLimit(header.nodes.length, now, stopFlood) : undefined;
+  const floodLimit = traits.limitsFloods ? createFloodLimit(header.nodes.length, now, stopFlood) : undefined;
   /** The other nodes would keep the flood going, so the whole run ends. */
   function stopFlood(node: string, why: string): void {
     record({ v: 'run', k: 'misbehaved', node, life: supervisor.incarnationOf(node), why });

@@ -2,6 +2,7 @@ import type { ClientProcess } from '../../clients/client-process.js';
 import type { NodeAction } from '../../faults/fault.js';
 import { HARNESS, harnessOf } from '../../history/event.js';
 import { createLazyJson } from '../../history/json/lazy-json.js';
+import { traitsOf } from '../../history/traits.js';
 import type { HostListener } from '../../hosts/host.js';
 import { scanPayload } from '../../network/payload.js';
 import type { OrderClaims } from '../../network/publication.js';
@@ -103,7 +104,7 @@ export function deliverMessage(
     clientProcess.replyDelivered(inReplyTo, type);
     return run.host.deliver(to, incarnation, delivery, payload);
   }
-  const message = run.system.spec.maelstrom ? decodeExactMessage(payload) : decodeMessage(payload);
+  const message = traitsOf(run.system.spec).hasExactIntegers ? decodeExactMessage(payload) : decodeMessage(payload);
   if (to !== harnessOf(run.header)) clients.sessions.get(to)?.receive(message);
   else if (message.body.type === 'init_ok') {
     const { src, body } = message;

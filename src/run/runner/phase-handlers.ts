@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { findMigrationOperation } from '../../clients/migration.js';
 import { ADMIN_CLIENT } from '../../history/event.js';
 import type { Recorder } from '../../history/recorder.js';
+import { traitsOf } from '../../history/traits.js';
 import type { ClientDriver, DriverContext } from '../drivers/driver.js';
 import { hasAdminClient } from '../header.js';
 import { createResharder, type Resharder } from '../resharding/resharder.js';
@@ -126,7 +127,7 @@ const finalReads: PhaseHandler = {
     const { finalRead, spec } = run.system;
     if (finalRead !== undefined)
       return readInRounds(run, components, createRoundReader(run, components, finalRead, active.isSettled));
-    if (spec.open) return run.advanceTo('stopping');
+    if (!traitsOf(spec).hasStandardFinalRead) return run.advanceTo('stopping');
     // Built-in nodes in the simulator never stall, and the default `quiet` covers their timers.
     let mayRepeat = run.host.kind !== 'sim' || run.scenario.nodes.some((node) => 'command' in node.run);
     if (mayRepeat) run.scheduleTimeout(run.host.now() + run.scenario.limits.settle, () => (mayRepeat = false));

@@ -22,8 +22,8 @@ export interface KnownNames extends FaultTargets {
   /** The system's message types and local event kinds. Both are empty if the system is unknown. */
   messages: readonly string[];
   events: readonly string[];
-  /** True if nodes may also use types and kinds of their own. See SystemSpec.open. */
-  isOpen?: boolean | undefined;
+  /** True if nodes may also use types and kinds of their own. */
+  allowsUndeclaredNames?: boolean | undefined;
   /** True if role names cannot be checked, because they depend on a configuration that has errors. */
   areRolesUnknown: boolean;
   host: unknown;
@@ -200,7 +200,7 @@ function resolveEventTrigger(
   }
   const event = when.event as string;
   const node = when.node as string | undefined;
-  if (!names.isOpen && names.events.length > 0 && !names.events.includes(event)) {
+  if (!names.allowsUndeclaredNames && names.events.length > 0 && !names.events.includes(event)) {
     document.report({ path: [...path, 'event'], ...unknownNameFields('local event', event, names.events) });
   }
   const nodes = [...names.nodes, ...(names.aliases ?? [])];
@@ -213,7 +213,7 @@ function resolveEventTrigger(
 function resolvePattern(document: ScenarioDocument, names: KnownNames, raw: RawMap, path: FieldPath): MessagePattern {
   const pattern: MessagePattern = {};
   const participants = [...names.nodes, ...names.clients, ...(names.aliases ?? [])];
-  const valid = { message: names.isOpen ? [] : names.messages, from: participants, to: participants };
+  const valid = { message: names.allowsUndeclaredNames ? [] : names.messages, from: participants, to: participants };
   for (const key of ['message', 'from', 'to'] as const) {
     if (raw[key] === undefined) continue;
     const word = raw[key] as string;

@@ -1,3 +1,4 @@
+import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import type { Transport } from '../../node-api/transport.js';
 import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
@@ -10,11 +11,11 @@ type RawNodes = { count?: number; run?: RawRun } & Record<string, { run: RawRun 
 type RawRun = 'reference' | { mutant: string } | { command: string[]; transport?: Transport };
 
 /** Returns the node IDs. If the count is invalid, returns every possible ID to avoid follow-up errors. */
-export function resolveNodeIds(document: ScenarioDocument, isMaelstrom: boolean): string[] {
-  const named = resolveNamedNodes(document, isMaelstrom);
+export function resolveNodeIds(document: ScenarioDocument, traits: SystemTraits): string[] {
+  const named = resolveNamedNodes(document, traits);
   if (named !== undefined) return named;
   const { count = 3 } = (document.value.nodes ?? {}) as { count?: number };
-  const first = isMaelstrom ? 0 : 1;
+  const first = traits.firstNodeNumber;
   return Array.from({ length: document.isValid(['nodes']) ? count : MAX_SCENARIO_NODES }, (_, i) => `n${first + i}`);
 }
 
@@ -25,7 +26,7 @@ export function resolveNodes(
   system: Pick<System, 'node' | 'spec'> | undefined,
 ): PlannedNode[] {
   const defaultRun = system?.node;
-  const defaults = system?.spec.maelstrom ? { transport: 'stdio' as const } : {};
+  const defaults = traitsOf(system?.spec).defaultTransport === 'stdio' ? { transport: 'stdio' as const } : {};
   if (!document.isValid(['nodes'])) return ids.map((id) => ({ id, run: { reference: true } }));
   const raw = (document.value.nodes ?? {}) as RawNodes;
   for (const id of Object.keys(raw)) {

@@ -3,6 +3,7 @@ import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
 import { ADMIN_CLIENT, HARNESS, NODE_KINDS } from '../../history/event.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
+import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import { didYouMean } from '../../support/did-you-mean.js';
 import type { ConfigError, System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
@@ -28,8 +29,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const system = Object.hasOwn(registries.systems, String(value.system))
     ? registries.systems[String(value.system)]
     : undefined;
-  const isMaelstrom = system?.spec.maelstrom === true;
-  const nodes = resolveNodeIds(document, isMaelstrom);
+  const traits = traitsOf(system?.spec);
+  const nodes = resolveNodeIds(document, traits);
   const hasAdmin = hasResharding(document);
   const clients = [...resolveClientIds(document, nodes), ...(hasAdmin ? [ADMIN_CLIENT] : [])];
   const config = resolveConfig(document, system, nodes);
@@ -48,8 +49,8 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     areRolesUnknown: system?.groups !== undefined && groups === undefined,
     messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
     events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
-    isOpen: system?.spec.open,
-    partitionsDrop: isMaelstrom,
+    allowsUndeclaredNames: traits.allowsUndeclaredNames,
+    partitionsDrop: traits.partitionsDrop,
     host: value.host,
     outside: outsideTargetsOf(outside),
   };
@@ -85,7 +86,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     (config === undefined || system?.isDefaultCheck?.(check, config) !== false);
   const checkOptions = config && system?.checkOptionsFor?.(config);
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
-  const network = document.isValid(['network']) ? resolveNetwork(document, isMaelstrom) : undefined;
+  const network = document.isValid(['network']) ? resolveNetwork(document, traits) : undefined;
   const targets = resolveTargets(document, checks);
 
   // The title is recorded with the source, because a history does not keep the file's name.
@@ -176,10 +177,10 @@ function hasMisspelledSection(document: ScenarioDocument): boolean {
   return Object.keys(document.value).some((key) => didYouMean(key, ['workload', 'steps']) !== undefined);
 }
 
-function resolveNetwork(document: ScenarioDocument, isMaelstrom: boolean): Scenario['network'] {
+function resolveNetwork(document: ScenarioDocument, traits: SystemTraits): Scenario['network'] {
   const raw = (document.value.network ?? {}) as Partial<Record<string, unknown>>;
   const delay = resolveSpan(document, ['network', 'delay'], raw.delay);
-  const defaultOrder = isMaelstrom && !('constant' in delay) ? 'any' : 'fifo';
+  const defaultOrder = traits.delaysReorder && !('constant' in delay) ? 'any' : 'fifo';
   return {
     delay,
     order: (raw.order as 'fifo' | 'any' | undefined) ?? defaultOrder,

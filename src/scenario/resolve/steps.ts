@@ -1,7 +1,8 @@
 import { MIGRATION_FEATURE, type MigrationArguments } from '../../clients/migration.js';
 import { accountsInArguments } from '../../clients/operation.js';
-import { HARNESS, ID_PATTERN, MAELSTROM_HARNESS, MAELSTROM_SERVICES } from '../../history/event.js';
+import { ID_PATTERN } from '../../history/event.js';
 import type { Group } from '../../history/header.js';
+import { traitsOf } from '../../history/traits.js';
 import type { System } from '../../system-api/system.js';
 import type { ScenarioDocument } from '../document.js';
 import type { AllowedOutcome, OperationStep, ScenarioStep, ValueRule } from '../scenario.js';
@@ -108,7 +109,7 @@ function registerName({ document, names }: StepContext, name: string, path: Fiel
 function resolveOperation(context: StepContext, step: RawMap, path: FieldPath): OperationStep {
   const { document, system, nodes } = context;
   const client = step.client as string;
-  const reserved = system?.spec.maelstrom ? [HARNESS, MAELSTROM_HARNESS, ...MAELSTROM_SERVICES] : [HARNESS];
+  const reserved = traitsOf(system?.spec).reservedNames;
   if (reserved.includes(client) || nodes.includes(client)) {
     const message = reserved.includes(client) ? `"${client}" is a reserved name` : `"${client}" is a node`;
     document.report({

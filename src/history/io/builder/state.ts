@@ -1,6 +1,7 @@
 import { EVENT_KINDS } from '../../event.js';
 import type { Header } from '../../header.js';
 import type { Kind } from '../../history.js';
+import { traitsOf } from '../../traits.js';
 import { LineError } from '../errors.js';
 import { HISTORY_LIMITS } from '../limits.js';
 import * as K from '../parser/keys.js';
@@ -78,7 +79,7 @@ export function createColumnBuilder(header: Header, texts: TextStore): ColumnBui
     columns: createEventColumns(ROWS_PER_CLEAR),
     incarnations: createIncarnationTable(participants, header.nodes.length, header.services),
     replyIndex: createReplyIndex(),
-    clientRequests: header.spec.open ? new Map() : undefined,
+    clientRequests: traitsOf(header.spec).acceptsAnyReplier ? new Map() : undefined,
     texts,
     count: 0,
   };

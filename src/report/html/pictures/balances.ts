@@ -6,6 +6,7 @@ import { transferOutcomesOf } from '../../../../checkers/analysis/transfer-outco
 import { balanceChangeOf, rejectedAt, transferRequestsOf } from '../../../../checkers/analysis/transfer-requests.js';
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
+import { traitsOf } from '../../../history/traits.js';
 import { type ExpectedStep, type ReportedValue, renderBalanceChart } from './balance-chart.js';
 import { renderFigure } from './figure.js';
 
@@ -26,7 +27,7 @@ interface StatedBalance {
 /** Draws an account's expected balance, if the violation cites a balance that the clients' results do not explain. */
 export function renderBalancePicture(history: History, { events, summary }: Violation): string | undefined {
   const { accounts, spec } = history.header;
-  if (spec.open) return undefined;
+  if (!traitsOf(spec).prescribesProtocol) return undefined;
   const witness = new Set(events);
   const stated = readStatedBalances(history, witness);
   const cited = stated.filter(({ row }) => witness.has(row));
