@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { testWithLanguages } from '../../support/examples/languages.js';
 import { usePythonPrograms } from '../../support/examples/python-programs.js';
 
-const test = testWithLanguages('python');
+const test = testWithLanguages('python without nats-py');
 const { folder, printed } = usePythonPrograms();
 
 /** Runs `source` in the data folder, crashes the node, and returns the files that its next incarnation finds. */

@@ -1,8 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { PYTHON, testWithLanguages } from '../../support/examples/languages.js';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { testWithLanguages } from '../../support/examples/languages.js';
 import { usePythonPrograms } from '../../support/examples/python-programs.js';
 
-const test = testWithLanguages('python');
+const test = testWithLanguages('python without nats-py');
 const { printed, eventsOf } = usePythonPrograms();
 
 test('holds deliveries until the program subscribes, and yields them through `messages`', async () => {
@@ -78,13 +80,10 @@ test('passes on an invalid order header', async () => {
   expect(history).toContain('its Ts-Seq header is not an integer');
 });
 
-test('has the exception classes of the installed nats-py', async () => {
-  const listClasses = `
-import nats.errors, nats.aio.errors
-for module in nats.errors, nats.aio.errors:
-    for name, value in vars(module).items():
-        if isinstance(value, type):
-            print(name, value.__bases__[0].__name__, value('a', 'b', 1, None) if 'Slow' in name else value())`;
-  const real = execFileSync(PYTHON, ['-c', listClasses], { encoding: 'utf8' }).trim().split('\n');
-  expect(printed(`${listClasses}\nserve()`)).toEqual(expect.arrayContaining(real));
+// The recorded list is what this script prints with nats-py 2.17.0. The installed version, if any, plays no part.
+test('has the exception classes of nats-py', async () => {
+  const [script, recorded] = ['list-exceptions.py', 'exceptions.txt'].map((name) =>
+    readFileSync(join(PACKAGE_ROOT, 'test/contracts/python-link/testdata', name), 'utf8'),
+  );
+  expect(printed(`${script}\nserve()`).sort()).toEqual(recorded!.trim().split('\n').sort());
 });

@@ -4,7 +4,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testWithLanguages } from '../../support/examples/languages.js';
 import { LINKED_PYTHON, usePythonPrograms } from '../../support/examples/python-programs.js';
 
-const test = testWithLanguages('python');
+const test = testWithLanguages('python without nats-py');
 const { folder, write, run, printed, eventsOf } = usePythonPrograms();
 
 describe('event loop', () => {

@@ -12,7 +12,7 @@ import {
 
 const { simulate, runInRealTime } = useStdioPrograms();
 const PASSED = { violations: [], succeeded: STDIO_OPERATIONS, broken: undefined };
-const testPython = testWithLanguages('python');
+const testPython = testWithLanguages('python without nats-py');
 
 const PYTHON_STYLES = {
   'for line in sys.stdin': 'for line in sys.stdin: print(answer(line), flush=True)',

@@ -17,6 +17,8 @@ export const PYTHON =
 const missingReasons = {
   javascript: undefined,
   python: probeProgram('python3 with nats-py', PACKAGE_ROOT, PYTHON, '-c', 'import nats'),
+  /** Enough for a stdio node, and in the simulator, whose link replaces nats-py. */
+  'python without nats-py': probeProgram('python3', PACKAGE_ROOT, PYTHON, '-c', ''),
   go: probeProgram('go and its modules', GO_EXAMPLE, 'go', 'mod', 'download'),
 };
 

@@ -80,6 +80,10 @@ class AuthorizationError(Error):
     _message = 'authorization failed'
 
 
+class AuthenticationExpiredError(Error):
+    _message = 'authentication expired'
+
+
 class NoServersError(Error):
     _message = 'no servers available for connection'
 
