@@ -1,34 +1,20 @@
 import { execFile } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { splitCommand } from '../../../src/app/split-command.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+import { readRepositoryFile } from '../../../tools/lint/source-files.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';
 import { type CodeBlock, parseCodeBlocks } from '../../support/docs/code-blocks.js';
+import { MANUAL_PAGES } from '../../support/docs/pages.js';
 import { UPDATE_GOLDEN } from '../../support/golden.js';
 
 /**
  * These tests run the documentation. Each line of an `sh` block must exit with the code given after `# exit` (default
  * 0), and a `text` block that follows must equal the last command's output. UPDATE_GOLDEN=1 rewrites those blocks.
  */
-const PAGES = ['README.md', 'CONTRIBUTING.md', ...markdownIn('docs')];
-
-function markdownIn(folder: string): string[] {
-  return readdirSync(join(PACKAGE_ROOT, folder), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.md'))
-    .map((file) => `${folder}/${file}`);
-}
 
 /** A command line, its expected exit code, and its expected output if the page shows it. */
 interface Command {
@@ -75,8 +61,8 @@ function checkoutFor(page: string, blocks: readonly CodeBlock[]): string {
   return folder;
 }
 
-describe.each(PAGES)('%s', (page) => {
-  const text = readPage(page);
+describe.each(MANUAL_PAGES)('%s', (page) => {
+  const text = readRepositoryFile(page);
   const blocks = parseCodeBlocks(text);
   const commands = commandsOf(blocks).filter((command) => !isSetUp(command));
   let folder: string;
@@ -98,7 +84,7 @@ describe.each(PAGES)('%s', (page) => {
       else expect(out).toBe(shown);
     });
 
-  if (page === 'README.md')
+  if (page === 'docs/concepts.md')
     test('npm start prints the documented output, except for numbers and run IDs', async () => {
       const { scripts } = JSON.parse(readFileSync(join(PACKAGE_ROOT, 'package.json'), 'utf8')) as {
         scripts: { start: string };
@@ -107,20 +93,6 @@ describe.each(PAGES)('%s', (page) => {
       expect(code).toBe(0);
       expect(masked(out.replaceAll(`${folder}/`, ''))).toBe(masked(blocks.find(({ info }) => info === 'text')!.text));
     });
-});
-
-test.each([...PAGES, ...markdownIn('specs'), ...markdownIn('examples')])('the links in %s resolve', (page) => {
-  const links = [...readPage(page).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)];
-  const broken = links.filter(([, file, anchor]) => {
-    const target = file === '' ? page : join(dirname(page), file!);
-    return !existsSync(join(PACKAGE_ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
-  });
-  expect(broken.map(([link]) => link)).toEqual([]);
-});
-
-test('the README links to every page', () => {
-  const readme = readPage('README.md');
-  expect(PAGES.slice(1).filter((page) => !readme.includes(`](${page})`))).toEqual([]);
 });
 
 /** Runs a command line in `folder`. Touchstone runs in this process, because starting one takes longer than most commands. */
@@ -158,24 +130,10 @@ function masked(text: string): string {
     .trim();
 }
 
-function readPage(page: string): string {
-  return readFileSync(join(PACKAGE_ROOT, page), 'utf8');
-}
-
 function replaceInPage(page: string, before: string, after: string): void {
   writeFileSync(
     join(PACKAGE_ROOT, page),
-    readPage(page).replace(`\n${before}\`\`\``, () => `\n${after}\`\`\``),
-  );
-}
-
-/** Returns the anchors that GitHub generates for a page's headings. */
-function anchorsOf(page: string): string[] {
-  return [...readPage(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
-    heading!
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
+    readRepositoryFile(page).replace(`\n${before}\`\`\``, () => `\n${after}\`\`\``),
   );
 }
 

@@ -14,7 +14,9 @@ const blocks = repositoryFiles()
   );
 
 test('the documentation contains scenarios', () => {
-  expect(blocks.map(({ file }) => file)).toEqual(expect.arrayContaining(['README.md', 'specs/branch-bank/README.md']));
+  expect(blocks.map(({ file }) => file)).toEqual(
+    expect.arrayContaining(['docs/concepts.md', 'specs/branch-bank/README.md']),
+  );
 });
 
 test.each(blocks)('the scenario at $where meets its expectation', ({ file, text, where }) => {
