@@ -11,7 +11,7 @@ import {
   valuesDiffer,
 } from '../analysis/paxos-fields.js';
 import { accountActionsOf, reportedPostingsOf } from '../analysis/postings.js';
-import { step } from '../core/findings.js';
+import { type Diagnosis, nameCause, step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 import { skipForLostVote } from './lost-votes.js';
 import { checkChosenClaim } from './quorum.js';
@@ -148,11 +148,7 @@ export function checkPaxosAgreement(state: PaxosState): void {
   }
 }
 
-function explainDisagreement(
-  state: PaxosState,
-  chosen: VoteTally,
-  conflicting: VoteTally,
-): [string, ...ViolationStep[]] {
+function explainDisagreement(state: PaxosState, chosen: VoteTally, conflicting: VoteTally): Diagnosis {
   const { group, instance } = chosen;
   const [one, other] = formatDifferingValues(chosen.value, conflicting.value);
   const [before, after] = [formatBallot(chosen.ballot), formatBallot(conflicting.ballot)];
@@ -181,7 +177,7 @@ function explainDisagreement(
   const secondQuorum = isChosen(conflicting)
     ? [step(`a quorum votes for ${other} in ${after}`, ...conflicting.votes)]
     : [];
-  return [node === undefined ? summary : `${summary} Cause: ${cause}.`, votes, promised, proposal, ...secondQuorum];
+  return [nameCause(summary, node && cause), votes, promised, proposal, ...secondQuorum];
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { UserError } from '../../src/support/user-error.js';
-import type { Coverage, UncheckedRule, Violation } from './verdict.js';
+import type { Coverage, CoverageFacts, UncheckedRule, Violation } from './verdict.js';
 
 /** Checks one property of a history. `check` must be deterministic and must not modify its arguments. */
 export interface Checker {
@@ -68,6 +68,7 @@ export interface Findings {
   /** Replaces `Checker.needs`, for a history that by its nature exercises the checker in another way. */
   needs?: Checker['needs'];
   warnings?: string[];
+  facts?: CoverageFacts;
   /** Rules that could not be checked on this history. */
   unjudged?: UncheckedRule[];
   certificate?: unknown;

@@ -1,7 +1,15 @@
 import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import type { Checker, Findings } from './checker.js';
-import type { Coverage, UncheckedRule, UnknownReason, Violation, ViolationStep } from './verdict.js';
+import type {
+  Coverage,
+  CoverageFacts,
+  UncheckedCode,
+  UncheckedRule,
+  UnknownReason,
+  Violation,
+  ViolationStep,
+} from './verdict.js';
 import type { ViolationDetails } from './violation-details.js';
 
 /** At most this many violations are listed per rule. The rest are only counted. */
@@ -23,18 +31,51 @@ export function step(why: string, ...events: (number | undefined)[]): ViolationS
   return { why: present.length < 1 && events.length > 0 ? '' : why, events: present };
 }
 
+/** Creates the step of the operation whose result is impossible. Reports always show its events. */
+export function failingStep(why: string, ...events: (number | undefined)[]): ViolationStep {
+  return { ...step(why, ...events), isFailing: true };
+}
+
 /** The text of a violation or of its cause: a summary, followed by the steps that prove it. */
 export type Explanation = [summary: string, ...steps: ViolationStep[]];
 
-/**
- * Adds a cause to an explanation, if the cause is known. Its summary is appended as a sentence that starts with
- * "Cause:". Its steps go before the last step, which states the consequence.
- */
-export function withCause(cause: Explanation | undefined, ...[summary, ...steps]: Explanation): Explanation {
+/** A summary, with the facts that it states as data. */
+export interface AnnotatedSummary extends Pick<Violation, 'cause' | 'accounts' | 'isConsequence'> {
+  text: string;
+}
+
+/** A complete violation. Unlike an `Explanation`, it cannot become part of another one. */
+export type Diagnosis = [summary: string | AnnotatedSummary, ...steps: ViolationStep[]];
+
+/** Appends the sentence "Cause: ..." to a summary, if the cause is known. */
+export function nameCause(observed: string, cause: string | undefined, isLikely = false): AnnotatedSummary {
+  if (cause === undefined) return { text: observed };
+  const lead = `${endSentence(observed)} `;
+  return {
+    text: `${lead}${isLikely ? 'Likely cause' : 'Cause'}: ${endSentence(cause)}`,
+    cause: { text: truncateMessage(cause), isLikely, offset: lead.length },
+  };
+}
+
+/** Appends the sentence "Likely cause: ..." to a summary, if there is a guess. */
+export function nameLikelyCause(observed: string, cause: string | undefined): AnnotatedSummary {
+  return nameCause(observed, cause, true);
+}
+
+/** Adds a cause to an explanation, if the cause is known. Its steps go before the last step, which states the consequence. */
+export function withCause(cause: Explanation | undefined, ...[summary, ...steps]: Explanation): Diagnosis {
   if (cause === undefined) return [summary, ...steps];
   const [causeSummary, ...causeSteps] = cause;
-  const text = `${endSentence(summary)} Cause: ${endSentence(causeSummary)}`;
-  return [text, ...steps.slice(0, -1), ...causeSteps, ...steps.slice(-1)];
+  return [nameCause(summary, causeSummary), ...steps.slice(0, -1), ...causeSteps, ...steps.slice(-1)];
+}
+
+/** Records the accounts whose balances a violation is about. */
+export function withAccounts(accounts: string[], [summary, ...steps]: Diagnosis): Diagnosis {
+  return [{ ...annotate(summary), accounts }, ...steps];
+}
+
+function annotate(summary: Diagnosis[0]): AnnotatedSummary {
+  return typeof summary === 'string' ? { text: summary } : summary;
 }
 
 /** Appends a period, unless the text is empty or already ends a sentence. */
@@ -50,28 +91,31 @@ export function createFindings(history: History) {
   const perRule = new Map<string, number>();
   const unjudged: UncheckedRule[] = [];
   const warnings: string[] = [];
+  const facts: CoverageFacts = {};
 
   function lazyViolation(
     rule: string,
-    explain: () => Explanation,
+    explain: () => Diagnosis,
     describe?: (witness: readonly number[]) => ViolationDetails | undefined,
   ): void {
     const count = (perRule.get(rule) ?? 0) + 1;
     perRule.set(rule, count);
     if (count > MAX_LISTED_VIOLATIONS) return;
     const [summary, ...allSteps] = explain();
+    const { text, ...annotations } = annotate(summary);
     const steps = allSteps
       .filter(({ why }) => why !== '')
-      .map(({ why, events }) => ({ why: truncateMessage(why), events }));
+      .map(({ why, events, isFailing }) => ({ why: truncateMessage(why), events, ...(isFailing && { isFailing }) }));
     const events = sortedRows(steps.flatMap((one) => one.events));
     const details = describe?.(events);
     violations.push({
       rule,
-      summary: truncateMessage(summary),
+      summary: truncateMessage(text),
       vantage: leastTrustedSource(history, events),
       events,
       steps,
       ...(details && { details }),
+      ...annotations,
     });
   }
 
@@ -83,18 +127,18 @@ export function createFindings(history: History) {
      */
     reportedKeys: new Set<string>(),
     /** Reports a violation. Its witness is the union of the events of its steps. */
-    violation: (rule: string, summary: string, ...steps: ViolationStep[]) =>
-      lazyViolation(rule, () => [summary, ...steps]),
+    violation: (rule: string, ...diagnosis: Diagnosis) => lazyViolation(rule, () => diagnosis),
     /** Like `violation`, but builds the text lazily: `explain` and `describe` are not called for unlisted violations. */
     lazyViolation,
     /** Marks rules as not checked. If called again with the same rule and reason, the first `why` is kept. */
-    unjudged(rules: string | readonly string[], reason: UnknownReason, why: string): void {
+    unjudged(rules: string | readonly string[], reason: UnknownReason, why: string, code?: UncheckedCode): void {
       for (const rule of [rules].flat())
         if (!unjudged.some((u) => u.rule === rule && u.reason === reason))
-          unjudged.push({ rule, reason, why: truncateMessage(why) });
+          unjudged.push({ rule, reason, why: truncateMessage(why), ...(code && { code }) });
     },
-    /** Adds a warning, which does not affect the verdict. Duplicates are ignored. */
-    warn(warning: string): void {
+    /** Adds a warning, which does not affect the verdict. Duplicates are ignored. `stated` is its content as data. */
+    warn(warning: string, stated?: CoverageFacts): void {
+      Object.assign(facts, stated);
       if (!warnings.includes(warning)) warnings.push(warning);
     },
     /**
@@ -105,12 +149,17 @@ export function createFindings(history: History) {
       let total = 0;
       for (const [rule, count] of perRule) {
         total += count;
-        if (count > MAX_LISTED_VIOLATIONS)
-          warnings.push(`${rule}: ${count} violations, only the first ${MAX_LISTED_VIOLATIONS} are listed`);
+        if (count <= MAX_LISTED_VIOLATIONS) continue;
+        facts.totals = { ...facts.totals, [rule]: count };
+        warnings.push(`${rule}: ${count} violations, only the first ${MAX_LISTED_VIOLATIONS} are listed`);
       }
       violations.sort((a, b) => (a.events.at(-1) ?? -1) - (b.events.at(-1) ?? -1));
       const findings = { violations, counts: { ...counts, violations: total }, warnings, unjudged };
-      return certificate === undefined ? findings : { ...findings, certificate };
+      return {
+        ...findings,
+        ...(Object.keys(facts).length > 0 && { facts }),
+        ...(certificate !== undefined && { certificate }),
+      };
     },
   };
 }

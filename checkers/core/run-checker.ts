@@ -18,11 +18,11 @@ export function runChecker(
   budget?: TimeBudget,
 ): Verdict {
   const findings = checkOnSoundEvidence(checker, history, (view) => checker.check(view, options, budget));
-  const { counts, warnings = [], unjudged = [], certificate } = findings;
+  const { counts, warnings = [], unjudged = [], facts, certificate } = findings;
   // Lost state is no reason for a malformed message.
   const violations =
     checker.name === 'protocol' ? findings.violations : attributeToUntoleratedCrash(history, findings.violations);
-  const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged } };
+  const base = { checker: checker.name, options, violations, coverage: { counts, warnings, unjudged, ...facts } };
   const undecided = violations.length > 0 ? undefined : whyUnknown(checker, history, findings);
   if (undecided === undefined)
     return {
@@ -40,7 +40,7 @@ interface Undecided {
   /**
    * The underlying cause. It can differ from `reason`: a check is often not exercised because nodes report too little.
    */
-  cause: Pick<UncheckedRule, 'reason' | 'why'>;
+  cause: Pick<UncheckedRule, 'reason' | 'why' | 'code'>;
 }
 
 /** Reasons that explain why a checker's counters are zero, so they take precedence over `vacuous`. */
@@ -77,9 +77,6 @@ function isDecisive(checker: Checker, rule: string): boolean {
 
 export const HISTORY_TRUNCATED = 'the history is truncated';
 
-/** Ends the `why` of a search that more time would not help. */
-export const MEMORY_LIMIT_REACHED = 'the search reached its memory limit';
-
 /** Remedies for the reasons that more detailed reports from nodes would not fix. */
 export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'incomplete-history': 'run again and let the run settle and end normally',
@@ -91,7 +88,7 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
 
 /** Returns advice on how to get a verdict. A check that was not exercised gets none: its `why` says what is missing. */
 function remedyFor(
-  { reason, why }: Undecided['cause'],
+  { reason, why, code }: Undecided['cause'],
   { evidence }: Checker,
   header: Header,
   { misplaced }: Findings,
@@ -100,12 +97,11 @@ function remedyFor(
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
   if (host === 'import' && why === NOT_SETTLED) return 'add the event {"v":"run","k":"settled"} before the dumps';
-  if (reason === 'budget' && why.endsWith(MEMORY_LIMIT_REACHED))
-    return 'use a history with fewer concurrent clients or fewer timeouts';
+  if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'bad-evidence') return undefined;
   // No evidence is missing if the reason names the flag that resolves it.
-  if (reason === 'ambiguous' && why.includes('; pass --')) return undefined;
+  if (code === 'unstated-assumption') return undefined;
   if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;
   if (reason === 'unsupported' && misplaced && traitsOf(spec).hasOwnOperations && system !== 'bank')
     return 'adapt the system file to this check (see docs/own-system.md), or remove the check';

@@ -75,6 +75,7 @@ test('an unknown check that was requested by name makes the run unknown', () => 
   expect(computeRunVerdict(verdicts, [request('mutual-exclusion', true), request('hash-chain', true)], RUN)).toEqual({
     verdict: 'unknown',
     because: 'the verdict of hash-chain is unknown (vacuous)',
+    groupKey: 'the verdict of hash-chain is unknown (vacuous)',
     notExercised: [],
     ...NO_WARNINGS,
   });

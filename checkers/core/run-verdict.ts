@@ -29,10 +29,14 @@ export interface RunVerdict {
   verdict: 'pass' | 'fail' | 'unknown';
   /** The reason for the verdict, for display. */
   because: string;
+  /** If unknown: the first clause of `because`, which is the same for all seeds. Absent if it has only one. */
+  groupKey?: string | undefined;
   /** Names of default checks that had nothing to check. They do not make the run's verdict unknown. */
   notExercised: string[];
   /** Warnings, such as a property that the run did not exercise. They do not affect the verdict. */
   remarks: string[];
+  /** The `groups` of the warnings that have them, by the warning's text. */
+  remarkGroups?: Record<string, Record<string, string>>;
   /** In a black-box pass: the properties that were assumed, because only local events of nodes could confirm them. */
   onTrust: string[];
 }
@@ -79,7 +83,14 @@ export function computeRunVerdict(
   );
   const undecided = unknown.filter(({ isNamed }) => isNamed);
   const { unchecked, warnings } = checkProperties(history, verdicts, promises);
-  const common = { notExercised, remarks: [...runWarningsOf(history), ...warnings], onTrust: [] };
+  const runWarnings = runWarningsOf(history);
+  const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
+  const common = {
+    notExercised,
+    remarks: [...runWarnings.map(({ text }) => text), ...warnings],
+    ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
+    onTrust: [],
+  };
   if (failed.length > 0)
     return {
       verdict: 'fail',
@@ -91,7 +102,7 @@ export function computeRunVerdict(
   const trusted = unchecked.filter(
     ({ reason, isExternal }) => blackBox && !isExternal && REMEDY_BY_REASON[reason] === undefined,
   );
-  const because =
+  const reason =
     formatUndecided(
       undecided.filter(({ reason }) => !blackBox || (reason !== 'unsupported' && reason !== 'bad-evidence')),
     ) ??
@@ -100,7 +111,7 @@ export function computeRunVerdict(
     formatUndecided(unknown.filter(({ reason }) => reason === 'bad-evidence' && !blackBox)) ??
     whyFinalBalancesUnread(history) ??
     whyNoSafetyPass(history, passed);
-  if (because !== undefined) return { verdict: 'unknown', because, ...common };
+  if (reason !== undefined) return { verdict: 'unknown', ...reason, ...common };
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
     .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
     .join('');
@@ -113,12 +124,17 @@ export function computeRunVerdict(
   };
 }
 
+type RunReason = Pick<RunVerdict, 'because' | 'groupKey'>;
+
 /** Well-formed messages say nothing about what a user's system does, so its `protocol` check does not count. */
-function whyNoSafetyPass({ header }: History, passed: readonly { by: Checker | undefined }[]): string | undefined {
+function whyNoSafetyPass({ header }: History, passed: readonly { by: Checker | undefined }[]): RunReason | undefined {
   const safety = passed.filter(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
-  if (safety.length === 0) return 'no safety check passed, so the run does not show that the system is correct';
+  if (safety.length === 0)
+    return { because: 'no safety check passed, so the run does not show that the system is correct' };
   if (header.custom === undefined || safety.some(({ by }) => by!.name !== 'protocol')) return undefined;
-  return `no safety check other than protocol passed, so the run does not show that ${header.system} is correct. List one under "checks", and run operations that exercise it`;
+  return {
+    because: `no safety check other than protocol passed, so the run does not show that ${header.system} is correct. List one under "checks", and run operations that exercise it`,
+  };
 }
 
 function formatFailed(verdicts: readonly Verdict[]): string {
@@ -130,22 +146,23 @@ function formatFailed(verdicts: readonly Verdict[]): string {
   return `${name}: ${endSentence(violation.summary)} ${failed.length} checks failed: ${failed.join(', ')}.${caveat}`;
 }
 
-function formatUndecided([first, ...others]: readonly Verdict[]): string | undefined {
+function formatUndecided([first, ...others]: readonly Verdict[]): RunReason | undefined {
   if (first === undefined) return undefined;
   const why = first.why === undefined ? '' : `: ${first.why}`;
   const names = others.map(({ checker, reason }) => `${checker} (${reason})`).join(', ');
   const more = others.length === 0 ? '' : `. Also unknown: ${names}`;
   // An unread line of an assignment output stops every check, so the checker's name would only distract.
-  if (first.reason === 'incomplete-history' && /^line \d+ of /.test(first.why ?? '')) return `${first.why}${more}`;
-  return `the verdict of ${first.checker} is unknown (${first.reason})${why}${more}`;
+  if (first.coverage.unjudged.some(({ code }) => code === 'unread-line')) return { because: `${first.why}${more}` };
+  const groupKey = `the verdict of ${first.checker} is unknown (${first.reason})`;
+  return { because: `${groupKey}${why}${more}`, groupKey };
 }
 
 /** If no operation succeeded, returns a message that says so and gives the most frequent error. */
-function whyNothingSucceeded(history: History): string | undefined {
+function whyNothingSucceeded(history: History): RunReason | undefined {
   const { operations, ok } = countOperationOutcomes(history);
   const { host, scenario } = history.header;
   if (ok > 0 || (operations === 0 && (host === 'import' || scenario === null))) return undefined;
-  if (operations === 0) return 'nothing was tested, because no client started an operation';
+  if (operations === 0) return { because: 'nothing was tested, because no client started an operation' };
   const [reason, times, first = -1] = mostFrequentFailureReason(history) ?? [];
   const share = times === operations ? '' : ` (${times} of ${operations})`;
   const { invoke, end } = clientOperationsOf(history);
@@ -155,19 +172,21 @@ function whyNothingSucceeded(history: History): string | undefined {
   const remedy = hasExpectations(history)
     ? '. If that is intended, add a step that succeeds or set "expect: unknown"'
     : '';
-  return `nothing was tested, because no operation succeeded${detail}${remedy}`;
+  const groupKey = 'nothing was tested, because no operation succeeded';
+  return { because: `${groupKey}${detail}${remedy}`, groupKey };
 }
 
 /** Whichever checks ran, a system that neither settled nor returned its balances has not been seen to work. */
-function whyFinalBalancesUnread(history: History): string | undefined {
+function whyFinalBalancesUnread(history: History): RunReason | undefined {
   if (isOpenBank(history.header)) {
     const isUnread = runMilestonesOf(history).healed >= 0 && openBankOf(history).finalReads.length === 0;
-    return isUnread ? 'no node returned its balances at the end of the run' : undefined;
+    return isUnread ? { because: 'no node returned its balances at the end of the run' } : undefined;
   }
   if (!hasEndedUnsettled(history)) return undefined;
   const { dumps } = finalReadsOf(history);
   const unread = Object.keys(history.header.accounts).find((name) => !dumps.some(({ accounts }) => accounts.has(name)));
-  return unread && `the system did not settle, and no node returned the final balance of account ${unread}`;
+  if (unread === undefined) return undefined;
+  return { because: `the system did not settle, and no node returned the final balance of account ${unread}` };
 }
 
 /**
@@ -192,12 +211,13 @@ interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
   evidence?: string;
 }
 
-function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): string | undefined {
+function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunReason | undefined {
   if (first === undefined) return undefined;
   const evidence = first.reason === 'bad-evidence' ? 'nodes report each such event, as specified' : first.evidence;
   const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`;
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
-  return `could not check that ${first.says}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;
+  const groupKey = `could not check that ${first.says}`;
+  return { because: `${groupKey}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`, groupKey };
 }
 
 /**

@@ -48,7 +48,7 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
   ['does not warn about a delay without traffic', DELAY, [BEGIN, END], []],
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
-  expect(runWarningsOf(historyFromEvents(header, lines))).toEqual(warnings);
+  expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);
 });
 
 test('warns that the system never settled, but only if it had operations', () => {
@@ -58,7 +58,7 @@ test('warns that the system never settled, but only if it had operations', () =>
   ];
   const unsettled: EventLine = { v: 'run', k: 'unsettled' };
   const warningsFor = (...lines: EventLine[]) =>
-    runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines));
+    runWarningsOf(historyFromEvents({ nodes: ['n1'], clients: ['c1'] }, lines)).map(({ text }) => text);
   expect(warningsFor(...operation, unsettled)).toEqual([
     'the system never settled, so its final state could not be fully checked',
   ]);

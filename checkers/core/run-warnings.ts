@@ -71,19 +71,35 @@ export function isAlwaysCollectedEarly(history: History, kind: string): boolean 
   return kind === `"${collect}"` && end.every((row, i) => args(i).do !== collect || isRejected(row, i));
 }
 
-/** Returns warnings about the run as a whole. They do not affect the verdict. */
-export function runWarningsOf(history: History): string[] {
+/** A warning about a run as a whole. It does not affect the verdict. */
+export interface RunWarning {
+  text: string;
+  /** What a summary of many runs counts, by a key that omits what varies between seeds. The default is the text itself. */
+  groups?: Record<string, string>;
+}
+
+export function runWarningsOf(history: History): RunWarning[] {
   const { operations, ok } = countOperationOutcomes(history);
-  const warnings = ok > 0 && ok * 2 < operations ? [`only ${ok} of ${operations} operations succeeded`] : [];
   const { never, idle } = findIneffectiveFaults(history);
-  if (never.length > 0) warnings.push(`${never.join(', ')} of the scenario never fired`);
-  if (never.length > 0) warnings.push(...warnMisspelledTriggers(history));
-  if (idle.length > 0) warnings.push(`${idle.join(', ')} of the scenario did not affect any message`);
-  warnings.push(...warnProxyMisses(history));
-  const { unsettled } = runMilestonesOf(history);
-  if (unsettled >= 0 && operations > 0)
-    warnings.push('the system never settled, so its final state could not be fully checked');
-  return warnings;
+  const few = `only ${ok} of ${operations} operations succeeded`;
+  const isUnsettled = runMilestonesOf(history).unsettled >= 0 && operations > 0;
+  return [
+    ...(ok > 0 && ok * 2 < operations
+      ? [{ text: few, groups: { 'fewer than half of the operations succeeded': few } }]
+      : []),
+    ...warnAboutFaults(never, 'never fired'),
+    ...(never.length > 0 ? warnMisspelledTriggers(history) : []).map((text) => ({ text })),
+    ...warnAboutFaults(idle, 'did not affect any message'),
+    ...warnProxyMisses(history).map((text) => ({ text })),
+    ...(isUnsettled ? [{ text: 'the system never settled, so its final state could not be fully checked' }] : []),
+  ];
+}
+
+/** Names all the faults in one warning, and gives each its own group. */
+function warnAboutFaults(faults: readonly string[], outcome: string): RunWarning[] {
+  if (faults.length === 0) return [];
+  const groups = Object.fromEntries(faults.map((fault) => [`${fault} ${outcome}`, `${fault} ${outcome}`]));
+  return [{ text: `${faults.join(', ')} of the scenario ${outcome}`, groups }];
 }
 
 /** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */

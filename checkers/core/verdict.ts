@@ -46,6 +46,21 @@ export interface Violation {
   steps: ViolationStep[];
   /** The dependency cycle or the operations without an order, as data for a picture. */
   details?: ViolationDetails;
+  /** The cause that the summary names. */
+  cause?: ViolationCause;
+  /** The accounts whose balances are wrong. */
+  accounts?: string[];
+  /** True if the violation only restates the effect of one that another checker reports. It is listed after that. */
+  isConsequence?: boolean;
+}
+
+export interface ViolationCause {
+  /** The cause, as a clause. */
+  text: string;
+  /** True for a guess, and false if the steps prove it. */
+  isLikely: boolean;
+  /** The index in the summary at which the sentence about the cause begins. */
+  offset: number;
 }
 
 export interface ViolationStep {
@@ -53,9 +68,21 @@ export interface ViolationStep {
   why: string;
   /** Indices of the events that show it. */
   events: number[];
+  /** Marks the operation whose result is impossible. Without such a step, the last one concludes the proof. */
+  isFailing?: boolean;
 }
 
-export interface Coverage {
+/** What some of a check's warnings say, as data. */
+export interface CoverageFacts {
+  /** The number of violations of each rule that has more than are listed. */
+  totals?: Record<string, number>;
+  /** After an anomaly: the weakest isolation levels that it violates, and the strongest that still hold. */
+  levels?: { ruledOut: string[]; holding: string[] };
+  /** The money at the end of the run, if a reported violation has made it differ from the initial total. */
+  finalTotal?: { held: number; inFlight: number; initial: number };
+}
+
+export interface Coverage extends CoverageFacts {
   /** What the checker examined, by counter name. Printed with every pass. */
   counts: Record<string, number>;
   /** Warnings, such as "no contention". They do not affect the verdict. */
@@ -68,4 +95,10 @@ export interface UncheckedRule {
   rule: string;
   reason: UnknownReason;
   why: string;
+  code?: UncheckedCode;
 }
+
+export type UncheckedCode = (typeof UNCHECKED_CODES)[number];
+
+/** The special cases of a reason that need other advice. specs/verdict.schema.json defines them. */
+export const UNCHECKED_CODES = ['memory-limit', 'unstated-assumption', 'unread-line'] as const;

@@ -26,11 +26,11 @@ test('lists a faulty migration before its consequences, and after a faulty log',
 });
 
 test.each([
-  ['malformed', 'n1 sent c1 a malformed transfer_ok message: legs.0.balance must be >= 0.'],
-  ['misprint', 'a deposit is listed with the interface "deposits".'],
-])('lists an overdraft before protocol/%s that cannot have caused it', (rule, summary) => {
+  ['malformed', true],
+  ['misprint', false],
+])('lists an overdraft before protocol/%s that cannot have caused it', (rule, isConsequence) => {
   const checks = [
-    { checker: 'protocol', violations: [{ rule, summary }] },
+    { checker: 'protocol', violations: [{ rule, isConsequence }] },
     { checker: 'money-conservation', violations: [{ rule: 'overdraft' }] },
   ] as unknown as Verdict[];
   expect(rulesInReportOrder(checks)).toEqual(['money-conservation/overdraft', `protocol/${rule}`]);

@@ -21,18 +21,12 @@ function isFoundation(rule: string): boolean {
 }
 
 /** Rules of a lower rank are listed first. A timeout says least about its cause, so `progress` comes last. */
-export function rankOfRule(rule: string): number {
+export function rankOfRule(rule: string, { isConsequence }: Pick<Violation, 'isConsequence'> = {}): number {
   if (isLikelyRootCause(rule)) return RANKS.rootCause;
-  if (rule === 'protocol/misprint') return RANKS.cosmetic;
+  if (isConsequence || rule === 'protocol/misprint') return RANKS.cosmetic;
   if (rule.startsWith('protocol/')) return RANKS.protocol;
   if (isFoundation(rule)) return RANKS.foundation;
   return rule.startsWith('progress/') ? RANKS.progress : RANKS.other;
-}
-
-/** A negative balance also violates a message's schema, but only as a consequence of the overdraft. */
-function rankOfViolation({ name, violation }: { name: string; violation: Violation }): number {
-  const isOverdraft = name === 'protocol/malformed' && violation.summary.endsWith('balance must be >= 0.');
-  return isOverdraft ? RANKS.cosmetic : rankOfRule(name);
 }
 
 /**
@@ -45,7 +39,7 @@ export function violationsInReportOrder(
   const all = checks.flatMap(({ checker, violations }) =>
     violations.map((violation) => ({ checker, name: `${checker}/${violation.rule}`, violation })),
   );
-  return all.sort((a, b) => rankOfViolation(a) - rankOfViolation(b));
+  return all.sort((a, b) => rankOfRule(a.name, a.violation) - rankOfRule(b.name, b.violation));
 }
 
 /** Returns the violated rules as `checker/rule`, in the order of their first violations. */

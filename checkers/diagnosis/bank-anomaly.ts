@@ -18,7 +18,7 @@ import { callStep, formatBalanceList, formatCallResult, formatTransferCall } fro
 import { createPrefixSearch } from '../analysis/open-bank/prefixes.js';
 import { findMovements, type Movement, type StepAllowance } from '../analysis/open-bank/subsets.js';
 import { clientRepliesOf, isDefiniteErrorReply } from '../analysis/replies.js';
-import { type Explanation, step } from '../core/findings.js';
+import { type Diagnosis, type Explanation, nameLikelyCause, step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 
 /** A mistake that would explain a read. */
@@ -47,7 +47,7 @@ const MAX_TRANSFERS_SHOWN = 4;
  * Explains the first result of an open bank that no order of the transfers allows even on its own, and looks for a small
  * mistake that would cause it. Returns undefined if results contradict only each other.
  */
-export function explainBankAnomaly(history: History): Explanation | undefined {
+export function explainBankAnomaly(history: History): Diagnosis | undefined {
   const byEnd = openBankOf(history).observations.toSorted((a, b) => a.end - b.end);
   const search = createPrefixSearch(history);
   const isWrong = (call: BankCall) => search.find(call, search.acknowledgedBefore(call.invoke)).is === 'none';
@@ -71,11 +71,18 @@ export function explainBankAnomaly(history: History): Explanation | undefined {
   const overdrawn =
     history.header.config.negativeBalances === true ? [] : expected.filter(([, balance]) => balance < 0);
   // No correct bank has such a balance, so it cannot be called expected, and a lost transfer is not the whole cause.
-  const finding =
+  const [finding, cause] =
     overdrawn.length > 0
-      ? `The acknowledged transfers together would overdraw ${overdrawn.map(([account]) => account).join(' and ')}, so the same money was spent twice. Likely cause: they were applied to different copies of the state.`
-      : `Expected ${formatBalanceList(expected)}. Likely cause: ${mistakes.map(({ description }) => description).join('; and ')}.`;
-  return [`${formatCallResult(read, accounts)}. ${finding}`, ...inHistoryOrder(steps), callStep(read)];
+      ? [
+          `The acknowledged transfers together would overdraw ${overdrawn.map(([account]) => account).join(' and ')}, so the same money was spent twice.`,
+          'they were applied to different copies of the state',
+        ]
+      : [`Expected ${formatBalanceList(expected)}.`, mistakes.map(({ description }) => description).join('; and ')];
+  return [
+    { ...nameLikelyCause(`${formatCallResult(read, accounts)}. ${finding}`, cause), accounts },
+    ...inHistoryOrder(steps),
+    callStep(read),
+  ];
 }
 
 /** Several missing transfers can add up to the effect of one mistake, and then the single mistake is more likely. */

@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { endSentence } from '../core/findings.js';
+import { endSentence, nameLikelyCause } from '../core/findings.js';
 import { firstUntoleratedRestart } from '../core/preconditions.js';
 import type { Violation } from '../core/verdict.js';
 
@@ -16,12 +16,13 @@ export function attributeToUntoleratedCrash(history: History, violations: Violat
     .filter(({ row }) => row >= 0)
     .sort((a, b) => a.row - b.row);
   if (restart === undefined) return violations;
-  const cause = `${restart.node} crashed and restarted (event ${restart.row}), and ${system} does not tolerate crashes.`;
+  const cause = `${restart.node} crashed and restarted (event ${restart.row}), and ${system} does not tolerate crashes`;
   return violations.map((violation) => {
     if (!violation.events.some((row) => row > restart.row)) return violation;
-    const observed = endSentence(violation.summary.replace(/ Likely cause: .*/s, ''));
+    const { summary, cause: own } = violation;
     // A cause that the checker has proved stays.
-    const label = observed.includes(' Cause: ') ? 'Before that,' : 'Likely cause:';
-    return { ...violation, summary: `${observed} ${label} ${cause}` };
+    if (own?.isLikely === false) return { ...violation, summary: `${endSentence(summary)} Before that, ${cause}.` };
+    const { text, ...facts } = nameLikelyCause(summary.slice(0, own?.offset).trimEnd(), cause);
+    return { ...violation, summary: text, ...facts };
   });
 }

@@ -3,7 +3,14 @@ import type { History } from '../../src/history/history.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { parseBallot, parseInstances, parseVotedValue } from '../analysis/paxos-fields.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, type Explanation, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
+import {
+  createFindings,
+  type Explanation,
+  type FindingsBuilder,
+  nameCause,
+  step,
+  unsupportedFindings,
+} from '../core/findings.js';
 import { firstStateLoss } from '../core/preconditions.js';
 import { createArrivals } from './arrivals.js';
 import { hasUnsyncedRename, type ObservedDisk, type ObservedDisks, observeDisks, relyOnWriteAfter } from './disks.js';
@@ -99,7 +106,7 @@ function createAcknowledgmentCheck(
       const [cause, ...writeSteps] = explainUnsynced(node, disk, since);
       const to = history.participants[history.to[row]];
       return [
-        `${node} sent ${to} a ${reply} that was not durable, so a crash at that point would lose it. Cause: ${cause}.`,
+        nameCause(`${node} sent ${to} a ${reply} that was not durable, so a crash at that point would lose it.`, cause),
         step(`${node} receives the ${request}`, since),
         ...writeSteps,
         step(`${node} sends its ${reply} anyway`, row),

@@ -3,7 +3,14 @@ import type { History } from '../../src/history/history.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { reportedBlocksOf } from '../analysis/postings.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, type Explanation, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
+import {
+  createFindings,
+  type Diagnosis,
+  type FindingsBuilder,
+  nameCause,
+  step,
+  unsupportedFindings,
+} from '../core/findings.js';
 
 /**
  * Checks each node's ledger on its own: every block matches its hash and links to the previous block, and no block is
@@ -76,16 +83,15 @@ function check(history: History, options: Record<string, unknown>): Findings {
   return findings.done({ blocks: reportedBlocksOf(history).length, nodes: chains.size });
 }
 
-function explainWrongHash(node: string, profile: string, block: LedgerBlock, row: number): Explanation {
+function explainWrongHash(node: string, profile: string, block: LedgerBlock, row: number): Diagnosis {
   const other = Object.keys(HASH_PROFILES).find((name) => blockHash(name, block) === block.hash);
   const inputOf = (name: string) => JSON.stringify(HASH_PROFILES[name](block));
-  const cause =
-    other === undefined
-      ? 'It matches no other known profile either.'
-      : `Cause: it is the hash under the "${other}" profile.`;
+  const observed = `the hash of ${node}'s block ${block.height} (${block.tx}) does not match its contents under the "${profile}" profile.`;
   const used = other === undefined ? '' : `, the SHA-256 of ${inputOf(other)}`;
   return [
-    `the hash of ${node}'s block ${block.height} (${block.tx}) does not match its contents under the "${profile}" profile. ${cause}`,
+    other === undefined
+      ? `${observed} It matches no other known profile either.`
+      : nameCause(observed, `it is the hash under the "${other}" profile`),
     step(
       `${node} appends a block with hash ${block.hash}${used}. Expected ${blockHash(profile, block)}, the SHA-256 of ${inputOf(profile)}`,
       row,

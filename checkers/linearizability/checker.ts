@@ -61,7 +61,8 @@ function check(history: History, { model }: Record<string, unknown>, timeLimit?:
   const log = objectLogOf(history);
   if (model === 'multi-register') return checkMultiRegister(findings, timeLimit);
   if (log === undefined && model === 'bank') {
-    for (const why of findUnparsedResults(history)) findings.unjudged('no-order', 'incomplete-history', why);
+    for (const why of findUnparsedResults(history))
+      findings.unjudged('no-order', 'incomplete-history', why, 'unread-line');
     const partitions = partitionBankOperations(history);
     const witnesses = checkPartitions(partitions, findings, timeLimit);
     const completedTasks = partitions.flatMap(({ tasks }) => tasks.filter(({ end }) => end !== undefined));
@@ -132,7 +133,12 @@ function checkMultiRegister(findings: FindingsBuilder, timeLimit?: TimeBudget): 
     );
   if (!log.hasRealTime) return unsupportedFindings(linearizability, 'the log does not record real time');
   if (log.assumedInitialValue !== undefined)
-    findings.unjudged('no-order', 'ambiguous', describeAmbiguousInitialValue(log.assumedInitialValue));
+    findings.unjudged(
+      'no-order',
+      'ambiguous',
+      describeAmbiguousInitialValue(log.assumedInitialValue),
+      'unstated-assumption',
+    );
   const { anomalies, unknown } = checkUnknownOrder(log, 'strict-serializable', budget);
   // Transactions take nil for absent. Unless the user said so, an anomaly must not depend on that.
   if (anomalies.length > 0 && calls?.alternatives?.some(({ ignoresNilReads }) => ignoresNilReads)) {

@@ -1,7 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { nodeAt } from '../analysis/incarnations.js';
-import { type Explanation, step } from '../core/findings.js';
+import { type Diagnosis, type Explanation, failingStep, step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 import { searchAnyModel } from './general/search.js';
 import { minimizeCounterexample } from './minimize.js';
@@ -31,7 +31,7 @@ function explainFailure<State, Op>(
   history: History,
   { model, tasks, explain, format, findSources }: ObjectPartition<State, Op>,
   failure: LinearizationFailure<State, Op>,
-): Explanation {
+): Diagnosis {
   const minimal = minimizeCounterexample(model, tasks, failure)
     .filter((task) => task.operation !== failure.task.operation)
     .slice(-MAX_RELATED_OPERATIONS);
@@ -60,6 +60,6 @@ export function explainWithStates(
   const action = `${nodeAt(history, task.invoke)} ${predicate}`;
   return [
     `${action}, but ${subject} was ${distinct.slice(0, MAX_STATES_SHOWN).join(' or ')}${others}.`,
-    step(`${action}, which is not possible at any point during the call`, task.invoke, task.end),
+    failingStep(`${action}, which is not possible at any point during the call`, task.invoke, task.end),
   ];
 }

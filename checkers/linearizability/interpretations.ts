@@ -34,5 +34,11 @@ function isPass({ violations, unjudged = [] }: Findings): boolean {
 
 /** Drops the certificate, which would prove a pass under an assumption. */
 function asUnknown({ certificate: _, ...findings }: Findings, why: string): Findings {
-  return { ...findings, unjudged: [...(findings.unjudged ?? []), { rule: 'no-order', reason: 'ambiguous', why }] };
+  return {
+    ...findings,
+    unjudged: [
+      ...(findings.unjudged ?? []),
+      { rule: 'no-order', reason: 'ambiguous', why, code: 'unstated-assumption' },
+    ],
+  };
 }

@@ -1,5 +1,5 @@
-import type { Explanation } from '../core/findings.js';
-import type { UnknownReason } from '../core/verdict.js';
+import type { Diagnosis } from '../core/findings.js';
+import type { UncheckedCode, UnknownReason } from '../core/verdict.js';
 import type { SequentialModel, TimedOp } from './search.js';
 
 /**
@@ -42,8 +42,8 @@ export type PartitionResult =
    */
   | { is: 'linearizable'; order?: readonly number[] }
   /** `explain` is called only for violations that are listed, so it may do expensive work. */
-  | { is: 'violation'; explain(): Explanation }
-  | { is: 'undecided'; reason: UnknownReason; why: string };
+  | { is: 'violation'; explain(): Diagnosis }
+  | { is: 'undecided'; reason: UnknownReason; why: string; code?: UncheckedCode };
 
 /** Returns undefined if the search needs more steps. Adds the steps that it takes to `total`. */
 export function runSearchWithin<Result>(

@@ -30,7 +30,7 @@ export function checkPartitions(
       findings.lazyViolation('no-order', outcome.explain, (witness) =>
         describeOrder(findings.history, partition, witness, effort),
       );
-    else if (outcome.is === 'undecided') findings.unjudged('no-order', outcome.reason, outcome.why);
+    else if (outcome.is === 'undecided') findings.unjudged('no-order', outcome.reason, outcome.why, outcome.code);
     else if (outcome.is === 'skipped') skipped.push(subject);
     if (outcome.is !== 'linearizable' || outcome.order === undefined) witnesses = undefined;
     else witnesses?.push(outcome.order.map((index) => tasks[index].invoke));

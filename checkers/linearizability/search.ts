@@ -1,4 +1,4 @@
-import type { Explanation } from '../core/findings.js';
+import type { Diagnosis } from '../core/findings.js';
 
 /**
  * The sequential specification of an object. Its functions must be pure and must not modify a state. Two states, or two
@@ -36,7 +36,7 @@ export interface ObjectPartition<State, Op> {
   subject: string;
   model: SequentialModel<State, Op>;
   tasks: TimedOp<Op>[];
-  explain(stuck: LinearizationFailure<State, Op>): Explanation;
+  explain(stuck: LinearizationFailure<State, Op>): Diagnosis;
   /** Formats an operation as a predicate, such as "reads 3". */
   format(task: TimedOp<Op>): string;
   /** Returns operations that produce the states that `explain` names, unless one in `listed` does. */

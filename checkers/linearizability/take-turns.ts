@@ -1,4 +1,3 @@
-import { MEMORY_LIMIT_REACHED } from '../core/run-checker.js';
 import type { PartitionResult, PartitionSearch, SearchPartition, SearchProgress } from './partition.js';
 import { findWitnessError } from './witness.js';
 
@@ -72,7 +71,8 @@ export function* searchInTurns(
       if (next.done) return replayed(partition, next.value);
       spent += next.value.steps;
       record(contender, next.value);
-      if (contender.bytes > limits.bytes) return gaveUp(contender, MEMORY_LIMIT_REACHED);
+      if (contender.bytes > limits.bytes)
+        return { ...gaveUp(contender, 'the search reached its memory limit'), code: 'memory-limit' };
       if (stepsLeft < 0 || limits.isTimeUp?.() === true)
         return hasViolation ? { is: 'skipped' } : gaveUp(contender, 'the budget ran out');
     }
@@ -108,7 +108,10 @@ function replayed(partition: SearchPartition, result: PartitionResult): Partitio
   return { is: 'undecided', reason: 'unsupported', why };
 }
 
-function gaveUp({ partition: { subject, tasks }, linearized }: Contender, cause: string): PartitionResult {
+function gaveUp(
+  { partition: { subject, tasks }, linearized }: Contender,
+  cause: string,
+): PartitionResult & { is: 'undecided' } {
   const total = tasks.filter(({ end }) => end !== undefined).length;
   const why = `the search gave up on ${subject}: it linearized ${linearized} of ${total} operations, and then ${cause}`;
   return { is: 'undecided', reason: 'budget', why };

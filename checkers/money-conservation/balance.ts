@@ -2,7 +2,7 @@ import { HARNESS } from '../../src/history/event.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { hasSubsetSum, subsetSums } from '../../src/support/subset-sum.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
-import { type Explanation, step } from '../core/findings.js';
+import { type Diagnosis, type Explanation, nameLikelyCause, step, withAccounts } from '../core/findings.js';
 import { firstUntoleratedRestart } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';
@@ -86,8 +86,9 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
           ? `The balance is correct, but the version must be ${expected.version}, based on ${expected.basis}.`
           : `Expected ${possible.join(' or ')}${at(expected.version, !isRightVersion)}, based on ${expected.basis}.`;
     const restart = firstUntoleratedRestart(bank.history, node);
+    const summary = nameLikelyCause(`${observation} ${expectation}`, cause || undefined);
     return [
-      [observation, expectation, cause, surplus].filter((sentence) => sentence !== '').join(' '),
+      { ...summary, text: `${summary.text} ${surplus}`.trimEnd() },
       ...causeSteps,
       ...surplusSteps,
       step(`${node} restarts, although the system does not tolerate crashes`, restart < row ? restart : -1),
@@ -110,10 +111,11 @@ export function skipUnversionedBalance(bank: MoneyContext, { node, account, row 
 export function reportWrongBalance(
   bank: MoneyContext,
   { node, account }: Pick<ObservedBalance, 'node' | 'account'>,
-  buildExplanation: () => Explanation,
+  buildExplanation: () => Diagnosis,
 ): void {
   bank.suspects.add(node);
-  if (addIfAbsent(bank.reportedKeys, `balance ${node} ${account}`)) bank.report('balance', [], buildExplanation);
+  if (addIfAbsent(bank.reportedKeys, `balance ${node} ${account}`))
+    bank.report('balance', [], () => withAccounts([account], buildExplanation()));
 }
 
 type DescribeError = (verb: string, hasWriteSets: boolean) => string;
@@ -165,10 +167,10 @@ function guessCause(
     if (found.length === 0) continue;
     // "Credited twice" would suggest a second message or event.
     if (found.length === 1 && found[0].row === observedAt && !found[0].isExcluded && found[0].change === difference)
-      return [`Likely cause: this one ${difference > 0 ? 'credit' : 'debit'} changed the balance by twice its amount.`];
+      return [`this one ${difference > 0 ? 'credit' : 'debit'} changed the balance by twice its amount`];
     const guesses = found.map(({ name, how }) => `${name} ${how}`);
     return [
-      `Likely cause: ${guesses.join(', or ')}.`,
+      guesses.join(', or '),
       ...found.map(({ name, change, row }) =>
         step(`${name} is a ${change > 0 ? 'credit' : 'debit'} of ${Math.abs(change)}`, row),
       ),

@@ -2,7 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { formatTransfer, transferRequestsOf } from '../analysis/transfer-requests.js';
-import { createFindings, type Explanation } from '../core/findings.js';
+import { createFindings, type Diagnosis } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
 /** The state that the rules of money-conservation share while they check one history. */
@@ -33,7 +33,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
      * Reports a violation and marks `nodes` as suspects. If the witness extends past a crash that may have lost money,
      * marks the rule as not checked instead.
      */
-    report(rule: string, nodes: readonly string[], explain: () => Explanation): void {
+    report(rule: string, nodes: readonly string[], explain: () => Diagnosis): void {
       for (const node of nodes) suspects.add(node);
       const [, ...steps] = crashedAt < 0 ? [''] : explain();
       if (steps.some(({ events }) => events.some((row) => row >= crashedAt)))

@@ -2,7 +2,7 @@ import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
 import type { ObservedBalance } from '../analysis/observed-balances.js';
 import { transferOutcomesOf } from '../analysis/transfer-outcomes.js';
-import { step } from '../core/findings.js';
+import { nameCause, step } from '../core/findings.js';
 import { createRunningTotals } from './bounds.js';
 import { formatDecidingNode, type MoneyContext, type TransferDecision } from './context.js';
 
@@ -45,7 +45,7 @@ export function reportOverdrawnReplicas(
     if (isStrict)
       bank.violation(
         'overdrawn-replica',
-        `${message}. Cause: ${cause}.`,
+        { ...nameCause(message, cause), accounts: [account] },
         step(`${node} shows balance ${balance}`, row),
       );
     else bank.warn(`${message} (event ${row}): ${cause}`);

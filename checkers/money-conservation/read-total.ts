@@ -1,6 +1,6 @@
 import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
-import { type Explanation, step } from '../core/findings.js';
+import { type Explanation, nameLikelyCause, step } from '../core/findings.js';
 import type { MoneyContext } from './context.js';
 
 /** What is known about a bank that Touchstone ran. An imported log has only its configuration and its reads. */
@@ -87,9 +87,12 @@ function checkTotal(bank: MoneyContext, read: Read, total: number, first: Read |
   const basis = first === undefined ? 'the configured total' : `the total that ${first.client} read first`;
   const listed = read.balances.map(([account, balance]) => `${account}: ${balance ?? 'nil'}`).join(', ');
   bank.lazyViolation('read-total', () => {
-    const [cause = '', ...causeSteps] = explainHalfTransfer(bank, read, read.total - total) ?? [];
+    const [cause, ...causeSteps] = explainHalfTransfer(bank, read, read.total - total) ?? [];
     return [
-      `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}.${cause}`,
+      nameLikelyCause(
+        `${read.client} read a total of ${read.total} across all accounts, ${difference}. The total must be ${total}, ${basis}.`,
+        cause,
+      ),
       step(`${first?.client} reads a total of ${total}`, first?.row),
       ...causeSteps,
       step(`${read.client} reads the balances {${listed}}, a total of ${read.total}`, read.row),
@@ -120,7 +123,7 @@ function explainHalfTransfer({ history }: MoneyContext, read: Read, surplus: num
   const legOf = (i: number) => `account ${args(i).from} → ${args(i).to}`;
   const amount = Math.abs(surplus);
   return [
-    ` Likely cause: it saw only the ${surplus < 0 ? 'debit' : 'credit'} of a concurrent transfer of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again.`,
+    `it saw only the ${surplus < 0 ? 'debit' : 'credit'} of a concurrent transfer of ${amount} (${suspects.map(legOf).join(', or ')}). A later read has the right total again`,
     ...suspects.map((i) =>
       step(`${client(i)} transfers ${amount} (${legOf(i)}) while ${read.client} reads`, invoke[i], end[i]),
     ),

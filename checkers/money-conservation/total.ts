@@ -12,6 +12,7 @@ import { committedHeldAmount, transferOutcomesOf } from '../analysis/transfer-ou
 import { balanceChangeOf } from '../analysis/transfer-requests.js';
 import { step } from '../core/findings.js';
 import { formatUntoleratedCrash, NOT_SETTLED, whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
+import type { CoverageFacts } from '../core/verdict.js';
 import type { MoneyContext } from './context.js';
 import { transferTracesOf } from './transfer-traces.js';
 
@@ -140,8 +141,10 @@ function formatDumpError(dumps: readonly FinalDump[]): string {
   return error === undefined ? '' : `: ${error}`;
 }
 
-/** The start of the message about a wrong grand total. The terminal report uses it to find that warning. */
-export const FINAL_TOTAL_PREFIX = 'the final balances add up to';
+/** Describes a wrong grand total. */
+export function formatFinalTotal({ held, inFlight, initial }: NonNullable<CoverageFacts['finalTotal']>): string {
+  return `the final balances add up to ${held} and ${inFlight} is in flight, a total of ${held + inFlight}, but the initial total was ${initial}`;
+}
 
 /** Checks that the final balances of all clusters, plus the money in flight between them, equal the initial total. */
 function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void {
@@ -169,7 +172,8 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   const unread = missing.filter(
     (name) => !complete.some(({ node }) => ownership.ofNode(node) === ownership.ofAccount(name)),
   );
-  const summary = `${FINAL_TOTAL_PREFIX} ${held} and ${certain} is in flight, a total of ${held + certain}, but the initial total was ${initial}`;
+  const finalTotal = { held, inFlight: certain, initial };
+  const summary = formatFinalTotal(finalTotal);
   if (unread.length > 0) bank.unjudged('grand-total', ...whyNoFinalBalances(bank, dumps, unread));
   else if (settledAt < 0 && (unaccounted !== 0 || missing.length > 0 || history.header.spec.transit !== undefined))
     bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
@@ -190,7 +194,7 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
       `at the end of the run, one cluster still holds ${Math.abs(unaccounted)} for transfers that another cluster has applied`,
     );
   // The cause was already reported as a violation, so its effect on the total is only a warning.
-  else if (unaccounted !== 0 && bank.suspects.size > 0) bank.warn(summary);
+  else if (unaccounted !== 0 && bank.suspects.size > 0) bank.warn(summary, { finalTotal });
   else if (unaccounted !== 0)
     bank.lazyViolation('grand-total', () => [
       `${summary}.`,

@@ -15,7 +15,7 @@ import {
   type TransferRequest,
   transferRequestsOf,
 } from '../analysis/transfer-requests.js';
-import { step } from '../core/findings.js';
+import { nameCause, step } from '../core/findings.js';
 import { formatTimes } from '../core/format-times.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
@@ -191,10 +191,10 @@ function checkNotRepeated(
     for (const { node } of credits) bank.suspects.add(node);
     return;
   }
-  const cause = verb === 'credited' && sends.length > 1 ? ` Cause: ${sends[1].node} sent it a second time.` : '';
+  const cause = verb === 'credited' && sends.length > 1 ? `${sends[1].node} sent it a second time` : undefined;
   const where = first.node === second.node ? first.node : `${first.node} and ${second.node}`;
   bank.report(rule, [first.node, second.node], () => [
-    `transfer ${tx} was ${verb} twice, by ${where} (events ${first.row} and ${second.row}).${cause}`,
+    nameCause(`transfer ${tx} was ${verb} twice, by ${where} (events ${first.row} and ${second.row}).`, cause),
     ...(copies.length > 1 ? [step(`the network delivers ${tx} ${formatTimes(copies.length)}`, ...copies)] : []),
     step(`${first.node} ${PRESENT_TENSE[verb]} ${tx}`, first.row),
     step(`${second.node} ${PRESENT_TENSE[verb]} ${tx} again`, second.row),

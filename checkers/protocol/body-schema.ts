@@ -5,7 +5,7 @@ import type { History } from '../../src/history/history.js';
 import { type BodyShape, compileShape, matchesShape } from '../../src/history/json/body-shape.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { createAjv, isCertainlyValid } from '../../src/support/schema-fast-path.js';
-import type { FindingsBuilder } from '../core/findings.js';
+import type { AnnotatedSummary, FindingsBuilder } from '../core/findings.js';
 import { isRequestedAmount } from './request-terms.js';
 
 /** Messages that every system exchanges with the harness. A spec may override them. */
@@ -72,6 +72,19 @@ export function hasShortList(body: Record<string, unknown>, schema: object): boo
   const validate = compile(schema);
   if (typeof validate === 'string' || validate(withoutEnvelope(body))) return false;
   return validate.errors!.some(({ keyword }) => keyword === 'minItems');
+}
+
+/** Summarizes a violation of a body's schema. */
+export function summarizeMalformed(history: History, row: number, schema: object, text: string): AnnotatedSummary {
+  return showsOverdraft(history, row, schema) ? { text, isConsequence: true } : { text };
+}
+
+/** Returns true if the first defect of a body is a negative balance, which is the consequence of an overdraft. */
+function showsOverdraft(history: History, row: number, schema: object): boolean {
+  const validate = compile(schema);
+  if (typeof validate === 'string' || validate(withoutEnvelope(history.body(row)))) return false;
+  const [{ keyword, instancePath, params }] = validate.errors!;
+  return keyword === 'minimum' && params.limit === 0 && instancePath.endsWith('balance');
 }
 
 /** `if` errors only repeat the errors of their branch. A tuple of the wrong length, such as a ballot, has the wrong shape. */

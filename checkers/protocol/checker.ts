@@ -8,11 +8,18 @@ import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, endSentence, step } from '../core/findings.js';
-import { findBodyProblem, hasShortList, isUnreadableBody, messageContractOf } from './body-schema.js';
+import {
+  findBodyProblem,
+  hasShortList,
+  isUnreadableBody,
+  messageContractOf,
+  summarizeMalformed,
+} from './body-schema.js';
 import { checkContradictoryReplies } from './contradictions.js';
 import { summarizeExit, truncateNodeText } from './exit-summary.js';
 import { createClientMessageCheck } from './maelstrom-messages.js';
 import { checkRecvEvents } from './recv-events.js';
+import { checkEnvelope, describeGarbled } from './relay-errors.js';
 import { findTermsProblem } from './request-terms.js';
 
 /**
@@ -84,13 +91,6 @@ function scan(history: History): { findings: Findings } & Pick<State, 'defects' 
   if (traitsOf(history.header.spec).hasStrictEnvelopes) checkContradictoryReplies(state);
   checkRecvEvents(state);
   return { findings: state.done(counts), defects: state.defects, incompleteReplies: state.incompleteReplies };
-}
-
-function describeGarbled(to: string | undefined, why: string): string {
-  if (to !== undefined) return `sent ${to} a payload that is not a valid message: ${why}`;
-  // A stdio node's line has no subject that would mark it as a message or as an event.
-  if (why.startsWith('the line ')) return `wrote invalid output: ${why}`;
-  return `published a payload that is not a valid event: ${why}`;
 }
 
 type State = ReturnType<typeof createState>;
@@ -203,7 +203,9 @@ function onMessage(state: State, row: number, node: string): void {
       `a message of type "${type}" to ${to}, but this message type may only go from ${ROLE_NAMES[message.from]} to ${ROLE_NAMES[message.to]}`,
     );
   checkReply(state, row, node, message.answers);
-  if (problem ?? mismatch) report('malformed', `${to} a malformed ${type} message: ${problem ?? mismatch}`);
+  if (!(problem ?? mismatch)) return;
+  const summary = `${node} sent ${to} a malformed ${type} message: ${problem ?? mismatch}.`;
+  violation('malformed', summarizeMalformed(history, row, message.body, summary), sendStep());
 }
 
 function onMaelstromMessage(state: State, row: number, node: string): void {
@@ -247,11 +249,8 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   if (problem === undefined && mismatch === undefined) return;
   if (mismatch !== undefined || isUnreadableBody(history, row, schema))
     noteDefect(state, row, `a malformed "${kind}" event`, () => ({ events: [kind] }));
-  violation(
-    'malformed',
-    `${node} reported a malformed "${kind}" event: ${problem ?? mismatch}.`,
-    step(`${node} reports "${kind}"`, row),
-  );
+  const summary = `${node} reported a malformed "${kind}" event: ${problem ?? mismatch}.`;
+  violation('malformed', summarizeMalformed(history, row, schema, summary), step(`${node} reports "${kind}"`, row));
 }
 
 /** Records a publication that fits the description `what`, and the evidence that it makes unreliable. */
@@ -298,25 +297,6 @@ function warnOnReusedIds({ history, messageIds, warn }: State): void {
         `${formatIncarnation(history, process)} uses the same msg_id for several messages, so replies to them are ambiguous`,
       );
   }
-}
-
-/**
- * Reports the problem that the relay recorded for a publication. If the body is malformed, a relay error about the body
- * would be a duplicate, so only errors about the envelope or headers are reported. Those start with "its ".
- */
-function checkEnvelope(
-  { history, violation }: State,
-  row: number,
-  problem: string | undefined,
-  what: () => string,
-): void {
-  const relayError = history.why(row);
-  if (relayError === '' || (problem !== undefined && !relayError.startsWith('its '))) return;
-  violation(
-    'envelope',
-    endSentence(`${what()}, but ${relayError}`),
-    step(`the relay receives the publication from ${nodeAt(history, row)}`, row),
-  );
 }
 
 function checkReply(state: State, row: number, node: string, answers: string | undefined): void {

@@ -5,6 +5,7 @@ import { describeAmbiguousInitialValue } from '../../src/history/transactions/pr
 import type { Checker, Findings, TimeBudget } from '../core/checker.js';
 import { createFindings, unsupportedFindings } from '../core/findings.js';
 import { createSearchBudget, type SearchBudget } from '../core/search-budget.js';
+import type { CoverageFacts } from '../core/verdict.js';
 import { ANOMALY_DESCRIPTIONS } from './anomalies.js';
 import { checkKnownOrder } from './known-order/check.js';
 import {
@@ -70,7 +71,11 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
 
   const findings = createFindings(history);
   for (const anomaly of result.anomalies) reportAnomaly(anomaly, history, transactions, findings);
-  for (const warning of [...(result.warnings ?? []), ...describeOtherLevels(result, level)]) findings.warn(warning);
+  for (const warning of result.warnings ?? []) findings.warn(warning);
+  if (result.anomalies.length > 0) {
+    const levels = findOtherLevels(result, level);
+    findings.warn(`this failure ${formatRuledOutLevels(levels)}`, { levels });
+  }
   const isUndecided = transactions.assumedInitialValue !== undefined && result.anomalies.length === 0;
   if (transactions.assumedInitialValue !== undefined)
     (isUndecided ? markAmbiguous : findings.warn)(describeAmbiguousInitialValue(transactions.assumedInitialValue));
@@ -98,7 +103,7 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
   return findings.done({ ...countOutcomes(transactions), ...result.counts, observations }, certificate);
 
   function markAmbiguous(why: string): void {
-    findings.unjudged('thin-air', 'ambiguous', why);
+    findings.unjudged('thin-air', 'ambiguous', why, 'unstated-assumption');
   }
 }
 
@@ -172,15 +177,21 @@ function countObservations({ micro, key, keys, version, replaced, list, first, c
 const NO_WRITER = -1;
 const MANY_WRITERS = -2;
 
-/** Returns a warning that names the weakest violated levels and the strongest levels that still hold. */
-function describeOtherLevels({ anomalies, holds = {} }: IsolationResult, level: SelectableLevel): string[] {
-  if (anomalies.length === 0) return [];
-  if (level === READ_UNCOMMITTED) return [`this failure rules out ${level} and all stronger levels`];
+/** Returns the weakest violated levels and the strongest levels that still hold. */
+function findOtherLevels({ holds = {} }: IsolationResult, level: SelectableLevel): OtherLevels {
+  if (level === READ_UNCOMMITTED) return { ruledOut: [level], holding: [] };
   const levels = Object.keys(ISOLATION_LEVELS) as IsolationLevel[];
   const satisfied = levels.filter((other) => holds[other] === true);
   const violated = levels.filter((other) => holds[other] === false || levelImplies(other, level));
   const strongest = satisfied.filter((one) => !satisfied.some((other) => other !== one && levelImplies(other, one)));
   const weakest = violated.filter((one) => !violated.some((other) => other !== one && levelImplies(one, other)));
-  const ruledOut = `this failure rules out ${weakest.join(', ')} and all stronger levels`;
-  return [strongest.length > 0 ? `${ruledOut}; ${strongest.join(', ')} still holds` : ruledOut];
+  return { ruledOut: weakest, holding: strongest };
+}
+
+type OtherLevels = NonNullable<CoverageFacts['levels']>;
+
+/** Returns the predicate of a sentence about a failure. */
+export function formatRuledOutLevels({ ruledOut, holding }: OtherLevels): string {
+  const rest = holding.length > 0 ? `; ${holding.join(', ')} still holds` : '';
+  return `rules out ${ruledOut.join(', ')} and all stronger levels${rest}`;
 }

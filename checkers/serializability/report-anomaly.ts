@@ -1,6 +1,13 @@
 import type { History } from '../../src/history/history.js';
 import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
-import { type Explanation, type FindingsBuilder, step, truncateMessage, withCause } from '../core/findings.js';
+import {
+  type Diagnosis,
+  type Explanation,
+  type FindingsBuilder,
+  step,
+  truncateMessage,
+  withCause,
+} from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 import type { CycleDetails } from '../core/violation-details.js';
 import { explainStaleRead } from '../diagnosis/stale-read.js';
@@ -84,7 +91,7 @@ function explainCycle(
   history: History,
   format: TransactionFormatter,
   transactions: Transactions,
-): Explanation {
+): Diagnosis {
   // Inferred lemmas come first, each after the lemmas that it depends on.
   const all = [...collectLemmas(cycle).filter(({ because = [] }) => because.length > 0), ...cycle];
   // A long proof is cut down to its beginning and its last step.

@@ -7,7 +7,7 @@ import { runMilestonesOf } from '../analysis/incarnations.js';
 import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { formatTransferTerms } from '../analysis/transfer-requests.js';
-import type { FindingsBuilder } from '../core/findings.js';
+import type { Diagnosis, FindingsBuilder } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
 
 /** The snapshots of a history and the transfers that they cut. An absent event is -1, and an unknown number is NaN. */
@@ -141,7 +141,7 @@ function createSnapshot(
     /** Actions that a node performed twice, with both events. `action` is the text of the steps. */
     duplicates: [] as {
       rule: 'once' | 'marker';
-      summary: string;
+      summary: Diagnosis[0];
       action: string;
       link?: SnapshotLink;
       first: number;
@@ -278,7 +278,7 @@ export function createSnapshotContext(
   const isMember = ({ from, to }: SnapshotLink) =>
     from !== to && (includesAllNodes || (members.includes(from) && members.includes(to)));
   const links = snapshot.links.filter(isMember);
-  const problems: { rule: string; summary: string; steps: ViolationStep[] }[] = [];
+  const problems: { rule: string; summary: Diagnosis[0]; steps: ViolationStep[] }[] = [];
   return {
     analysis,
     snapshot,
@@ -293,7 +293,8 @@ export function createSnapshotContext(
     isComplete: members.every(({ record }) => record !== undefined) && links.every(({ closed }) => closed >= 0),
     /** Candidate violations. They count only if the run kept the algorithm's assumptions. */
     problems,
-    report: (rule: string, summary: string, ...steps: ViolationStep[]) => void problems.push({ rule, summary, steps }),
+    report: (rule: string, summary: Diagnosis[0], ...steps: ViolationStep[]) =>
+      void problems.push({ rule, summary, steps }),
   };
 }
 

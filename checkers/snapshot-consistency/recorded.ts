@@ -4,7 +4,7 @@ import { sum } from '../../src/support/numbers.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
 import { formatTransfer } from '../analysis/transfer-requests.js';
-import { step } from '../core/findings.js';
+import { nameCause, nameLikelyCause, step } from '../core/findings.js';
 import { NOT_SETTLED } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
 import type { SnapshotAnalysis, SnapshotContext, SnapshotLink, SnapshotNode, SnapshotPart } from './analysis.js';
@@ -67,7 +67,7 @@ export function checkRecordedStates(context: SnapshotContext): void {
     const { why, steps } = findStateCause(context, part, record.balance - record.expected);
     report(
       'state',
-      why === '' ? summary : `${summary} Likely cause: ${why}.`,
+      nameLikelyCause(summary, why || undefined),
       ...steps,
       step(`${node.name} records ${recorded}`, record.row),
     );
@@ -369,7 +369,7 @@ export function checkSnapshotCompletes({
     idle !== undefined
       ? `${idle.node.name} never recorded its state`
       : `${open!.to.node.name} never finished recording the channel from ${open!.from.node.name}`;
-  const summary = `snapshot ${name} began but never completed. Cause: ${missing}.`;
+  const summary = nameCause(`snapshot ${name} began but never completed.`, missing);
   report(
     'complete',
     summary,

@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { sum } from '../../src/support/numbers.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { safetyRules } from '../core/checker.js';
-import { type FindingsBuilder, step } from '../core/findings.js';
+import { type AnnotatedSummary, type FindingsBuilder, nameCause, nameLikelyCause, step } from '../core/findings.js';
 import {
   addScriptNode,
   beginScriptSnapshot,
@@ -169,9 +169,9 @@ function checkReceipt({ model, counts, findings }: Replay, command: Command): 'l
       : isReceipt
         ? `the channel from ${result.from} to ${node} was empty`
         : 'a message was waiting for it';
-  const cause = later.includes(found) ? ' Cause: the message overtook an earlier one.' : '';
+  const cause = later.includes(found) ? 'the message overtook an earlier one' : undefined;
   findings.lazyViolation('script-receipt', () => [
-    `${node} received ${found}, but ${expected}.${cause}`,
+    nameCause(`${node} received ${found}, but ${expected}.`, cause),
     step(`${node} is asked to receive a message`, row),
     step(`${node} receives ${found}`, end),
   ]);
@@ -207,7 +207,7 @@ function checkCollect(
     for (const amount of channels.values()) if (amount > 0) counts.crossing++;
   for (const mismatch of findSnapshotMismatches(model, snapshot, collected)) {
     findings.lazyViolation(mismatch.rule, () => [
-      `${mismatch.why}${formatHints(model, collected, mismatch)}`,
+      summarizeMismatch(model, collected, mismatch),
       step(`${mismatch.node} records its state for snapshot ${name}`, mismatch.row),
       step(`the client collects snapshot ${name}`, row, end),
     ]);
@@ -220,18 +220,18 @@ function parsePart({ balance, channels }: Fields): CollectedPart | undefined {
   return isValid ? { balance, channels: new Map(channels.map(({ from, amount }) => [from, amount])) } : undefined;
 }
 
-/** Returns extra sentences for a mismatch: its effect on the total, and a likely cause. */
-function formatHints(
+/** Describes a mismatch, its effect on the total, and a likely cause. */
+function summarizeMismatch(
   model: ScriptModel,
   collected: ReadonlyMap<string, CollectedPart>,
-  { node, rule }: { node: string; rule: string },
-): string {
+  { node, rule, why }: { node: string; rule: string; why: string },
+): AnnotatedSummary {
   const live = model.balances.get(node);
   const isLive = rule === 'script-state' && collected.get(node)!.balance === live;
   const total = sum([...collected.values()].flatMap(({ balance, channels }) => [balance, ...channels.values()]));
   const incoming = [...model.channels.values()].flatMap((sources) => [...sources.values()].flatMap(waitingIn));
   const all = sum(model.balances.values()) + sum(incoming.filter((message) => message !== SCRIPT_MARKER));
   const totalHint = total === all ? '' : ` The snapshot adds up to ${total} instead of ${all}.`;
-  const cause = isLive ? ` Likely cause: ${node} returned its current balance instead of the recorded one.` : '';
-  return `${totalHint}${cause}`;
+  const cause = isLive ? `${node} returned its current balance instead of the recorded one` : undefined;
+  return nameLikelyCause(`${why}${totalHint}`, cause);
 }

@@ -1,5 +1,6 @@
 import { reportedStatisticsOf } from '../../checkers/analysis/maelstrom-statistics.js';
 import type { TimeBudget } from '../../checkers/core/checker.js';
+import { endSentence } from '../../checkers/core/findings.js';
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
@@ -8,8 +9,9 @@ import type { History } from '../history/history.js';
 import { comparedValuesOf, importWarningsOf, skippedWriteOf } from '../history/import/warnings.js';
 import { traitsOf } from '../history/traits.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
+import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
-import { type CheckSelection, LEVEL_CHECKER, selectChecks } from './check-selection.js';
+import { type CheckSelection, selectChecks } from './check-selection.js';
 import { adviseOnStaleReads } from './eventual-consistency.js';
 import { checkRecordedExpectations, completedScenarioOf, earlyStopReason } from './recorded-expectations.js';
 
@@ -36,7 +38,7 @@ function withoutVerdict({ checker, options, coverage }: Verdict, skippedWrite: s
     why: `the operation ${skippedWrite} was skipped, and it may have written`,
     remedy: 'remove such operations from the log if they do not affect the checked data',
     violations: [],
-    coverage: { ...coverage, warnings: [] },
+    coverage: { counts: coverage.counts, warnings: [], unjudged: coverage.unjudged },
   };
 }
 
@@ -65,7 +67,7 @@ export function buildHistoryReport(
   const unmet = [...recorded.unmet, ...checkMinOk(history, minOk, completed)];
   const advice = isFullCheck ? adviseOnStaleReads(history, checks) : [];
   const statistics = reportedStatisticsOf(history);
-  const ruledOut = ruledOutLevels(checks, verdict);
+  const ruledOut = describeRuledOutLevels(checks);
   return {
     ...(titleOf(header.scenario) !== undefined && { scenario: titleOf(header.scenario)! }),
     system: header.system,
@@ -78,10 +80,7 @@ export function buildHistoryReport(
     expected: 'pass',
     asExpected: verdict === 'pass' && unmet.length === 0,
     verdict,
-    because:
-      ruledOut === undefined
-        ? because
-        : `${because.replace(/\.?$/, '.')} ${ruledOut[0]!.toUpperCase()}${ruledOut.slice(1)}.`,
+    because: ruledOut.length === 0 ? because : [endSentence(because), ...ruledOut].join(' '),
     checks,
     notExercised,
     remarks: [...remarks, ...(recorded.warning === undefined ? [] : [recorded.warning]), ...advice],
@@ -92,12 +91,6 @@ export function buildHistoryReport(
     program,
     again: ['check', file],
   };
-}
-
-/** Returns the serializability checker's note on which isolation levels a violation rules out. */
-function ruledOutLevels(checks: readonly Verdict[], verdict: Report['verdict']): string | undefined {
-  const check = checks.find(({ checker, verdict }) => checker === LEVEL_CHECKER && verdict === 'fail');
-  return verdict === 'fail' ? check?.coverage.warnings.find((warning) => warning.includes('rules out')) : undefined;
 }
 
 /** Adds the warnings from importing a log to every verdict. */

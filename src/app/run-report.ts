@@ -25,7 +25,7 @@ export function buildRunReport(
     expected: 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict,
     asExpected: result.asExpected,
     verdict: verdict.verdict,
-    because: reasonOf(result),
+    because: isExplainedBySilence(result) ? `${silent}; ${verdict.because}` : verdict.because,
     checks: result.checks,
     notExercised: verdict.notExercised,
     remarks: verdict.remarks,
@@ -33,16 +33,16 @@ export function buildRunReport(
     unmet: result.unmet,
     ...(statistics && { statistics }),
     ...(broken !== undefined && { broken }),
-    ...(silent !== undefined && { silent }),
+    ...(silent !== undefined && { silent, blamesSilence: verdict.because === silent || isExplainedBySilence(result) }),
     ...(needsFile && { showFlags: ['--system', systemReference(definition)] }),
     program,
     again,
   };
 }
 
-/** If only the progress check failed and a node stopped responding, names that node first as the likely cause. */
-function reasonOf({ checks, silent, verdict: { verdict, because } }: RunResult): string {
+/** If only the progress check failed and a node stopped responding, that node is the likely cause. */
+function isExplainedBySilence({ checks, silent, verdict: { verdict } }: RunResult): boolean {
   const onlyProgressFailed =
     verdict === 'fail' && checks.every((check) => check.verdict !== 'fail' || check.checker === 'progress');
-  return silent !== undefined && onlyProgressFailed ? `${silent}; ${because}` : because;
+  return silent !== undefined && onlyProgressFailed;
 }

@@ -1,4 +1,4 @@
-import { rankOfRule, rulesInReportOrder } from '../../checkers/core/violation-order.js';
+import { rankOfRule, violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import type { History } from '../history/history.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
@@ -36,6 +36,8 @@ export interface SeedFinding {
   summary: string;
   /** For a violated rule: its position in the report of that run. */
   position?: number;
+  /** For a violated rule: true if its violation in that run only restates the effect of another one. */
+  isConsequence?: boolean;
 }
 
 export const MAX_SEEDS_PER_FINDING = 3;
@@ -55,7 +57,9 @@ export function createSeedTally(): SeedTally {
 
 /** The parts of a run's result that a tally needs. */
 type TalliedRun = Pick<RunResult, 'seed' | 'checks' | 'broken' | 'asExpected'> & {
-  verdict: { verdict: RunResult['verdict']['verdict']; because: string; remarks: readonly string[] };
+  verdict: Pick<RunResult['verdict'], 'verdict' | 'because' | 'groupKey' | 'remarkGroups'> & {
+    remarks: readonly string[];
+  };
   unmet: readonly { where: string; summary: string }[];
   log?: History | undefined;
 };
@@ -69,18 +73,21 @@ export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log
   else tally.firstNonPass = { seed, because: broken ?? unmet[0]?.summary ?? verdict.because };
   if (asExpected && broken === undefined) tally.asExpected = 1;
   const finding = (summary: string): SeedFinding => ({ runs: 1, seeds: [seed], summary });
-  for (const [position, rule] of rulesInReportOrder(checks).entries())
-    tally.rules[rule] = { ...finding(summaryOf(rule, checks)), position };
+  for (const { name, violation } of violationsInReportOrder(checks)) {
+    const { summary, isConsequence } = violation;
+    const position = Object.keys(tally.rules).length;
+    tally.rules[name] ??= { ...finding(summary), position, ...(isConsequence && { isConsequence }) };
+  }
   if (verdict.verdict === 'unknown' && broken === undefined) {
     tally.unknown = 1;
-    // The text after the colon varies between seeds, because it names events and versions.
-    setFinding(tally.undecided, verdict.because.split(': ', 1)[0]!, finding(verdict.because));
+    setFinding(tally.undecided, verdict.groupKey ?? verdict.because, finding(verdict.because));
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
   if (broken !== undefined) setFinding(tally.broken, broken, finding(broken));
-  for (const [warning, summary] of verdict.remarks.flatMap(normalizeWarning))
-    setFinding(tally.warnings, warning, finding(summary));
+  for (const remark of verdict.remarks)
+    for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
+      setFinding(tally.warnings, key, finding(summary));
   if (log !== undefined) tally.covered = measureRunCoverage(log);
   return tally;
 }
@@ -90,7 +97,7 @@ export function listViolatedRules({ rules }: Pick<SeedTally, 'rules'>): string[]
   return Object.entries(rules)
     .sort(
       ([one, a], [other, b]) =>
-        rankOfRule(one) - rankOfRule(other) || a.seeds[0]! - b.seeds[0]! || (a.position ?? 0) - (b.position ?? 0),
+        rankOfRule(one, a) - rankOfRule(other, b) || a.seeds[0]! - b.seeds[0]! || (a.position ?? 0) - (b.position ?? 0),
     )
     .map(([rule]) => rule);
 }
@@ -158,32 +165,15 @@ function setFinding(findings: Record<string, SeedFinding>, key: string, value: S
 }
 
 function mergeFindings(into: Record<string, SeedFinding>, from: Readonly<Record<string, SeedFinding>>): void {
-  for (const [key, { runs, seeds, ...fromFirstSeed }] of Object.entries(from)) {
+  for (const [key, finding] of Object.entries(from)) {
+    const { runs, seeds } = finding;
     const existing = getFinding(into, key);
     if (existing === undefined) {
-      setFinding(into, key, { runs, seeds: [...seeds], ...fromFirstSeed });
+      setFinding(into, key, { ...finding, seeds: [...seeds] });
       continue;
     }
-    if (seeds[0]! < existing.seeds[0]!) Object.assign(existing, fromFirstSeed);
-    existing.runs += runs;
-    existing.seeds = [...existing.seeds, ...seeds].sort((a, b) => a - b).slice(0, MAX_SEEDS_PER_FINDING);
+    const lowest = [...existing.seeds, ...seeds].sort((a, b) => a - b).slice(0, MAX_SEEDS_PER_FINDING);
+    const first = seeds[0]! < existing.seeds[0]! ? finding : existing;
+    setFinding(into, key, { ...first, runs: existing.runs + runs, seeds: lowest });
   }
-}
-
-/**
- * Returns [key, text] pairs for a warning. The key omits what varies between seeds, so that equal warnings are grouped.
- */
-function normalizeWarning(warning: string): [string, string][] {
-  const [, faults, outcome] = /^(fault .*) of the scenario (.*)$/.exec(warning) ?? [];
-  if (faults !== undefined) return faults.split(', ').map((fault) => [`${fault} ${outcome}`, `${fault} ${outcome}`]);
-  const share = warning.startsWith('only') ? 'fewer than half of the operations' : 'some operations';
-  return [[warning.replace(/^(only )?\d+ of \d+ operations/, share), warning]];
-}
-
-function summaryOf(rule: string, checks: RunResult['checks']): string {
-  for (const { checker, violations } of checks) {
-    const violation = violations.find((candidate) => `${checker}/${candidate.rule}` === rule);
-    if (violation !== undefined) return violation.summary;
-  }
-  return rule;
 }

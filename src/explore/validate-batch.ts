@@ -12,7 +12,7 @@ const TEXT = { type: 'string' };
 
 const FINDING = closedRecord(
   { runs: COUNT, seeds: { type: 'array', items: COUNT, minItems: 1 }, summary: TEXT },
-  { position: COUNT },
+  { position: COUNT, isConsequence: { type: 'boolean' } },
 );
 
 const TALLY = closedRecord(

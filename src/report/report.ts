@@ -58,6 +58,8 @@ export interface Report {
   isUnreadable?: boolean;
   /** If the run ended early because nodes stopped responding, a sentence that names them. */
   silent?: string;
+  /** True if `because` begins with that sentence. */
+  blamesSilence?: boolean;
   /** The command that starts Touchstone from the user's directory, such as `npx touchstone`. */
   program: readonly string[];
   /** The arguments to `program` that reproduce this report. */

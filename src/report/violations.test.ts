@@ -14,8 +14,8 @@ function verdictWith(times: Record<string, number>): Verdict {
   const findings = createFindings(history);
   for (const [rule, count] of Object.entries(times))
     for (let i = 0; i < count; i++) findings.violation(rule, `${rule} number ${i + 1}`, step('n2 starts', 1));
-  const { violations, counts, warnings = [], unjudged = [] } = findings.done({});
-  return { ...sampleVerdict('fail'), violations, coverage: { counts, warnings, unjudged } };
+  const { violations, counts, warnings = [], unjudged = [], facts } = findings.done({});
+  return { ...sampleVerdict('fail'), violations, coverage: { counts, warnings, unjudged, ...facts } };
 }
 
 test('numbers the first violation of each rule before all repeats', () => {

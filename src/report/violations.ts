@@ -1,5 +1,6 @@
 import type { Verdict, Violation } from '../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { formatRuledOutLevels } from '../../checkers/serializability/checker.js';
 
 /** A violation with the number that `--violation` takes. */
 export interface NumberedViolation {
@@ -35,7 +36,7 @@ export function firstViolationPerRule(checks: readonly Verdict[]): (NumberedViol
     else first.more++;
   }
   for (const check of checks) {
-    for (const { rule, count } of truncatedRules(check)) {
+    for (const [rule, count] of Object.entries(check.coverage.totals ?? {})) {
       const first = byRule.get(`${check.checker}/${rule}`);
       if (first !== undefined) first.more = Math.max(first.more, count - 1);
     }
@@ -48,10 +49,9 @@ export function countViolations({ coverage, violations }: Verdict): number {
   return Math.max(coverage.counts.violations ?? 0, violations.length);
 }
 
-/** Returns the rules with more violations than the check lists. Their totals appear only in the check's warnings. */
-function truncatedRules({ coverage }: Verdict): { rule: string; count: number }[] {
-  return coverage.warnings.flatMap((warning) => {
-    const [, rule, count] = /^([\w-]+): (\d+) violations\b.* first \d+\b/.exec(warning) ?? [];
-    return rule === undefined ? [] : [{ rule, count: Number(count) }];
-  });
+/** Returns a sentence for each check that knows which isolation levels its failure rules out. */
+export function describeRuledOutLevels(checks: readonly Verdict[]): string[] {
+  return checks.flatMap(({ coverage: { levels } }) =>
+    levels ? [`This failure ${formatRuledOutLevels(levels)}.`] : [],
+  );
 }

@@ -103,7 +103,14 @@ export function downgradeIfStopped(stopped: string | undefined, verdict: RunVerd
   if (stopped === undefined || verdict.verdict === 'fail') return verdict;
   // That nothing was exercised is only a consequence of the missing feature.
   if (findUnsupportedFeature(history) !== undefined)
-    return { ...verdict, verdict: 'unknown', because: stallReason(history)!, remarks: [], onTrust: [] };
+    return {
+      ...verdict,
+      verdict: 'unknown',
+      because: stallReason(history)!,
+      groupKey: undefined,
+      remarks: [],
+      onTrust: [],
+    };
   if (verdict.verdict !== 'pass') return verdict;
   return { ...verdict, verdict: 'unknown', because: stopped, onTrust: [] };
 }

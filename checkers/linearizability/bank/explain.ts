@@ -3,7 +3,7 @@ import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { clientOperationsOf } from '../../analysis/operations.js';
-import { type Explanation, step, withCause } from '../../core/findings.js';
+import { type Diagnosis, step, withCause } from '../../core/findings.js';
 import { explainStaleRead } from '../../diagnosis/stale-read.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';
 import {
@@ -21,7 +21,7 @@ import {
 import type { BankRefutation } from './search-bank.js';
 
 /** Explains a violation that the bounds or the search from read to read have found. */
-export function explainBankRefutation(refutation: BankRefutation, group: AccountGroup, history: History): Explanation {
+export function explainBankRefutation(refutation: BankRefutation, group: AccountGroup, history: History): Diagnosis {
   const { accounts, tasks } = group;
   const stepOf = ({ op, invoke, end, line }: BankTask) =>
     step(
@@ -112,7 +112,7 @@ export function explainBankFailure(
   names: readonly string[],
   tasks: readonly BankTask[],
   history: History,
-): Explanation {
+): Diagnosis {
   const { op, end } = task;
   const transfersTouching = (account: string) =>
     tasks.filter((one) => one.op.is === 'transfer' && one.invoke < end! && accountsOfBankOp(one.op).includes(account));

@@ -1,4 +1,4 @@
-import type { Explanation } from '../../core/findings.js';
+import type { Diagnosis } from '../../core/findings.js';
 import type { PartitionResult, PartitionSearch } from '../partition.js';
 import { raceWithGeneralSearch } from '../race.js';
 import { findWitnessError } from '../witness.js';
@@ -23,7 +23,7 @@ const MAX_REPLAYED_UNKNOWNS = 8;
 export function* searchBank(
   group: AccountGroup,
   searchGenerally: () => PartitionSearch,
-  explain: (refutation: BankRefutation) => Explanation,
+  explain: (refutation: BankRefutation) => Diagnosis,
 ): PartitionSearch {
   const { accounts, tasks, allowsOverdraft } = group;
   const given = tryGivenOrders(group);
@@ -85,7 +85,7 @@ function hasOnlyFullReads(ledger: BankLedger): boolean {
 const MAX_EXPLANATION_STEPS = 50_000;
 
 /** The general search knows every balance that was possible, so its explanation is better if it is quick to get. */
-function explainBriefly(general: PartitionSearch): Explanation | undefined {
+function explainBriefly(general: PartitionSearch): Diagnosis | undefined {
   for (let steps = 0; steps < MAX_EXPLANATION_STEPS; ) {
     const { done, value } = general.next();
     if (done) return value.is === 'violation' ? value.explain() : undefined;

@@ -2,7 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { groupByKey } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { nodeAt } from '../../analysis/incarnations.js';
-import { type Explanation, step } from '../../core/findings.js';
+import { type Explanation, failingStep, step } from '../../core/findings.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';
 import type { QueueOp } from './model.js';
 import { NEVER_DEQUEUED, type QueueCall, type QueueViolation, type Stay } from './stays.js';
@@ -26,11 +26,12 @@ export function explainQueueViolation(
 ): Explanation {
   const actionOf = ({ task }: QueueCall) => formatAction(history, tasks[task]);
   const enqueuedValue = ({ enqueue }: Stay) => (tasks[enqueue.task].op as { value: string }).value;
+  const failing = violation.is === 'overtaken' ? violation.behind.dequeue : violation.dequeue;
   const stepsOf = (...calls: QueueCall[]) =>
     calls
       .filter((call) => call !== NEVER_DEQUEUED)
       .sort((a, b) => a.invoke - b.invoke)
-      .map((call) => step(actionOf(call), call.invoke, tasks[call.task].end));
+      .map((call) => (call === failing ? failingStep : step)(actionOf(call), call.invoke, tasks[call.task].end));
   switch (violation.is) {
     case 'invented': {
       const { dequeue } = violation;
@@ -84,6 +85,6 @@ export function explainQueueFailure(
   const action = formatAction(history, task);
   return [
     `${action}, but ${subject} was ${found.slice(0, MAX_SHOWN).join(' or ')}${others}.`,
-    step(`${action}, which is not possible at any point during the call`, task.invoke, task.end),
+    failingStep(`${action}, which is not possible at any point during the call`, task.invoke, task.end),
   ];
 }

@@ -2,7 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { OBJECT_OP, type ObjectLog } from '../../../src/history/object-log.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { nodeAt } from '../../analysis/incarnations.js';
-import { type Explanation, step } from '../../core/findings.js';
+import { type Explanation, failingStep, step } from '../../core/findings.js';
 import type { LinearizationFailure, TimedOp } from '../search.js';
 import { NEVER } from './graph.js';
 import type { RegisterOp, RegisterValue } from './model.js';
@@ -31,7 +31,7 @@ export function explainRegisterFailure(
   return [
     `${describe(register, task)}, but ${describeStates(register, states)}.${nameAnomaly(register, task, source !== undefined)}`,
     ...(source === undefined ? [] : [stepOf(register, source, ', which is overwritten later')]),
-    stepOf(register, task, ', which is not possible at any point during the call'),
+    impossibleStep(register, task),
   ];
 }
 
@@ -102,10 +102,7 @@ export function explainRegisterRefutation(
     index === undefined ? [] : [stepOf(register, tasks[index], remark)];
   switch (refutation.reason) {
     case 'never-written':
-      return [
-        `${action}, but no operation on ${subject} had produced that value.`,
-        stepOf(register, task, ', which is not possible at any point during the call'),
-      ];
+      return [`${action}, but no operation on ${subject} had produced that value.`, impossibleStep(register, task)];
     case 'overwritten': {
       const { lastSource, earlierRead, separator } = refutation;
       const states = listPossibleStates(register, task);
@@ -115,7 +112,7 @@ export function explainRegisterRefutation(
         ...optionalStep(lastSource, ', the last possible source of that value'),
         ...optionalStep(earlierRead, ', so that source has taken effect'),
         stepOf(register, tasks[separator], ', so the value is gone'),
-        stepOf(register, task, ', which is not possible at any point during the call'),
+        impossibleStep(register, task),
       ];
     }
     case 'appended-twice': {
@@ -133,12 +130,12 @@ export function explainRegisterRefutation(
 function explainMissingOrder(register: LoggedRegister, last: Task, starved: Task, since?: number): Explanation {
   const summary = `${describe(register, starved)}, but no order of the operations on ${register.subject} explains that together with the other results.`;
   const windowStart = step('the contradiction lies after this event, whatever the value was here', since);
-  if (starved === last) return [summary, windowStart, stepOf(register, last, ', which fits in no remaining order')];
+  if (starved === last) return [summary, windowStart, impossibleStep(register, last, 'fits in no remaining order')];
   return [
     summary,
     windowStart,
     stepOf(register, last, ', and every order with it loses a value that another operation needs'),
-    stepOf(register, starved, ', which needs such a value'),
+    impossibleStep(register, starved, 'needs such a value'),
   ];
 }
 
@@ -175,6 +172,10 @@ function describeStates({ subject, log }: LoggedRegister, states: readonly Regis
 
 function describe({ history, log }: LoggedRegister, { invoke, op }: Task): string {
   return `${nodeAt(history, invoke)} ${formatRegisterOp(log.kind, op)}`;
+}
+
+function impossibleStep(register: LoggedRegister, task: Task, reason = 'is not possible at any point during the call') {
+  return failingStep(`${describe(register, task)}, which ${reason}`, task.invoke, task.end);
 }
 
 function stepOf(register: LoggedRegister, task: Task, remark = '') {

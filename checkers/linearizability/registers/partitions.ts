@@ -1,6 +1,6 @@
 import type { History } from '../../../src/history/history.js';
 import type { ObjectLog } from '../../../src/history/object-log.js';
-import type { Explanation } from '../../core/findings.js';
+import type { Diagnosis } from '../../core/findings.js';
 import { withGeneralSearch } from '../general-partition.js';
 import { createObjectTasks, formatObjectSubject, groupOperationsByObject } from '../object-tasks.js';
 import { type PartitionSearch, runSearchWithin, type SearchPartition } from '../partition.js';
@@ -57,7 +57,7 @@ function createRegisterPartition(
     format: ({ op }) => formatRegisterOp(log.kind, op),
   });
 
-  function explainWithStates(): Explanation | undefined {
+  function explainWithStates(): Diagnosis | undefined {
     if (register.indexes.length > MAX_OPERATIONS_FOR_STATES) return undefined;
     const result = runSearchWithin(general.search(), MAX_STEPS_FOR_STATES);
     return result?.is === 'violation' ? result.explain() : undefined;

@@ -1,5 +1,5 @@
 import { type MaelstromStatistics, reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
-import { UNKNOWN_REASONS } from '../../../checkers/core/verdict.js';
+import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../checkers/core/verdict.js';
 import { parseHistory } from '../../history/io/read.js';
 import { measureCoverage, type RunCoverage } from '../../report/conformance/conformance-run.js';
 import { checkRun } from '../../run/check-run.js';
@@ -35,6 +35,7 @@ export function checkForPass(
 }
 
 const listOf = (items: object) => ({ type: 'array', items });
+const recordOf = (values: object) => ({ type: 'object', additionalProperties: values });
 const TEXT = { type: 'string' };
 const TEXTS = listOf(TEXT);
 const EMPTY = { type: 'array', maxItems: 0 };
@@ -47,9 +48,11 @@ const CHECK_SCHEMA = closedRecord(
     verdict: { enum: ['pass', 'unknown'] },
     violations: EMPTY,
     coverage: closedRecord({
-      counts: { type: 'object', additionalProperties: { type: 'number' } },
+      counts: recordOf({ type: 'number' }),
       warnings: TEXTS,
-      unjudged: listOf(closedRecord({ rule: TEXT, reason: REASON, why: TEXT })),
+      unjudged: listOf(
+        closedRecord({ rule: TEXT, reason: REASON, why: TEXT }, { code: { enum: [...UNCHECKED_CODES] } }),
+      ),
     }),
   },
   { reason: REASON, why: TEXT, remedy: TEXT, certificate: {} },
@@ -62,13 +65,16 @@ export const PASSED_RUN_SCHEMA = closedRecord(
       checks: listOf(CHECK_SCHEMA),
       unmet: EMPTY,
       asExpected: { const: true },
-      verdict: closedRecord({
-        verdict: { const: 'pass' },
-        because: TEXT,
-        notExercised: TEXTS,
-        remarks: TEXTS,
-        onTrust: TEXTS,
-      }),
+      verdict: closedRecord(
+        {
+          verdict: { const: 'pass' },
+          because: TEXT,
+          notExercised: TEXTS,
+          remarks: TEXTS,
+          onTrust: TEXTS,
+        },
+        { remarkGroups: recordOf(recordOf(TEXT)) },
+      ),
     }),
     coverage: closedRecord({
       faults: closedRecord({ never: TEXTS, idle: TEXTS }),

@@ -1,5 +1,6 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
+import { violationsInReportOrder } from '../../../checkers/core/violation-order.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
 import { deriveReportOutcome } from '../outcome.js';
@@ -57,7 +58,12 @@ function renderSkippedSuite({ name, why }: SkippedSuite): { text: string; totals
 }
 
 function renderSuite(report: Report, name: string): { text: string; totals: Totals } {
-  const cases = [...report.checks.map((check) => checkCase(report, check)), expectationCase(report)];
+  // The failed checks swap places, so that a CI server leads with the same violation as the terminal.
+  const names = new Set(violationsInReportOrder(report.checks).map(({ checker }) => checker));
+  const hasFailed = ({ violations }: Verdict) => violations.length > 0;
+  const failed = [...names].flatMap((name) => report.checks.filter((one) => one.checker === name && hasFailed(one)));
+  const checks = report.checks.map((check) => (hasFailed(check) ? failed.shift()! : check));
+  const cases = [...checks.map((check) => checkCase(report, check)), expectationCase(report)];
   const count = (element: string): number =>
     cases.filter((c) => c.children.some((t) => t.startsWith(`<${element}`))).length;
   const totals = { tests: cases.length, failures: count('failure'), errors: count('error'), skipped: count('skipped') };
@@ -114,8 +120,8 @@ function checkCase(report: Report, check: Verdict): TestCase {
       ],
     };
   const expected = typeof report.expected === 'string' ? [] : report.expected.fail;
-  const unexpected = check.violations.filter((violation) => !expected.includes(`${check.checker}/${violation.rule}`));
-  const failures = unexpected.map(({ rule, summary, events }) => {
+  const unexpected = violationsInReportOrder([check]).filter(({ name }) => !expected.includes(name));
+  const failures = unexpected.map(({ violation: { rule, summary, events } }) => {
     const detail = `${check.checker}/${rule}: ${summary} Events: ${events.join(', ')}.`;
     return `<failure type="${escapeXml(`${check.checker}/${rule}`)}" message="${escapeXml(summary)}">${escapeXml(detail)}</failure>`;
   });

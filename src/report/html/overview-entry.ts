@@ -4,7 +4,6 @@ import { deriveReportOutcome, type ReportOutcome } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { describeOutcome, renderChecksSection, renderViolationSection, ruleNameOf } from './sections.js';
-import { withHeadlineFirst } from './story/headline.js';
 
 /** One line of an overview. */
 export interface OverviewRow {
@@ -41,7 +40,7 @@ const MAX_DIAGRAMS = 3;
 
 export function createOverviewEntry(report: Report): OverviewEntry {
   const { kind } = deriveReportOutcome(report);
-  const violations = withHeadlineFirst(firstViolationPerRule(report.checks));
+  const violations = firstViolationPerRule(report.checks);
   const summaries = new Map(violations.map((one) => [ruleNameOf(one), one.violation.summary]));
   const rule = kind === 'fail' ? [...summaries.keys()][0] : undefined;
   const line = report.line === undefined ? [] : [`line ${report.line}`];
@@ -71,8 +70,7 @@ export function overviewGroupKey({ kind, rule, asExpected }: OverviewEntry): str
  */
 export function renderOverviewDetails(report: Report, history: History | undefined): string {
   const isFailure = deriveReportOutcome(report).kind === 'fail';
-  const violations =
-    history === undefined ? [] : withHeadlineFirst(firstViolationPerRule(report.checks)).slice(0, MAX_DIAGRAMS);
+  const violations = history === undefined ? [] : firstViolationPerRule(report.checks).slice(0, MAX_DIAGRAMS);
   // An exploration lists a run under each of its rules, so the row may name any of them.
   const isInHeadline = isFailure && violations.length === 1;
   return [

@@ -6,7 +6,6 @@ import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
 import type { Overview, OverviewGroup } from './overview-groups.js';
-import { renderSummary } from './sections.js';
 
 /** The other rows of a group are folded, so that a frequent failure does not bury a rare one. */
 const MAX_OPEN_ROWS = 10;
@@ -73,7 +72,7 @@ function renderRow({ title, origin, sentence, rerun, otherRules = [], link, deta
   const also = otherRules.length === 0 ? '' : `<small>Also violates ${escapeXml(otherRules.join(', '))}</small>`;
   return [
     `<details class="run"><summary><div>${name}<small>${escapeXml(origin)}</small></div>`,
-    `<div>${renderSummary(shown)}${also}</div></summary>`,
+    `<div>${escapeXml(shown)}${also}</div></summary>`,
     shown === sentence ? '' : `<pre>${escapeXml(sentence)}</pre>`,
     `<p>Rerun: <code>${escapeXml(rerun)}</code></p>${details}</details>`,
   ].join('');
@@ -88,7 +87,7 @@ const OVERVIEW_CSS = `
 .run { padding: .4rem 0; border-top: 0; border-bottom: 1px solid var(--line); } .run > p, .run > pre { margin: .5rem 0 0 1.6rem; } .run > section { margin: 1rem 0 .5rem 1.6rem; }
 .run > summary { position: relative; display: grid; gap: .2rem 1.5rem; padding-left: 1.6rem; font-size: 15px; line-height: 1.35; }
 .run > summary::before { content: "▸"; position: absolute; left: .6rem; color: var(--faint); } .run[open] > summary::before { content: "▾"; }
-.run > summary small { display: block; } .run > summary .cause { color: inherit; }
+.run > summary small { display: block; }
 .more { border: 0; padding: 0; } .more > summary { padding: .4rem .6rem; color: var(--past); }
 @media (min-width: 50rem) { .run > summary { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); } }
 @media (max-width: 40rem) { .run > p, .run > pre, .run > section { margin-left: 0; } }

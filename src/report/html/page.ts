@@ -5,21 +5,18 @@ import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } f
 import { witnessRowsOf } from '../terminal/event-list.js';
 import { PLAIN_LAYOUT } from '../terminal/layout.js';
 import { formatStatistics } from '../terminal/terminal-report.js';
-import { firstViolationPerRule, type NumberedViolation, numberViolations } from '../violations.js';
+import {
+  describeRuledOutLevels,
+  firstViolationPerRule,
+  type NumberedViolation,
+  numberViolations,
+} from '../violations.js';
 import { causalPastRows } from './causal-past.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import type { NodeLog } from './place-logs.js';
-import {
-  describeOutcome,
-  renderChecksSection,
-  renderRuledOutLevels,
-  renderSummary,
-  renderViolationSection,
-  ruleNameOf,
-} from './sections.js';
+import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { groupByCause } from './story/cause-groups.js';
-import { withHeadlineFirst } from './story/headline.js';
 import { renderTimelineSection } from './timeline-section.js';
 
 /** How many events a report without violations shows, starting at the first client operation. */
@@ -45,12 +42,10 @@ export function renderHtmlReport(
   const all = numberViolations(report.checks).filter(
     ({ number }) => violationNumber === undefined || number === violationNumber,
   );
-  const featured = withHeadlineFirst(violationNumber === undefined ? firstViolationPerRule(report.checks) : all).map(
-    (first) => {
-      const repeats = all.filter((one) => one.number !== first.number && ruleNameOf(one) === ruleNameOf(first));
-      return { ...first, repeats: repeats.slice(0, MAX_LISTED_VIOLATIONS) };
-    },
-  );
+  const featured = (violationNumber === undefined ? firstViolationPerRule(report.checks) : all).map((first) => {
+    const repeats = all.filter((one) => one.number !== first.number && ruleNameOf(one) === ruleNameOf(first));
+    return { ...first, repeats: repeats.slice(0, MAX_LISTED_VIOLATIONS) };
+  });
   const others = featured.slice(MAX_DETAILED_VIOLATIONS, MAX_DETAILED_VIOLATIONS + MAX_LISTED_VIOLATIONS);
   const outcome = deriveReportOutcome(report);
   const groups = groupByCause(history, featured.slice(0, MAX_DETAILED_VIOLATIONS));
@@ -68,8 +63,8 @@ export function renderHtmlReport(
   const parts = [
     `<header class="${outcome.kind}"><div class="top"><p class="verdict">${OUTCOME_LABELS[outcome.kind]}</p><h1 class="title">${escapeXml(title)}</h1>`,
     `<nav><a href="#timeline">Timeline</a> <a href="#checks">Checks</a>${hasNotesSection ? ' <a href="#notes">Notes</a>' : ''}</nav></div>`,
-    `<p class="because">${renderSummary(headline?.violation.summary ?? describeOutcome(report))}</p>`,
-    ...renderRuledOutLevels(report),
+    `<p class="because">${renderSummary(headline?.violation ?? { summary: describeOutcome(report) })}</p>`,
+    ...describeRuledOutLevels(report.checks).map((sentence) => `<p>${escapeXml(sentence)}</p>`),
     ...(report.broken === undefined || report.broken === outcome.summary
       ? []
       : [`<p>The run broke: ${escapeXml(report.broken)}</p>`]),

@@ -1,4 +1,4 @@
-import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
@@ -43,7 +43,7 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
   });
   return [
     `<section id="v${number}"${isInHeadline ? ' class="first"' : ''}>`,
-    isInHeadline ? '' : `<h2>${renderSummary(violation.summary)}</h2>`,
+    isInHeadline ? '' : `<h2>${renderSummary(violation)}</h2>`,
     `<div class="story${diagram === '' ? '' : ' beside'}${picture === undefined ? '' : ' illustrated'}"><div>`,
     renderEvidence(entry, hasTimeline),
     picture ?? '',
@@ -95,10 +95,9 @@ export function ruleNameOf({ checker, violation }: NumberedViolation): string {
 }
 
 /** Renders a violation's summary with its cause, if it names one, set apart. */
-export function renderSummary(summary: string): string {
-  const start = summary.search(/ (Likely c|C)ause: /);
-  if (start < 0) return escapeXml(summary);
-  return `${escapeXml(summary.slice(0, start))} <span class="cause">${escapeXml(summary.slice(start + 1))}</span>`;
+export function renderSummary({ summary, cause }: Pick<Violation, 'summary' | 'cause'>): string {
+  if (cause === undefined || cause.offset >= summary.length) return escapeXml(summary);
+  return `${escapeXml(summary.slice(0, cause.offset))}<span class="cause">${escapeXml(summary.slice(cause.offset))}</span>`;
 }
 
 /** Returns the reason for a report's outcome. A pass names its isolation level, which may be weaker than the checker's name. */
@@ -107,13 +106,6 @@ export function describeOutcome(report: Report): string {
   const check = report.checks.find(({ options, verdict }) => verdict === 'pass' && typeof options.level === 'string');
   if (kind !== 'pass' || check === undefined) return summary;
   return summary.replace(check.checker, () => `the check for ${check.options.level}`);
-}
-
-/** Renders which isolation levels a failure rules out and which still hold, if a check says so. */
-export function renderRuledOutLevels({ checks }: Report): string[] {
-  return checks
-    .flatMap(({ coverage }) => coverage.warnings.filter((warning) => warning.startsWith('this failure rules out ')))
-    .map((warning) => `<p>${escapeXml(warning.replace('this', 'This'))}.</p>`);
 }
 
 export function renderChecksSection({ checks, notExercised }: Report): string {

@@ -1,5 +1,5 @@
 import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
-import { FINAL_TOTAL_PREFIX } from '../../../checkers/money-conservation/total.js';
+import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatCounter, joinWithAnd } from '../format.js';
@@ -40,11 +40,11 @@ export function formatCheckName({ checker, options }: Verdict): string {
 }
 
 function describeCheck(check: Verdict): string {
-  const { counts, warnings, unjudged } = check.coverage;
+  const { counts, warnings, unjudged, finalTotal } = check.coverage;
   if (check.verdict === 'fail') {
     const rules = [...new Set(check.violations.map((violation) => violation.rule))];
     // Of a failed check's warnings, only the final total helps to understand the violation.
-    const sums = warnings.filter((warning) => warning.startsWith(FINAL_TOTAL_PREFIX));
+    const sums = finalTotal === undefined ? [] : [formatFinalTotal(finalTotal)];
     return [`${pluralize(countViolations(check), 'violation')} of ${joinWithAnd(rules)}`, ...sums].join('; ');
   }
   if (check.verdict === 'unknown') return `${check.reason}: ${explainUnknown(check)}`;

@@ -19,9 +19,9 @@ export function formatExplanation(report: Report, history: History, layout: Text
     formatCheckTable(report, layout),
     ...firstViolationPerRule(report.checks)
       .slice(0, MAX_EXPLAINED_RULES)
-      .map(({ checker, violation, more }) => [
-        // Skip the summary if the headline already contains it.
-        ...(report.because.includes(violation.summary)
+      .map(({ checker, violation, number, more }) => [
+        // The headline already contains the first summary.
+        ...(number === 1
           ? []
           : [
               `${escapeTerminal(`${checker}/${violation.rule}`)}${more === 0 ? '' : `, and ${more} more like it`}`,

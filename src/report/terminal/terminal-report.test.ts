@@ -168,7 +168,7 @@ test('names an unresponsive node only once', () => {
   const report = { ...sampleReport(), unmet: [], silent };
   expect(renderTerminalReport(report, undefined)).toContain(`\n      The run ended early: ${silent}.\n`);
   const text = renderTerminalReport(
-    { ...report, because: `${silent}; progress/unanswered: n1 never answered` },
+    { ...report, because: `${silent}; progress/unanswered: n1 never answered`, blamesSilence: true },
     undefined,
   );
   expect(text).toMatch(/FAIL {2}n2 has not answered since 0\.351 s; .*\n {6}The run ended early\.\n/);

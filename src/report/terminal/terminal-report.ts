@@ -1,4 +1,5 @@
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
@@ -59,17 +60,17 @@ const RESULT_INDENT = 6;
 
 /** Formats the headline and everything that qualifies it. */
 function formatResult(report: Report, layout: TextLayout): string[] {
-  const { broken, silent, because } = report;
+  const { broken, silent, blamesSilence } = report;
   // A run that a node ended by dying exercised little, and saying so would only bury the error.
   const hasDied = broken !== undefined && violatedRules(report.checks).includes('protocol/died');
   const caveats = hasDied ? [] : caveatsOf(report);
   const lines = [...formatHeadline(report, layout), ...caveats.flatMap((text) => formatDetail(text, layout))];
   if (silent !== undefined)
-    lines.push(...formatDetail(`The run ended early${because.startsWith(silent) ? '' : `: ${silent}`}.`, layout));
+    lines.push(...formatDetail(`The run ended early${blamesSilence ? '' : `: ${silent}`}.`, layout));
   const { kind } = deriveReportOutcome(report);
   // A bug that was found takes the headline, so a later failure of the harness gets its own line.
   if (broken === undefined || (kind !== 'fail' && kind !== 'missed')) return lines;
-  if (hasDied) lines.push(...formatDetail(`The run could not complete: ${withFinalPeriod(broken)}`, layout));
+  if (hasDied) lines.push(...formatDetail(`The run could not complete: ${endSentence(broken)}`, layout));
   else lines.push(...formatLabeledLine('broken', OUTCOME_LABELS.broken, broken, layout));
   return lines;
 }
@@ -86,9 +87,9 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
 
   const details: string[] = [];
   if (kind === 'missed') {
-    if (verdict === 'fail') details.push(`The expected violations did occur: ${withFinalPeriod(because)}`);
+    if (verdict === 'fail') details.push(`The expected violations did occur: ${endSentence(because)}`);
     if (verdict === 'unknown' && broken === undefined)
-      details.push(`The verdict is also unknown: ${withFinalPeriod(because)}`);
+      details.push(`The verdict is also unknown: ${endSentence(because)}`);
   } else {
     if (expected !== 'pass')
       details.push(
@@ -99,7 +100,7 @@ export function formatHeadline(report: Report, layout: TextLayout): string[] {
     if (unmet.length > 0) details.push(`The run also has ${pluralize(unmet.length, 'unmet expectation')}.`);
   }
   const qualifier = kind !== 'missed' && onTrust.length > 0 ? ' (black box)' : '';
-  const text = withFinalPeriod(kind === 'pass' ? describePass(report) : summary);
+  const text = endSentence(kind === 'pass' ? describePass(report) : summary);
   return [
     ...formatLabeledLine(kind, `${label}${qualifier}`, text, layout),
     ...details.flatMap((detail) => formatDetail(detail, layout)),
@@ -128,10 +129,6 @@ function formatLabeledLine(kind: ReportOutcome['kind'], label: string, text: str
 
 function formatDetail(text: string, layout: TextLayout): string[] {
   return wrapText(' '.repeat(RESULT_INDENT), RESULT_INDENT, text, layout);
-}
-
-function withFinalPeriod(text: string): string {
-  return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 function formatHeading(report: Report, layout: TextLayout): string[] {
@@ -212,10 +209,9 @@ function formatViolations(report: Report, history: History | undefined, layout: 
  * A linearizability violation can have many events long before the operation that its summary begins with. That
  * operation is always shown, with the latest of the other events. Other checkers show their first events.
  */
-function selectShownEvents(checker: string, { summary, steps, events }: Violation): readonly number[] {
+function selectShownEvents(checker: string, { steps, events }: Violation): readonly number[] {
   if (checker !== 'linearizability') return events.slice(0, MAX_EVENTS_PER_VIOLATION);
-  const [action] = summary.split(', but ');
-  const failing = steps.findLast(({ why }) => why.startsWith(action!)) ?? steps.at(-1);
+  const failing = steps.findLast(({ isFailing }) => isFailing) ?? steps.at(-1);
   const byPriority = new Set([...(failing?.events ?? []), ...[...events].reverse()]);
   return [...byPriority].slice(0, MAX_EVENTS_PER_VIOLATION).sort((a, b) => a - b);
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { uncheckedFindings } from '../../../checkers/core/findings.js';
-import { MEMORY_LIMIT_REACHED, runChecker } from '../../../checkers/core/run-checker.js';
+import { runChecker } from '../../../checkers/core/run-checker.js';
 import { explainWithStates } from '../../../checkers/linearizability/general-partition.js';
 import { uniqueIds } from '../../../checkers/unique-ids/checker.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
@@ -44,10 +44,12 @@ test('counts a single omitted state in the singular', () => {
 });
 
 test.each([
-  ['the budget ran out', '--budget'],
-  [MEMORY_LIMIT_REACHED, 'fewer concurrent clients'],
-])('if %s, the remedy mentions %s', (why, expected) => {
-  const checker = { ...uniqueIds, check: () => uncheckedFindings(uniqueIds, 'budget', why) };
+  ['the budget ran out', '--budget', {}],
+  ['the memory ran out', 'fewer concurrent clients', { code: 'memory-limit' as const }],
+])('if %s, the remedy mentions %s', (why, expected, code) => {
+  const findings = uncheckedFindings(uniqueIds, 'budget', why);
+  const unjudged = findings.unjudged.map((rule) => ({ ...rule, ...code }));
+  const checker = { ...uniqueIds, check: () => ({ ...findings, unjudged }) };
   const verdict = runChecker(checker, historyFromEvents({ clients: ['c1'] }, []));
   expect(verdict).toMatchObject({ verdict: 'unknown', remedy: expect.stringContaining(expected) });
 });

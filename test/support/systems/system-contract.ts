@@ -11,6 +11,7 @@ import type { Scenario } from '../../../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/system-api/system.js';
 import { expectGolden } from '../golden.js';
+import { findLeadingRules } from '../report/leading-rules.js';
 
 /**
  * Maps the name of a reference scenario to the mutants that it detects. List each mutant under its cheapest scenario.
@@ -32,6 +33,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
 
   describe('scenarios', () => {
     const summaries = new Map<string, string>();
+    const leadingRules = new Map<string, ReturnType<typeof findLeadingRules>>();
     /**
      * Runs mutants only once: they differ from the reference by a few lines, and a campaign checks their determinism.
      */
@@ -44,7 +46,8 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
 
     test.each(files)('%s meets its expectation, and is deterministic if it has no mutant', (file) => {
       const scenario = open(file);
-      const { checks, unmet, verdict, asExpected } = runOnceOrTwice(scenario);
+      const result = runOnceOrTwice(scenario);
+      const { checks, unmet, verdict, asExpected } = result;
       const rules = 'fail' in scenario.expect ? [...scenario.expect.fail].sort() : [];
       expect({ rules: violatedRules(checks), unmet, because: verdict.because, asExpected }).toEqual({
         rules,
@@ -53,6 +56,7 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
         asExpected: true,
       });
       summaries.set(file, verdict.because);
+      if (rules.length > 0) leadingRules.set(file, findLeadingRules(result));
     });
 
     test('every reference scenario runs all default checks', () => {
@@ -79,6 +83,16 @@ export function testSystem(system: System<any>, mutantsByScenario: MutantsByScen
       });
       const file = join(PACKAGE_ROOT, 'test', 'contracts', system.name, 'mutants.golden.txt');
       expectGolden(file, entries.join('\n'));
+    });
+
+    test('every report of a mutant leads with the same rule', () => {
+      for (const [name, { kills }] of mutants) {
+        const file = mutantFile(name);
+        const rules = leadingRules.get(file) ?? findLeadingRules(checkInSimulation(open(file)));
+        const same = Object.fromEntries(Object.keys(rules).map((format) => [format, rules.terminal]));
+        expect({ name, ...rules }).toEqual({ name, ...same });
+        expect(kills).toContain(rules.terminal);
+      }
     });
 
     test('each mutant has exactly one scenario, which expects the rules in its `kills`', () => {

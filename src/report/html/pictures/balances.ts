@@ -25,7 +25,7 @@ interface StatedBalance {
 }
 
 /** Draws an account's expected balance, if the violation cites a balance that the clients' results do not explain. */
-export function renderBalancePicture(history: History, { events, summary }: Violation): string | undefined {
+export function renderBalancePicture(history: History, { events, accounts: blamed }: Violation): string | undefined {
   const { accounts, spec } = history.header;
   if (!traitsOf(spec).prescribesProtocol) return undefined;
   const witness = new Set(events);
@@ -36,9 +36,7 @@ export function renderBalancePicture(history: History, { events, summary }: Viol
   const mayLag = spec.transit !== undefined || spec.writeSets !== undefined;
   const mustBeCurrent = ({ source, row }: StatedBalance) => !mayLag || source === 'dump' || row === cited.at(-1)!.row;
   const citedAccounts = [...new Set(cited.map(({ account }) => account))];
-  const named = citedAccounts.filter((account) =>
-    ` ${summary.replace(/[.,:)']/g, ' ')} `.includes(`account ${account} `),
-  );
+  const named = citedAccounts.filter((account) => blamed?.includes(account));
   for (const account of (named.length > 0 ? named : citedAccounts).slice(0, MAX_CANDIDATE_ACCOUNTS)) {
     const steps = Object.hasOwn(accounts, account) ? traceExpectedBalance(history, account) : undefined;
     if (steps === undefined) continue;

@@ -32,6 +32,6 @@ function cluesOf(history: History, violation: Violation): string[] {
     ...rows
       .flatMap((row) => [history.tx[row], history.tx[findCarrier(history, row)]])
       .flatMap((tx) => (tx === -1 ? [] : [`tx ${tx}`])),
-    ...violation.summary.split(' Cause: ').slice(1),
+    ...(violation.cause?.isLikely === false ? [`cause ${violation.cause.text}`] : []),
   ];
 }
