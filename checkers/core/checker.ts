@@ -78,8 +78,15 @@ export interface Findings {
 
 /** An invalid check request: an unknown checker, an invalid option, or a custom checker of the wrong shape. */
 export class CheckerError extends UserError {
-  constructor(message: string) {
-    super(message);
+  /** The error without its list of fields. */
+  readonly problem: string;
+  /** The fields of a custom checker that must be fixed, each as `name: description`. */
+  readonly fields: readonly string[];
+
+  constructor(problem: string, fields: readonly string[] = []) {
+    super(fields.length === 0 ? problem : `${problem}:\n  ${fields.join('\n  ')}`);
+    this.problem = problem;
+    this.fields = fields;
     this.name = 'CheckerError';
   }
 }

@@ -20,13 +20,11 @@ export interface CustomFindings extends Omit<Findings, 'violations' | 'misplaced
 export function adaptCustomChecker(candidate: unknown, label: string): Checker {
   const checker = (typeof candidate === 'object' && candidate !== null ? candidate : {}) as Partial<CustomChecker>;
   const missing = Object.entries(REQUIRED_FIELDS).flatMap(([field, [isValid, description]]) =>
-    isValid(checker[field as keyof CustomChecker]) ? [] : [`  ${field}: ${description}`],
+    isValid(checker[field as keyof CustomChecker]) ? [] : [`${field}: ${description}`],
   );
   if (missing.length === Object.keys(REQUIRED_FIELDS).length)
-    throw new CheckerError(
-      `${label} is not a checker. A checker is an object with these fields:\n${missing.join('\n')}`,
-    );
-  if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields:\n${missing.join('\n')}`);
+    throw new CheckerError(`${label} is not a checker. A checker is an object with these fields`, missing);
+  if (missing.length > 0) throw new CheckerError(`${label} has missing or invalid fields`, missing);
 
   const custom = checker as CustomChecker;
   const { name, says, rules, needs, evidence, mayAssumeEvents = true } = custom;

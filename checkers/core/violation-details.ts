@@ -14,8 +14,8 @@ export interface CycleTransaction {
   /** Reads and writes in program order. `inCycle` marks those that cause an edge. */
   operations: { text: string; inCycle: boolean }[];
   omittedOperations: number;
-  /** Why this transaction must precede the next one. In `reason`, they are "the first" and "the second". */
-  edge: { type: 'ww' | 'wr' | 'rw' | 'so' | 'rt'; key?: string; reason: string };
+  /** Why this transaction must precede the next one. In `reason`, they are "the first" and "the second". In `numberedReason`, they are T1, T2, ... by their positions in the cycle. */
+  edge: { type: 'ww' | 'wr' | 'rw' | 'so' | 'rt'; key?: string; reason: string; numberedReason: string };
 }
 
 /** Operations on one object that have no linearization. */

@@ -109,6 +109,7 @@ function describeCycle({ cycle }: CycleAnomaly, format: TransactionFormatter, { 
   const listed = cycle.filter((_, i) => i < MAX_DETAILS.transactions - 1 || i === cycle.length - 1);
   const transactions = listed.map((edge) => {
     const { from, type, by } = edge;
+    const number = cycle.indexOf(edge) + 1;
     const all = Array.from({ length: first[from + 1]! - first[from]! }, (_, i) => first[from]! + i);
     // A transaction causes at most two edges, and those operations are always listed.
     const shown = all.filter((op, i) => i < MAX_DETAILS.operations || causes.has(op));
@@ -121,6 +122,7 @@ function describeCycle({ cycle }: CycleAnomaly, format: TransactionFormatter, { 
         type,
         ...(by && { key: truncateMessage(format.key(by[1])) }),
         reason: truncateMessage(formatReason(edge, format)),
+        numberedReason: truncateMessage(formatReason(edge, format, [`T${number}`, `T${(number % cycle.length) + 1}`])),
       },
     };
   });
@@ -212,24 +214,28 @@ function rowsOf(
   return type === 'rt' ? [completed[from]!, invoked[to]!] : [format.row(from), format.row(to)];
 }
 
-/** Justifies an edge. "The first" is its source transaction, and "the second" is its target. */
-function formatReason({ type, by, shownBy, because = [] }: DependencyEdge, format: TransactionFormatter): string {
-  if (type === 'rt') return 'the first completes before the second begins';
+/** Justifies an edge. The last parameter names its two transactions. */
+function formatReason(
+  { type, by, shownBy, because = [] }: DependencyEdge,
+  format: TransactionFormatter,
+  [source, target] = ['the first', 'the second'],
+): string {
+  if (type === 'rt') return `${source} completes before ${target} begins`;
   if (type === 'so') return 'one session runs them in this order';
-  if (by === undefined) return 'the second depends on a read or write of the first';
+  if (by === undefined) return `${target} depends on a read or write of ${source}`;
   const [first, second] = by.map((op) => format.stepAction(op));
   const key = format.subject(by[1]);
   const reader = shownBy === undefined ? undefined : format.name(format.transactionOf(shownBy));
   const shown = reader === undefined ? '' : `, as a read by ${reader} shows`;
   const path = formatPath(because, format);
-  if (type === 'wr') return `the first ${first}, and the second ${second}`;
+  if (type === 'wr') return `${source} ${first}, and ${target} ${second}`;
   if (type === 'rw' && because.length > 0)
-    return `the first ${first} from ${format.name(because[0]!.from)}, and the second ${second} after that write (${path})`;
-  if (type === 'rw') return `the first ${first} before the second ${second}${shown}`;
-  if (format.isRead(by[0])) return `both write ${key}, and the first ${first} before the second ${second}`;
-  if (because.length === 0) return `the first ${first} before the second ${second}${shown}`;
-  if (shownBy === undefined) return `both write ${key}, and the second cannot commit earlier (${path})`;
-  return `the first ${first} before ${reader} runs (${path}), and that transaction still ${format.stepAction(shownBy)} from the second`;
+    return `${source} ${first} from ${format.name(because[0]!.from)}, and ${target} ${second} after that write (${path})`;
+  if (type === 'rw') return `${source} ${first} before ${target} ${second}${shown}`;
+  if (format.isRead(by[0])) return `both write ${key}, and ${source} ${first} before ${target} ${second}`;
+  if (because.length === 0) return `${source} ${first} before ${target} ${second}${shown}`;
+  if (shownBy === undefined) return `both write ${key}, and ${target} cannot commit earlier (${path})`;
+  return `${source} ${first} before ${reader} runs (${path}), and that transaction still ${format.stepAction(shownBy)} from ${target}`;
 }
 
 const PATH_VERBS: Record<DependencyEdge['type'], string> = {

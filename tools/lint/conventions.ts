@@ -16,6 +16,13 @@ const DETERMINISTIC =
 export const SCENARIO_INTERPRETERS =
   /^(?!src\/(scenario\/(system-file\/|source-file\.)|systems\/(mutant|spec-file)\.))(checkers|src\/(scenario|system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/(drivers|runner|resharding)))\//;
 
+/**
+ * Code that handles Touchstone's own messages, and may not inspect their text. The exceptions read the `why` of recorded
+ * events, which is part of the history's file format.
+ */
+const WRITES_OWN_MESSAGES =
+  /^(?!checkers\/protocol\/(relay-errors|exit-summary)\.|src\/report\/benchmark\/statistics\.)(checkers|src\/(report|explore|app|run))\//;
+
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
   {
@@ -39,6 +46,12 @@ export const BANS: readonly Ban[] = [
     files: /^(?!src\/(history\/traits\.|scenario\/system-file\/|cli\/(maelstrom\/|commands\/init\.)))(src|checkers)\//,
     words: /\bspec\s*\??\.\s*(maelstrom|open)\b/,
     instead: 'a named trait from traitsOf(spec)',
+  },
+  {
+    files: WRITES_OWN_MESSAGES,
+    words:
+      /\b(summary|because|why|warning|remark|remedy|sentence|reason|message)[!?]?\.(includes|startsWith|endsWith|match|search|split)\((?!'\\n)|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message)\b/,
+    instead: 'a field or a code that carries the fact',
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {

@@ -59,10 +59,10 @@ const NO_WORKERS_NOTICE_MS = 3000;
 /** If every task fails, a job of a billion seeds would otherwise never end. */
 const MAX_GIVEN_UP = 100;
 
-function endingOf({ kind, message }: QueueError): Omit<JobEnding, 'issued'> {
+function endingOf({ kind, message, failure }: QueueError): Omit<JobEnding, 'issued'> {
   return kind === 'lost'
     ? { unfinished: 'the NATS server no longer has the job, so the same command starts it again', isResumable: false }
-    : { unfinished: message.replace(/^cannot /, 'the coordinator could not '), isResumable: true };
+    : { unfinished: failure === undefined ? message : `the coordinator could not ${failure}`, isResumable: true };
 }
 
 /** Queues the tasks of a job and collects their results. */

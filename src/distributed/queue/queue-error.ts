@@ -4,10 +4,13 @@ type QueueErrorKind = 'setup' | 'unavailable' | 'lost';
 /** A problem with the NATS server. */
 export class QueueError extends Error {
   readonly kind: QueueErrorKind;
+  /** For a request that failed: what it could not do and why, as a clause that follows "cannot". */
+  readonly failure: string | undefined;
 
-  constructor(kind: QueueErrorKind, message: string) {
+  constructor(kind: QueueErrorKind, message: string, failure?: string) {
     super(message);
     this.name = 'QueueError';
     this.kind = kind;
+    this.failure = failure;
   }
 }

@@ -42,10 +42,14 @@ export async function retryRequest<T>(what: string, request: () => Promise<T>, l
       return await untilAborted(request(), signal);
     } catch (error) {
       if (signal.aborted || error instanceof QueueError) throw error;
-      const message = `cannot ${what} on the NATS server: ${describeRequestError(error as NatsError)}`;
-      if (isFinal(error as NatsError)) throw new QueueError('setup', message);
+      const failure = `${what} on the NATS server: ${describeRequestError(error as NatsError)}`;
+      if (isFinal(error as NatsError)) throw new QueueError('setup', `cannot ${failure}`, failure);
       if (performance.now() > deadline)
-        throw new QueueError(isJetStreamError(error, 'streamNotFound') ? 'lost' : 'unavailable', message);
+        throw new QueueError(
+          isJetStreamError(error, 'streamNotFound') ? 'lost' : 'unavailable',
+          `cannot ${failure}`,
+          failure,
+        );
     }
     await pauseFor(delayMs, signal);
   }

@@ -5,13 +5,13 @@ import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatTimestamp, truncateText } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
-import { labelEvent } from './event-label.js';
+import { type Focus, labelEvent, NO_FOCUS } from './event-label.js';
 import { clientsFirst } from './lane-order.js';
 import { describeDiskAtCrash } from './story/crash-label.js';
 import { buildDiagramRows, type DiagramArrow, type DiagramRow } from './story/diagram-rows.js';
 import { faultSpansOf } from './story/faults.js';
 import { renderLineMarks } from './story/marks.js';
-import { followsTimer, mayBeUnreadAt, participantAt } from './story/messages.js';
+import { followsTimer, kindNameAt, mayBeUnreadAt, participantAt } from './story/messages.js';
 import { hasNemesisOperations } from './story/nemesis.js';
 import { describeOmissionCount, findOmissions, type Omission } from './story/omissions.js';
 import type { Story } from './story/select-events.js';
@@ -42,7 +42,7 @@ export function renderSequenceDiagram(
   history: History,
   rows: readonly number[],
   witness: ReadonlySet<number>,
-  { focus = '', times, steps = [] }: DiagramOptions = {},
+  { focus = NO_FOCUS, times, steps = [] }: DiagramOptions = {},
 ): string {
   const lines = buildDiagramRows(history, rows, focus);
   const lanes = selectLanes(history, lines);
@@ -112,12 +112,13 @@ function selectLanes(history: History, lines: readonly DiagramRow[]): string[] {
 function renderLabel(
   history: History,
   { row, kind, arrows, events }: DiagramRow,
-  focus: string,
+  focus: Focus,
   times: number,
   laterSteps: readonly number[][],
 ): string {
   if (kind === 'faults') return `<b>fault</b> ${escapeXml(events.map((one) => labelEvent(history, one)).join('; '))}`;
-  const label = escapeXml(labelEvent(history, row, focus).replace(/^consumes /, ''));
+  const isReceipt = kindNameAt(history, row) === 'node recv' && history.ref[row]! >= 0;
+  const label = escapeXml(labelEvent(history, isReceipt ? history.ref[row]! : row, focus));
   const trigger = followsTimer(history, row) ? ' <small>on a timer</small>' : '';
   const [first] = arrows;
   if (first === undefined) {

@@ -8,7 +8,7 @@ const MAX_LABEL_LENGTH = 72;
 const MAX_VALUE_LENGTH = 44;
 /** The value of an operation in an imported log is all that its label has to show. */
 const MAX_OPERATION_LENGTH = 150;
-/** A longer list of values is shortened to its ends and the values that the violation mentions. */
+/** A longer list of values is shortened to its ends and the values in focus. */
 const MAX_LIST_LENGTH = 8;
 /** How many elements of a list are named. */
 const MAX_ELEMENTS = 3;
@@ -16,22 +16,23 @@ const MAX_DEPTH = 3;
 
 /** Fields that the label or the arrow already shows, or that only route a message. */
 const ENVELOPE_FIELDS = new Set(['type', 'kind', 'do', 'msg_id', 'in_reply_to', 'handed', 'answers']);
-/** Fields that are shown only if the violation mentions them, with the word that it would use. */
-const DETAIL_FIELDS = new Map(
-  Object.entries({
-    clock: /clock|stamp/,
-    vclock: /clock/,
-    hash: /hash/,
-    prev: /hash/,
-    version: /version/,
-    previous: /version/,
-    legs: /returned balance/,
-    ballot: /ballot|leader|promise/,
-    ...Object.fromEntries(
-      ['on', 'progress', 'round', 'clusters', 'more', 'confirm_within_ms'].map((name) => [name, undefined]),
-    ),
-  }),
-);
+/** Fields that are shown only if they are in focus. */
+const DETAIL_FIELDS = new Set([
+  'clock',
+  'vclock',
+  'hash',
+  'prev',
+  'version',
+  'previous',
+  'legs',
+  'ballot',
+  'on',
+  'progress',
+  'round',
+  'clusters',
+  'more',
+  'confirm_within_ms',
+]);
 /** Fields whose values explain themselves. */
 const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text']);
 /** Fields that identify what an event is about. They come first. */
@@ -51,18 +52,31 @@ const RUN_LABELS = new Map([
   ['done', 'the run ends'],
 ]);
 
+/** What a violation is about, which decides what its diagram shows in detail. */
+export interface Focus {
+  /** Names of body fields, such as `clock`. */
+  fields: readonly string[];
+  accounts: readonly string[];
+  /** The numbers and strings in its events. */
+  values: ReadonlySet<unknown>;
+  /** The types of its messages, as indexes into `History.types`. */
+  types: ReadonlySet<number>;
+}
+
+export const NO_FOCUS: Focus = { fields: [], accounts: [], values: new Set(), types: new Set() };
+
 /**
  * Returns a short label for an event, such as `ACCEPT slot 1, c1-1`, without its actor. It needs no knowledge of the
- * protocol. Details such as clocks and hashes are included only if `focus`, the text of a violation, mentions them. The
- * label is plain text that must still be escaped for HTML.
+ * protocol. Details such as clocks and hashes are included only if they are in `focus`. The label
+ * is plain text that must still be escaped for HTML.
  */
-export function labelEvent(history: DescribableHistory, row: number, focus = ''): string {
+export function labelEvent(history: DescribableHistory, row: number, focus = NO_FOCUS): string {
   const isOperation = history.kinds[history.kind[row]!]!.v === 'client';
-  const maxLength = focus === '' ? MAX_LABEL_LENGTH : isOperation ? MAX_OPERATION_LENGTH : MAX_LABEL_LENGTH + 48;
+  const maxLength = focus === NO_FOCUS ? MAX_LABEL_LENGTH : isOperation ? MAX_OPERATION_LENGTH : MAX_LABEL_LENGTH + 48;
   return truncateText(escapeTerminal(buildLabel(history, row, focus)), maxLength);
 }
 
-function buildLabel(history: DescribableHistory, row: number, focus: string): string {
+function buildLabel(history: DescribableHistory, row: number, focus: Focus): string {
   const { v, k } = history.kinds[history.kind[row]!]!;
   const cause = history.ref[row]!;
   const why = history.why(row) === '' ? '' : ` (${v === 'run' ? summarizeExit(history.why(row)) : history.why(row)})`;
@@ -76,8 +90,10 @@ function buildLabel(history: DescribableHistory, row: number, focus: string): st
   if (v === 'relay' && k === 'send') {
     const type = history.types[history.type[row]!] ?? 'message';
     // A reply without content is identified by its request.
-    const isBare = cause >= 0 && listFields(history.body(row), '').length === 0;
-    const request = isBare ? joinFields(history.types[history.type[cause]!] ?? 'message', history.body(cause), '') : '';
+    const isBare = cause >= 0 && listFields(history.body(row), NO_FOCUS).length === 0;
+    const request = isBare
+      ? joinFields(history.types[history.type[cause]!] ?? 'message', history.body(cause), NO_FOCUS)
+      : '';
     return `${withFields(type)}${isBare ? ` (answers ${request})` : ''}`;
   }
   if (v === 'relay' && k === 'garbled') return `malformed message${why}`;
@@ -87,7 +103,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: string): st
   return `${labelOperation(k, history.body(k === 'invoke' || cause < 0 ? row : cause), history.body(row), focus)}${why}`;
 }
 
-function joinFields(name: string, body: Record<string, unknown>, focus: string): string {
+function joinFields(name: string, body: Record<string, unknown>, focus: Focus): string {
   const fields = listFields(body, focus).join(', ');
   return fields.startsWith(`${name} `) ? fields : `${name} ${fields}`.trim();
 }
@@ -97,7 +113,7 @@ function labelOperation(
   kind: string,
   call: Record<string, unknown>,
   body: Record<string, unknown>,
-  focus: string,
+  focus: Focus,
 ): string {
   const action = call.do ?? call.f;
   const name = typeof action === 'string' ? action : 'operation';
@@ -119,7 +135,7 @@ function labelOperation(
 }
 
 /** Lists the fields of a body, most telling first. Nested records, such as the entries of a batch, are flattened. */
-function listFields(body: Record<string, unknown>, focus: string, depth = 0): string[] {
+function listFields(body: Record<string, unknown>, focus: Focus, depth = 0): string[] {
   const isTransfer = isScalar(body.from) && isScalar(body.to) && isScalar(body.amount);
   const rank = (name: string) => {
     if (LEADING_FIELDS.includes(name)) return LEADING_FIELDS.indexOf(name);
@@ -127,7 +143,7 @@ function listFields(body: Record<string, unknown>, focus: string, depth = 0): st
   };
   const parts = Object.keys(body)
     .filter((name) => !ENVELOPE_FIELDS.has(name) || (depth > 0 && name === 'type'))
-    .filter((name) => !DETAIL_FIELDS.has(name) || DETAIL_FIELDS.get(name)?.test(focus) || isOnlyField(body, name))
+    .filter((name) => !DETAIL_FIELDS.has(name) || focus.fields.includes(name) || isOnlyField(body, name))
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((name) => {
       if (!isTransfer || !['from', 'to', 'amount'].includes(name)) return formatField(name, body, focus, depth);
@@ -143,7 +159,7 @@ function isOnlyField(body: Record<string, unknown>, name: string): boolean {
   return name === 'ballot' && !Object.values(body).some((value) => Array.isArray(value) && isRecord(value[0]));
 }
 
-function formatField(name: string, body: Record<string, unknown>, focus: string, depth: number): string[] {
+function formatField(name: string, body: Record<string, unknown>, focus: Focus, depth: number): string[] {
   const value = body[name];
   if (name === 'phase' && (value === 'entry' || body.number !== undefined)) return [];
   if (name === 'result' && value === 'read') return [];
@@ -155,7 +171,7 @@ function formatField(name: string, body: Record<string, unknown>, focus: string,
     return listFields(value.body, focus, depth + 1);
   if (depth < MAX_DEPTH && isRecord(value) && isNestedMessage(value)) return listFields(value, focus, depth + 1);
   if (depth < MAX_DEPTH && Array.isArray(value) && value.length > 0 && value.every(isRecord)) {
-    const mentioned = value.filter(({ account }) => isScalar(account) && focus.includes(`account ${account} `));
+    const mentioned = value.filter(({ account }) => focus.accounts.includes(String(account)));
     const shown = (mentioned.length > 0 ? mentioned : value).slice(0, MAX_ELEMENTS);
     const more = value.length > shown.length ? `; ${value.length - shown.length} more` : '';
     const elements = `${shown.map((element) => listFields(element, focus, depth + 1).join(', ')).join('; ')}${more}`;
@@ -170,7 +186,7 @@ function isNestedMessage(value: Record<string, unknown>): boolean {
 }
 
 /** Formats a value like JSON without the quotes, and stops early in long or deep ones. */
-function formatValue(value: unknown, focus = '', depth = 0): string {
+function formatValue(value: unknown, focus = NO_FOCUS, depth = 0): string {
   if (typeof value === 'string') return /^[0-9a-f]{32,}$/.test(value) ? value.slice(0, 6) : value.slice(0, 80) || '""';
   if (typeof value !== 'object' || value === null) return String(value);
   if (depth > MAX_DEPTH) return '…';
@@ -181,10 +197,9 @@ function formatValue(value: unknown, focus = '', depth = 0): string {
   return `{${shown.join(' ')}${entries.length > shown.length ? ' …' : ''}}`;
 }
 
-function shortenList(list: readonly unknown[], focus: string): readonly unknown[] {
+function shortenList(list: readonly unknown[], focus: Focus): readonly unknown[] {
   if (list.length <= MAX_LIST_LENGTH) return list;
-  const words = new Set(focus.match(/[\w-]+/g));
-  const mentioned = list.flatMap((element, i) => (isScalar(element) && words.has(String(element)) ? [i] : []));
+  const mentioned = list.flatMap((element, i) => (focus.values.has(element) ? [i] : []));
   const kept = [...new Set([0, ...mentioned.slice(-MAX_ELEMENTS), list.length - 2, list.length - 1])].sort(
     (a, b) => a - b,
   );

@@ -26,7 +26,7 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
   const { isInHeadline, hasTimeline, related = [] } = options;
   const { rows, ...story } = selectStory(
     history,
-    violation,
+    entry,
     related.map((one) => one.violation),
   );
   const pictures = [entry, ...related].map((one) => renderViolationPicture(history, one.violation, one.checker));
@@ -103,9 +103,11 @@ export function renderSummary({ summary, cause }: Pick<Violation, 'summary' | 'c
 /** Returns the reason for a report's outcome. A pass names its isolation level, which may be weaker than the checker's name. */
 export function describeOutcome(report: Report): string {
   const { kind, summary } = deriveReportOutcome(report);
-  const check = report.checks.find(({ options, verdict }) => verdict === 'pass' && typeof options.level === 'string');
-  if (kind !== 'pass' || check === undefined) return summary;
-  return summary.replace(check.checker, () => `the check for ${check.options.level}`);
+  const passed = report.checks.filter(({ verdict }) => verdict === 'pass');
+  if (kind !== 'pass' || !passed.some(({ options }) => typeof options.level === 'string')) return summary;
+  const others = report.checks.filter(({ verdict }) => verdict === 'unknown').map(({ checker }) => checker);
+  const names = passed.map(({ checker, options: { level } }) => (level ? `the check for ${level}` : checker));
+  return `${names.join(', ')} passed${others.length === 0 ? '' : `; not decided: ${others.join(', ')}`}`;
 }
 
 export function renderChecksSection({ checks, notExercised }: Report): string {

@@ -101,12 +101,7 @@ function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPat
     source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
   } catch (error) {
     if (!(error instanceof CheckerError)) throw error;
-    const [message, ...fields] = error.message.split('\n');
-    source.report({
-      path,
-      message: message!.replace(/:$/, ''),
-      expected: fields.map((field) => field.trim()).join('; '),
-    });
+    source.report({ path, message: error.problem, expected: error.fields.join('; ') });
   }
   return undefined;
 }

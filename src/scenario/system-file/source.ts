@@ -69,11 +69,10 @@ export function openSystemSource(file: string): SystemFileSource {
 
   function validate(schema: GrammarSchema, part: unknown, path: FieldPath): boolean {
     if (!validators.has(schema)) validators.set(schema, createSchemaValidator(schema));
-    const errors = validators.get(schema)!.find(part, () => undefined);
     // The validator names a value by its key, which it does not know for the root of a part.
     const name = String(path.findLast((step) => typeof step === 'string') ?? 'the system');
-    for (const error of errors)
-      report({ ...error, path: [...path, ...error.path], message: error.message.replace(/^the scenario/, () => name) });
+    const errors = validators.get(schema)!.find(part, () => undefined, [name]);
+    for (const error of errors) report({ ...error, path: [...path, ...error.path.slice(1)] });
     return errors.length === 0;
   }
 

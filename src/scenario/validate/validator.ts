@@ -9,7 +9,8 @@ import { describeSchema } from './phrases.js';
 
 /** A compiled schema. `find` returns one error for each thing that the author must fix. */
 export interface SchemaValidator {
-  find(value: unknown, fractionAt: FractionAt): FieldError[];
+  /** `base` is the path of `value`, with which the paths of the errors begin. */
+  find(value: unknown, fractionAt: FractionAt, base?: FieldPath): FieldError[];
 }
 
 interface Context {
@@ -26,10 +27,10 @@ interface Context {
 export function createSchemaValidator(schema: GrammarSchema): SchemaValidator {
   let thorough: SchemaValidator | undefined;
   return {
-    find(value, fractionAt) {
+    find(value, fractionAt, base) {
       if (isCertainlyValid(value, schema) && !hasFraction(value, [], fractionAt)) return [];
       thorough ??= createExplainingValidator(schema);
-      return thorough.find(value, fractionAt);
+      return thorough.find(value, fractionAt, base);
     },
   };
 }
@@ -96,7 +97,7 @@ function createExplainingValidator(schema: GrammarSchema): SchemaValidator {
         ? { ...fieldError, expected: describeSchema(parentSchema as GrammarSchema) }
         : fieldError;
 
-  return { find: (value, fractionAt) => find(root, value, { base: [], root: value, fractionAt }) };
+  return { find: (value, fractionAt, base = []) => find(root, value, { base, root: value, fractionAt }) };
 }
 
 /**

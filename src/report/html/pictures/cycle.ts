@@ -35,8 +35,7 @@ function renderTransaction({ name, event, operations, omittedOperations }: Cycle
   return `<div class="pic-transaction"><p><b>T${number}</b> ${clipHtml(name, 60)} <small>#${event}</small></p><p>${chips.join(' ')}</p></div>`;
 }
 
-function renderEdge({ edge: { type, key, reason } }: CycleTransaction, from: number, to: number): string {
-  const because = reason.replace(/\bthe (first|second)\b/g, (_, which) => `T${which === 'first' ? from : to}`);
+function renderEdge({ edge: { type, key, numberedReason } }: CycleTransaction, from: number, to: number): string {
   const onKey = key === undefined ? '' : ` on key ${clipHtml(key, 40)}`;
-  return `<p class="pic-edge"><b>T${from} → T${to}: ${EDGE_NAMES[type]}${onKey}</b><br>${clipHtml(because, 300)}</p>`;
+  return `<p class="pic-edge"><b>T${from} → T${to}: ${EDGE_NAMES[type]}${onKey}</b><br>${clipHtml(numberedReason, 300)}</p>`;
 }

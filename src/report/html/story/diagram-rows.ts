@@ -1,4 +1,5 @@
 import type { History } from '../../../history/history.js';
+import type { Focus } from '../event-label.js';
 import { findBroadcast, findCarrier, findConsumption, findMessageFate, kindNameAt, participantAt } from './messages.js';
 
 export interface DiagramArrow {
@@ -40,7 +41,7 @@ const MAX_LINES_CROSSED = 3;
  * Turns events into the lines of a diagram. A broadcast is one line, and so are consecutive faults. An arrow is
  * horizontal only if its message arrives before the next line. Otherwise it slants, or the arrival gets its own line.
  */
-export function buildDiagramRows(history: History, rows: readonly number[], focus: string): DiagramRow[] {
+export function buildDiagramRows(history: History, rows: readonly number[], focus: Focus): DiagramRow[] {
   const lines = new Map<number, DiagramRow>();
   const broadcasts = new Map<number, number[]>();
   for (const row of rows) {

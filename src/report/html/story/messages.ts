@@ -1,6 +1,6 @@
 import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../../history/history.js';
-import { labelEvent } from '../event-label.js';
+import { type Focus, labelEvent } from '../event-label.js';
 
 /** How far the copies of a broadcast, or a client's event and its message, may be apart in the history. */
 const SEARCH_RADIUS = 200;
@@ -136,7 +136,7 @@ export function findCompletion(history: History, invocation: number): number | u
 }
 
 /** Returns the consecutive sends of one process that have the same label as `send` and different destinations. */
-export function findBroadcast(history: History, send: number, focus: string): number[] {
+export function findBroadcast(history: History, send: number, focus: Focus): number[] {
   const { process, position, type, to, length } = history;
   const sends = [send];
   for (const direction of [-1, 1]) {

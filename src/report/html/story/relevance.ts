@@ -1,5 +1,6 @@
 import { harnessOf, NODE_KINDS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
+import type { Focus } from '../event-label.js';
 import { faultSpansOf } from './faults.js';
 import { findBroadcast, findCarrier, findConsumption, findMessageFate, kindNameAt, participantAt } from './messages.js';
 import { topicsOf } from './topics.js';
@@ -24,7 +25,6 @@ const INTERNAL_KINDS = new Set(Object.values(NODE_KINDS).map((k) => `node ${k}`)
 /** Disk events that destroy data. The others are routine. */
 const DISK_DAMAGE = new Set(['lost', 'torn', 'flipped', 'failed', 'undone'].map((k) => `disk ${k}`));
 /** What a violation says if the election matters to it. */
-const ELECTION_WORDS = /\b(leader|ballot|term|elect|promise|view)/i;
 
 /**
  * Scores the events around a violation's witness. An event matters if it is about the same transaction, slot or key, if
@@ -35,7 +35,7 @@ export function scoreCandidates(
   history: History,
   witness: readonly number[],
   relatedWitness: readonly number[],
-  focus: string,
+  focus: Focus,
 ): Candidate[] {
   // Only heartbeats show whether the nodes were in contact while an operation waited in vain.
   const unanswered = witness.find((row) => kindNameAt(history, row) === 'client info');
@@ -47,7 +47,7 @@ export function scoreCandidates(
   const requests = new Set(witness.map((row) => findRequest(history, findCarrier(history, row))));
   const attempts = numberAttempts(history, rows);
   const isBusy = new Set([...attempts.values()].map(({ invocation }) => invocation)).size > MAX_SCRIPTED_OPERATIONS;
-  const topics = collectTopics(history, witness, rows, focus);
+  const topics = collectTopics(history, witness, rows);
   const nearness = scoreNeighbors(history, witness, rows);
   const actors = new Set(
     witness.flatMap((row) => [row, findCarrier(history, row)]).map((row) => participantAt(history, row)),
@@ -65,7 +65,7 @@ export function scoreCandidates(
   const candidates = new Map<string, Candidate>();
   const [covered, epochs] = [new Set<number>(), new Set<string>()];
   const mentions = new Map<string, number>();
-  let isRoutineElection = !hasFaults && !ELECTION_WORDS.test(focus);
+  let isRoutineElection = !hasFaults && !focus.fields.includes('ballot');
   for (const row of rows) {
     if (covered.has(row)) continue;
     const kind = kindNameAt(history, row);
@@ -171,10 +171,10 @@ export function deservesLine(history: History, row: number): boolean {
   return kind === 'relay send' || (kind.startsWith('node ') && !INTERNAL_KINDS.has(kind));
 }
 
-/** Whether an event is a heartbeat or a similar message that the violation does not mention. */
-function isBackground(history: History, row: number, focus: string): boolean {
+/** Whether an event is a heartbeat or a similar message that is not part of the violation. */
+function isBackground(history: History, row: number, focus: Focus): boolean {
   const type = history.types[history.type[row]!] ?? '';
-  return history.header.spec.background.includes(type) && !focus.includes(type);
+  return history.header.spec.background.includes(type) && !focus.types.has(history.type[row]!);
 }
 
 /** Returns for each client's request its operation, and how many requests of its type the operation has sent. */
@@ -216,17 +216,11 @@ function findRequest(history: History, row: number): number {
   return history.ref[row]! < 0 ? row : history.ref[row]!;
 }
 
-/** Returns the topics of the witness, the transactions that the violation names, and the slots that carried them. */
-function collectTopics(
-  history: History,
-  witness: readonly number[],
-  rows: readonly number[],
-  focus: string,
-): Map<string, number> {
+/** Returns the topics of the witness, and the slots that carried its transactions. */
+function collectTopics(history: History, witness: readonly number[], rows: readonly number[]): Map<string, number> {
   const carriers = witness.map((row) => findCarrier(history, row));
   const sources = [...witness, ...carriers, ...carriers.map((row) => findRequest(history, row))];
   const topics = new Map(sources.flatMap((row) => [...topicsOf(history, row)]));
-  for (const word of focus.match(/\w[\w-]*/g) ?? []) topics.set(`tx "${word}"`, 6);
   for (const row of rows) {
     const own = [...topicsOf(history, row).keys()];
     const slots = own.filter((topic) => /^(slot|number) /.test(topic));

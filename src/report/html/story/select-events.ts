@@ -1,9 +1,11 @@
 import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
-import { labelEvent } from '../event-label.js';
+import type { NumberedViolation } from '../../violations.js';
+import { type Focus, labelEvent } from '../event-label.js';
 import { describeFaultEvent, labelFault } from '../fault-label.js';
 import { buildDiagramRows } from './diagram-rows.js';
 import { type FaultSpan, faultSpansOf } from './faults.js';
+import { findFocus } from './focus.js';
 import { findCarrier, kindNameAt } from './messages.js';
 import { type Candidate, scoreCandidates } from './relevance.js';
 import { findRequiredEvents } from './required-events.js';
@@ -30,15 +32,18 @@ const REPETITION_PENALTY = 0.6;
 /** The events that explain a violation. */
 export interface Story {
   rows: number[];
-  /** The violation's text, which decides what details the labels include. */
-  focus: string;
+  focus: Focus;
   /** How often a message was sent, by its first send. */
   times: ReadonlyMap<number, number>;
 }
 
 /** Selects the steps of a violation, the faults around them, and as many related events as fit on a screen. */
-export function selectStory(history: History, violation: Violation, related: readonly Violation[] = []): Story {
-  const focus = [violation.summary, ...violation.steps.map(({ why }) => why)].join(' ');
+export function selectStory(
+  history: History,
+  { checker, violation }: NumberedViolation,
+  related: readonly Violation[] = [],
+): Story {
+  const focus = findFocus(history, checker, violation);
   const witness = sampleWitness(violation);
   if (witness.length === 0) return { rows: [], focus, times: new Map() };
   const lastWitness = Math.max(...witness);
@@ -67,7 +72,7 @@ export function selectStory(history: History, violation: Violation, related: rea
 }
 
 /** Returns the height of a diagram in lines. */
-function estimateHeight(history: History, rows: readonly number[], focus: string): number {
+function estimateHeight(history: History, rows: readonly number[], focus: Focus): number {
   const lines = buildDiagramRows(history, rows, focus);
   const wrapped = lines.filter(({ row, arrows }) => {
     const notes = arrows.filter(({ fate }) => fate !== 'delivered').length > 0 ? NOTE_LENGTH : 0;

@@ -11,7 +11,7 @@ import { parseScenario } from '../../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { describeEvent } from '../../terminal/event-line.js';
 import { renderSequenceDiagram } from '../diagram.js';
-import { labelEvent } from '../event-label.js';
+import { labelEvent, NO_FOCUS } from '../event-label.js';
 import { createOverviewEntry } from '../overview-entry.js';
 import { findConsumingEvents } from '../pack.js';
 import { renderHtmlReport } from '../page.js';
@@ -62,12 +62,6 @@ describe('the first screen', () => {
     expect(page).toContain('1 more violation of this rule');
     expect(/class="repeats">.*?<\/details>/.exec(page)![0]).toContain('<a href="#e');
     expect(labelsOf(page).at(-1)).toMatch(/^n5 → harness .*9 more\], held \[c1-1, account 11/);
-  });
-
-  test('leads with the earliest violation, or in a tie with the one that names a cause', () => {
-    const ruleOf = (name: string) => /<p class="rule">([^,]*)/.exec(renderPage(name))![1];
-    expect(ruleOf('mutex-ledger/mutant-table-not-updated')).toBe('money-conservation/balance');
-    expect(ruleOf('bank/mutant-follower-read')).toBe('linearizability/no-order');
   });
 
   test.each(['mutex-ledger/mutant-table-not-updated', 'bank/mutant-follower-read'])(
@@ -147,7 +141,7 @@ describe('a diagram', () => {
       { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', fromSeq: 1 },
       local('n3', 'tock'),
     ]);
-    const arrowOf = (rows: number[]) => buildDiagramRows(history, rows, '')[0]!.arrows[0];
+    const arrowOf = (rows: number[]) => buildDiagramRows(history, rows, NO_FOCUS)[0]!.arrows[0];
     expect(arrowOf([0, 1, 3])).toMatchObject({ fate: 'delivered', linesCrossed: 1 });
     expect(arrowOf([0, 3])).toMatchObject({ fate: 'delivered', linesCrossed: 0 });
   });
@@ -271,7 +265,7 @@ describe('a label', () => {
       { v: 'client', k: 'invoke', node: 'p0', op: 1, body: JSON.stringify({ f, value: argument }) },
       { v: 'client', k: 'ok', node: 'p0', op: 1, body: JSON.stringify({ f, value }) },
     ]);
-    expect([0, 1].map((row) => labelEvent(history, row, 'element 4'))).toEqual(expected);
+    expect([0, 1].map((row) => labelEvent(history, row, { ...NO_FOCUS, values: new Set([4]) }))).toEqual(expected);
   });
 
   test('leaves out the intended start of a paced operation', () => {

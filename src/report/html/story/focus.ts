@@ -1,0 +1,54 @@
+import type { Violation } from '../../../../checkers/core/verdict.js';
+import type { History } from '../../../history/history.js';
+import { witnessRowsOf } from '../../terminal/event-list.js';
+import type { Focus } from '../event-label.js';
+import { findCarrier } from './messages.js';
+
+const VERSIONS = ['version', 'previous'];
+
+/** The fields that labels normally omit, but on which a checker's violations rest. */
+const FIELDS_BY_CHECKER = new Map(
+  Object.entries({
+    'lamport-clock': ['clock'],
+    'vector-clock': ['clock', 'vclock'],
+    'mutual-exclusion': ['clock'],
+    'hash-chain': ['hash', 'prev'],
+    consensus: ['ballot'],
+    durability: ['ballot'],
+    recency: VERSIONS,
+    resharding: VERSIONS,
+    'money-conservation': VERSIONS,
+    'monotonic-reads': VERSIONS,
+    'monotonic-writes': VERSIONS,
+    'read-your-writes': VERSIONS,
+    'writes-follow-reads': VERSIONS,
+  }),
+);
+
+/** A longer list is the result of a read. Its elements say nothing about which of them the violation concerns. */
+const MAX_ARGUMENTS = 4;
+const MAX_DEPTH = 4;
+const MAX_EVENTS = 100;
+
+/** Derives what a violation is about from its checker, its accounts and its events. */
+export function findFocus(history: History, checker: string, violation: Violation): Focus {
+  const rows = [...witnessRowsOf(violation)].slice(-MAX_EVENTS);
+  const { accounts = [] } = violation;
+  const isElection = rows.some((row) => history.kind[row] === history.kindOf('node', 'lead'));
+  return {
+    fields: [
+      ...(FIELDS_BY_CHECKER.get(checker) ?? []),
+      ...(accounts.length > 0 ? ['legs'] : []),
+      ...(isElection ? ['ballot'] : []),
+    ],
+    accounts,
+    values: new Set(rows.flatMap((row) => listScalars(history.body(row), 0))),
+    types: new Set(rows.map((row) => history.type[findCarrier(history, row)]!)),
+  };
+}
+
+function listScalars(value: unknown, depth: number): unknown[] {
+  if (typeof value !== 'object' || value === null) return [value];
+  if (depth === MAX_DEPTH || (Array.isArray(value) && value.length > MAX_ARGUMENTS)) return [];
+  return Object.values(value).flatMap((element) => listScalars(element, depth + 1));
+}
