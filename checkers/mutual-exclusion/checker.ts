@@ -6,10 +6,10 @@ import { getOrCreate } from '../../src/support/collections.js';
 import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
-import { whySectionsAreHidden } from './hidden-sections.js';
 import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
 
@@ -275,4 +275,25 @@ function checkStuck({ history, reader, unreported, lazyViolation, unjudged }: St
     ]);
   }
   return outstanding.length;
+}
+
+/**
+ * Explains why some nodes may have been in the critical section without reporting it. `reporting` are the nodes that report
+ * their sections, and `silent` are others that did guarded work.
+ */
+function whySectionsAreHidden(
+  history: History,
+  spec: MutualExclusionSpec,
+  reporting: ReadonlySet<string>,
+  silent: ReadonlySet<string>,
+): string | undefined {
+  if (silent.size > 0) return `${[...silent].join(', ')} used the critical section but did not report entering it`;
+  if (spec.guards !== undefined || !traitsOf(history.header.spec).hasOwnOperations) return undefined;
+  // In a user's system without guards, any operation may need the critical section.
+  const replies = clientRepliesOf(history).filter(({ row }) => history.types[history.type[row]] !== 'error');
+  const serving = new Set(replies.map(({ row }) => nodeAt(history, row)));
+  const hidden = [...serving].filter((node) => !reporting.has(node)).sort();
+  return hidden.length === 0
+    ? undefined
+    : `${hidden.join(', ')} served clients but never reported the local event "${spec.enter}"`;
 }

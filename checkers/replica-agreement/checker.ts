@@ -3,7 +3,8 @@ import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { type FinalDump, finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
 import { formatIncarnation, liveNodesOf, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
-import { isOpenBank } from '../analysis/open-bank/calls.js';
+import { isOpenBank, openBankOf } from '../analysis/open-bank/calls.js';
+import { callStep } from '../analysis/open-bank/format.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { postingKeyOf, type ReportedPosting, reportedBlocksOf, reportedPostingsOf } from '../analysis/postings.js';
 import { formatTransferRequest, transferRequestsOf } from '../analysis/transfer-requests.js';
@@ -11,7 +12,6 @@ import { findWriteNotIn, parseWriteSet, writeSetContains, writeStreamsOf } from 
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
-import { checkBankConvergence } from './open-bank.js';
 
 /**
  * Checks that replicas agree. At any time, one ledger is a prefix of the other. Once the system has settled, nodes that
@@ -242,4 +242,32 @@ function checkFinalBalances(
       step(`${dump.node} returns ${formatFinal(b)}`, b?.row ?? dump.rows.at(-1)!),
     ]);
   }
+}
+
+/** Checks that an open bank converges: in the harness's last round of reads, all nodes return the same balances. */
+function checkBankConvergence(history: History): Findings {
+  const findings = createFindings(history);
+  const { finalReads, transfers } = openBankOf(history);
+  const reason = whyNoFinalState(history);
+  if (reason !== undefined) {
+    findings.unjudged('final-balances', ...reason);
+    return findings.done({ comparisons: 0 });
+  }
+  const unread = liveNodesOf(history).filter((node) => !finalReads.some((read) => read.node === node));
+  if (unread.length > 0)
+    findings.unjudged('final-balances', 'incomplete-history', `${unread.join(', ')} did not answer the final read`);
+  const [first, ...others] = finalReads;
+  const expected = new Map(first?.balances);
+  for (const read of others) {
+    const [account, balance] = read.balances.find(([name, value]) => expected.get(name) !== value) ?? [];
+    if (account === undefined) continue;
+    findings.violation(
+      'final-balances',
+      `the nodes did not converge: the final balance of account ${account} is ${expected.get(account) ?? 'missing'} on ${first.node} but ${balance} on ${read.node}.`,
+      callStep(first),
+      callStep(read),
+    );
+  }
+  // A single node agrees with itself.
+  return findings.done({ comparisons: transfers.length > 0 ? finalReads.length : 0 });
 }

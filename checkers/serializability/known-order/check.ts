@@ -1,12 +1,12 @@
+import type { Certificate } from '../../../src/history/certificate.js';
 import type { Transactions } from '../../../src/history/transactions/model.js';
 import { BudgetExhaustedError, type SearchBudget } from '../../core/search-budget.js';
 import { levelForbids } from '../anomalies.js';
 import { type IsolationLevel, levelImplies } from '../levels.js';
 import { checkOtherLevels } from '../other-levels.js';
-import type { IsolationAnomaly, IsolationResult } from '../result.js';
-import { noCertificate } from '../result.js';
-import { certifyExhausted } from './ambiguity/exhausted-certificate.js';
-import { resolveAmbiguity } from './ambiguity/resolve.js';
+import { MAX_VERIFIABLE_TRANSACTIONS } from '../pair-certificate.js';
+import { type IsolationAnomaly, type IsolationResult, noCertificate } from '../result.js';
+import { resolveAmbiguity, violateInIsolation } from './ambiguity/resolve.js';
 import {
   createKnownOrderAnalysis,
   dependsOnUnreadOrder,
@@ -120,4 +120,29 @@ function checkOtherLevel(analysis: KnownOrderAnalysis, level: IsolationLevel): b
     if (error instanceof BudgetExhaustedError) return undefined;
     throw error;
   }
+}
+
+/** Certifies that no order exists. This is possible only if the involved transactions are few and fail in isolation. */
+function certifyExhausted(
+  analysis: KnownOrderAnalysis,
+  level: IsolationLevel,
+  involved: readonly number[],
+): Certificate {
+  const { transactions } = analysis.index;
+  if (transactions.model !== 'append')
+    return noCertificate(
+      level,
+      'every assignment of versions to indeterminate writes failed, which a certificate cannot express',
+    );
+  if (involved.length > MAX_VERIFIABLE_TRANSACTIONS)
+    return noCertificate(
+      level,
+      `no order is valid, but the proof involves more than ${MAX_VERIFIABLE_TRANSACTIONS} transactions`,
+    );
+  if (!violateInIsolation(analysis, level, involved))
+    return noCertificate(
+      level,
+      'no order is valid, but the involved transactions could not be shown to fail without the rest of the log',
+    );
+  return { kind: 'exhausted', level, transactions: [...involved] };
 }

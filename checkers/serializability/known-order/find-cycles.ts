@@ -1,4 +1,5 @@
-import type { Transactions } from '../../../src/history/transactions/model.js';
+import { MICRO_OP, type Transactions } from '../../../src/history/transactions/model.js';
+import { NO_EXTERNAL_READ } from '../../../src/history/transactions/structure.js';
 import { BudgetExhaustedError } from '../../core/search-budget.js';
 import { classifyCycle } from '../anomalies.js';
 import { type DependencyGraph, EDGE_TYPE } from '../graph/dependency-graph.js';
@@ -19,8 +20,7 @@ import {
   missedWritesOf,
 } from './analysis.js';
 import { buildComponentGraph } from './component-graph.js';
-import { addCycleEvidence } from './edge-evidence.js';
-import { findLostUpdates } from './lost-updates.js';
+import { addCycleEvidence, findLostUpdateEdges } from './edge-evidence.js';
 import type { VersionIndex } from './version-index.js';
 
 /** The number of components that are searched. Further components are only counted. */
@@ -193,4 +193,34 @@ export function dropNonRepeatableReadCycles(
     key[cycle[0]!.by?.[0] ?? -1] === key[cycle[1]!.by?.[0] ?? -2] &&
     repeated.some((op) => cycle.some(({ from }) => op >= first[from]! && op < first[from + 1]!));
   return cycles.filter((cycle) => !isRedundant(cycle));
+}
+
+/**
+ * Finds transactions that read the same version of a key and also wrote the key. Each is paired with the first that did
+ * so.
+ *
+ *     a: r x 1, w x 2
+ *     b: r x 1, w x 3     neither observed the other's write
+ */
+function findLostUpdates(index: VersionIndex): CycleAnomaly[] {
+  const { transactions, source } = index;
+  const { count, keys, key, micro, first, versions } = transactions;
+  const writes = new Int32Array(keys).fill(-1);
+  /**
+   * For each version (or `versions + key` for an initial state), the first transaction that read it and wrote the key.
+   */
+  const firstUpdater = new Map<number, number>();
+  const found: CycleAnomaly[] = [];
+  for (let t = 0; t < count; t++) {
+    for (let op = first[t]!; op < first[t + 1]!; op++) if (micro[op] === MICRO_OP.write) writes[key[op]!] = t;
+    for (let op = first[t]!; op < first[t + 1]!; op++) {
+      if (source[op] === NO_EXTERNAL_READ || writes[key[op]!] !== t) continue;
+      const state = source[op]! >= 0 ? source[op]! : versions + key[op]!;
+      const other = firstUpdater.get(state);
+      if (other === undefined) firstUpdater.set(state, t);
+      const cycle = other === undefined || other === t ? undefined : findLostUpdateEdges({ from: other, to: t }, index);
+      if (cycle !== undefined) found.push({ rule: 'lost-update', cycle });
+    }
+  }
+  return found;
 }

@@ -1,3 +1,4 @@
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
@@ -12,7 +13,6 @@ import { buildDiagramRows, type DiagramArrow, type DiagramRow } from './story/di
 import { faultSpansOf } from './story/faults.js';
 import { renderLineMarks } from './story/marks.js';
 import { followsTimer, kindNameAt, mayBeUnreadAt, participantAt } from './story/messages.js';
-import { hasNemesisOperations } from './story/nemesis.js';
 import { describeOmissionCount, findOmissions, type Omission } from './story/omissions.js';
 import type { Story } from './story/select-events.js';
 
@@ -212,3 +212,17 @@ function renderBodies(history: History, { events }: DiagramRow): string {
     })
     .join('');
 }
+
+/** What precedes the name of a process in an operation, in EDN or JSON. */
+const PROCESS_KEY = /process[\s,:"]+$/;
+const MAX_KEY_LENGTH = 40;
+
+/** Whether an imported log has operations of Jepsen's nemesis. They have no events, so the log's text is searched. */
+const hasNemesisOperations = oncePerHistory((history: History): boolean => {
+  if (history.header.host !== 'import' || history.length === 0) return false;
+  const { buffer, byteOffset, length } = history.bodyBytes(0);
+  const log = Buffer.from(buffer, byteOffset, length);
+  for (let at = log.indexOf('nemesis'); at >= 0; at = log.indexOf('nemesis', at + 1))
+    if (PROCESS_KEY.test(log.toString('latin1', Math.max(0, at - MAX_KEY_LENGTH), at))) return true;
+  return false;
+});

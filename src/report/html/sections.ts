@@ -1,4 +1,4 @@
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import type { Verdict, Violation, ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
@@ -11,7 +11,6 @@ import { countViolations, type NumberedViolation } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderViolationPicture } from './pictures/picture.js';
 import { selectStory } from './story/select-events.js';
-import { stepsInTimeOrder } from './story/step-order.js';
 
 /** A further violation of a rule links to this many events of its last step. */
 const MAX_REPEAT_LINKS = 2;
@@ -125,4 +124,20 @@ function describeCheck(check: Verdict): string {
     n > 0 ? [formatCounter(n, name)] : [],
   );
   return [counters.join(', '), ...check.coverage.warnings, ...formatUncheckedRules(check.coverage.unjudged)].join('; ');
+}
+
+/**
+ * Returns a violation's steps in the order of their first events, so that their numbers ascend down the diagram. A step
+ * without events stays behind its predecessor. The steps of a cycle keep the cycle's order.
+ */
+function stepsInTimeOrder({ steps, details }: Violation): readonly ViolationStep[] {
+  if (details?.kind === 'cycle') return steps;
+  let start = -1;
+  return steps
+    .map((step) => {
+      if (step.events.length > 0) start = step.events.reduce((a, b) => Math.min(a, b));
+      return { step, start };
+    })
+    .sort((a, b) => a.start - b.start)
+    .map(({ step }) => step);
 }

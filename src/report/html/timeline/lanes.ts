@@ -1,7 +1,6 @@
 import { pluralize } from '../../../support/pluralize.js';
 import { escapeTerminal } from '../../escape.js';
 import { clientsFirst } from '../lane-order.js';
-import { type ActivePeriod, shareLanes } from './share-lanes.js';
 import type { UnpackedHistory } from './unpack.js';
 
 /** With more clients than this, clients that are never active at the same time share a lane. */
@@ -127,4 +126,25 @@ function findNodeIntervals(
       intervals.push({ lane: laneOfProcess[p]!, from, to: incarnations.get(p)![1] });
   }
   return intervals;
+}
+/** The positions of a participant's first and last event. */
+interface ActivePeriod {
+  first: number;
+  last: number;
+}
+
+/** Groups periods into the fewest lanes in which none overlap. Each lane is in order of time. */
+function shareLanes<T extends ActivePeriod>(periods: readonly T[]): T[][] {
+  const byEnd = periods.toSorted((a, b) => a.last - b.last);
+  const lanes: T[][] = [];
+  const laneOf = new Map<T, T[]>();
+  const free: T[][] = [];
+  let ended = 0;
+  for (const period of periods.toSorted((a, b) => a.first - b.first)) {
+    while (byEnd[ended]!.last < period.first) free.push(laneOf.get(byEnd[ended++]!)!);
+    const lane = free.pop() ?? [];
+    if (lane.push(period) === 1) lanes.push(lane);
+    laneOf.set(period, lane);
+  }
+  return lanes;
 }
