@@ -20,7 +20,7 @@ import type { Story } from './story/select-events.js';
 const MAX_IDLE_LANES = 6;
 const MAX_BODY_LENGTH = 20_000;
 
-const FATE_NOTES = {
+const OUTCOME_NOTES = {
   undelivered: 'never delivered',
   late: 'arrives later',
   afterLast: 'arrives after the last line',
@@ -132,7 +132,7 @@ function renderLabel(
   }
   const route = escapeXml(`${first.from} → ${arrows.map(({ to }) => to).join(', ')}`);
   const notes = [
-    ...describeFates(arrows, laterSteps),
+    ...describeOutcomes(arrows, laterSteps),
     ...(times > 1 ? [`and ${pluralize(times - 1, 'similar message')}`] : []),
   ];
   return `<b>${route}</b> ${label}${trigger}${notes.length === 0 ? '' : ` <em>${escapeXml(notes.join('; '))}</em>`}`;
@@ -157,7 +157,7 @@ function renderUnread(
 ): string {
   const { kind, events, arrows } = lines[index]!;
   // A late message gets the warning on the line of its arrival.
-  if (kind === 'send' && arrows.every(({ fate }) => fate !== 'delivered')) return '';
+  if (kind === 'send' && arrows.every(({ outcome }) => outcome !== 'delivered')) return '';
   // Another client's request matters only if it is a step.
   if (history.header.clients.includes(arrows[0]?.from ?? '') && stepsOfLines[index]!.length === 0) return '';
   const reply = stepsOfLines.findLastIndex((steps) => steps.length > 0);
@@ -180,16 +180,16 @@ function renderRivalLeader(history: History, row: number): string {
 }
 
 /** Returns notes such as `lost`, `to n2 held (partition)` or `arrives after step 2`. */
-function describeFates(arrows: readonly DiagramArrow[], laterSteps: readonly number[][]): string[] {
+function describeOutcomes(arrows: readonly DiagramArrow[], laterSteps: readonly number[][]): string[] {
   const receivers = new Map<string, string[]>();
-  for (const { to, fate, why = '', linesCrossed = 0, isAfterLast } of arrows) {
+  for (const { to, outcome, why = '', linesCrossed = 0, isAfterLast } of arrows) {
     const overtakingStep = laterSteps.slice(0, linesCrossed).flat().at(-1);
-    if (fate === 'delivered' && overtakingStep === undefined) continue;
+    if (outcome === 'delivered' && overtakingStep === undefined) continue;
     const reason = why === '' || why === 'loss' ? '' : ` (${truncateText(why, 30)})`;
     const note =
-      fate === 'delivered'
+      outcome === 'delivered'
         ? `arrives after step ${overtakingStep}`
-        : `${FATE_NOTES[fate === 'late' && isAfterLast ? 'afterLast' : fate]}${reason}`;
+        : `${OUTCOME_NOTES[outcome === 'late' && isAfterLast ? 'afterLast' : outcome]}${reason}`;
     receivers.set(note, [...(receivers.get(note) ?? []), to]);
   }
   return [...receivers].map(([note, names]) =>

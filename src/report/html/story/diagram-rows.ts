@@ -1,12 +1,19 @@
 import type { History } from '../../../history/history.js';
 import type { Focus } from '../event-label.js';
-import { findBroadcast, findCarrier, findConsumption, findMessageFate, kindNameAt, participantAt } from './messages.js';
+import {
+  findBroadcast,
+  findCarrier,
+  findConsumption,
+  findSendOutcome,
+  kindNameAt,
+  participantAt,
+} from './messages.js';
 
 export interface DiagramArrow {
   from: string;
   to: string;
   /** `late` and `held` messages arrive in a line of their own, or after the last line. */
-  fate: 'delivered' | 'late' | 'held' | 'lost' | 'undelivered';
+  outcome: 'delivered' | 'late' | 'held' | 'lost' | 'undelivered';
   why?: string;
   /** Whether the message arrives only after the diagram's last line. */
   isAfterLast?: boolean;
@@ -61,7 +68,7 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
   for (const [first, sends] of broadcasts) {
     const line = lines.get(first)!;
     for (const send of sends) {
-      const { to, arrivals, lost, held } = findMessageFate(history, send);
+      const { to, arrivals, lost, held } = findSendOutcome(history, send);
       const from = participantAt(history, send) ?? '?';
       const arrivesAt = arrivals.length === 0 ? -1 : findConsumption(history, arrivals[0]!);
       const crossed = shown.filter(({ at }) => at > first && at < arrivesAt);
@@ -71,15 +78,15 @@ export function buildDiagramRows(history: History, rows: readonly number[], focu
         crossed.length > MAX_LINES_CROSSED ||
         (crossed.length > 0 && (isAfterLast || rows.includes(arrivals[0]!)));
       const ifUnhindered = arrivals.length === 0 ? 'undelivered' : isLate ? 'late' : 'delivered';
-      const fate = lost !== undefined ? 'lost' : held !== undefined ? 'held' : ifUnhindered;
-      const arrow: DiagramArrow = { from, to, fate, why: lost ?? held ?? '', isAfterLast };
+      const outcome = lost !== undefined ? 'lost' : held !== undefined ? 'held' : ifUnhindered;
+      const arrow: DiagramArrow = { from, to, outcome, why: lost ?? held ?? '', isAfterLast };
       line.arrows.push(arrow);
-      if (fate === 'delivered') flights.push({ line, arrow, arrivesAt });
+      if (outcome === 'delivered') flights.push({ line, arrow, arrivesAt });
       for (const [copy, row] of arrivals.entries()) {
         if (row > last || (copy === 0 && !isLate)) continue;
         line.events = line.events.filter((event) => event !== row);
         const [at, kind] = [findConsumption(history, row), copy === 0 ? 'arrival' : 'duplicate'] as const;
-        arrivalLines.push({ row, at, events: [row], kind, arrows: [{ from, to, fate: 'delivered' }] });
+        arrivalLines.push({ row, at, events: [row], kind, arrows: [{ from, to, outcome: 'delivered' }] });
       }
     }
   }

@@ -11,7 +11,7 @@ const LANE_WIDTH = 48;
 const MAX_STRIPES = 3;
 
 /** The mark at the end of an arrow that points right: a head, a hollow head, two bars or a cross. */
-const TIPS: Readonly<Record<DiagramArrow['fate'], string>> = {
+const TIPS: Readonly<Record<DiagramArrow['outcome'], string>> = {
   delivered: 'M0 0L-8 -4V4z',
   late: 'M0 0L-8 -4V4z',
   undelivered: 'M0 0L-8 -4V4z',
@@ -37,7 +37,7 @@ export function renderLineMarks(history: History, layout: DiagramLayout, index: 
     line.arrows
       .filter(({ linesCrossed = 0 }) => i + linesCrossed >= index)
       .map((arrow) => {
-        const classes = `${arrow.fate} ${witnessLines.has(i) ? 'proof' : 'context'}`;
+        const classes = `${arrow.outcome} ${witnessLines.has(i) ? 'proof' : 'context'}`;
         return `<g class="${classes}">${renderArrowSlice(lanes, arrow, index - i)}</g>`;
       }),
   );
@@ -98,13 +98,13 @@ function renderBar(name: string, at: string | number, begins: boolean, ends: boo
 
 /** Draws the part of an arrow that lies `offset` lines below its start. A slanted arrow ends between two lines. */
 function renderArrowSlice(lanes: readonly string[], arrow: DiagramArrow, offset: number): string {
-  const { from, to, fate, linesCrossed = 0 } = arrow;
+  const { from, to, outcome, linesCrossed = 0 } = arrow;
   const [start, end] = [lanes.indexOf(from), lanes.indexOf(to)];
   const drop = linesCrossed === 0 ? 0 : linesCrossed + 0.5;
   const xAfter = (lines: number) => x(lanes, start + (end - start) * (drop === 0 ? 1 : lines / drop));
   const [x1, y1] = offset === 0 ? [x(lanes, start), MIDDLE] : [xAfter(offset - 0.5), 0];
   const [x2, y2] = [xAfter(offset + 0.5), drop === 0 ? MIDDLE : '100%'];
   const angle = Math.round((Math.atan2(drop * 2 * MIDDLE, (end - start) * LANE_WIDTH) * 180) / Math.PI);
-  const tip = `<svg x="${x2}" y="${y2}"><path d="${TIPS[fate]}" transform="rotate(${angle})"/></svg>`;
+  const tip = `<svg x="${x2}" y="${y2}"><path d="${TIPS[outcome]}" transform="rotate(${angle})"/></svg>`;
   return `<line x1="${x1}" y1="${y1}" x2="${x2}" y2="${y2}"/>${offset === linesCrossed ? tip : ''}`;
 }

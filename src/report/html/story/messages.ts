@@ -10,7 +10,7 @@ const MAX_BROADCAST_NS = 10e6;
 const CRASH_DAMAGE = new Set(['lost', 'torn', 'flipped', 'undone'].map((k) => `disk ${k}`));
 
 /** What became of one sent message. */
-export interface MessageFate {
+export interface SendOutcome {
   to: string;
   /** The events at which the receiver got it: one for each copy. */
   arrivals: number[];
@@ -48,13 +48,13 @@ export function participantAt({ processes, process }: History, row: number): str
   return processes[process[row]!]?.participant;
 }
 
-export function findMessageFate(history: History, send: number): MessageFate {
-  const outcomes = (row: number, kind: string) =>
+export function findSendOutcome(history: History, send: number): SendOutcome {
+  const eventsAfter = (row: number, kind: string) =>
     referrersOf(history, row).filter((one) => kindNameAt(history, one) === kind);
   // A node that reports when it consumes a message may leave it in its inbox long after the delivery.
-  const arrivals = outcomes(send, 'relay deliver').map((row) => outcomes(row, 'node recv')[0] ?? row);
-  const [drop] = outcomes(send, 'relay drop');
-  const [hold] = outcomes(send, 'relay hold');
+  const arrivals = eventsAfter(send, 'relay deliver').map((row) => eventsAfter(row, 'node recv')[0] ?? row);
+  const [drop] = eventsAfter(send, 'relay drop');
+  const [hold] = eventsAfter(send, 'relay hold');
   return {
     to: history.participants[history.to[send]!] ?? '?',
     arrivals,
@@ -87,7 +87,7 @@ export function mayBeUnreadAt(history: History, message: number, reply: number):
   const { ref, seen, process, header } = history;
   if (kindNameAt(history, reply) !== 'relay send' || ref[reply]! < 0 || seen[reply]! >= 0) return false;
   if (!header.nodes.includes(participantAt(history, reply)!)) return false;
-  const arrivalOf = (send: number) => findMessageFate(history, send).arrivals[0] ?? -1;
+  const arrivalOf = (send: number) => findSendOutcome(history, send).arrivals[0] ?? -1;
   const arrival = kindNameAt(history, message) === 'relay send' ? arrivalOf(message) : message;
   const request = arrivalOf(ref[reply]!);
   // A node that sends a request of its own while it serves one usually waits for the answer.

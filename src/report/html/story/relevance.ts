@@ -2,7 +2,14 @@ import { harnessOf, NODE_KINDS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Focus } from '../event-label.js';
 import { faultSpansOf } from './faults.js';
-import { findBroadcast, findCarrier, findConsumption, findMessageFate, kindNameAt, participantAt } from './messages.js';
+import {
+  findBroadcast,
+  findCarrier,
+  findConsumption,
+  findSendOutcome,
+  kindNameAt,
+  participantAt,
+} from './messages.js';
 
 /** An event that could explain a violation. A send stands for its whole broadcast and for its retransmissions. */
 export interface Candidate {
@@ -74,10 +81,10 @@ export function scoreCandidates(
     }
     const sends = kind === 'relay send' ? findBroadcast(history, row, focus) : [];
     for (const send of sends) covered.add(send);
-    const fates = sends.map((send) => findMessageFate(history, send));
+    const outcomes = sends.map((send) => findSendOutcome(history, send));
     const actor = participantAt(history, row);
     const content = history.body(row);
-    const results = fates.map(({ to, lost, held }) => [to, lost, held]).sort();
+    const results = outcomes.map(({ to, lost, held }) => [to, lost, held]).sort();
     const attempt = attempts.get(row) ?? attempts.get(findRequest(history, row));
     const identity = [history.process[row], attempt?.invocation, { ...content, msg_id: undefined }, results];
     const key = sends.length === 0 || requests.has(row) ? `${row}` : JSON.stringify(identity, withoutCounters);
@@ -86,7 +93,9 @@ export function scoreCandidates(
     const times = (repeated?.times ?? 0) + (row <= last || repeated === undefined ? 1 : 0);
 
     const category = sends.length === 0 ? kind : `send ${history.type[row]}`;
-    const isClientTraffic = [actor!, ...fates.map(({ to }) => to)].some((name) => !history.header.nodes.includes(name));
+    const isClientTraffic = [actor!, ...outcomes.map(({ to }) => to)].some(
+      (name) => !history.header.nodes.includes(name),
+    );
     const shared = [row, findRequest(history, row)].flatMap((one) => [...topicsOf(history, one).keys()]);
     let score = Math.max(0, ...shared.map((topic) => topics.get(topic) ?? 0)) + near;
     if (isClientTraffic && sends.length > 0) score += isBusy ? -2.5 : 3;
@@ -101,8 +110,8 @@ export function scoreCandidates(
     }
     if (requests.has(row)) score += 8;
     else if (attempt !== undefined && (attempt.number > 1 || content.type === 'error')) score -= 3 + attempt.number;
-    if (fates.some(({ lost, held, arrivals }) => (lost ?? held) !== undefined || arrivals.length > 1)) score += 2;
-    if (actors.has(actor) || fates.some(({ to }) => actors.has(to))) score += 1;
+    if (outcomes.some(({ lost, held, arrivals }) => (lost ?? held) !== undefined || arrivals.length > 1)) score += 2;
+    if (actors.has(actor) || outcomes.some(({ to }) => actors.has(to))) score += 1;
     else score -= sends.length === 0 ? 3 : 1;
     if (DISK_DAMAGE.has(kind) || kind === 'node reject') score += 6;
     if (kind === 'node lead') score += hasFaults ? 8 : 3;
@@ -204,7 +213,7 @@ function findDecidingVotes(history: History, rows: readonly number[]): Set<numbe
       (row) =>
         row < event &&
         history.participants[history.to[row]!] === participantAt(history, event) &&
-        findMessageFate(history, row).arrivals.some((arrival) => findConsumption(history, arrival) < event),
+        findSendOutcome(history, row).arrivals.some((arrival) => findConsumption(history, arrival) < event),
     ) ?? [];
   const votes = leads.flatMap(findLastReceived);
   return new Set([...votes, ...votes.flatMap(findLastReceived)]);
@@ -245,7 +254,7 @@ function scoreNeighbors(history: History, witness: readonly number[], rows: read
       .filter((row) => row < center && history.participants[history.to[row]!] === actor)
       .map((row) => ({
         row,
-        at: findMessageFate(history, row).arrivals.findLast((one) => findConsumption(history, one) <= center) ?? -1,
+        at: findSendOutcome(history, row).arrivals.findLast((one) => findConsumption(history, one) <= center) ?? -1,
       }))
       .filter(({ at }) => at >= 0)
       .sort((a, b) => b.at - a.at)

@@ -75,7 +75,7 @@ export function selectStory(
 function estimateHeight(history: History, rows: readonly number[], focus: Focus): number {
   const lines = buildDiagramRows(history, rows, focus);
   const wrapped = lines.filter(({ row, arrows }) => {
-    const notes = arrows.filter(({ fate }) => fate !== 'delivered').length > 0 ? NOTE_LENGTH : 0;
+    const notes = arrows.filter(({ outcome }) => outcome !== 'delivered').length > 0 ? NOTE_LENGTH : 0;
     return (
       labelEvent(history, row, focus).length + notes >
       WRAP.length - (history.header.nodes.length > 4 ? WRAP.lengthLostToLanes : 0)

@@ -142,8 +142,8 @@ describe('a diagram', () => {
       local('n3', 'tock'),
     ]);
     const arrowOf = (rows: number[]) => buildDiagramRows(history, rows, NO_FOCUS)[0]!.arrows[0];
-    expect(arrowOf([0, 1, 3])).toMatchObject({ fate: 'delivered', linesCrossed: 1 });
-    expect(arrowOf([0, 3])).toMatchObject({ fate: 'delivered', linesCrossed: 0 });
+    expect(arrowOf([0, 1, 3])).toMatchObject({ outcome: 'delivered', linesCrossed: 1 });
+    expect(arrowOf([0, 3])).toMatchObject({ outcome: 'delivered', linesCrossed: 0 });
   });
 
   test("shows the completion of a step's operation", () => {
