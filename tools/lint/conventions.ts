@@ -50,7 +50,7 @@ export const BANS: readonly Ban[] = [
   {
     files: WRITES_OWN_MESSAGES,
     words:
-      /\b(summary|because|why|warning|remark|remedy|sentence|reason|message)[!?]?\.(includes|startsWith|endsWith|match|search|split)\((?!'\\n)|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message)\b/,
+      /\b(summary|because|why|warning|remark|remedy|sentence|reason|message)[!?]?\.(includes|startsWith|endsWith|match|search|split)\(|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message)\b/,
     instead: 'a field or a code that carries the fact',
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },

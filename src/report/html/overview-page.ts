@@ -68,7 +68,7 @@ function describeRule(cause = ''): string | undefined {
 function renderRow({ title, origin, sentence, rerun, otherRules = [], link, details = '' }: OverviewRow): string {
   const name = link === undefined ? escapeXml(title) : `<a href="${escapeXml(link)}">${escapeXml(title)}</a>`;
   // The lines after the first are a program's output, such as a stack trace.
-  const shown = truncateText(sentence.split('\n', 1)[0]!, MAX_SENTENCE_LENGTH);
+  const shown = truncateText(firstLineOf(sentence), MAX_SENTENCE_LENGTH);
   const also = otherRules.length === 0 ? '' : `<small>Also violates ${escapeXml(otherRules.join(', '))}</small>`;
   return [
     `<details class="run"><summary><div>${name}<small>${escapeXml(origin)}</small></div>`,
@@ -92,3 +92,8 @@ const OVERVIEW_CSS = `
 @media (min-width: 50rem) { .run > summary { grid-template-columns: minmax(0, 1fr) minmax(0, 2fr); } }
 @media (max-width: 40rem) { .run > p, .run > pre, .run > section { margin-left: 0; } }
 `;
+
+/** Further lines are a program's output, such as a stack trace. */
+function firstLineOf(text: string): string {
+  return text.split('\n', 1)[0]!;
+}

@@ -2,7 +2,7 @@ import type { Violation } from '../../../../checkers/core/verdict.js';
 import type { History } from '../../../history/history.js';
 import { witnessRowsOf } from '../../terminal/event-list.js';
 import type { Focus } from '../event-label.js';
-import { findCarrier } from './messages.js';
+import { findCarrier, kindNameAt } from './messages.js';
 
 const VERSIONS = ['version', 'previous'];
 
@@ -13,7 +13,6 @@ const FIELDS_BY_CHECKER = new Map(
     'vector-clock': ['clock', 'vclock'],
     'mutual-exclusion': ['clock'],
     'hash-chain': ['hash', 'prev'],
-    consensus: ['ballot'],
     durability: ['ballot'],
     recency: VERSIONS,
     resharding: VERSIONS,
@@ -30,19 +29,29 @@ const MAX_ARGUMENTS = 4;
 const MAX_DEPTH = 4;
 const MAX_EVENTS = 100;
 
-/** Derives what a violation is about from its checker, its accounts and its events. */
-export function findFocus(history: History, checker: string, violation: Violation): Focus {
-  const rows = [...witnessRowsOf(violation)].slice(-MAX_EVENTS);
-  const { accounts = [] } = violation;
-  const isElection = rows.some((row) => history.kind[row] === history.kindOf('node', 'lead'));
+/** Derives what a violation is about from its checker, its accounts and its events. `related` share its diagram. */
+export function findFocus(
+  history: History,
+  checker: string,
+  violation: Violation,
+  related: readonly Violation[],
+): Focus {
+  const rows = [violation, ...related].flatMap((one) => [...witnessRowsOf(one)].slice(-MAX_EVENTS));
+  const invocations = rows.flatMap((row) =>
+    kindNameAt(history, row).startsWith('client ') && history.ref[row]! >= 0 ? [history.ref[row]!] : [],
+  );
+  const bodies = [...rows, ...invocations].map((row) => history.body(row));
+  const listField = (name: string) => new Set(bodies.flatMap((body) => (name in body ? [String(body[name])] : [])));
+  const hasSeveralEpochs = listField('ballot').size > 1 || listField('term').size > 1;
+  const isElection = hasSeveralEpochs || rows.some((row) => history.kind[row] === history.kindOf('node', 'lead'));
   return {
     fields: [
       ...(FIELDS_BY_CHECKER.get(checker) ?? []),
-      ...(accounts.length > 0 ? ['legs'] : []),
+      ...(violation.accounts ? ['legs'] : []),
       ...(isElection ? ['ballot'] : []),
     ],
-    accounts,
-    values: new Set(rows.flatMap((row) => listScalars(history.body(row), 0))),
+    accounts: violation.accounts ?? [...listField('account')],
+    values: new Set(bodies.flatMap((body) => listScalars(body, 0))),
     types: new Set(rows.map((row) => history.type[findCarrier(history, row)]!)),
   };
 }

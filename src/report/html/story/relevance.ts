@@ -2,14 +2,7 @@ import { harnessOf, NODE_KINDS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
 import type { Focus } from '../event-label.js';
 import { faultSpansOf } from './faults.js';
-import {
-  findBroadcast,
-  findCarrier,
-  findConsumption,
-  findSendOutcome,
-  kindNameAt,
-  participantAt,
-} from './messages.js';
+import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
 /** An event that could explain a violation. A send stands for its whole broadcast and for its retransmissions. */
 export interface Candidate {
@@ -53,7 +46,7 @@ export function scoreCandidates(
   const requests = new Set(witness.map((row) => findRequest(history, findCarrier(history, row))));
   const attempts = numberAttempts(history, rows);
   const isBusy = new Set([...attempts.values()].map(({ invocation }) => invocation)).size > MAX_SCRIPTED_OPERATIONS;
-  const topics = collectTopics(history, witness, rows);
+  const topics = collectTopics(history, witness, rows, focus);
   const nearness = scoreNeighbors(history, witness, rows);
   const actors = new Set(
     witness.flatMap((row) => [row, findCarrier(history, row)]).map((row) => participantAt(history, row)),
@@ -225,10 +218,16 @@ function findRequest(history: History, row: number): number {
 }
 
 /** Returns the topics of the witness, and the slots that carried its transactions. */
-function collectTopics(history: History, witness: readonly number[], rows: readonly number[]): Map<string, number> {
+function collectTopics(
+  history: History,
+  witness: readonly number[],
+  rows: readonly number[],
+  focus: Focus,
+): Map<string, number> {
   const carriers = witness.map((row) => findCarrier(history, row));
   const sources = [...witness, ...carriers, ...carriers.map((row) => findRequest(history, row))];
   const topics = new Map(sources.flatMap((row) => [...topicsOf(history, row)]));
+  for (const value of focus.values) topics.set(`tx ${JSON.stringify(value)}`, 6);
   for (const row of rows) {
     const own = [...topicsOf(history, row).keys()];
     const slots = own.filter((topic) => /^(slot|number) /.test(topic));

@@ -43,7 +43,7 @@ export function selectStory(
   { checker, violation }: NumberedViolation,
   related: readonly Violation[] = [],
 ): Story {
-  const focus = findFocus(history, checker, violation);
+  const focus = findFocus(history, checker, violation, related);
   const witness = sampleWitness(violation);
   if (witness.length === 0) return { rows: [], focus, times: new Map() };
   const lastWitness = Math.max(...witness);

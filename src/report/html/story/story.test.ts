@@ -86,8 +86,8 @@ describe('the first screen', () => {
 
   test('says under the headline which isolation levels a failure rules out', () => {
     const { report, history } = simulate('bank/mutant-follower-read');
-    const warnings = ['this failure rules out serializable and all stronger levels; prefix still holds'];
-    const checks = report.checks.map((check) => ({ ...check, coverage: { ...check.coverage, warnings } }));
+    const levels = { ruledOut: ['serializable'], holding: ['prefix'] };
+    const checks = report.checks.map((check) => ({ ...check, coverage: { ...check.coverage, levels } }));
     expect(renderHtmlReport({ ...report, checks }, history, '').split('</header>')[0]).toContain('prefix still holds.');
   });
 
