@@ -98,6 +98,8 @@ export function createRelay(options: RelayOptions): Relay {
   );
   const receivers = createReceivers(participants, {
     ...options,
+    harness,
+    services,
     deliver(to, incarnation, delivery, payload, from) {
       const service = serviceHandlers.get(to);
       if (service === undefined) options.deliver(to, incarnation, delivery, payload, from);
