@@ -1,6 +1,7 @@
 /** Parses the Paxos fields of messages and local events. Nodes may send anything, so every field is validated. */
 
 import { getOrCreate } from '../../src/support/collections.js';
+import { truncateText } from '../../src/support/format-text.js';
 
 /** Ballots are ordered by number, then by node. */
 export interface ObservedBallot {
@@ -113,7 +114,7 @@ export function formatDifferingValues(one: PaxosValue, other: PaxosValue): [stri
   const formatWithField = (fields: Record<string, unknown>) => {
     if (fields[field!] === undefined) return `${one.tx} without ${field}`;
     const text = typeof fields[field!] === 'string' ? String(fields[field!]) : serialize(fields[field!]);
-    return `${one.tx} with ${field} ${text.length > 60 ? `${text.slice(0, 57)}...` : text}`;
+    return `${one.tx} with ${field} ${truncateText(text, 60, '...')}`;
   };
   return [formatWithField(first), formatWithField(second)];
 }

@@ -2,6 +2,7 @@ import type { ConsensusSpec } from '../../src/history/consensus-spec.js';
 import { holdersOf } from '../../src/history/groups.js';
 import type { History } from '../../src/history/history.js';
 import { appendCompact, getOrCreate } from '../../src/support/collections.js';
+import { joinWithAnd } from '../../src/support/format-text.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
@@ -244,8 +245,5 @@ export function quorumStep({ history }: PaxosState, verb: 'vote' | 'promise', ev
   const rows = [...events];
   if (rows.length === 0) return step(`no other node ${verb}s`);
   const nodes = rows.map((row) => nodeAt(history, row));
-  return step(
-    nodes.length === 1 ? `${nodes[0]} ${verb}s` : `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)} ${verb}`,
-    ...rows,
-  );
+  return step(`${joinWithAnd(nodes)} ${verb}${nodes.length === 1 ? 's' : ''}`, ...rows);
 }

@@ -1,5 +1,6 @@
 import type { EventSourceName } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
+import { truncateText } from '../../src/support/format-text.js';
 import type { Checker, Findings } from './checker.js';
 import type {
   Coverage,
@@ -189,7 +190,7 @@ function leastTrustedSource(history: History, events: readonly number[]): EventS
 
 /** Limits the length of a message, which may quote arbitrarily long names from nodes. */
 export function truncateMessage(text: string): string {
-  return text.length <= MAX_MESSAGE_LENGTH ? text : `${text.slice(0, MAX_MESSAGE_LENGTH - 3)}...`;
+  return truncateText(text, MAX_MESSAGE_LENGTH, '...');
 }
 
 function sortedRows(rows: readonly (number | undefined)[]): number[] {

@@ -1,6 +1,7 @@
 import { holdersOf } from '../../src/history/groups.js';
 import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
+import { joinWithAnd } from '../../src/support/format-text.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
 
 /**
@@ -20,8 +21,7 @@ export function whyFaultsNotTolerated({ spec, conditions, system }: Header): str
   );
   if (untolerated.length === 0) return undefined;
   const faults = untolerated.map((what) => FAULT_DESCRIPTIONS[what]);
-  const list = [faults.slice(0, -1).join(', '), faults.at(-1)].filter((part) => part !== '').join(' and ');
-  return `the scenario injects ${list}, which ${system} does not tolerate`;
+  return `the scenario injects ${joinWithAnd(faults)}, which ${system} does not tolerate`;
 }
 
 /** Formats the reason for not checking a rule after a fault that the system assumes never happens. */

@@ -1,5 +1,6 @@
 import type { History } from '../../src/history/history.js';
 import { createTokenTable } from '../../src/history/transactions/tokens.js';
+import { truncateText } from '../../src/support/format-text.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
@@ -48,8 +49,7 @@ function check(history: History): Findings {
 const MAX_QUOTED_LENGTH = 80;
 
 function quote(value: unknown): string {
-  const text = JSON.stringify(value ?? null);
-  return text.length > MAX_QUOTED_LENGTH ? `${text.slice(0, MAX_QUOTED_LENGTH)}...` : text;
+  return truncateText(JSON.stringify(value ?? null), MAX_QUOTED_LENGTH + 3, '...');
 }
 
 /** Clients reach every node during a partition. */

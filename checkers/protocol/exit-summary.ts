@@ -1,3 +1,5 @@
+import { truncateText } from '../../src/support/format-text.js';
+
 const ERROR_WORDS = /error|exception|panic|fatal/i;
 
 /**
@@ -16,5 +18,5 @@ export function summarizeExit(why: string): string {
 
 /** Truncates text written by a program under test to 200 characters, so that it fits in a message. */
 export function truncateNodeText(text: string): string {
-  return text.length <= 200 ? text : `${text.slice(0, 200)}...`;
+  return truncateText(text, 203, '...');
 }

@@ -2,6 +2,7 @@ import { harnessOf } from '../../src/history/event.js';
 import type { History } from '../../src/history/history.js';
 import { MICRO_OP, type Transactions, TX_OUTCOME, UNKNOWN_VERSION } from '../../src/history/transactions/model.js';
 import { importedWorkloadLogOf } from '../../src/history/workload-log.js';
+import { findFirstIndex } from '../../src/support/numbers.js';
 
 const MAX_ELEMENTS = 4;
 
@@ -49,14 +50,7 @@ export function createTransactionFormatter(history: History, transactions: Trans
   }
 
   function transactionOf(operation: number): number {
-    let low = 0;
-    let high = count - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >>> 1;
-      if (first[middle]! <= operation) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    return findFirstIndex(count, (transaction) => first[transaction]! > operation) - 1;
   }
 
   function formatObject(op: number, focus?: number): string {

@@ -1,6 +1,7 @@
 import { formatThrown } from '../../checkers/core/custom-checker.js';
 import type { SequentialModel } from '../../checkers/linearizability/search.js';
 import { fingerprintOf } from '../support/fingerprint.js';
+import { truncateText } from '../support/format-text.js';
 
 /** What a client requested. EDN keywords become strings, and nil becomes null. */
 export interface ModelInput {
@@ -116,5 +117,5 @@ function fingerprintResult(name: CallName, value: unknown): string {
 const MAX_VALUE_LENGTH = 100;
 
 export function abbreviateValue(text: string): string {
-  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 3)}...`;
+  return truncateText(text, MAX_VALUE_LENGTH, '...');
 }

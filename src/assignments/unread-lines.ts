@@ -1,3 +1,4 @@
+import { truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import { readSystemSpec } from '../systems/spec-file.js';
 import { createOutputHeader } from './output-header.js';
@@ -28,7 +29,7 @@ export function historyOfUnreadLines(
 ): string[] {
   const [{ line, text, why, file }, ...others] = unread;
   const trimmed = text.trim();
-  const quote = trimmed.length > MAX_QUOTE_LENGTH ? `${trimmed.slice(0, MAX_QUOTE_LENGTH)}...` : trimmed;
+  const quote = truncateText(trimmed, MAX_QUOTE_LENGTH + 3, '...');
   const listed = others.slice(0, MAX_LISTED_LINES).map((other) => other.line);
   const more =
     others.length === 0

@@ -1,12 +1,5 @@
-import {
-  formatCounter,
-  formatElapsed,
-  formatFields,
-  formatTimestamp,
-  joinWithAnd,
-  splitIdentifier,
-  truncateText,
-} from './format.js';
+import { joinWithAnd, truncateText } from '../support/format-text.js';
+import { formatCounter, formatElapsed, formatFields, formatTimestamp, splitIdentifier } from './format.js';
 
 test('formats durations and timestamps', () => {
   expect(

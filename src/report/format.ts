@@ -1,3 +1,4 @@
+import { truncateText } from '../support/format-text.js';
 import { pluralize } from '../support/pluralize.js';
 import { escapeTerminal } from './escape.js';
 
@@ -54,16 +55,6 @@ export function formatCounter(n: number, name: string): string {
 export function formatFields(data: Record<string, unknown>, limit: number): string {
   const pairs = Object.entries(data).map(([key, value]) => `${key}=${formatFieldValue(value)}`);
   return truncateText(escapeTerminal(pairs.join(' ').slice(0, limit * 2)), limit);
-}
-
-export function truncateText(text: string, limit: number): string {
-  return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
-}
-
-/** Joins words as `a`, `a and b`, or `a, b and c`. */
-export function joinWithAnd(words: readonly string[]): string {
-  if (words.length < 2) return words.join('');
-  return `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`;
 }
 
 function formatFieldValue(value: unknown): string {

@@ -1,3 +1,4 @@
+import { alignColumns } from '../support/format-text.js';
 import { formatThousands, pluralize } from '../support/pluralize.js';
 import type { PlannedMove, ReshardPlan } from './problem.js';
 
@@ -27,10 +28,8 @@ export function formatReshardSummary(plan: ReshardPlan): string[] {
       formatThousands(sizesAfter[cluster]),
     ]),
   ];
-  const width = (column: number) => Math.max(...rows.map((row) => row[column].length));
-  const [labels, before, after] = [width(0), width(1), width(2)];
   return [
     `${pluralize(moves.length, 'move')}, based on ${pluralize(transactions, 'transfer')}`,
-    ...rows.map((row) => `${row[0].padEnd(labels)}  ${row[1].padStart(before)}  ${row[2].padStart(after)}`),
+    ...alignColumns(rows, 'right'),
   ];
 }

@@ -2,6 +2,7 @@ import { finalReadsOf, hasEndedUnsettled } from '../../checkers/analysis/final-r
 import { clientOperationsOf, ENDED_OK } from '../../checkers/analysis/operations.js';
 import type { History } from '../history/history.js';
 import type { ExpectedFinalState } from '../scenario/scenario.js';
+import { joinWithAnd, joinWithOr, truncateText } from '../support/format-text.js';
 import type { UnmetExpectation } from './result.js';
 import { formatValueRule, matchesValueRule } from './value-rule.js';
 
@@ -81,7 +82,7 @@ function compareStates(alternatives: readonly ExpectedFinalState[], reads: reado
       ),
     );
     const found = formatState(held.map((name) => [name, formatValue(balances.get(name))]));
-    return `${found}; expected ${formatList([...new Set(expected)], ' or ')}`;
+    return `${found}; expected ${formatList([...new Set(expected)], joinWithOr)}`;
   });
   return [...byState].map(([state, nodes]) => ({
     where: alternatives[0]!.where,
@@ -134,13 +135,13 @@ const MAX_LISTED = 6;
 const MAX_VALUE_LENGTH = 40;
 
 /** Formats `a, b and c`, with `last` as the final separator. A long list ends in "and N more". */
-function formatList(words: readonly string[], last = ' and '): string {
+function formatList(words: readonly string[], join = joinWithAnd): string {
   if (words.length > MAX_LISTED)
     return `${words.slice(0, MAX_LISTED - 1).join(', ')} and ${words.length - MAX_LISTED + 1} more`;
-  return [words.slice(0, -1).join(', '), ...words.slice(-1)].filter((part) => part !== '').join(last);
+  return join(words);
 }
 
 function formatValue(value: unknown): string {
   const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
-  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;
+  return truncateText(text, MAX_VALUE_LENGTH);
 }

@@ -1,3 +1,4 @@
+import { firstAbove } from '../support/numbers.js';
 import type { ScenarioProblem } from './scenario-error.js';
 import type { FieldError, FieldPath, FractionAt } from './validate/field-error.js';
 import type { YamlMap, YamlNode } from './yaml/tree.js';
@@ -77,14 +78,8 @@ export function createScenarioDocument(
   };
 
   function placeOf(offset: number): { line: number; column: number } {
-    let low = 0;
-    let high = lineStarts.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (lineStarts[middle]! <= offset) low = middle;
-      else high = middle - 1;
-    }
-    return { line: low + 1, column: columnOf(lineStarts[low]!, offset) };
+    const line = firstAbove(lineStarts, offset);
+    return { line, column: columnOf(lineStarts[line - 1]!, offset) };
   }
 
   function sourceOf(line: number): string {

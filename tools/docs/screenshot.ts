@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { launchBrowser } from '../../test/support/report/browser.js';
 
-/** This script takes the README's screenshot of a report's first screen. Set CHROMIUM to use another browser binary. */
+/** This script takes the README's screenshot of a report's first screen. */
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-picture-'));
 const WIDTH = 1280;
 const page = join(folder, 'report.html');
@@ -13,7 +13,7 @@ const scenario = 'scenarios/paxos-bank/mutant-answered-before-agreed.yaml';
 const words = ['dist/src/cli/main.js', 'run', scenario, '--sim', '--out', join(folder, 'runs'), '--html', page];
 spawnSync(process.execPath, words, { cwd: PACKAGE_ROOT, stdio: 'ignore' });
 
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
+const browser = await launchBrowser();
 const view = await browser.newPage({ viewport: { width: WIDTH, height: 900 }, colorScheme: 'light' });
 await view.goto(`file://${page}`);
 await view.waitForSelector('body[data-ready]');

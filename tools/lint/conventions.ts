@@ -76,7 +76,7 @@ export const PACKAGES: Readonly<Record<string, RegExp>> = {
   'js-yaml': /^src\/scenario\//,
   nanoid: /^src\/(run|nats)\//,
   tinyglobby: /^src\/(app|distributed)\//,
-  'playwright-core': /^(tools\/docs|bench)\//,
+  'playwright-core': /^bench\//,
   nats: /^src\/(nats\/client\.ts$|distributed\/queue\/)/,
 };
 

@@ -1,5 +1,6 @@
 import { MICRO_OP } from '../../../src/history/transactions/model.js';
 import { NO_EXTERNAL_READ } from '../../../src/history/transactions/structure.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import {
   buildDependencyGraph,
   type DependencyGraph,
@@ -94,7 +95,7 @@ function visitVersions(
       if (!isWrite && source[op] === NO_EXTERNAL_READ) continue;
       const v = isWrite ? version[op]! : source[op]!;
       const at = v >= 0 ? positionOf(v) : isWrite ? AFTER_ALL : firstPosition[k]! - 1;
-      const next = firstAbove(at);
+      const next = firstAbove(positions, at);
       const follows = positions[next]! < firstPosition[k + 1]! && (v < 0 || run[positions[next]!] === run[at]);
       if (follows && last.get(k, t) <= at) edge(i, helper + next, isWrite ? EDGE_TYPE.ww : EDGE_TYPE.rw);
     }
@@ -109,17 +110,6 @@ function visitVersions(
   function unorderedRunsVertex(k: number): number {
     if (unordered.first[k] === unordered.first[k + 1]) return -1;
     return unordered.helper[k]! >= 0 ? unordered.helper[k]! : unordered.author[unordered.first[k]!]!;
-  }
-
-  function firstAbove(limit: number): number {
-    let low = 0;
-    let high = positions.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (positions[middle]! <= limit) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }
 

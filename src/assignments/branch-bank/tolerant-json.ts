@@ -1,3 +1,4 @@
+import { truncateText } from '../../support/format-text.js';
 import { type AssignmentFile, AssignmentInputError } from '../../system-api/assignment.js';
 
 /** A parsed value and the line on which it starts. Numbers are kept as text. */
@@ -204,5 +205,5 @@ function quoteToken({ kind, text }: Token): string {
 }
 
 function truncate(text: string): string {
-  return text.length <= 40 ? text : `${text.slice(0, 40)}...`;
+  return truncateText(text, 43, '...');
 }

@@ -10,12 +10,12 @@ import { SYSTEMS } from '../../catalog/registry.js';
 import type { ClientOperation } from '../../clients/operation.js';
 import { FAULTS } from '../../faults/registry.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { truncateText } from '../../report/format.js';
 import { type TextLayout, wrapText } from '../../report/terminal/layout.js';
 import { ownCheckersOf } from '../../run/open-system.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
 import { HISTORY_MUTATIONS } from '../../selftest/mutations/catalog.js';
 import type { HistoryMutation } from '../../selftest/mutations/mutation.js';
+import { alignColumns, truncateText } from '../../support/format-text.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { System } from '../../system-api/system.js';
 import { isDiffFileHeader, splitMutantDiff } from '../../systems/mutant-diff.js';
@@ -56,12 +56,7 @@ export const addListCommand: AddCommand = (program, console, finish) => {
         console.out(rows.map(([name, system]) => formatMutantDiff(own ?? SYSTEMS[system!]!, name!, layout)).join('\n'));
         return finish(0);
       }
-      const columns = rows[0]?.length ?? 0;
-      const widths = Array.from({ length: columns }, (_, c) => Math.max(...rows.map((row) => row[c]!.length)));
-      for (const row of rows)
-        console.out(
-          `${escapeTerminal(row.map((cell, c) => (c === columns - 1 ? cell : cell.padEnd(widths[c]!))).join('  '))}\n`,
-        );
+      for (const line of alignColumns(rows, 'left')) console.out(`${escapeTerminal(line)}\n`);
       finish(0);
     });
 };

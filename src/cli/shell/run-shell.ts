@@ -1,6 +1,6 @@
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
-import { truncateText } from '../../report/format.js';
+import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { readTextArgument } from '../assignment/read-text.js';
 import type { CliConsole } from '../console.js';

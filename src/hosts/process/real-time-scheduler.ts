@@ -1,4 +1,5 @@
 import type { Timer } from '../../node-api/program.js';
+import { findFirstIndex } from '../../support/numbers.js';
 
 /** A real-time clock and scheduler. Actions run in time order, and in call order for equal times. */
 export interface RealTimeScheduler {
@@ -47,14 +48,8 @@ export function createRealTimeScheduler(): RealTimeScheduler {
     now,
     schedule(time, action) {
       const entry = { time, action };
-      let low = 0;
-      let high = entries.length;
-      while (low < high) {
-        const middle = (low + high) >> 1;
-        if (entries[middle]!.time <= time) high = middle;
-        else low = middle + 1;
-      }
-      entries.splice(low, 0, entry);
+      const index = findFirstIndex(entries.length, (i) => entries[i]!.time <= time);
+      entries.splice(index, 0, entry);
       resetTimer();
       return {
         cancel() {

@@ -1,4 +1,5 @@
 import type { Timer } from '../../node-api/program.js';
+import { createMinHeap } from '../../support/min-heap.js';
 
 /** The simulator's virtual clock and pending actions: a binary heap ordered by time, then by scheduling order. */
 export interface EventQueue {
@@ -9,38 +10,9 @@ export interface EventQueue {
 }
 
 export function createEventQueue(): EventQueue {
-  const heap: Entry[] = [];
+  const { push, pop } = createMinHeap(isBefore);
   let clock = 0;
   let scheduled = 0;
-
-  function push(entry: Entry): void {
-    let index = heap.length;
-    heap.push(entry);
-    while (index > 0) {
-      const parent = (index - 1) >> 1;
-      if (!isBefore(entry, heap[parent]!)) break;
-      heap[index] = heap[parent]!;
-      index = parent;
-    }
-    heap[index] = entry;
-  }
-
-  function pop(): Entry | undefined {
-    const top = heap[0];
-    const last = heap.pop();
-    if (top === undefined || last === undefined || heap.length === 0) return top;
-    let index = 0;
-    for (;;) {
-      let child = 2 * index + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!isBefore(heap[child]!, last)) break;
-      heap[index] = heap[child]!;
-      index = child;
-    }
-    heap[index] = last;
-    return top;
-  }
 
   return {
     now: () => clock,

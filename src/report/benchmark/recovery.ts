@@ -1,4 +1,5 @@
 import type { History } from '../../history/history.js';
+import { findFirstIndex } from '../../support/numbers.js';
 import { createDisturbanceTest, learnBaseline, type TimedOutcome } from './baseline.js';
 import type { FaultRecovery } from './figures.js';
 import { type MeasuredPeriod, measuredOperations } from './operations.js';
@@ -74,13 +75,7 @@ export function computeRecoveries(
 
 /** Finds the last of the ordered spans that starts at or before `time`, by binary search. */
 function lastStartedBy(spans: readonly Span[], time: number): Span | undefined {
-  let [low, high] = [0, spans.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (spans[middle]!.start <= time) low = middle + 1;
-    else high = middle;
-  }
-  return spans[low - 1];
+  return spans[findFirstIndex(spans.length, (i) => spans[i]!.start > time) - 1];
 }
 
 /** Returns the faults in the order in which they began, except those that were over before the warm-up ended. */

@@ -1,3 +1,4 @@
+import { alignColumns } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { formatElapsed } from '../format.js';
@@ -112,14 +113,7 @@ function formatLatencyTable(figures: BenchmarkFigures, neverStarted: number): st
   ];
   const count = formatThousands(neverStarted);
   if (neverStarted > 0) rows.push(['never started', count, count, ...LATENCY_KEYS.map(() => '-')]);
-  return alignColumns(rows);
-}
-
-function alignColumns(rows: readonly string[][]): string[] {
-  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
-  return rows.map((row) =>
-    row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  '),
-  );
+  return alignColumns(rows, 'right');
 }
 
 /** A plan fits its own transfers best. If later ones cross shards this much more often, it had too few to learn from. */
@@ -150,14 +144,17 @@ function formatResharding(resharding: ReshardingFigures, targetTps: number | nul
   return [
     ...labeled('resharding', [`at ${formatMs(startMs)}: ${moved}`]),
     '',
-    ...alignColumns([
-      ['migration', ...RESHARDING_PHASES],
-      toRow('cross-shard share', ({ crossShardShare }) => formatShare(crossShardShare)),
-      toRow('throughput', ({ tps }) => (tps === null ? '-' : formatRate(tps))),
-      toRow('p99 in ms', ({ latencyMs }) => latencyMs.p99?.toFixed(2) ?? '-'),
-      toRow('transactions', ({ transactions }) => formatThousands(transactions)),
-      toRow('failed', ({ failed }) => formatThousands(failed)),
-    ]),
+    ...alignColumns(
+      [
+        ['migration', ...RESHARDING_PHASES],
+        toRow('cross-shard share', ({ crossShardShare }) => formatShare(crossShardShare)),
+        toRow('throughput', ({ tps }) => (tps === null ? '-' : formatRate(tps))),
+        toRow('p99 in ms', ({ latencyMs }) => latencyMs.p99?.toFixed(2) ?? '-'),
+        toRow('transactions', ({ transactions }) => formatThousands(transactions)),
+        toRow('failed', ({ failed }) => formatThousands(failed)),
+      ],
+      'right',
+    ),
     ...notes.filter((note) => note !== false),
   ];
 }

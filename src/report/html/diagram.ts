@@ -1,10 +1,11 @@
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { truncateText } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
-import { formatTimestamp, truncateText } from '../format.js';
+import { formatTimestamp } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
 import { type Focus, labelEvent, NO_FOCUS } from './event-label.js';
 import { clientsFirst } from './lane-order.js';

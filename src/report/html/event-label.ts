@@ -1,6 +1,6 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
+import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
-import { truncateText } from '../format.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
 import { labelFault } from './fault-label.js';
 

@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.js';
+import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { truncateText } from '../format.js';
 import { describeFaultEvent, labelFault } from './fault-label.js';
 import type { FaultBand } from './packed-format.js';
 import { faultSpansOf } from './story/faults.js';

@@ -1,7 +1,7 @@
 import { CHECKERS } from '../../../checkers/registry.js';
+import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
-import { truncateText } from '../format.js';
 import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';

@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.js';
+import { truncateText } from '../../support/format-text.js';
 import { maskPasswords, redactUrls } from '../../support/redact.js';
 import { escapeTerminal } from '../escape.js';
-import { truncateText } from '../format.js';
 import type { PlacedLog } from './packed-format.js';
 
 /** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */

@@ -1,5 +1,5 @@
+import { truncateText } from '../../support/format-text.js';
 import { escapeXml } from '../escape.js';
-import { truncateText } from '../format.js';
 
 /** A period to highlight. Without `endMs`, only its start is marked. */
 export interface ChartBand {

@@ -1,8 +1,9 @@
 import type { UncheckedRule, Verdict } from '../../../checkers/core/verdict.js';
 import { formatFinalTotal } from '../../../checkers/money-conservation/total.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { formatCounter, joinWithAnd } from '../format.js';
+import { formatCounter } from '../format.js';
 import type { Report } from '../report.js';
 import { countViolations } from '../violations.js';
 import { displayWidth, padToWidth, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';

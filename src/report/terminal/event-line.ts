@@ -1,8 +1,9 @@
 import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
 import type { History } from '../../history/history.js';
+import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
-import { formatFields, formatTimestamp, truncateText } from '../format.js';
+import { formatFields, formatTimestamp } from '../format.js';
 import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
 
 /** The part of a history that is needed to describe an event. The timeline script has only this part. */

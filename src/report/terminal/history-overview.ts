@@ -1,8 +1,8 @@
 import type { Verdict } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
-import { joinWithAnd } from '../format.js';
 import { countViolations, firstViolationPerRule } from '../violations.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 import { formatStatistics } from './terminal-report.js';

@@ -3,12 +3,13 @@ import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
+import { joinWithAnd } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { formatThroughput } from '../benchmark/render.js';
 import { measurePacedThroughput } from '../benchmark/throughput.js';
 import { formatShortProof } from '../certificate.js';
 import { escapeTerminal, quoteShellWord } from '../escape.js';
-import { formatElapsed, joinWithAnd } from '../format.js';
+import { formatElapsed } from '../format.js';
 import { deriveReportOutcome, OUTCOME_LABELS, type ReportOutcome } from '../outcome.js';
 import {
   caveatsOf,

@@ -1,6 +1,7 @@
 import { DURATION_UNITS } from '../../node-api/duration.js';
 import { collapseRanges } from '../../support/collapse-ranges.js';
 import { didYouMean } from '../../support/did-you-mean.js';
+import { joinWithOr, truncateText } from '../../support/format-text.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 
 /** Messages truncate longer lists. */
@@ -57,12 +58,6 @@ export function describeChoices(words: readonly string[], like?: string): string
   return `one of ${shown.join(', ')} or ${words.length - MAX_LISTED} more`;
 }
 
-/** "a, b or c" */
-export function joinWithOr(words: readonly string[]): string {
-  if (words.length < 2) return words.join('');
-  return `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
-}
-
 export function withArticle(noun: string): string {
   return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
 }
@@ -73,7 +68,7 @@ export function quoteYamlValue(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a map';
   if (typeof value !== 'string') return String(value);
-  const text = JSON.stringify(value.length > 60 ? `${value.slice(0, 57)}...` : value);
+  const text = JSON.stringify(truncateText(value, 60, '...'));
   return text.replace(new RegExp(UNICODE_SPACE, 'gu'), (character) => `\\u${hexCodeOf(character).toLowerCase()}`);
 }
 

@@ -1,4 +1,5 @@
-import { clipText, createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
+import { truncateText } from '../../../support/format-text.js';
+import { createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
 
 /** The expected value from an event on. Operations in progress widen it to the range from `min` to `max`. */
 export interface ExpectedStep {
@@ -94,7 +95,7 @@ export function renderBalanceChart(steps: readonly ExpectedStep[], points: reado
 function createLabelPlacer(left: number, right: number, points: readonly (readonly [x: number, y: number])[]) {
   const taken = points.map(([x, y]) => ({ left: x - 3, right: x + 3, top: y - 3, bottom: y + 3 }));
   return (className: string, label: string, centerX: number, baselines: readonly number[]): string => {
-    const text = clipText(label, 36);
+    const text = truncateText(label, 36);
     const width = text.length * GLYPH_WIDTH;
     const x = Math.max(left, Math.min(centerX - width / 2, right - width));
     const boxAt = (y: number) => ({ left: x, right: x + width, top: y - LINE_HEIGHT + 3, bottom: y + 3 });

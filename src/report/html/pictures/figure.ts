@@ -1,3 +1,4 @@
+import { truncateText } from '../../../support/format-text.js';
 import { escapeXml } from '../../escape.js';
 
 /** Wraps a picture with its title and caption, which are plain text. */
@@ -5,13 +6,8 @@ export function renderFigure(kind: string, title: string, content: string, capti
   return `<figure class="pic pic-${kind}"><p class="pic-title">${clipHtml(title, 160)}</p>${content}<figcaption>${clipHtml(caption, 600)}</figcaption></figure>`;
 }
 
-/** Shortens text that comes from nodes or logs, and so may have any length. */
-export function clipText(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
-}
-
 export function clipHtml(text: string, maxLength: number): string {
-  return escapeXml(clipText(text, maxLength));
+  return escapeXml(truncateText(text, maxLength));
 }
 
 /** A generous estimate of the width of a character of SVG text, in pixels. */

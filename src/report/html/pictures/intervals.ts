@@ -1,4 +1,5 @@
-import { clipText, createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
+import { truncateText } from '../../../support/format-text.js';
+import { createRankScale, GLYPH_WIDTH, renderSvg, svgElement, svgPolyline } from './figure.js';
 
 /** A span of events on a lane. */
 export interface PictureInterval {
@@ -32,7 +33,7 @@ export function renderIntervals(
   const left = 12 + GLYPH_WIDTH * Math.min(10, Math.max(...lanes.map(({ length }) => length)));
   const alternative = intervals.map(
     ({ lane, label, start, end }) =>
-      `${clipText(`${lane} ${label}`, 80)} from event ${start}${end === undefined ? ' on' : ` to ${end}`}`,
+      `${truncateText(`${lane} ${label}`, 80)} from event ${start}${end === undefined ? ' on' : ` to ${end}`}`,
   );
   return renderSvg(alternative.join('; '), (width) => {
     const x = createRankScale(moments, left, width - 4);
@@ -45,7 +46,7 @@ export function renderIntervals(
       const rowEnds: number[] = [];
       for (const one of intervals.filter((each) => each.lane === lane).sort((a, b) => a.start - b.start)) {
         const [from, to] = [x(one.start), x(one.end ?? Infinity)];
-        const label = clipText(one.label, Math.floor((width - left) / GLYPH_WIDTH));
+        const label = truncateText(one.label, Math.floor((width - left) / GLYPH_WIDTH));
         const labelX = Math.min(from, width - label.length * GLYPH_WIDTH);
         const free = rowEnds.findIndex((end) => end <= labelX);
         const row = free < 0 ? rowEnds.length : free;
@@ -57,7 +58,7 @@ export function renderIntervals(
         labels.push(svgElement('text', { ...anchor, y: y - 5 }, label));
         if (one.point) points.push({ x: x(one.point.at), y: y + BAR_HEIGHT / 2, place: one.point.place });
       }
-      labels.push(svgElement('text', { class: 'name', x: 0, y: top + 30 }, clipText(lane, 10)));
+      labels.push(svgElement('text', { class: 'name', x: 0, y: top + 30 }, truncateText(lane, 10)));
       top += rowEnds.length * ROW_HEIGHT + 2;
       marks.push(svgElement('line', { class: 'grid', x1: 0, x2: width, y1: top, y2: top }));
     }

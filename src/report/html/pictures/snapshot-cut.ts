@@ -4,10 +4,10 @@ import type { ObservedSnapshot, SnapshotPart } from '../../../../checkers/snapsh
 import { readCollected } from '../../../../checkers/snapshot-consistency/collected.js';
 import { readSnapshots } from '../../../../checkers/snapshot-consistency/read-snapshots.js';
 import type { History } from '../../../history/history.js';
+import { truncateText } from '../../../support/format-text.js';
 import { pluralize } from '../../../support/pluralize.js';
 import {
   clipHtml,
-  clipText,
   createRankScale,
   GLYPH_WIDTH,
   renderFigure,
@@ -139,7 +139,7 @@ function renderCut(parts: readonly SnapshotPart[], crossings: readonly Crossing[
       const isRight = cx + room > width || (comesFrom > cx && cx - room > 44);
       lines.unshift(svgElement('line', { class: 'grid', x1: 44, x2: width, y1: cy, y2: cy }));
       labels.push(
-        svgElement('text', { class: 'name', x: 0, y: cy + 4 }, clipText(part.node.name, 8)),
+        svgElement('text', { class: 'name', x: 0, y: cy + 4 }, truncateText(part.node.name, 8)),
         svgElement('circle', { class: `point ${tone}`, cx, cy, r: 5 }),
         svgElement(
           'text',
