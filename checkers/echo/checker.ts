@@ -49,7 +49,7 @@ function check(history: History): Findings {
 const MAX_QUOTED_LENGTH = 80;
 
 function quote(value: unknown): string {
-  return truncateText(JSON.stringify(value ?? null), MAX_QUOTED_LENGTH + 3, '...');
+  return truncateText(JSON.stringify(value ?? null), MAX_QUOTED_LENGTH, '...');
 }
 
 /** Clients reach every node during a partition. */

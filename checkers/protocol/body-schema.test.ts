@@ -74,6 +74,6 @@ test('summarizes an exit by its last error line, or else its last line, truncate
   ]);
   expect([200, 201].map((length) => truncateNodeText('x'.repeat(length)))).toEqual([
     'x'.repeat(200),
-    `${'x'.repeat(200)}...`,
+    `${'x'.repeat(197)}...`,
   ]);
 });

@@ -18,5 +18,5 @@ export function summarizeExit(why: string): string {
 
 /** Truncates text written by a program under test to 200 characters, so that it fits in a message. */
 export function truncateNodeText(text: string): string {
-  return truncateText(text, 203, '...');
+  return truncateText(text, 200, '...');
 }

@@ -29,7 +29,7 @@ export function historyOfUnreadLines(
 ): string[] {
   const [{ line, text, why, file }, ...others] = unread;
   const trimmed = text.trim();
-  const quote = truncateText(trimmed, MAX_QUOTE_LENGTH + 3, '...');
+  const quote = truncateText(trimmed, MAX_QUOTE_LENGTH, '...');
   const listed = others.slice(0, MAX_LISTED_LINES).map((other) => other.line);
   const more =
     others.length === 0

@@ -72,7 +72,7 @@ function compareStates(alternatives: readonly ExpectedFinalState[], reads: reado
   const formatState = (values: [string, string][]) =>
     `{${formatList(
       values.map(([name, value]) => `${name}: ${value}`),
-      ', ',
+      (words) => words.join(', '),
     )}}`;
   const byState = groupBy(wrong, ({ balances }) => {
     const held = named.filter((account) => balances.has(account));

@@ -8,6 +8,7 @@ import { fileSink } from '../history/io/recorder/sinks.js';
 import type { ExternalNodes, JoinEvent } from '../hosts/process/join/external-nodes.js';
 import { createProcessHost } from '../hosts/process/process-host.js';
 import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
+import type { NodeOutput } from '../hosts/sim/simulator.js';
 import type { Broker } from '../nats/broker.js';
 import { openBroker, parseBrokerChoice } from '../nats/open-broker.js';
 import type { OutsideSystem } from '../outside/outside-system.js';
@@ -17,7 +18,6 @@ import { withErrorPath } from '../support/error-path.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, needsBroker, scenarioProcesses } from './header.js';
-import { writeNodeOutput } from './node-output.js';
 import { RunNotStartedError } from './not-started-error.js';
 import { withOutsideSystem } from './outside.js';
 import { sinkRecorderFactory } from './recording.js';
@@ -297,4 +297,9 @@ function createRunFolder(out: string, name: string): string {
 function slugify(name: string): string {
   const slug = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   return slug.replace(/^-|-$/g, '').slice(0, 60) || 'scenario';
+}
+
+/** Saves the output of simulated programs in a run's folder, as `<node>.<incarnation>.log`. */
+function writeNodeOutput(folder: string, output: readonly NodeOutput[] = []): void {
+  for (const { node, incarnation, text } of output) writeFileSync(join(folder, `${node}.${incarnation}.log`), text);
 }

@@ -5,7 +5,7 @@ type Sequencer = InstanceType<typeof sequencer.default>;
 // Jest loads this file as CommonJS, where the default import is the class itself.
 const JestSequencer = sequencer as unknown as typeof sequencer.default;
 
-/** Slow suites, which start many processes. */
+/** The slowest suites, which start many processes. */
 const LONG = /\/(example-nodes|pages|misbehaving-nodes|tarball|system|examples)\.test\.js$/;
 
 /**

@@ -205,5 +205,5 @@ function quoteToken({ kind, text }: Token): string {
 }
 
 function truncate(text: string): string {
-  return truncateText(text, 43, '...');
+  return truncateText(text, 40, '...');
 }

@@ -10,9 +10,9 @@ import {
   letterOfAccount,
   warnOfUnknownAccount,
 } from './bank-layout.js';
+import type { OutputContext } from './grammar/tokens.js';
 import { type AssignmentVariant, parseAssignmentInput } from './input.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
-import { createOutputContext } from './output-context.js';
 import { createOutputConverter } from './output-converter.js';
 import { type ClusterOutputLine, parseClusterOutput, splitTables } from './output-parser.js';
 import { mergeRepeatedOutcomes } from './repeated-outcomes.js';
@@ -181,4 +181,25 @@ function splitBySet(
     if (entry.kind !== 'set') printedBySet[current]!.push(entry);
   }
   return printedBySet;
+}
+
+/** Collects what the parser of outputs needs to know about the input. */
+function createOutputContext(sets: readonly TransferSet[], bank: BankLayout): OutputContext {
+  const commands = sets.flatMap((set) => set.commands);
+  const prints = commands.flatMap((command) => (command.kind === 'print' ? [command.what] : []));
+  const printedAccounts = prints.flatMap((what) => /^PrintBalance\((\d+)\)$/.exec(what)?.[1] ?? []);
+  const counts = new Map<string, number>();
+  for (const key of commands.filter((command) => command.kind === 'transfer').map(transferTupleKey))
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  return {
+    nodes: bank.nodes.length,
+    clusters: bank.config.clusters,
+    initialBalance: bank.initialBalance,
+    usesLetters: bank.hasLetters,
+    accounts: new Set([...commands.flatMap(accountsOfCommand), ...printedAccounts]),
+    printedAccounts,
+    requestsPrintDb: prints.includes('PrintDB'),
+    requestsLogs: prints.includes('PrintLog') || prints.includes('PrintDatastore'),
+    countTransfers: (from, to, amount) => counts.get(transferTupleKey({ from, to, amount })) ?? 0,
+  };
 }

@@ -4,7 +4,6 @@ import type { GrammarSchema } from '../schema/definitions.js';
 import { invalidValue, translateAjvError } from './ajv-errors.js';
 import { chooseAlternative } from './choose-alternative.js';
 import type { FieldError, FieldPath, FractionAt } from './field-error.js';
-import { parseJsonPointer } from './json-pointer.js';
 import { describeSchema } from './phrases.js';
 
 /** A compiled schema. `find` returns one error for each thing that the author must fix. */
@@ -166,4 +165,18 @@ function parsePointerBelow(pointer: string, base: FieldPath, root: unknown): Fie
   let current = root;
   for (const part of base) current = (current as Record<string | number, unknown>)[part];
   return parseJsonPointer(pointer, current);
+}
+
+/** Converts a JSON pointer into `value` to a path in which list indexes are numbers. */
+function parseJsonPointer(pointer: string, value: unknown): FieldPath {
+  let current = value;
+  return pointer
+    .split('/')
+    .slice(1)
+    .map((part) => {
+      const key = part.replaceAll('~1', '/').replaceAll('~0', '~');
+      const step = Array.isArray(current) ? Number(key) : key;
+      current = (current as Record<string | number, unknown>)[step];
+      return step;
+    });
 }

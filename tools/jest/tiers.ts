@@ -1,0 +1,34 @@
+/** `npm test` sets this variable. Without it, as in `npm run test:full` or `npx jest PATTERN`, no file is left out. */
+export const IS_FAST_TIER = process.env.TOUCHSTONE_TEST_TIER === 'fast';
+
+/**
+ * The test files that the fast tier leaves out, because each takes over three CPU seconds. It keeps a few such files: the
+ * checkers' golden verdicts, and the tests of `run`, `check` and simulated programs, which cover both hosts end to end.
+ */
+export const SLOW_TESTS = [
+  '**/{system,examples,*.browser}',
+  'checkers/core/{bad-evidence,run-checkers}',
+  'checkers/linearizability/{bank/open-bank,bank/partitions,registers/search}',
+  'checkers/serializability/{known-order/check,unknown-order/strong/check,simulated-databases}',
+  'src/**/{checker-files,execute-runs,merge-shards,overview,run-on-workers,stream-input}',
+  'src/cli/{github-action,main,misbehaving-nodes}',
+  'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
+  'src/distributed/job/admit-job',
+  'src/explore/{explore,shrink/shrink}',
+  'src/history/io/read',
+  'src/hosts/{process/process-host,sim/lockstep/node}',
+  'src/report/html/story/story',
+  'src/run/{drivers/workload-scenarios,faults-on-nats,live/live-run}',
+  'src/selftest/run-mutations',
+  'src/systems/paxos/replicated-log',
+  'test/contracts/{assignment-prompts,example-nodes,go-link,outside-examples,partial-evidence}',
+  'test/contracts/{nats,node-link,python-link,stdio}/*',
+  'test/contracts/bank/checks',
+  'test/contracts/branch-bank/{execution-search,output-variants}',
+  'test/contracts/checkers/{contract,resharding,session-guarantees}',
+  'test/contracts/cli/{debugging-loop,dropped-input,external-broker,join*,maelstrom*,outside,own-system,shell-terminal}',
+  'test/contracts/docs/{distributed-page,pages}',
+  'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
+  'test/contracts/snapshot-bank/outputs',
+  'tools/build/{mutants,tarball}',
+];
