@@ -4,7 +4,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { probeProgram, testUnlessMissing } from '../external-programs.js';
 
 /** The languages of the example nodes. Their toolchains are optional locally but required in CI. */
-export type ExampleLanguage = keyof typeof missingReasons;
+export type ExampleLanguage = 'javascript' | 'python' | 'go';
 
 const GO_EXAMPLE = join(PACKAGE_ROOT, 'examples/mutex-ledger/go');
 
@@ -27,6 +27,6 @@ export function buildGoNode(folder = GO_EXAMPLE): void {
 }
 
 /** Returns a `test` function that skips the test if a language is unavailable, or fails it in CI. */
-export function testWithLanguages(...languages: ExampleLanguage[]) {
+export function testWithLanguages(...languages: (keyof typeof missingReasons)[]) {
   return testUnlessMissing(...languages.map((language) => missingReasons[language]));
 }
