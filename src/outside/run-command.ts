@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
@@ -6,6 +5,7 @@ import type { OutsideCommand } from '../faults/outside-plan.js';
 import { MAX_LOG_BYTES } from '../hosts/process/bounded-log.js';
 import { describeSpawnError } from '../hosts/process/node-process.js';
 import { createOutputFile } from '../hosts/process/output-file.js';
+import { spawnWithPipes } from '../hosts/process/pipes.js';
 import { guardGroup, releaseGroup, signalGroup } from '../nats/process-groups.js';
 
 export interface CommandOptions {
@@ -37,14 +37,16 @@ const DRAIN_TIMEOUT_MS = 50;
 
 /** Runs a command with /bin/sh in a process group of its own, and waits for the shell, but not for background processes. */
 export async function runOutsideCommand(command: OutsideCommand, options: CommandOptions): Promise<FinishedCommand> {
-  const child = spawn('/bin/sh', ['-c', 'exec /bin/sh -c "$0" 2>&1', command.text], {
+  const { child, streams } = spawnWithPipes('/bin/sh', ['-c', 'exec /bin/sh -c "$0" 2>&1', command.text], {
     cwd: command.folder,
     detached: true,
     env: options.environment,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
+  const stdout = streams[1]!;
   const group = child.pid;
   if (group === undefined) {
+    stdout.destroy();
     const [error] = (await once(child, 'error')) as [NodeJS.ErrnoException];
     const why = error.code === 'ENOENT' ? `${command.folder} does not exist` : describeSpawnError(error);
     return { problem: `could not start: ${why}`, tail: '', group, closeLog() {} };
@@ -58,7 +60,7 @@ export async function runOutsideCommand(command: OutsideCommand, options: Comman
     // The end of the output is what explains a failure.
     for (earlyBytes += chunk.length; earlyBytes > MAX_LOG_BYTES; ) earlyBytes -= early.shift()!.length;
   }
-  const drained = new Promise((resolve) => child.stdout.on('data', keep).on('error', resolve).on('close', resolve));
+  const drained = new Promise((resolve) => stdout.on('data', keep).on('error', resolve).on('close', resolve));
 
   let stopped: string | undefined;
   let killTimer: NodeJS.Timeout | undefined;
@@ -82,16 +84,16 @@ export async function runOutsideCommand(command: OutsideCommand, options: Comman
   const output = new PassThrough();
   log.capture(output);
   output.write(Buffer.concat(early.splice(0)));
-  child.stdout.off('data', keep).pipe(output, { end: false });
+  stdout.off('data', keep).pipe(output, { end: false });
   await setImmediate();
   releaseGroup(group);
   function closeLog(): void {
-    child.stdout.destroy();
+    stdout.destroy();
     log.close();
   }
   // Closing flushes what the log holds back in case it begins a password.
-  if (child.stdout.closed) closeLog();
-  else child.stdout.once('close', () => void setImmediate().then(closeLog));
+  if (stdout.closed) closeLog();
+  else stdout.once('close', () => void setImmediate().then(closeLog));
   const failure = signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
   return { problem: stopped ?? (code === 0 ? undefined : failure), tail: log.tail(), group, closeLog };
 }

@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { guardGroup, releaseGroup, signalGroup } from '../../nats/process-groups.js';
 import type { ExitStatus } from '../host.js';
 import { createOutputFile } from './output-file.js';
+import { spawnWithPipes } from './pipes.js';
 
 /** The OS process of one incarnation. It has its own process group, and its output is logged. */
 export interface NodeProcess {
@@ -54,16 +54,20 @@ export function startProcess(
   const [program, ...args] = command as [string, ...string[]];
   const out = hasPipes ? undefined : createOutputFile(join(folder, `${name}.out.log`), secret, now);
   const err = createOutputFile(join(folder, `${name}.err.log`), secret, now);
-  const child: ChildProcess = spawn(program, args, {
+  const { child, streams } = spawnWithPipes(program, args, {
     detached: true,
     env: { ...inheritedEnvironment(), ...environment },
     stdio: [hasPipes ? 'pipe' : 'ignore', 'pipe', 'pipe'],
   });
   const { pid } = child;
-  out?.capture(child.stdout!);
+  const [stdin, stdout, stderr] = streams;
+  const drained = Promise.all(
+    [stdout, stderr].map((stream) => new Promise((resolve) => stream!.once('close', resolve))),
+  );
+  out?.capture(stdout!);
   // A write fails if the node has exited or closed its stdin. Its messages are then lost, as on a network.
-  if (hasPipes) for (const pipe of [child.stdin!, child.stdout!]) pipe.on('error', () => {});
-  err.capture(child.stderr!);
+  if (hasPipes) for (const pipe of [stdin!, stdout!]) pipe.on('error', () => {});
+  err.capture(stderr!);
   let planned = false;
   let hasExited = false;
   let killTimer: NodeJS.Timeout | undefined;
@@ -91,11 +95,14 @@ export function startProcess(
       signalGroup(pid, 'SIGKILL');
       releaseGroup(pid);
     }
+    stdin?.destroy();
+    let isReported = false;
     const reportExit = () => {
+      if (isReported) return;
+      isReported = true;
       clearTimeout(drainTimer);
-      child.removeListener('close', reportExit);
       out?.close();
-      child.stdout!.destroy();
+      stdout!.destroy();
       err.close();
       const stderrTail = spawnError ?? err.tail();
       onExit({
@@ -107,7 +114,7 @@ export function startProcess(
       });
     };
     const drainTimer = setTimeout(reportExit, pid === undefined ? 0 : DRAIN_TIMEOUT_MS);
-    child.once('close', reportExit);
+    void drained.then(reportExit);
   }
 
   child.on('error', (error: NodeJS.ErrnoException) => {
@@ -117,7 +124,7 @@ export function startProcess(
 
   return {
     pid,
-    ...(hasPipes && { pipes: { stdin: child.stdin!, stdout: child.stdout! } }),
+    ...(hasPipes && { pipes: { stdin: stdin!, stdout: stdout! } }),
     stderrTail: err.tail,
     stop() {
       signal('SIGTERM');

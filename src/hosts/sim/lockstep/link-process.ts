@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import {
   accessSync,
   closeSync,
@@ -7,7 +6,6 @@ import {
   ftruncateSync,
   mkdirSync,
   mkdtempSync,
-  openSync,
   readSync,
   realpathSync,
   statfsSync,
@@ -18,6 +16,7 @@ import { basename, join } from 'node:path';
 import { guardFolder, guardGroup, releaseGroup, removeGuardedFolder } from '../../../nats/process-groups.js';
 import { openUnnamedFile } from '../../../support/unnamed-file.js';
 import { MAX_LOG_BYTES } from '../../process/bounded-log.js';
+import { createFifos } from '../../process/pipes.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
@@ -57,8 +56,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   guardFolder(folder);
   const [dataFolder, inPath, outPath] = [join(folder, 'data'), join(folder, 'in'), join(folder, 'out')];
   mkdirSync(dataFolder);
-  execFileSync('mkfifo', [inPath, outPath]);
-  const [toLink, fromLink] = [openFifo(inPath), openFifo(outPath)];
+  const [toLink, fromLink] = createFifos([inPath, outPath]);
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
   const output = openUnnamedFile(join(tmpdir(), `${basename(folder)}.log`));
   const spawned = monitor.spawn({
@@ -211,15 +209,6 @@ function scratchFolder(): string {
     // This system has none.
   }
   return tmpdir();
-}
-
-/** Opens both ends of a FIFO in blocking mode. A temporary reader keeps the calls to `open` from blocking. */
-function openFifo(path: string): { reader: number; writer: number } {
-  const temporary = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  const writer = openSync(path, constants.O_WRONLY);
-  const reader = openSync(path, constants.O_RDONLY);
-  closeSync(temporary);
-  return { reader, writer };
 }
 
 function drainFile(file: number): string {
