@@ -55,7 +55,11 @@ export function createOutsideSystem(plan: OutsidePlan, folder: string, config: u
       writeFileSync(commandVariables.TOUCHSTONE_ENV, '');
       writeFileSync(commandVariables.TOUCHSTONE_CONFIG, JSON.stringify(config));
       for (const [name, target] of Object.entries(plan.proxies)) {
-        const proxy = await startTcpProxy(() => parseHostAndPort(variables.expand(target) ?? ''));
+        const proxy = await startTcpProxy(() => {
+          // A command that is still running may have published the port.
+          variables.reload();
+          return parseHostAndPort(variables.expand(target) ?? '');
+        });
         proxies.set(name, proxy);
         addresses[`TOUCHSTONE_PROXY_${name.toUpperCase().replaceAll('-', '_')}`] = `127.0.0.1:${proxy.port}`;
       }

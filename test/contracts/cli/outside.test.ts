@@ -217,3 +217,32 @@ test('reports a proxy that never connected to its target', async () => {
   expect(code).toBe(4);
   expect(unwrap(out + err)).toContain('the proxy db never connected to its target (ECONNREFUSED)');
 });
+
+test('commands can write to /dev/stdout and /dev/stderr', async () => {
+  const args = writeScenario({ setup: 'echo one >/dev/stderr && echo two >/dev/stdout && exit 7' });
+  const { out, err } = await runCli(['run', ...args]);
+  expect(unwrap(out + err)).toMatch(/exited with code 7.* one two/);
+});
+
+test.each([
+  ['setup', (command: string) => ({ setup: command })],
+  [
+    'a fault',
+    (command: string) => ({
+      setup: 'echo PORT=1 >>"$TOUCHSTONE_ENV"',
+      faults: { outage: { begin: command, end: 'true' } },
+    }),
+  ],
+])('a proxy uses the port that %s publishes while its command still runs', async (_, commandsWith) => {
+  writeFileSync(
+    join(folder, 'member.cjs'),
+    `const net = require('node:net');
+    const server = net.createServer((socket) => socket.end('hello')).listen(0, '127.0.0.1', () => {
+      require('node:fs').appendFileSync(process.env.TOUCHSTONE_ENV, 'PORT=' + server.address().port + '\\n');
+      const [host, port] = process.env.TOUCHSTONE_PROXY_PEER.split(':');
+      net.connect(port, host).on('data', () => process.exit(0)).on('close', () => process.exit(1));
+    });`,
+  );
+  const outside = { ...commandsWith(`"${process.execPath}" member.cjs`), proxies: { peer: '127.0.0.1:$PORT' } };
+  expect((await runCli(['run', ...writeScenario(outside)])).code).toBe(0);
+});
