@@ -17,7 +17,8 @@ const untypedFs: Untyped = fs;
 const operations: Record<string, (...args: Untyped[]) => Untyped> = {};
 
 function startOperation(name: string, args: unknown[], done: (error: Untyped, result?: Untyped) => void): void {
-  if (name === 'read' && isStdin(args[0])) return whenStdinReadable(() => done(null, operations.read(...args)));
+  if ((name === 'read' || name === 'readv') && isStdin(args[0]))
+    return whenStdinReadable(() => done(null, operations[name](...args)));
   try {
     const { result, sync } = runWithoutBlocking(() => operations[name](...args));
     if (sync === undefined) completeLater(() => done(null, result));

@@ -1,6 +1,6 @@
 /** Replaces the clocks with the simulator's. */
 import { blockFor, incarnation, perIncarnation } from './incarnation.js';
-import { replaceProperties, type Untyped } from './real.js';
+import { realRequire, replaceProperties, type Untyped } from './real.js';
 
 /** A program that reads a clock this often in one step is waiting for it to advance, so the read takes SPIN_NS. */
 const MAX_READS_PER_STEP = 10_000;
@@ -57,11 +57,56 @@ function installSleep(): void {
   });
 }
 
+/** Without an argument, these methods format the current time. */
+function installDateFormat(): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const boundFormatOf: Untyped = Object.getOwnPropertyDescriptor(prototype, 'format')!.get;
+  const { formatToParts } = prototype;
+  Object.defineProperty(prototype, 'format', {
+    get() {
+      const format = boundFormatOf.call(this);
+      return (date = wallMs()) => format(date);
+    },
+  });
+  replaceProperties(prototype, {
+    formatToParts(date = wallMs()) {
+      return formatToParts.call(this, date);
+    },
+  });
+}
+
+/** Node.js reads its own clock for any time that the caller omits. */
+function installUserTiming(): void {
+  const { mark, measure }: Untyped = performance;
+  const now = () => uptimeNs() / 1e6;
+  const clearEntriesAtEnd = perIncarnation(() =>
+    incarnation.cleanups.push(() => {
+      performance.clearMarks();
+      performance.clearMeasures();
+    }),
+  );
+  replaceProperties(performance, {
+    now,
+    mark(name: string, options?: { startTime?: number }) {
+      clearEntriesAtEnd();
+      return mark.call(performance, name, { ...options, startTime: options?.startTime ?? now() });
+    },
+    measure(name: string, start?: Untyped, end?: string) {
+      clearEntriesAtEnd();
+      const options = typeof start === 'object' ? { end, ...start } : { start, end };
+      if (options.start === undefined || options.duration === undefined) options.end ??= now();
+      return measure.call(performance, name, options);
+    },
+  });
+}
+
 export function installClocks(): void {
   installDate();
+  installDateFormat();
   installSleep();
+  installUserTiming();
   replaceProperties(process, { hrtime, uptime: () => uptimeNs() / 1e9 });
-  replaceProperties(performance, { now: () => uptimeNs() / 1e6 });
+  replaceProperties(realRequire('node:os'), { uptime: () => monotonicNs() / 1e9 });
   Object.defineProperty(performance, 'timeOrigin', {
     get: () => (Number(incarnation.wallNs) - (incarnation.nowNs - incarnation.startNs)) / 1e6,
   });

@@ -1,6 +1,7 @@
 /**
  * Replaces the synchronous functions of node:fs that change files. Each makes the real change in the data folder and then
- * reports it to the simulated disk. Reads need no replacement, except to track a descriptor's position.
+ * reports it to the simulated disk. Reads need no replacement, except to track a descriptor's position. After
+ * a change, a file's modification time is set from the virtual clock.
  */
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -9,13 +10,12 @@ import { blockUntil, incarnation, perIncarnation, refuse, sendFrame, unwindIfEnd
 import { seededRandom } from './randomness.js';
 import { realFs, replaceProperties, type Untyped } from './real.js';
 import { refuseMethods } from './refusals.js';
-import { isStdin, outputFrameOf, readStdin } from './stdio.js';
+import { isStdin, outputFrameOf, readStdin, standardStreamOf, standardStreams } from './stdio.js';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_SYNC, O_DSYNC } = fs.constants;
-const OUTPUT_DEVICES = ['/dev/stdout', '/dev/stderr'];
 
 interface OpenFile {
-  place: 'data' | 'output' | 'elsewhere';
+  isSimulated: boolean;
   appends: boolean;
   syncsWrites: boolean;
   position: number;
@@ -54,6 +54,28 @@ function writablePath(path: fs.PathLike): string {
   return framePath(path) ?? refuse(`writes to ${absolutePath(path)}, outside TOUCHSTONE_DATA_DIR,`);
 }
 
+function touch(file: number | string): void {
+  const seconds = Number(incarnation.wallNs) / 1e9;
+  if (typeof file === 'number') realFs.futimesSync(file, seconds, seconds);
+  else realFs.utimesSync(file, seconds, seconds);
+}
+
+function touchParent(path: fs.PathLike): void {
+  touch(dirname(absolutePath(path)));
+}
+
+/** The kernel sets a file's other times from the real clock, so they are reported as its modification time. */
+function withVirtualTimes(stat: (file: Untyped, options: Untyped) => Untyped) {
+  return (file: fs.PathLike | number, options?: unknown) => {
+    const stats = stat(file, options);
+    const isSimulated = typeof file === 'number' ? openFiles().get(file)?.isSimulated : framePath(file) !== undefined;
+    if (stats === undefined || !isSimulated) return stats;
+    for (const unit of ['', 'Ms', 'Ns'].filter((unit) => `mtime${unit}` in stats))
+      for (const name of ['atime', 'ctime', 'birthtime']) stats[name + unit] = stats[`mtime${unit}`];
+    return stats;
+  };
+}
+
 export interface PendingSync {
   done: boolean;
   error?: Error;
@@ -75,7 +97,7 @@ export function runWithoutBlocking<Result>(operation: () => Result): { result: R
 function syncFile(fd: number, syscall: string): void {
   unwindIfEnded();
   // For any other descriptor, fstat throws the same EBADF as fsync would.
-  if (openFiles().get(fd)?.place !== 'data') return void realFs.fstatSync(fd);
+  if (!openFiles().get(fd)?.isSimulated) return void realFs.fstatSync(fd);
   const sync: PendingSync = { done: false };
   const failure = () => Object.assign(new Error(`EIO: i/o error, ${syscall}`), { errno: -5, code: 'EIO', syscall });
   incarnation.syncs.set(++incarnation.lastSyncId, (ok) => {
@@ -100,25 +122,33 @@ function parseFlags(flags: string | number): number {
 function openSync(path: fs.PathLike, flags?: string | number, mode?: fs.Mode): number {
   const bits = parseFlags(flags ?? 'r');
   const absolute = absolutePath(path);
-  const isOutput = OUTPUT_DEVICES.includes(absolute);
-  const changes = (bits & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0 && !isOutput && absolute !== '/dev/null';
+  const stream = standardStreamOf(absolute);
+  const changes =
+    (bits & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0 && stream === undefined && absolute !== '/dev/null';
   if (/^\/dev\/u?random$/.test(absolute)) refuse(`reads unseeded randomness from ${absolute}`);
   const name = changes ? writablePath(path) : framePath(path);
-  const fd = realFs.openSync(isOutput ? '/dev/null' : path, bits & ~(O_SYNC | O_DSYNC), mode);
+  const isNew = name !== undefined && (bits & O_CREAT) !== 0 && !realFs.existsSync(path);
+  const fd = realFs.openSync(stream === undefined ? path : '/dev/null', bits & ~(O_SYNC | O_DSYNC), mode);
+  if (stream !== undefined) standardStreams().set(fd, stream);
   openFiles().set(fd, {
-    place: name !== undefined ? 'data' : isOutput ? 'output' : 'elsewhere',
+    isSimulated: name !== undefined,
     appends: (bits & O_APPEND) !== 0,
     syncsWrites: (bits & (O_SYNC | O_DSYNC)) !== 0,
     position: 0,
   });
-  if (name !== undefined) sendFrame(`open ${fd} ${name}`);
-  if (name !== undefined && (bits & O_TRUNC) !== 0) sendFrame(`truncate ${fd} 0`);
+  if (name === undefined) return fd;
+  const truncates = (bits & O_TRUNC) !== 0;
+  sendFrame(`open ${fd} ${name}`);
+  if (truncates) sendFrame(`truncate ${fd} 0`);
+  if (truncates || isNew) touch(fd);
+  if (isNew) touchParent(path);
   return fd;
 }
 
 function closeSync(fd: number): void {
   realFs.closeSync(fd);
   openFiles().delete(fd);
+  standardStreams().delete(fd);
 }
 
 function withOpenFile(path: fs.PathOrFileDescriptor, flags: string, mode: Untyped, use: (fd: number) => void): void {
@@ -136,17 +166,21 @@ const isPosition = (position: unknown) => position !== null && position !== unde
 function writeBytes(fd: number, bytes: Uint8Array, position?: unknown, flush = false): number {
   unwindIfEnded();
   const file = openFiles().get(fd);
-  if (fd === 1 || fd === 2 || file?.place === 'output') {
-    sendFrame(outputFrameOf(fd), bytes);
+  const stream = standardStreamOf(fd);
+  if (stream === 1 || stream === 2) {
+    sendFrame(outputFrameOf(stream), bytes);
     return bytes.length;
   }
-  if (file?.place !== 'data') return realFs.writeSync(fd, bytes);
+  if (!file?.isSimulated) return realFs.writeSync(fd, bytes);
   const explicit = isPosition(position) ? Number(position) : null;
   // Linux appends even if a position is given.
   const offset = file.appends ? realFs.fstatSync(fd).size : (explicit ?? file.position);
   const count = realFs.writeSync(fd, bytes, 0, bytes.length, explicit);
   if (explicit === null) file.position = offset + count;
-  if (count > 0) sendFrame(`write ${fd} ${offset}`, bytes.subarray(0, count));
+  if (count > 0) {
+    touch(fd);
+    sendFrame(`write ${fd} ${offset}`, bytes.subarray(0, count));
+  }
   if (flush || file.syncsWrites) syncFile(fd, flush ? 'fsync' : 'write');
   return count;
 }
@@ -205,7 +239,9 @@ function readFileSync(path: fs.PathOrFileDescriptor, options?: Untyped): string 
 function ftruncateSync(fd: number, length = 0): void {
   unwindIfEnded();
   realFs.ftruncateSync(fd, length);
-  if (openFiles().get(fd)?.place === 'data') sendFrame(`truncate ${fd} ${Math.max(0, length)}`);
+  if (!openFiles().get(fd)?.isSimulated) return;
+  touch(fd);
+  sendFrame(`truncate ${fd} ${Math.max(0, length)}`);
 }
 
 function mkdirSync(path: fs.PathLike, options?: Untyped): string | undefined {
@@ -214,6 +250,8 @@ function mkdirSync(path: fs.PathLike, options?: Untyped): string | undefined {
   const names = missing.map(writablePath);
   const result = realFs.mkdirSync(path, options);
   for (const name of names) sendFrame(`mkdir ${name}`);
+  for (const folder of missing) touch(folder);
+  if (missing.length > 0) touchParent(missing[0]);
   return result;
 }
 
@@ -221,6 +259,7 @@ function removeEntry(path: fs.PathLike, remove: (path: fs.PathLike) => void): vo
   const name = realFs.existsSync(path) ? writablePath(path) : undefined;
   remove(path);
   sendFrame(`remove ${name}`);
+  if (name !== '.') touchParent(path);
 }
 
 function rmSync(path: fs.PathLike, options?: fs.RmOptions): void {
@@ -239,11 +278,16 @@ const replacements = {
   ftruncateSync,
   mkdirSync,
   rmSync,
+  statSync: withVirtualTimes(realFs.statSync),
+  lstatSync: withVirtualTimes(realFs.lstatSync),
+  fstatSync: withVirtualTimes(realFs.fstatSync),
   fsyncSync: (fd: number) => syncFile(fd, 'fsync'),
   fdatasyncSync: (fd: number) => syncFile(fd, 'fdatasync'),
   readSync,
   readvSync: (fd: number, buffers: Untyped, position?: number) =>
-    advancePosition(fd, realFs.readvSync(fd, buffers, position), position),
+    isStdin(fd)
+      ? readStdin(toBytes(buffers[0]))
+      : advancePosition(fd, realFs.readvSync(fd, buffers, position), position),
   writevSync: (fd: number, buffers: unknown[], position?: number) =>
     writeBytes(fd, Buffer.concat(buffers.map((buffer) => toBytes(buffer))), position),
   writeFileSync: (path: fs.PathLike, data: unknown, options: unknown) => writeWholeFile(path, data, options, 'w'),
@@ -257,6 +301,8 @@ const replacements = {
     const header = `rename ${writablePath(from)} ${writablePath(to)}`;
     realFs.renameSync(from, to);
     sendFrame(header);
+    touchParent(from);
+    touchParent(to);
   },
   unlinkSync: (path: fs.PathLike) => removeEntry(path, realFs.unlinkSync),
   rmdirSync: (path: fs.PathLike, options?: fs.RmOptions) =>

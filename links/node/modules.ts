@@ -11,7 +11,7 @@ import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-clien
 import { preservingRandomness } from './randomness.js';
 import { realRequire, replaceProperties, type Untyped } from './real.js';
 import { restrictBuiltin } from './refusals.js';
-import { protectObject } from './shared-state.js';
+import { protectNamespace, protectObject } from './shared-state.js';
 import {
   COMMONJS_PARAMETERS,
   importResolverOf,
@@ -27,6 +27,9 @@ const registry = perIncarnation(() => ({
   /** This is `require.cache`. */
   commonJs: Object.create(null) as Record<string, Untyped>,
   esModules: new Map<string, vm.Module>(),
+  /** The shared modules that the program has imported, with their exports. */
+  shared: new Map<vm.SyntheticModule, Untyped>(),
+  console,
   /** Imports are linked one at a time, since two may have dependencies in common. */
   linking: Promise.resolve() as Promise<unknown>,
 }));
@@ -34,7 +37,7 @@ const registry = perIncarnation(() => ({
 const loadBuiltin = memoize((id) => {
   restrictBuiltin(id.slice('node:'.length));
   const exports = realRequire(id);
-  protectObject(exports);
+  protectNamespace(exports);
   return exports;
 });
 
@@ -52,6 +55,7 @@ function loadShared(specifier: string, id: string, parent: string): Untyped {
   if (id === 'node:sqlite')
     refuse('uses node:sqlite, which writes files from native code,', locateImport(specifier, parent));
   if (NATS_PACKAGE.test(specifier)) return loadNatsPackage(id);
+  if (id === 'node:console') return registry().console;
   return id.startsWith('node:') ? loadBuiltin(id) : undefined;
 }
 
@@ -118,21 +122,32 @@ const exportNamesOf: (file: string, importers: string[]) => string[] = memoize((
 // ES modules
 
 /** Presents CommonJS-style exports as an ES module. */
-function wrapExports(identifier: string, names: string[], load: () => Untyped): vm.Module {
-  const named = [...new Set(names)].filter((name) => name !== 'default');
+function wrapExports(identifier: string, names: string[], load: (module: vm.SyntheticModule) => Untyped) {
   const module: vm.SyntheticModule = new vm.SyntheticModule(
-    [...named, 'default'],
-    () => {
-      const exports = load();
-      for (const name of named) module.setExport(name, exports?.[name]);
-      module.setExport('default', exports);
-    },
+    [...new Set([...names, 'default'])],
+    () => copyExports(module, load(module)),
     { identifier },
   );
   return module;
 }
 
-const wrapShared = memoize((id, exports: object) => wrapExports(id, Object.keys(exports), () => exports));
+function copyExports(module: vm.SyntheticModule, exports: Untyped): void {
+  for (const name of Reflect.ownKeys(module.namespace))
+    if (typeof name === 'string') module.setExport(name, name === 'default' ? exports : exports?.[name]);
+}
+
+const wrapShared = memoize((id, exports: object) =>
+  wrapExports(id, Object.keys(exports), (module) => registry().shared.get(module)),
+);
+
+/** The wrapper outlives an incarnation, but exports such as `process.stdin` do not, so each incarnation copies them again. */
+function importShared(id: string, exports: object): vm.Module {
+  const module = wrapShared(id, exports);
+  const { shared } = registry();
+  if (!shared.has(module) && module.status === 'evaluated') copyExports(module, exports);
+  shared.set(module, exports);
+  return module;
+}
 
 function createEsModule(file: string): vm.Module {
   const { format, text } = readModuleSource(file);
@@ -159,7 +174,7 @@ function createEsModule(file: string): vm.Module {
 function findEsModule(specifier: string, parent: string): vm.Module {
   const id = importResolverOf(parent)(specifier);
   const shared = loadShared(specifier, id, parent);
-  if (shared !== undefined) return wrapShared(id, shared);
+  if (shared !== undefined) return importShared(id, shared);
   const { esModules } = registry();
   if (!esModules.has(id)) esModules.set(id, createEsModule(id));
   return esModules.get(id)!;
@@ -192,6 +207,10 @@ export async function runEntryPoint(script: string): Promise<void> {
 export function installModules(): void {
   replaceProperties(Module, {
     createRequire: (from: string | URL) => createRequire(/^file:/.test(`${from}`) ? fileURLToPath(from) : `${from}`),
+    syncBuiltinESMExports() {
+      for (const [module, exports] of registry().shared)
+        if (module.status === 'evaluated') copyExports(module, exports);
+    },
     register: () => refuse('registers a module loader'),
   });
   if ('getBuiltinModule' in process) {

@@ -82,6 +82,13 @@ const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
     net(module) {
       refuseMethods(module.Socket.prototype, 'connect', CONNECTS);
       refuseMethods(module.Server.prototype, 'listen', LISTENS);
+      const Socket = new Proxy(module.Socket, {
+        construct: (target, args, subclass) =>
+          args[0]?.fd === undefined
+            ? Reflect.construct(target, args, subclass)
+            : refuse('wraps a file descriptor in a socket'),
+      });
+      replaceProperties(module, { Socket });
     },
     tls: () => restrictBuiltin('net'),
     worker_threads: (module) => refuseMethods(module, 'Worker', 'starts a worker thread'),

@@ -3,7 +3,7 @@
  * would break `instanceof` for everything that Node.js creates. So the link records the shared objects' properties, and
  * undoes changes between incarnations.
  */
-import type { Untyped } from './real.js';
+import { realRequire, type Untyped } from './real.js';
 
 interface Snapshot {
   keys: PropertyKey[];
@@ -20,17 +20,28 @@ export function protectObject(target: unknown): void {
   snapshots.set(target as object, { keys, descriptors });
 }
 
-/** The classes and namespaces that programs and polyfills extend. */
-const EXTENSIBLE = [
-  ...[Object, Function, Array, Map, Set, String, Number, BigInt, Symbol, Promise, Error, RegExp],
-  ...[Math, JSON, Reflect],
-];
+/**
+ * Records a module or the global object, together with the classes and namespaces in it, which programs and polyfills
+ * extend. Getters are not called, because they would load further modules.
+ */
+export function protectNamespace(namespace: object): void {
+  if (snapshots.has(namespace)) return;
+  const members = Object.entries(Object.getOwnPropertyDescriptors(namespace))
+    .filter(([name]) => /^[A-Z]/.test(name))
+    .map(([, { value }]) => value);
+  for (const target of [namespace, ...members] as Untyped[]) {
+    protectObject(target);
+    protectObject(target?.prototype);
+  }
+}
+
+/** A program reaches the classes of these modules without importing them, as through `process.stdin` or `fs.promises`. */
+const IMPLICIT_MODULES = ['buffer', 'events', 'fs/promises', 'stream', 'url'];
 
 export function protectGlobals(): void {
-  for (const target of [globalThis, process, Date, ...EXTENSIBLE]) {
-    protectObject(target);
-    protectObject((target as Untyped).prototype);
-  }
+  for (const name of IMPLICIT_MODULES) protectNamespace(realRequire(`node:${name}`));
+  protectNamespace(globalThis);
+  for (const target of [process, performance]) protectObject(target);
 }
 
 /** Undoes all changes. Returns false if one is permanent; the process must then not be used again. */

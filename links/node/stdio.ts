@@ -4,7 +4,19 @@ import { awaitInput, incarnation, perIncarnation, unwindIfEnded } from './incarn
 
 export const IS_STDIO = process.env.TOUCHSTONE_TRANSPORT === 'stdio';
 
-export const isStdin = (fd: unknown) => IS_STDIO && fd === 0;
+const STREAM_NAMES = ['stdin', 'stdout', 'stderr'];
+
+/** For each descriptor that refers to a standard stream: 0, 1 or 2. Opening a path such as /dev/stdin adds one. */
+export const standardStreams = perIncarnation(() => new Map<unknown, number>(STREAM_NAMES.map((_, fd) => [fd, fd])));
+
+/** Returns the standard stream that a descriptor or a path refers to, if any. */
+export function standardStreamOf(file: unknown): number | undefined {
+  if (typeof file !== 'string') return standardStreams().get(file);
+  const [, name, fd] = /^\/dev\/(std\w+)$|^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(file) ?? [];
+  return standardStreams().get(name === undefined ? Number(fd) : STREAM_NAMES.indexOf(name));
+}
+
+export const isStdin = (file: unknown) => IS_STDIO && standardStreamOf(file) === 0;
 
 const input = perIncarnation(() => ({
   stream: undefined as Readable | undefined,
@@ -62,7 +74,7 @@ export function readStdin(target: Uint8Array): number {
   return count;
 }
 
-/** Returns the word of the frame that carries what the program writes to descriptor 1 or 2. */
-export function outputFrameOf(fd: number): 'stdout' | 'log' {
-  return IS_STDIO && fd === 1 ? 'stdout' : 'log';
+/** Returns the word of the frame that carries what the program writes to standard stream 1 or 2. */
+export function outputFrameOf(stream: number): 'stdout' | 'log' {
+  return IS_STDIO && stream === 1 ? 'stdout' : 'log';
 }

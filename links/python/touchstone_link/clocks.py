@@ -6,6 +6,7 @@ import datetime
 import gc
 import logging
 import math
+import os
 import sys
 import time
 from time import asctime, ctime, gmtime, localtime, strftime
@@ -64,8 +65,12 @@ def _or_now(seconds: float | None) -> float:
     return wall() if seconds is None else seconds
 
 
+def _times() -> os.times_result:
+    return os.times_result((monotonic(), 0.0, 0.0, 0.0, monotonic()))
+
+
 def replacements() -> patching.Replacements:
-    return patching.by_name(
+    in_time = patching.by_name(
         time,
         time=wall,
         time_ns=wall_ns,
@@ -86,6 +91,7 @@ def replacements() -> patching.Replacements:
         asctime=lambda moment=None: asctime(moment or localtime(wall())),
         strftime=lambda pattern, moment=None: strftime(pattern, moment or localtime(wall())),
     )
+    return {**in_time, os.times: _times}
 
 
 def patch_datetime() -> None:

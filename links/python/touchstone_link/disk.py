@@ -1,7 +1,8 @@
 """Mirrors system calls on the data folder to the simulated disk.
 
 The files are real, so reading needs no help. Each function here replaces the one of the same name in `os`: it makes
-the real call and, if that succeeds, reports the change. Only syncs are never real.
+the real call and, if that succeeds, reports the change. Only syncs are never real. After a change, a file's
+modification time is set from the virtual clock.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from fcntl import fcntl as real_fcntl
 from typing import Any, NamedTuple, Union
 from urllib.parse import quote_from_bytes
 
-from . import channel, patching, stdin, steps
+from . import channel, patching, stdin, steps, streams
 
 Path = Union[str, bytes, 'os.PathLike[str]', 'os.PathLike[bytes]']
 
@@ -25,7 +26,8 @@ WRITE_FLAGS = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _SYNC_FLAGS = os.O_SYNC | os.O_DSYNC
 _TMPFILE_FLAG = getattr(os, 'O_TMPFILE', 0) & ~os.O_DIRECTORY
 _SYNC_COMMANDS = [getattr(fcntl, name) for name in ('F_FULLFSYNC', 'F_BARRIERFSYNC') if hasattr(fcntl, name)]
-_OUTPUT_DEVICES = ('/dev/null', '/dev/stdout', '/dev/stderr', '/dev/tty')
+_DUPLICATE_COMMANDS = (fcntl.F_DUPFD, fcntl.F_DUPFD_CLOEXEC)
+_OUTPUT_DEVICES = ('/dev/null', '/dev/tty')
 
 
 class _OpenFile(NamedTuple):
@@ -50,9 +52,13 @@ def is_simulated(file: Path | int) -> bool:
     return file in _open_files if isinstance(file, int) else _frame_path(_resolve(file)) is not None
 
 
-def _resolve(path: Path, dir_fd: int | None = None) -> str:
+def _absolute(path: Path, dir_fd: int | None) -> str:
     base = _open_files[dir_fd].path if dir_fd in _open_files else ''
-    absolute = os.path.abspath(os.path.join(base, os.fsdecode(path)))
+    return os.path.abspath(os.path.join(base, os.fsdecode(path)))
+
+
+def _resolve(path: Path, dir_fd: int | None = None) -> str:
+    absolute = _absolute(path, dir_fd)
     # The data folder contains no symbolic links, but the path to it may.
     return absolute if _is_within(absolute, _data_folder) else os.path.realpath(absolute)
 
@@ -89,11 +95,52 @@ def _report(line: bytes, payload: bytes = b'') -> None:
     channel.queue(channel.encode(line, payload))
 
 
+def _touch(file: str | int) -> None:
+    posix.utime(file, ns=(steps.wall_ns, steps.wall_ns))
+
+
+def _touch_parent(resolved: str) -> None:
+    _touch(os.path.dirname(resolved))
+
+
+def utime(path: Path | int, times: Any = None, **options: Any) -> None:
+    if times is None and 'ns' not in options and _has_virtual_times(path, options.get('dir_fd')):
+        options['ns'] = (steps.wall_ns, steps.wall_ns)
+    posix.utime(path, times, **options)
+
+
+def _has_virtual_times(file: Path | int, dir_fd: int | None) -> bool:
+    """Unlike `is_simulated`, this resolves no symbolic links, because that would call `stat` again."""
+    if isinstance(file, int):
+        return file in _open_files
+    return _data_folder != '' and _is_within(_absolute(file, dir_fd), _data_folder)
+
+
+def stat(path: Path | int, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> os.stat_result:
+    """The kernel sets a file's other times from the real clock, so they are reported as its modification time."""
+    status = posix.stat(path, dir_fd=dir_fd, follow_symlinks=follow_symlinks)
+    if not _has_virtual_times(path, dir_fd):
+        return status
+    parts: Any = status.__reduce__()
+    fields, named = parts[1]
+    for name in named.keys() & {'st_atime', 'st_ctime', 'st_birthtime'}:
+        named[name] = status.st_mtime
+    named.update(st_atime_ns=status.st_mtime_ns, st_ctime_ns=status.st_mtime_ns)
+    construct: Any = os.stat_result
+    virtual: os.stat_result = construct((*fields[:7], *[fields[8]] * 3), named)
+    return virtual
+
+
 def open_descriptor(path: Path, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
     if flags & _TMPFILE_FLAG:
         steps.refuse('opens a file with O_TMPFILE')
+    if (stream := streams.stream_of(path)) is not None:
+        fd = posix.open(os.devnull, os.O_RDWR | flags & os.O_NONBLOCK)
+        streams.bind(fd, stream)
+        return fd
     resolved = _resolve(path, dir_fd)
     name = _require_simulated('writes to', path, dir_fd) if flags & WRITE_FLAGS else _frame_path(resolved)
+    is_new = name is not None and flags & os.O_CREAT and not posix.access(resolved, os.F_OK)
     fd = posix.open(path, flags & ~_SYNC_FLAGS, mode, dir_fd=dir_fd)
     forget(fd)
     if name is not None:
@@ -101,11 +148,16 @@ def open_descriptor(path: Path, flags: int, mode: int = 0o777, *, dir_fd: int | 
         _report(b'open %d %b' % (file.handle, name))
         if flags & os.O_TRUNC:
             _report(b'truncate %d 0' % file.handle)
+        if is_new or flags & os.O_TRUNC:
+            _touch(fd)
+        if is_new:
+            _touch_parent(resolved)
     return fd
 
 
 def forget(fd: int) -> None:
     _open_files.pop(fd, None)
+    streams.bind(fd, None)
 
 
 def close(fd: int) -> None:
@@ -125,19 +177,20 @@ def _share(fd: int, copy: int) -> int:
     if fd in _open_files:
         _open_files[copy] = _open_files[fd]
     else:
-        forget(copy)
+        _open_files.pop(copy, None)
+    streams.bind(copy, streams.stream_of(fd))
     return copy
 
 
 def write(fd: int, data: Any) -> int:
-    file = _open_files.get(fd)
-    if file is None and fd in (1, 2):
+    file, stream = _open_files.get(fd), streams.stream_of(fd)
+    if stream in (streams.STDOUT, streams.STDERR):
         text = bytes(memoryview(data))
-        (steps.write_stdout if fd == 1 and stdin.IS_SIMULATED else steps.log)(text)
+        (steps.write_stdout if stream == streams.STDOUT and stdin.IS_SIMULATED else steps.log)(text)
         return len(text)
     count = posix.write(fd, data)
     if file is not None:
-        _report_write(file, posix.lseek(fd, 0, os.SEEK_CUR) - count, bytes(data)[:count])
+        _report_write(fd, posix.lseek(fd, 0, os.SEEK_CUR) - count, bytes(data)[:count])
     return count
 
 
@@ -146,7 +199,7 @@ def pwrite(fd: int, data: Any, offset: int) -> int:
     if file := _open_files.get(fd):
         if file.flags & os.O_APPEND and sys.platform == 'linux':  # Linux ignores the offset.
             offset = posix.fstat(fd).st_size - count
-        _report_write(file, offset, bytes(data)[:count])
+        _report_write(fd, offset, bytes(data)[:count])
     return count
 
 
@@ -156,8 +209,10 @@ def pwritev(fd: int, buffers: Iterable[bytes], offset: int, flags: int = 0) -> i
     return pwrite(fd, b''.join(buffers), offset)
 
 
-def _report_write(file: _OpenFile, offset: int, data: bytes) -> None:
+def _report_write(fd: int, offset: int, data: bytes) -> None:
     if data:
+        file = _open_files[fd]
+        _touch(fd)
         _report(b'write %d %d' % (file.handle, offset), data)
         if file.flags & _SYNC_FLAGS:
             _sync(file)
@@ -166,6 +221,7 @@ def _report_write(file: _OpenFile, offset: int, data: bytes) -> None:
 def ftruncate(fd: int, length: int) -> None:
     posix.ftruncate(fd, length)
     if file := _open_files.get(fd):
+        _touch(fd)
         _report(b'truncate %d %d' % (file.handle, length))
 
 
@@ -183,7 +239,7 @@ def posix_fallocate(fd: int, offset: int, length: int) -> None:
 
 
 def fsync(fd: Any) -> None:
-    descriptor = fd if isinstance(fd, int) else fd.fileno()
+    descriptor = streams.descriptor_of(fd)
     if file := _open_files.get(descriptor):
         _sync(file)
     else:
@@ -205,6 +261,8 @@ def _sync(file: _OpenFile, *, reports_failure: bool = True) -> None:
 
 
 def _fcntl(fd: Any, command: int, argument: Any = 0) -> Any:
+    if command in _DUPLICATE_COMMANDS:
+        return _share(streams.descriptor_of(fd), real_fcntl(fd, command, argument))
     if command not in _SYNC_COMMANDS:
         return real_fcntl(fd, command, argument)
     fsync(fd)
@@ -218,6 +276,8 @@ def rename(src: Path, dst: Path, *, src_dir_fd: int | None = None, dst_dir_fd: i
     posix.rename(src, dst, src_dir_fd=src_dir_fd, dst_dir_fd=dst_dir_fd)
     if old_name is not None and new_name is not None and old_name != new_name:
         _report(b'rename %b %b' % (old_name, new_name))
+        _touch_parent(old_path)
+        _touch_parent(new_path)
         for fd, file in list(_open_files.items()):
             if _is_within(file.path, old_path):
                 _open_files[fd] = file._replace(path=new_path + file.path[len(old_path) :])
@@ -228,6 +288,7 @@ def unlink(path: Path, *, dir_fd: int | None = None) -> None:
     posix.unlink(path, dir_fd=dir_fd)
     if name is not None:
         _report(b'remove ' + name)
+        _touch_parent(_resolve(path, dir_fd))
 
 
 def rmdir(path: Path, *, dir_fd: int | None = None) -> None:
@@ -237,12 +298,16 @@ def rmdir(path: Path, *, dir_fd: int | None = None) -> None:
     posix.rmdir(path, dir_fd=dir_fd)
     if name is not None:
         _report(b'remove ' + name)
+        _touch_parent(_resolve(path, dir_fd))
 
 
 def mkdir(path: Path, mode: int = 0o777, *, dir_fd: int | None = None) -> None:
     posix.mkdir(path, mode, dir_fd=dir_fd)
-    if name := _frame_path(_resolve(path, dir_fd)):
+    resolved = _resolve(path, dir_fd)
+    if name := _frame_path(resolved):
         _report(b'mkdir ' + name)
+        _touch(resolved)
+        _touch_parent(resolved)
 
 
 def replacements() -> patching.Replacements:
@@ -268,5 +333,9 @@ def replacements() -> patching.Replacements:
         unlink=unlink,
         rmdir=rmdir,
         mkdir=mkdir,
+        utime=utime,
+        stat=stat,
+        fstat=lambda fd: stat(fd),
+        lstat=lambda path, *, dir_fd=None: stat(path, dir_fd=dir_fd, follow_symlinks=False),
     )
     return {**system_calls, real_fcntl: _fcntl}

@@ -51,7 +51,7 @@ def _open(
     opener: Callable[[str, int], int] | None = None,
 ) -> Any:
     is_writable = not set(mode).isdisjoint('wax+')
-    is_input = isinstance(file, int) and stdin.is_stdin(file)
+    is_input = stdin.is_stdin(file)
     if not (is_writable or is_input or opener or disk.is_simulated(file)):
         return real_open(file, mode, buffering, encoding, errors, newline, closefd)
     is_binary = 'b' in mode

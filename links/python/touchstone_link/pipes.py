@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-from . import disk, stdin
+from . import disk, stdin, streams
 
 # asyncio's own limit on one read.
 _MAX_READ_BYTES = 256 * 1024
@@ -15,7 +15,7 @@ class _Pipe(asyncio.BaseTransport):
     def __init__(self, loop: asyncio.AbstractEventLoop, pipe: Any, protocol: Any) -> None:
         super().__init__({'pipe': pipe})
         self._loop, self._protocol, self._is_closing = loop, protocol, False
-        self._fd = stdin.descriptor_of(pipe)
+        self._fd = streams.descriptor_of(pipe)
         protocol.connection_made(self)
 
     def get_protocol(self) -> Any:
@@ -36,7 +36,7 @@ class _Pipe(asyncio.BaseTransport):
 class ReadPipe(_Pipe, asyncio.ReadTransport):
     def __init__(self, loop: asyncio.AbstractEventLoop, pipe: Any, protocol: Any) -> None:
         self._is_reading = True
-        loop.add_reader(0, self._read)
+        loop.add_reader(pipe, self._read)
         super().__init__(loop, pipe, protocol)
 
     def is_reading(self) -> bool:
@@ -44,12 +44,12 @@ class ReadPipe(_Pipe, asyncio.ReadTransport):
 
     def pause_reading(self) -> None:
         self._is_reading = False
-        self._loop.remove_reader(0)
+        self._loop.remove_reader(self._fd)
 
     def resume_reading(self) -> None:
         if not self._is_closing:
             self._is_reading = True
-            self._loop.add_reader(0, self._read)
+            self._loop.add_reader(self._fd, self._read)
 
     def close(self) -> None:
         self.pause_reading()

@@ -8,7 +8,7 @@ import select
 import selectors
 from typing import Any
 
-from . import clocks, patching, stdin, steps
+from . import clocks, patching, stdin, steps, streams
 from .refusals import refusal
 
 _ACTION = 'waits for a file descriptor'
@@ -16,7 +16,7 @@ _ACTION = 'waits for a file descriptor'
 
 def is_output(file: Any) -> bool:
     """Returns whether this is stdout or stderr of a stdio node. Both can always be written."""
-    return stdin.IS_SIMULATED and stdin.descriptor_of(file) in (1, 2)
+    return stdin.IS_SIMULATED and streams.stream_of(file) in (streams.STDOUT, streams.STDERR)
 
 
 def _select(readers: Any, writers: Any, errors: Any, timeout: float | None = None) -> tuple[list[Any], ...]:
@@ -46,12 +46,12 @@ class _Poll:
         self._masks: dict[int, int] = {}
 
     def register(self, file: Any, mask: int = select.POLLIN | select.POLLPRI | select.POLLOUT) -> None:
-        self._masks[stdin.descriptor_of(file)] = mask
+        self._masks[streams.descriptor_of(file)] = mask
 
     modify = register
 
     def unregister(self, file: Any) -> None:
-        del self._masks[stdin.descriptor_of(file)]
+        del self._masks[streams.descriptor_of(file)]
 
     def poll(self, timeout_ms: float | None = None) -> list[tuple[int, int]]:
         readers = [fd for fd, mask in self._masks.items() if mask & select.POLLIN and not is_output(fd)]
@@ -67,7 +67,9 @@ def replacements() -> patching.Replacements:
     in_kernel = refusal('uses select.epoll or select.kqueue', 'selectors.DefaultSelector is simulated')
     return {
         **patching.by_name(select, select=_select, poll=lambda: _Poll(), epoll=in_kernel, kqueue=in_kernel),
-        **patching.by_name(os, read=stdin.read),
+        **patching.by_name(
+            os, read=stdin.read, readv=stdin.readv, readinto=lambda fd, buffer: stdin.readv(fd, [buffer])
+        ),
     }
 
 

@@ -7,19 +7,22 @@ import _thread
 import importlib.util
 import mmap
 import os
+import queue
 import signal
 import sys
 import threading
 from collections.abc import Callable
 from typing import Any, NoReturn
 
-from . import clocks, disk, patching, stdin, steps
+from . import clocks, disk, patching, stdin, steps, streams
 
 _THREAD_ADVICE = (
     'to wait for stdin and for timers in one thread, use asyncio, or select with a timeout'
     if stdin.IS_SIMULATED
     else ''
 )
+
+_BYPASS_ADVICE = 'use open() or the functions in os'
 
 _REFUSED_EVENTS = {
     '_thread.start_new_thread': 'starts a thread',
@@ -66,19 +69,25 @@ def _check_import(name: str, *_: object) -> None:
 def _check_open(path: Any, _mode: object, flags: int) -> None:
     if path in ('/dev/urandom', '/dev/random'):
         steps.refuse(f'reads {path}', 'os.urandom is simulated')
+    stream = streams.stream_of(path) if stdin.IS_SIMULATED else None
+    if stream in (streams.STDIN, streams.STDOUT) and _is_bypass(depth=3):
+        steps.refuse(f'opens {streams.NAMES[stream]} through a low-level interface', _BYPASS_ADVICE)
     if flags & disk.WRITE_FLAGS:
-        _require_link_as_caller(path, depth=3)
+        _require_link_as_caller(path)
 
 
 def _check_change(path: Any, *_: object) -> None:
-    _require_link_as_caller(path, depth=3)
+    _require_link_as_caller(path)
 
 
-def _require_link_as_caller(path: Any, depth: int) -> None:
-    """Catches changes that bypass the replaced functions, for example through `io.FileIO` or `posix`."""
-    is_bypass = sys._getframe(depth).f_globals.get('__package__') != __package__
-    if is_bypass and (not isinstance(path, int) or disk.is_simulated(path)):
-        steps.refuse('changes a file through a low-level interface', 'use open() or the functions in os')
+def _require_link_as_caller(path: Any) -> None:
+    if _is_bypass(depth=4) and (not isinstance(path, int) or disk.is_simulated(path)):
+        steps.refuse('changes a file through a low-level interface', _BYPASS_ADVICE)
+
+
+def _is_bypass(depth: int) -> bool:
+    """Whether a call avoids the replaced functions, for example through `io.FileIO` or `posix`."""
+    return sys._getframe(depth).f_globals.get('__package__') != __package__
 
 
 def _check_sqlite(database: Any) -> None:
@@ -131,11 +140,11 @@ def _wait_for_thread(_condition: threading.Condition, timeout: float | None = No
 def replacements() -> patching.Replacements:
     """Covers the calls that raise no audit event in some supported version of Python."""
     start_thread, set_alarm = refusal('starts a thread', _THREAD_ADVICE), refusal('sets a timer signal')
-    copy_in_kernel = refusal('copies between file descriptors')
+    copy_in_kernel, await_signal = refusal('copies between file descriptors'), refusal('waits for a signal')
     return {
         **patching.by_name(_thread, start_new_thread=start_thread, start_joinable_thread=start_thread),
         **patching.by_name(_posixsubprocess, fork_exec=refusal('starts a process')),
-        **patching.by_name(signal, alarm=set_alarm, setitimer=set_alarm, pause=refusal('waits for a signal')),
+        **patching.by_name(signal, alarm=set_alarm, setitimer=set_alarm, pause=await_signal, sigtimedwait=await_signal),
         **patching.by_name(os, sendfile=copy_in_kernel, copy_file_range=copy_in_kernel, splice=copy_in_kernel),
     }
 
@@ -143,3 +152,4 @@ def replacements() -> patching.Replacements:
 def patch_thread_waits() -> None:
     """Events, queues and futures all wait on a condition, which no other thread exists to notify."""
     threading.Condition.wait = _wait_for_thread  # type: ignore[method-assign, assignment]
+    vars(queue)['SimpleQueue'] = vars(queue)['_PySimpleQueue']  # The native class would wait in real time.

@@ -6,10 +6,10 @@ import errno
 import io
 import os
 import posix
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
-from . import steps
+from . import steps, streams
 
 IS_SIMULATED = os.environ.get('TOUCHSTONE_TRANSPORT') == 'stdio'
 
@@ -27,12 +27,8 @@ def start() -> None:
 
 
 def is_stdin(file: Any) -> bool:
-    """Returns whether a descriptor or a file object is the simulated input."""
-    return IS_SIMULATED and descriptor_of(file) == 0
-
-
-def descriptor_of(file: Any) -> int:
-    return file if isinstance(file, int) else int(file.fileno())
+    """Returns whether a descriptor, a file object or a path is the simulated input."""
+    return IS_SIMULATED and streams.stream_of(file) == streams.STDIN
 
 
 def is_readable() -> bool:
@@ -70,6 +66,15 @@ def read(fd: int, size: int) -> bytes:
     return take(size)
 
 
+def readv(fd: int, buffers: Sequence[Any]) -> int:
+    """Replaces `os.readv`."""
+    if not is_stdin(fd):
+        return posix.readv(fd, buffers)
+    views = [memoryview(buffer).cast('B') for buffer in buffers]
+    data = io.BytesIO(read(fd, sum(map(len, views))))
+    return sum(data.readinto(view) for view in views)
+
+
 class RawInput(io.FileIO):
     """The lowest layer of `sys.stdin`. Python's own buffers sit on top of it."""
 
@@ -80,7 +85,7 @@ class RawInput(io.FileIO):
         if size is None or size < 0:
             return self.readall()
         try:
-            return read(0, size)
+            return read(self.fileno(), size)
         except BlockingIOError:
             return None
 
@@ -93,7 +98,12 @@ class RawInput(io.FileIO):
         return len(data)
 
     def readall(self) -> Any:
-        return _refuse_reading_to_end() if os.get_blocking(0) else self.read(1 << 30)
+        return _refuse_reading_to_end() if os.get_blocking(self.fileno()) else self.read(1 << 30)
+
+    def close(self) -> None:
+        if not self.closed and self.closefd:
+            streams.bind(self.fileno(), None)
+        super().close()
 
 
 def _refuse_reading_to_end() -> NoReturn:

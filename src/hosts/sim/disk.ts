@@ -17,6 +17,10 @@ export interface SimulatedDisk {
   open(incarnation: number, allowCall: () => boolean, runCallback: (action: () => void) => void): Disk;
   /** Returns all files and folders, each folder before its entries. Folders have no contents. */
   listing(): { path: string; contents?: Uint8Array }[];
+  /** Returns the paths of `listing`, without copying any contents. */
+  paths(): string[];
+  /** When each path was last modified, in Unix seconds. The disk only keeps these between incarnations. */
+  readonly modificationTimes: Map<string, number>;
   /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
   /** Simulates a power failure. Of each file's unsynced writes, and of the unsynced directory changes, a prefix survives. */
@@ -223,6 +227,8 @@ export function createSimulatedDisk(
       };
     },
     listing: () => tree.list().map(({ path, contents }) => (contents ? { path, contents: contents.copy() } : { path })),
+    paths: () => tree.list().map(({ path }) => path),
+    modificationTimes: new Map(),
     crash() {
       crashes++;
       loseDirectoryChanges();

@@ -1,39 +1,24 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { discardPooledProcesses } from '../../../src/hosts/sim/lockstep/pool.js';
 import type { Transport } from '../../../src/node-api/transport.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { runScenario } from '../../../src/run/run.js';
 import { runInSimulation } from '../../../src/run/simulate.js';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { LINKED_NODE } from './node-programs.js';
 import { LINKED_PYTHON } from './python-programs.js';
 
-/** In both languages, `answer(line)` returns the reply of a mutex-ledger node that can only read its balance. */
-const PYTHON_KIT = `import asyncio, json, os, select, selectors, sys, time
-def answer(line):
-    message = json.loads(line)
-    request, me = message['body'], message['dest']
-    body = {'init': {'type': 'init_ok'},
-            'balance': {'type': 'balance_ok', 'result': 'read', 'account': me, 'version': 0, 'balance': 10},
-           }.get(request['type'], {'type': 'error', 'code': 10})
-    return json.dumps({'src': me, 'dest': message['src'], 'body': {**body, 'in_reply_to': request['msg_id']}})
-`;
-const JAVASCRIPT_KIT = `import fs from 'node:fs'; import readline from 'node:readline';
-function answer(line) {
-  const { src, dest, body: request } = JSON.parse(line);
-  const body = { init: { type: 'init_ok' },
-    balance: { type: 'balance_ok', result: 'read', account: dest, version: 0, balance: 10 },
-  }[request.type] ?? { type: 'error', code: 10 };
-  return JSON.stringify({ src: dest, dest: src, body: { ...body, in_reply_to: request.msg_id } });
-}
-`;
+/** Holds `kit.py` and `kit.cjs`, whose `answer(line)` returns a node's reply, and the folder `styles`. */
+export const STDIO_TESTDATA = join(PACKAGE_ROOT, 'test/contracts/stdio/testdata');
+const PYTHON_IMPORTS = 'import asyncio, json, os, select, selectors, sys, time; from kit import answer\n';
+const JAVASCRIPT_IMPORTS = `import fs from 'node:fs'; import readline from 'node:readline'; import { answer } from '${pathToFileURL(STDIO_TESTDATA)}/kit.cjs';\n`;
 
-export interface StdioProgram {
-  language: 'python' | 'javascript';
-  source: string;
-}
+/** A program's file, or its source without the imports. */
+export type StdioProgram = { file: string } | { language: 'python' | 'javascript'; source: string };
 
 export const pythonProgram = (source: string): StdioProgram => ({ language: 'python', source });
 export const javascriptProgram = (source: string): StdioProgram => ({ language: 'javascript', source });
@@ -52,21 +37,34 @@ export const STDIO_OPERATIONS = 12;
 /** Returns functions that run a program as both nodes of a short scenario, in the simulator or in real time. */
 export function useStdioPrograms() {
   const folder = mkdtempSync(join(tmpdir(), 'touchstone-stdio-'));
-  // The variable would hide a missing flush.
-  beforeAll(() => void delete process.env.PYTHONUNBUFFERED);
+  beforeAll(() => {
+    // The variable would hide a missing flush.
+    delete process.env.PYTHONUNBUFFERED;
+    Object.assign(process.env, { PYTHONPATH: STDIO_TESTDATA, PYTHONDONTWRITEBYTECODE: '1' });
+  });
   afterAll(() => {
     discardPooledProcesses();
     rmSync(folder, { recursive: true, force: true });
   });
   let count = 0;
 
-  function open({ language, source }: StdioProgram, options: StdioScenarioOptions = {}) {
-    const { transport = 'stdio', flags = [], scenario } = options;
+  function fileOf(program: StdioProgram): string {
+    if ('file' in program) return program.file;
+    const { language, source } = program;
     const isPython = language === 'python';
     // Python's link reads the file again for each incarnation, so one pooled process serves all programs.
     const file = join(folder, isPython ? 'node.py' : `node-${++count}.mjs`);
     const indent = /^\n( *)/.exec(source)?.[1] ?? '';
-    writeFileSync(file, `${isPython ? PYTHON_KIT : JAVASCRIPT_KIT}${source.replaceAll(`\n${indent}`, '\n').trim()}\n`);
+    writeFileSync(
+      file,
+      `${isPython ? PYTHON_IMPORTS : JAVASCRIPT_IMPORTS}${source.replaceAll(`\n${indent}`, '\n').trim()}\n`,
+    );
+    return file;
+  }
+
+  function open(program: StdioProgram, { transport = 'stdio', flags = [], scenario }: StdioScenarioOptions = {}) {
+    const file = fileOf(program);
+    const isPython = file.endsWith('.py');
     const document = {
       scenario: 'stdio',
       system: 'mutex-ledger',

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SimulatedDisk } from '../disk.js';
 
@@ -6,14 +6,30 @@ import type { SimulatedDisk } from '../disk.js';
 
 type Listing = ReturnType<SimulatedDisk['listing']>;
 
-/** Makes the folder contain exactly what is listed. If both are empty, nothing is written. */
-export function rebuildDataFolder(folder: string, listing: Listing): void {
+/** Makes the folder contain exactly what is on the disk. An entry without a saved time is dated `now`, in Unix seconds. */
+export function rebuildDataFolder(folder: string, disk: SimulatedDisk, now: number): void {
+  const listing = disk.listing();
   // The previous incarnation may have removed the folder itself.
   if (!existsSync(folder)) mkdirSync(folder);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
   for (const { path, contents } of listing) {
     if (contents === undefined) mkdirSync(join(folder, path));
     else writeFileSync(join(folder, path), contents);
+  }
+  for (const path of ['.', ...listing.map(({ path }) => path)]) {
+    const time = disk.modificationTimes.get(path) ?? now;
+    utimesSync(join(folder, path), time, time);
+  }
+}
+
+/** Saves the times that the link has given to the files, for the node's next incarnation. */
+export function saveModificationTimes(folder: string, disk: SimulatedDisk): void {
+  for (const path of ['.', ...disk.paths()]) {
+    try {
+      disk.modificationTimes.set(path, statSync(join(folder, path)).mtimeMs / 1000);
+    } catch {
+      // The program has removed or replaced the entry in a step that a crash cut short.
+    }
   }
 }
 

@@ -7,7 +7,7 @@ import type { OutputLine } from '../../stdio/output-line.js';
 import { createStdoutReader } from '../../stdio/stdout-reader.js';
 import { hintAtNats, hintAtStdio } from '../../stdio/transport-hints.js';
 import type { IncarnationContext, SimulatedCode } from '../incarnation.js';
-import { findUnreportedChange, rebuildDataFolder } from './data-folder.js';
+import { findUnreportedChange, rebuildDataFolder, saveModificationTimes } from './data-folder.js';
 import { incarnationVariables, type LinkCommand } from './environment.js';
 import { type Frame, integerArgument, LinkError, malformedFrame, parseDecimal, pathArgument } from './frames.js';
 import type { LinkProcess } from './link-process.js';
@@ -62,7 +62,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     awaitLink();
     // Output from before this incarnation would make the log depend on which process serves it.
     link.takeDirectOutput();
-    rebuildDataFolder(link.dataFolder, disk.listing());
+    rebuildDataFolder(link.dataFolder, disk, EPOCH_SECONDS + clock.wall() / 1e9);
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const env = incarnationVariables(command.transport, node, link.dataFolder);
     step(`start ${formatClocks()}`, Buffer.from(JSON.stringify({ seed, env })));
@@ -200,7 +200,13 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   }
 
   function collectDirectOutput(): void {
-    log.append(hideDataFolder(link.takeDirectOutput()), undefined);
+    const text = hideDataFolder(link.takeDirectOutput());
+    log.append(text, undefined);
+    // The node would otherwise be accused of not replying.
+    if (stdout !== undefined && !hasPublished && /^\s*\{.*"in_reply_to"/m.test(text))
+      context.fail(
+        refuseProgram(command, 'it writes to stdout in a way that the simulator cannot intercept', NATIVE_OUTPUT),
+      );
   }
 
   function outputTail(): string {
@@ -245,10 +251,13 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       const output = log.text();
       if (output !== '') context.saveOutput(output);
       if (link.isUsable() && (state === 'idle' || state === 'blocked')) verifyDataFolder();
+      if (link.isUsable() && state !== 'booting') saveModificationTimes(link.dataFolder, disk);
       releaseProcess(link);
     },
   };
 }
+
+const NATIVE_OUTPUT = 'Native libraries do that. Use the ordinary output functions of the language.';
 
 const INPUT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   start: 'while starting',

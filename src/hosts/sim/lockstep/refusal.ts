@@ -14,7 +14,7 @@ export function refuseProgram(link: LinkCommand, why: string, ...details: string
     `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`,
     ...details,
     ...(hint === undefined ? [] : [`${hint}.`]),
-    `To test this program as it is, run it ${transport === 'stdio' ? 'in real time' : 'on a broker'}: omit --sim, or pass --nats embedded.`,
+    `To test this program as it is, run it ${transport === 'stdio' ? 'in real time: omit --sim' : 'on a broker: omit --sim, or pass --nats embedded'}.`,
   ];
   return new NotSimulableError(lines.join('\n'));
 }
@@ -22,11 +22,17 @@ export function refuseProgram(link: LinkCommand, why: string, ...details: string
 /** Explains that a process ended, or was killed, before any link had announced itself. */
 export function refuseUnlinkedProgram(link: LinkCommand, end: ProcessEnd, outputTail: string): NotSimulableError {
   const what = end.hang ?? (end.signal === null ? `exited with code ${end.code}` : `was killed by ${end.signal}`);
+  const ending = `${what} without connecting to the simulator`;
+  const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
+  if (INTERPRETER.test(basename(link.command[0]!)))
+    return refuseProgram(link, `it ${ending}`, ...output, adviseOnLink(link.command));
+  // What such a program prints is usually a complaint about its missing input, which must not look like the cause.
   return refuseProgram(
     link,
-    `it ${what} without connecting to the simulator`,
-    ...(outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')]),
+    'it has no link to the simulator. Only Python and Node.js programs run there unchanged',
     adviseOnLink(link.command),
+    `A program without a link gets no messages and an empty stdin, so it may fail although it is correct. This one ${ending}.`,
+    ...output,
   );
 }
 

@@ -1,0 +1,15 @@
+import asyncio
+import os
+
+from kit import answer
+
+async def main():
+    loop, reader = asyncio.get_running_loop(), asyncio.StreamReader()
+    await loop.connect_read_pipe(lambda: asyncio.StreamReaderProtocol(reader), os.fdopen(os.dup(0), 'rb'))
+    transport, protocol = await loop.connect_write_pipe(asyncio.streams.FlowControlMixin, os.fdopen(os.dup(1), 'wb'))
+    writer = asyncio.StreamWriter(transport, protocol, reader, loop)
+    async for line in reader:
+        writer.write(answer(line).encode() + b'\n')
+        await writer.drain()
+
+asyncio.run(main())

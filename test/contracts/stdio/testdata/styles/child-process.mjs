@@ -1,0 +1,6 @@
+// Refused: starts a child process
+import { execSync } from 'node:child_process';
+import { serve } from '../kit.cjs';
+
+execSync('true');
+serve();

@@ -1,0 +1,7 @@
+import logging
+
+from kit import serve
+
+logging.basicConfig(filename='/dev/stderr')
+logging.warning('started')
+serve()

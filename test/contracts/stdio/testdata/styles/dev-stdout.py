@@ -1,0 +1,3 @@
+from kit import serve
+
+serve(out=open('/dev/stdout', 'w'))

@@ -1,0 +1,5 @@
+import fileinput
+
+from kit import serve
+
+serve(fileinput.input())

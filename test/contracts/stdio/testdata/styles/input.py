@@ -1,0 +1,5 @@
+# input() flushes stdout.
+from kit import answer
+
+while True:
+    print(answer(input()))
