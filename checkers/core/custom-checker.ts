@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { runUserCheck } from '../../src/support/user-code-guards.js';
 import { type Checker, CheckerError, type Findings, type Rule, type TimeBudget } from './checker.js';
 import { createFindings, uncheckedFindings } from './findings.js';
 import { UNKNOWN_REASONS, type Violation, type ViolationStep } from './verdict.js';
@@ -38,7 +39,7 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
     ...(evidence !== undefined && { evidence }),
     check(history, options, budget) {
       try {
-        const findings = custom.check(history, options, budget);
+        const findings = runUserCheck(() => custom.check(history, options, budget));
         const problem = validateFindings(custom, history, findings);
         return problem === undefined
           ? normalizeFindings(history, findings)

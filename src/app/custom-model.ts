@@ -8,6 +8,7 @@ import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
 import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
+import { withoutProcessExit } from '../support/user-code-guards.js';
 import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, type ModelCall } from './guard-model.js';
 import { UsageError } from './usage-error.js';
 
@@ -30,7 +31,7 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
     ...checker,
     check(history, _options, timeLimit) {
       try {
-        return checkCustomModel(history, candidate as CustomModel, timeLimit);
+        return withoutProcessExit(() => checkCustomModel(history, candidate as CustomModel, timeLimit));
       } catch (error) {
         if (!(error instanceof BrokenModelError)) throw error;
         return uncheckedFindings(checker, 'broken-checker', `${label}: ${error.message}`);

@@ -36,14 +36,29 @@ const console: CliConsole = {
 const args = process.argv.slice(2);
 const reportError = (error: unknown): number => translateExitCode(args, handleCliError(error, console));
 
-process.on('uncaughtException', (error) => process.exit(reportError(error)));
-process.on('unhandledRejection', (error) => process.exit(reportError(error)));
+process.on('exit', reportEarlyExit);
+process.on('uncaughtException', (error) => exit(reportError(error)));
+process.on('unhandledRejection', (error) => exit(reportError(error)));
 
 const code = refuseUnsupportedPlatform(process.platform, console) ?? (await runCommandLine(args, console));
 process.exitCode = code;
 // Writes to a pipe are asynchronous, and `process.exit` would discard them.
 for (const stream of [process.stdout, process.stderr]) await flush(stream);
-process.exit(writeError === undefined ? code : reportError(writeError));
+exit(writeError === undefined ? code : reportError(writeError));
+
+function exit(code: number): never {
+  process.off('exit', reportEarlyExit);
+  return process.exit(code);
+}
+
+/** A user's module can end the process in ways that no guard around its calls sees, such as from a timer. */
+function reportEarlyExit(code: number): void {
+  console.err(
+    `The process was ended with code ${code} before the command had finished, so there is no verdict. ` +
+      'A system file, checker or model must not call process.exit(), or wait for something that never happens.\n',
+  );
+  process.exitCode = translateExitCode(args, EXIT.undecided);
+}
 
 /** Resolves when all pending writes have completed or failed, and the stream has emitted any error. */
 function flush(stream: NodeJS.WriteStream): Promise<void> {
@@ -54,7 +69,7 @@ function flush(stream: NodeJS.WriteStream): Promise<void> {
 async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
   const interrupt = (): void => {
-    if (controller.signal.aborted) process.exit(EXIT.interrupted);
+    if (controller.signal.aborted) exit(EXIT.interrupted);
     console.err('\nInterrupted: stopping the run. Interrupt again to exit immediately.\n');
     controller.abort();
   };

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Ajv, Options } from 'ajv';
+import { compileUserPattern, SlowPatternError } from './user-pattern.js';
 
 const load = createRequire(import.meta.url);
 
@@ -8,7 +9,8 @@ const load = createRequire(import.meta.url);
  */
 export function createAjv(options: Options): Ajv {
   const { Ajv } = load('ajv') as typeof import('ajv');
-  return new Ajv(options);
+  const regExp = Object.assign((source: string) => compileUserPattern(source), { code: 'compileUserPattern' });
+  return new Ajv({ ...options, code: { ...options.code, regExp } });
 }
 
 /** A JSON Schema. */
@@ -21,7 +23,8 @@ type Schema = Readonly<Record<string, unknown>>;
 export function isCertainlyValid(value: unknown, schema: Schema, root: Schema = schema): boolean {
   try {
     return satisfiesSchema(value, schema, root);
-  } catch {
+  } catch (error) {
+    if (error instanceof SlowPatternError) throw error;
     // The schema is invalid or uses a feature that is not supported here.
     return false;
   }
@@ -54,7 +57,7 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
   minimum: (value, min: number) => typeof value !== 'number' || value >= min,
   maximum: (value, max: number) => typeof value !== 'number' || value <= max,
   minLength: (value, min: number) => typeof value !== 'string' || [...value].length >= min,
-  pattern: (value, pattern: string) => typeof value !== 'string' || new RegExp(pattern, 'u').test(value),
+  pattern: (value, pattern: string) => typeof value !== 'string' || compileUserPattern(pattern).test(value),
   minItems: (value, min: number) => !Array.isArray(value) || value.length >= min,
   maxItems: (value, max: number) => !Array.isArray(value) || value.length <= max,
   items: (value, item: Schema, _, root) =>
@@ -71,7 +74,7 @@ const KEYWORDS: Record<string, (value: unknown, argument: never, schema: Schema,
     !isObject(value) ||
     Object.entries(subschemas).every(([pattern, subschema]) =>
       Object.keys(value).every(
-        (key) => !new RegExp(pattern, 'u').test(key) || satisfiesSchema(value[key], subschema, root),
+        (key) => !compileUserPattern(pattern).test(key) || satisfiesSchema(value[key], subschema, root),
       ),
     ),
   additionalProperties: (value, subschema: Schema | boolean, schema, root) =>
@@ -117,7 +120,7 @@ function areUnique(values: unknown[]): boolean {
 
 /** Returns the keys that neither `properties` nor `patternProperties` covers. */
 function additionalKeys(value: Record<string, unknown>, { properties = {}, patternProperties = {} }: Schema): string[] {
-  const patterns = Object.keys(patternProperties as object).map((pattern) => new RegExp(pattern, 'u'));
+  const patterns = Object.keys(patternProperties as object).map((pattern) => compileUserPattern(pattern));
   return Object.keys(value).filter(
     (key) => !Object.hasOwn(properties as object, key) && !patterns.some((pattern) => pattern.test(key)),
   );

@@ -1,3 +1,4 @@
+import { compileUserPattern, type UserPattern } from '../../support/user-pattern.js';
 import {
   encodeKeys,
   indexOfName,
@@ -21,7 +22,7 @@ export interface BodyShape {
   minimum: number;
   maximum: number;
   nonEmpty: boolean;
-  pattern: RegExp | undefined;
+  pattern: UserPattern | undefined;
   /** For objects: the keys that the schema names, the shape of each, and a bit set of the required ones. */
   keys: readonly Uint8Array[];
   properties: readonly BodyShape[];
@@ -80,7 +81,7 @@ export function compileShape(schema: object | boolean): BodyShape {
     minimum: minimum ?? -Infinity,
     maximum: maximum ?? Infinity,
     nonEmpty: minLength > 0,
-    pattern: pattern === undefined ? undefined : new RegExp(pattern, 'u'),
+    pattern: pattern === undefined ? undefined : compileUserPattern(pattern),
     keys: encodeKeys(...keys),
     properties: keys.map((key) =>
       compileShape(Object.hasOwn(properties, key) ? properties[key]! : additionalProperties),

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SystemFileError } from '../../clients/system-file-error.js';
+import { withoutProcessExit } from '../../support/user-code-guards.js';
 import { ConfigError } from '../../system-api/system.js';
 import { ScenarioError } from '../scenario-error.js';
 
@@ -20,7 +21,7 @@ const LOAD_PROBLEMS: Readonly<Record<string, string>> = {
  */
 export function requireUserModule(file: string): unknown {
   try {
-    const module = load(resolve(file));
+    const module = withoutProcessExit(() => load(resolve(file)));
     return module?.default ?? (typeof module === 'object' ? { ...module } : module);
   } catch (error) {
     const message = LOAD_PROBLEMS[String((error as NodeJS.ErrnoException)?.code)] ?? describeThrown(error);
@@ -73,7 +74,7 @@ export function guardUserFunction<Args extends unknown[], Result>(
   return (...args) => {
     let result: Result;
     try {
-      result = userFunction(...args);
+      result = withoutProcessExit(() => userFunction(...args));
     } catch (error) {
       if (error instanceof ConfigError || error instanceof SystemFileError) throw error;
       const { line, column } = locateThrown(error, file);

@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'user-code-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function touchstone(files: Record<string, string>, ...args: string[]) {
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  const main = join(PACKAGE_ROOT, 'dist/src/cli/main.js');
+  const options = { cwd: folder, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' } as const;
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [main, ...args], options);
+  return { code: status ?? signal, text: (stdout + stderr).replace(/\s+/g, ' ') };
+}
+
+/** Runs a node that replies to `read` with `value`, which may be any expression. */
+function run({ value = 'null', read = '{}', checks = '', top = '' }, files = {}, ...flags: string[]) {
+  const system = `${top}
+    module.exports = {name: 'mine', operations: {read: ${read}}, checks: [{linearizability: {model: 'register'}}, ${checks}],
+      program: (node) => ({read: (request) => node.reply(request, {type: 'read_ok', value: ${value}})})};`;
+  const scenario = '{scenario: test, system: ./system.cjs, nodes: {count: 1}, workload: {operations: 4}}';
+  return touchstone(
+    { 'system.cjs': system, 'scenario.yaml': scenario, ...files },
+    'run',
+    'scenario.yaml',
+    '--sim',
+    ...flags,
+  );
+}
+
+const checker = (body: string) =>
+  `{name: 'mine', says: 'x', rules: {r: {says: 'x', kind: 'safety'}}, needs: {events: 'an event'}, check() { ${body} }}`;
+
+describe('user code that exits with 0', () => {
+  test.each<[string, Parameters<typeof run>[0], number, RegExp]>([
+    ['a checker of a broken node', { value: '9', checks: checker('process.exit(0)') }, 1, /linearizability\/no-order/],
+    ['a checker of a correct node', { checks: checker('process.exit(0)') }, 3, /process.exit\(0\) is not allowed/],
+    [
+      'the top level of a system file',
+      { top: 'process.exit();' },
+      2,
+      /system.cjs:1:\d+.*process.exit\(\) is not allowed/,
+    ],
+    ['a function of a system file', { read: '{result: () => process.exit(0)}' }, 2, /read.result threw .*process.exit/],
+    ['a node that runs inside Touchstone', { value: 'process.exit(0)' }, 3, /ended with code 0 .* no verdict/],
+  ])('%s', (_, system, code, text) => expect(run(system)).toEqual({ code, text: expect.stringMatching(text) }), 60_000);
+
+  test('a checker that imports exit by name', () => {
+    const files = { 'mine.mjs': `import { exit } from 'node:process'; export default ${checker('exit(0)')};` };
+    expect(run({}, files, '--checker', './mine.mjs').code).toBe(3);
+  }, 60_000);
+
+  test('a model', () => {
+    const files = {
+      'model.cjs': 'module.exports = {init: () => 0, step: () => process.exit(0)};',
+      'log.edn': '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 1}\n',
+    };
+    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs')).toEqual({
+      code: 3,
+      text: expect.stringContaining('process.exit(0) is not allowed'),
+    });
+  }, 60_000);
+});
+
+test('Ctrl-C stops a checker that never returns', () => {
+  const { code } = run({ checks: checker("process.kill(process.pid, 'SIGINT'); for (;;);") });
+  expect([130, 'SIGINT']).toContain(code);
+}, 60_000);
+
+test.each([
+  ['^(\\w+\\s?)*$', "'a perfectly ordinary sentence with several longer words in it!'"],
+  ['a*a*a*a*a*b', "'a'.repeat(2000)"],
+])(
+  'the slow pattern %s ends at a time limit that names it',
+  (pattern, value) => {
+    const read = JSON.stringify({ reply: { properties: { value: { pattern } } } });
+    expect(run({ value, read })).toEqual({
+      code: 2,
+      text: expect.stringContaining(`pattern ${pattern} reached its time limit`),
+    });
+  },
+  60_000,
+);
