@@ -1,6 +1,7 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { checkWithMapping } from '../analysis/mapping.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
@@ -17,7 +18,9 @@ export function runChecker(
   options: Record<string, unknown> = {},
   budget?: TimeBudget,
 ): Verdict {
-  const findings = checkOnSoundEvidence(checker, history, (view) => checker.check(view, options, budget));
+  const findings = checkOnSoundEvidence(checker, history, (sound) =>
+    checkWithMapping(checker, options, sound, (view) => checker.check(view, options, budget)),
+  );
   const { counts, warnings = [], unjudged = [], facts, certificate } = findings;
   // Lost state is no reason for a malformed message.
   const violations =

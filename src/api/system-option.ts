@@ -34,6 +34,7 @@ function objectSource(value: object): SystemFileSource {
     file: 'the system object',
     value: { ...value },
     report,
+    locate: (path) => formatFieldPath(['system', ...path]),
     validate(schema, part, path) {
       const errors = createSchemaValidator(schema).find(part, () => undefined);
       for (const error of errors) report({ ...error, path: [...path, ...error.path] });

@@ -115,6 +115,8 @@ export interface SystemSpec {
   checks: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */
   checkOptions?: Record<string, Record<string, unknown>>;
+  /** For a system file: the `FILE:LINE` of each of its sections, and of each operation as `operations.NAME`. */
+  definedAt?: Record<string, string>;
   /**
    * The properties that the system guarantees. Histories of built-in systems omit them.
    */

@@ -17,8 +17,8 @@ export interface ScenarioDocument {
   replace(path: FieldPath, value: unknown): void;
   /** True if no error was recorded at or below `path`, so its values are safe to use. */
   isValid(path: FieldPath): boolean;
-  /** `line:column` of a value. */
-  where(path: FieldPath): string;
+  /** `line:column` of a value, or of its key. */
+  where(path: FieldPath, key?: true): string;
   /** Returns at most `max` errors in file order, one per position, followed by a count of the omitted ones. */
   problems(max: number): ScenarioProblem[];
 }
@@ -57,8 +57,8 @@ export function createScenarioDocument(
       (parent as Record<string | number, unknown>)[path.at(-1)!] = value;
     },
     isValid: (path) => !invalidPaths.has(pointer(path)),
-    where: (path) => {
-      const { line, column } = placeOf(offsetOf(root!, path));
+    where: (path, key) => {
+      const { line, column } = placeOf(offsetOf(root!, path, key));
       return `${line}:${column}`;
     },
     problems(max) {

@@ -10,6 +10,7 @@ import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
 import { compileFinalRead, compileSetup } from './harness-requests.js';
 import { compileOperations } from './operations.js';
+import { validateRenames } from './renames.js';
 import { linkSections } from './sections.js';
 import type { SystemFileSource } from './source.js';
 
@@ -28,6 +29,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
   const spec = compileSpec(source, document, base?.spec, own.messages);
   linkSections(source, document, spec, Object.keys(operations));
   const { checkers, listed, ...checks } = compileChecks(source, document, { spec, operations }, base);
+  validateRenames(source, definitions, { ...checks, hasOwnCheckers: checkers.length > 0 });
 
   const inheritedMix = Object.entries(base?.operations ?? {}).map(([name, { feature }]) => [
     name,
@@ -88,6 +90,10 @@ function compileSpec(
   clientMessages: SystemSpec['messages'],
 ): SystemSpec {
   const sections = SPEC_SECTIONS.filter((name) => document[name] !== undefined).map((name) => [name, document[name]]);
+  const paths = [
+    ...sections.map(([name]) => [name as string]),
+    ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
+  ];
   const spec: SystemSpec = {
     observation: 'balance-only',
     background: [],
@@ -95,6 +101,7 @@ function compileSpec(
     ...base,
     ...Object.fromEntries(sections),
     name: document.name,
+    definedAt: Object.fromEntries(paths.map((path) => [path.join('.'), source.locate(path)])),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },
     tolerates: { ...NO_FAULTS, ...base?.tolerates, ...document.tolerates },

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { createScenarioDocument } from '../document.js';
 import { ScenarioError } from '../scenario-error.js';
 import type { GrammarSchema } from '../schema/definitions.js';
@@ -16,6 +17,8 @@ export interface SystemFileSource {
   report(error: FieldError): void;
   /** Reports the errors of `value`, which stands at `path`. Returns true if there are none. */
   validate(schema: GrammarSchema, value: unknown, path: FieldPath): boolean;
+  /** Returns `FILE:LINE` for a key. The file has no folder, because a history must not depend on where it was recorded. */
+  locate(path: FieldPath): string;
   /** Throws a ScenarioError if any error was reported. */
   throwIfInvalid(): void;
 }
@@ -76,7 +79,14 @@ export function openSystemSource(file: string): SystemFileSource {
     return errors.length === 0;
   }
 
-  return { file, value: value as Fields, report, validate, throwIfInvalid };
+  function locate(path: FieldPath): string {
+    const line = isYaml
+      ? Number.parseInt(document.where(path, true), 10)
+      : text.slice(0, findKeys(text, path)).split('\n').length;
+    return `${basename(file)}:${line}`;
+  }
+
+  return { file, value: value as Fields, locate, report, validate, throwIfInvalid };
 }
 
 const validators = new WeakMap<GrammarSchema, SchemaValidator>();

@@ -106,7 +106,10 @@ test.each<[string, string, object]>([
   [
     'a read returns no "value"',
     'register',
-    { operations: { ...REGISTER, get: { args: { key }, rename: { v: 'value' } } }, checks: linearizable('register') },
+    {
+      operations: { ...REGISTER, get: { args: { key }, rename: { v: 'value' }, reply: { required: ['value'] } } },
+      checks: linearizable('register'),
+    },
   ],
   [
     'a set has no final read',

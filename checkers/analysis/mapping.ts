@@ -1,0 +1,99 @@
+import type { CheckRequest, Header, SystemSpec } from '../../src/history/header.js';
+import type { History } from '../../src/history/history.js';
+import { traitsOf } from '../../src/history/traits.js';
+import type { Checker, Findings } from '../core/checker.js';
+import { unsupportedFindings } from '../core/findings.js';
+import { operationsReadBy } from './operation-fields.js';
+import { findUnreadFields, type MappedCall, readMappedCalls } from './unread-fields.js';
+
+/**
+ * Runs `check` so that a node is not blamed for the user's system file. A checker knows operations and fields only by
+ * its own names. If the history has others, and they would explain a violation, the rules are not checked instead.
+ */
+export function checkWithMapping(
+  checker: Checker,
+  options: CheckRequest['options'],
+  history: History,
+  check: (history: History) => Findings,
+): Findings {
+  const { header } = history;
+  if (header.spec.definedAt === undefined) return check(history);
+  if (checker.name === 'protocol') return withWarnings(check(history), describeUnusedSections(header));
+  const known = operationsReadBy({ name: checker.name, options });
+  if (known.size === 0 || !traitsOf(header.spec).hasOwnOperations) return check(history);
+
+  const findings = check(history);
+  const hasFailed = findings.violations.length > 0;
+  const all = readMappedCalls(history, known, hasFailed ? Number.POSITIVE_INFINITY : SAMPLED_OPERATIONS);
+  const calls = all.filter(({ fields }) => fields !== undefined);
+  const problem = findMissingField(calls) ?? (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
+  if (problem !== undefined) return unsupportedFindings(checker, problem);
+
+  const unread = findUnreadFields(history, checker.name, calls);
+  const suspects = hasFailed ? unread.reinterpretations.slice(0, MAX_RECHECKS) : [];
+  const cause = suspects.find(({ view }) => check(view()).violations.length === 0);
+  if (cause !== undefined) return unsupportedFindings(checker, cause.why);
+  // A system's own checkers may read any field.
+  return withWarnings(findings, header.custom?.checkers.length ? [] : unread.warnings);
+}
+
+/** Without a violation, a sample shows which fields the operations have. */
+const SAMPLED_OPERATIONS = 1000;
+const MAX_RECHECKS = 16;
+
+function withWarnings(findings: Findings, warnings: readonly string[]): Findings {
+  return warnings.length === 0 ? findings : { ...findings, warnings: [...(findings.warnings ?? []), ...warnings] };
+}
+
+/** The checks that read each section. The first is the one to suggest. */
+const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
+  mutualExclusion: ['mutual-exclusion'],
+  lamportClock: ['lamport-clock'],
+  delivery: ['causal-delivery'],
+  snapshots: ['snapshot-consistency'],
+  transit: ['snapshot-consistency', 'money-conservation', 'exactly-once'],
+  postings: ['exactly-once', 'money-conservation', 'replica-agreement'],
+  hashChain: ['hash-chain', 'exactly-once', 'replica-agreement'],
+  recency: ['recency', 'linearizability'],
+  totals: ['money-conservation', 'linearizability'],
+  changes: ['money-conservation', 'exactly-once', 'linearizability'],
+};
+
+function describeUnusedSections({ spec, checks }: Header): string[] {
+  const isListed = (reader: string) => spec.checks.includes(reader) || checks.some(({ name }) => name === reader);
+  return Object.entries(SECTION_READERS)
+    .filter(([section, readers]) => spec.definedAt![section] !== undefined && !readers.some(isListed))
+    .map(
+      ([section, [reader]]) =>
+        `${spec.definedAt![section]}: no check reads the section "${section}", so it was not tested. Add ${reader} to "checks"`,
+    );
+}
+
+/** Finds a field that the checker needs and that an operation never has, although it has others. */
+function findMissingField(calls: readonly MappedCall[]): string | undefined {
+  for (const name of new Set(calls.map((call) => call.name))) {
+    const named = calls.filter((call) => call.name === name);
+    const { args = [], returns = [] } = named[0].fields!;
+    const given = new Set(named.flatMap((call) => Object.keys(call.args)));
+    const missing = args.find((field) => !given.has(field));
+    const spare = [...given].filter((field) => field !== 'key' && !args.includes(field));
+    if (missing !== undefined && spare.length > 0)
+      return `${named[0].place}: "${name}" has no argument "${missing}", only ${[...given].join(', ')}. Call it "${missing}", and map it to your name, as in "rename: {${missing}: ${spare[0]}}"`;
+    const results = named.flatMap(({ result }) => (result === undefined || result.ok === false ? [] : [result]));
+    const returned = [...new Set(results.flatMap(Object.keys))].filter((field) => field !== 'ok');
+    if (returns.length > 0 && returned.length > 0 && !returns.some((field) => returned.includes(field)))
+      return `${named[0].place}: "${name}" returned no "${returns[0]}", only ${returned.join(', ')}. Map the right field, as in "rename: {${returns[0]}: ${returned[0]}}"`;
+  }
+  return undefined;
+}
+
+/** These checkers skip other operations, although one such as `remove` or `reset` would explain any read. */
+function findUnknownUpdate({ name }: Checker, header: Header, calls: readonly MappedCall[]): string | undefined {
+  if (name !== 'set' && name !== 'counter') return undefined;
+  const isRead = (operation: string) => header.checks.some((check) => operationsReadBy(check).has(operation));
+  const unknown = calls.find((call) => call.fields === undefined && !call.isHarness && !isRead(call.name));
+  return (
+    unknown &&
+    `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "weight: 0" to leave it out`
+  );
+}

@@ -1,0 +1,184 @@
+import type { History } from '../../src/history/history.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import type { OperationFields } from './operation-fields.js';
+import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
+
+type Fields = Record<string, unknown>;
+
+/** An operation of a user's system that may have taken effect. */
+export interface MappedCall {
+  name: string;
+  /** The file and line of its definition. */
+  place: string;
+  /** What the checker reads of it, or undefined if the checker does not know it. */
+  fields: OperationFields | undefined;
+  args: Fields;
+  /** Undefined unless the operation succeeded. */
+  result: Fields | undefined;
+  invoke: number;
+  end: number;
+  isHarness: boolean;
+}
+
+/** Reads at most `max` operations, half of them from the end of the history, where the final reads are. */
+export function readMappedCalls(history: History, known: ReadonlyMap<string, OperationFields>, max: number) {
+  const { count, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
+  const { definedAt = {}, name: system } = history.header.spec;
+  const calls: MappedCall[] = [];
+  for (let index = 0; index < count; index++) {
+    if (ending[index] === ENDED_FAIL || Math.min(index, count - index) > max / 2) continue;
+    // These are the fields that Touchstone adds to an invocation.
+    const { do: operation, at: _at, intended: _intended, tx: _tx, final: _final, ...own } = args(index);
+    const name = String(operation);
+    calls.push({
+      name,
+      place: definedAt[`operations.${name}`] ?? system,
+      fields: known.get(name),
+      args: own,
+      result: ending[index] === ENDED_OK ? result(index) : undefined,
+      invoke: invoke[index],
+      end: end[index],
+      isHarness: isHarness(index),
+    });
+  }
+  return calls;
+}
+
+/** A meaning that unread fields may have. `view` returns the history as a system file with that mapping would record it. */
+interface Reinterpretation {
+  why: string;
+  view(): History;
+}
+
+/** The changes that a meaning makes: new bodies by event, and the completions that become failures. */
+interface Meaning {
+  why: string;
+  bodies: [row: number, changed: Fields][];
+  failures: number[];
+}
+
+/** Finds the arguments and results that a checker ignores, and what they may mean: the key, or that an update was refused. */
+export function findUnreadFields(
+  history: History,
+  checker: string,
+  calls: readonly MappedCall[],
+): { warnings: string[]; reinterpretations: Reinterpretation[] } {
+  const args = listUnread(calls, unreadArgumentsOf);
+  const results = listUnread(calls, unreadResultsOf).filter(
+    ({ name, values }) => values.size <= MAX_STATUS_VALUES && !(name === 'ok' && readsOk(checker, calls)),
+  );
+  const keyCandidates = [...args.map((one) => [one]), ...(args.length > 1 ? [args] : [])];
+  const keys = keyCandidates.flatMap((fields) => meaningAsKey(checker, calls, fields));
+  const refusals = results.flatMap((field) => meaningsAsRefusal(history, checker, calls, field));
+  const combined = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
+  const meanings = [...[...keys, ...refusals].map((one) => [one]), ...combined];
+  // A constant, or an ID that never repeats, is rarely meant for a checker.
+  const isTelling = ({ values, calls }: UnreadField) => values.size > 1 && values.size < calls.length;
+  return {
+    warnings: [
+      ...args.filter(isTelling).map((field) => describeUnread(checker, 'argument', field)),
+      ...results.filter(isTelling).map((field) => describeUnread(checker, 'result', field)),
+    ],
+    reinterpretations: meanings.map((parts) => ({
+      why: parts.map(({ why }) => why).join('. '),
+      view: () => applyMeanings(history, parts),
+    })),
+  };
+}
+
+/** A result with more values, such as a version, is not a status. */
+const MAX_STATUS_VALUES = 4;
+
+/** Whether the checker takes the result `{ok: false}` to mean that an operation had no effect. */
+function readsOk(checker: string, calls: readonly MappedCall[]): boolean {
+  return checker === 'linearizability' && calls[0]?.name !== 'txn';
+}
+
+interface UnreadField {
+  name: string;
+  /** The calls that have the field, and its distinct values as JSON. */
+  calls: MappedCall[];
+  values: Set<string>;
+}
+
+function unreadArgumentsOf({ args, fields }: MappedCall): [string, unknown][] {
+  return Object.entries(args).filter(([name]) => name !== 'key' && !fields!.args?.includes(name));
+}
+
+/** Only the results of updates count. A reply that repeats an argument says nothing new. */
+function unreadResultsOf({ args, result = {}, fields }: MappedCall): [string, unknown][] {
+  const isUpdate = fields!.returns === undefined || fields!.args !== undefined;
+  return isUpdate ? Object.entries(result).filter(([name]) => !fields!.returns?.includes(name) && !(name in args)) : [];
+}
+
+function listUnread(calls: readonly MappedCall[], unreadOf: (call: MappedCall) => [string, unknown][]): UnreadField[] {
+  const fields = new Map<string, UnreadField>();
+  for (const call of calls) {
+    for (const [name, value] of unreadOf(call)) {
+      const field = getOrCreate(fields, name, () => ({ name, calls: [], values: new Set<string>() }));
+      field.calls.push(call);
+      field.values.add(JSON.stringify(value));
+    }
+  }
+  return [...fields.values()];
+}
+
+function describeUnread(checker: string, noun: 'argument' | 'result', { name, calls: [call] }: UnreadField): string {
+  return `${call.place}: ${checker} does not read the ${noun} "${name}" of "${call.name}"`;
+}
+
+/** The fields can select an object only if they give every operation a key of the same shape. */
+function meaningAsKey(checker: string, calls: readonly MappedCall[], fields: readonly UnreadField[]): Meaning[] {
+  const names = ['key', ...fields.map(({ name }) => name)];
+  const keys = calls.map(({ args }) => names.flatMap((name) => (name in args ? [args[name]] : [])));
+  if (keys.some(({ length }) => length !== keys[0].length)) return [];
+  const unread = fields.map((field) => describeUnread(checker, 'argument', field)).join('. ');
+  const remedy = `Call it "key", and map it to your name, as in "rename: {key: ${fields[0].name}}"`;
+  const why = `${unread}. If it selects the object, the history has no violation. ${remedy}`;
+  return [{ why, bodies: calls.map(({ invoke }, i) => [invoke, { key: JSON.stringify(keys[i]) }]), failures: [] }];
+}
+
+function meaningsAsRefusal(
+  history: History,
+  checker: string,
+  all: readonly MappedCall[],
+  field: UnreadField,
+): Meaning[] {
+  const { name, calls, values } = field;
+  const isOkRead = readsOk(checker, all);
+  return [...values].flatMap((json): Meaning[] => {
+    const refused = calls.filter(({ result }) => JSON.stringify(result![name]) === json);
+    // Discarding every result of a kind of operation would excuse almost any node.
+    const isRefused = new Set(refused);
+    const hasOthers = (kind: string) =>
+      all.some((call) => call.name === kind && call.result !== undefined && !isRefused.has(call));
+    const isSelective = [...new Set(refused.map((call) => call.name))].every(hasOthers);
+    if (!(isSelective || json === 'false') || history.header.nodes.includes(JSON.parse(json))) return [];
+    const remedy =
+      isOkRead && json === 'false'
+        ? `Map it with "rename: {ok: ${name}}"`
+        : `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}`;
+    const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
+    const ends = refused.map(({ end }) => end);
+    return isOkRead
+      ? [{ why, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
+      : [{ why, bodies: [], failures: ends }];
+  });
+}
+
+function applyMeanings(history: History, meanings: readonly Meaning[]): History {
+  const bodies = new Map(meanings.flatMap((meaning) => meaning.bodies));
+  const kinds =
+    history.kindOf('client', 'fail') < 0 ? [...history.kinds, { v: 'client', k: 'fail' } as const] : history.kinds;
+  const kindOf: History['kindOf'] = (v, k) => kinds.findIndex((kind) => kind.v === v && kind.k === k);
+  const kind = history.kind.slice();
+  for (const row of meanings.flatMap(({ failures }) => failures)) kind[row] = kindOf('client', 'fail');
+  return {
+    ...history,
+    readings: new Map(),
+    kinds,
+    kind,
+    kindOf,
+    body: (row) => ({ ...history.body(row), ...bodies.get(row) }),
+  };
+}

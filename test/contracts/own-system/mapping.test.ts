@@ -1,0 +1,189 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import { openScenario } from '../../../src/run/open-scenario.js';
+import { runInSimulation } from '../../../src/run/simulate.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'mapping-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
+function simulate(operations: string[], rest: string, handle: string) {
+  const own = mkdtempSync(join(folder, 'system-'));
+  writeFileSync(
+    join(own, 'system.cjs'),
+    `module.exports = {name: 'mine', operations: {\n${operations.join(',\n')}},\n${rest},
+      program(node) {
+        const data = new Map();
+        const serve = (request) => node.reply(request, {type: request.body.type + '_ok', ...(${handle})(request.body, data)});
+        return Object.fromEntries(Object.keys(module.exports.operations).map((type) => [type, serve]));
+      }};`,
+  );
+  const scenario = {
+    scenario: 'test',
+    system: './system.cjs',
+    nodes: { count: 1 },
+    workload: { clients: 3, operations: 80 },
+  };
+  writeFileSync(join(own, 'scenario.yaml'), JSON.stringify(scenario));
+  const { verdict, checks } = runInSimulation(openScenario(join(own, 'scenario.yaml')));
+  return {
+    verdict: verdict.verdict,
+    rules: violatedRules(checks),
+    why: checks.flatMap((check) => (check.verdict === 'unknown' ? [check.why] : [])).join('\n'),
+    warnings: checks.flatMap(({ coverage }) => coverage.warnings).filter((text) => text.startsWith('system.cjs')),
+  };
+}
+
+const INT = '{int: [0, 3]}';
+const REGISTER = "checks: [{linearizability: {model: 'register'}}]";
+const keyed = (args: string, more = '') => [
+  `read: {args: {${args}}, ${more}}`,
+  `write: {args: {${args}, value: ${INT}}, ${more}}`,
+];
+const store = (key: string, isKept = 'true') =>
+  `(b, data) => b.type === 'read' ? {value: data.get(${key}) ?? null} : (${isKept} && data.set(${key}, b.value), {})`;
+const WITH_CAS = ['read: {}', `write: {args: {value: ${INT}}}`, `cas: {args: {from: ${INT}, to: ${INT}}}`];
+const casStore = (reply: string, key = '0', isSwapped = 'b.from === old') => `(b, data) => {
+  const old = data.get(${key}) ?? null, done = b.type === 'write' || ${isSwapped};
+  if (b.type === 'read') return {value: old};
+  if (done) data.set(${key}, b.value ?? b.to);
+  return b.type === 'cas' ? ${reply} : {};
+}`;
+const SET = ["add: {args: {element: 'unique'}}", 'read: {}'];
+const SET_CHECK = "finalRead: 'read', checks: ['set']";
+
+test.each<[string, string[], string, string, RegExp]>([
+  [
+    'the key has another name',
+    keyed(`name: ${INT}`),
+    REGISTER,
+    store('b.name'),
+    /^system.cjs:[23]: .*argument "name".*rename: \{key: name\}/,
+  ],
+  [
+    'the key has two parts',
+    keyed(`table: ${INT}, key: {int: [0, 1]}`),
+    REGISTER,
+    store("b.table + '/' + b.key"),
+    /argument "table"/,
+  ],
+  [
+    'only reads have another name for the key',
+    [`read: {args: {k: ${INT}}}`, `write: {args: {key: ${INT}, value: ${INT}}}`],
+    REGISTER,
+    store('b.k ?? b.key'),
+    /^system.cjs:2: .*argument "k" of "read"/,
+  ],
+  [
+    'cas returns a flag',
+    WITH_CAS,
+    REGISTER,
+    casStore('{success: done}'),
+    /^system.cjs:4: .*result "success".*rename: \{ok: success\}/,
+  ],
+  [
+    'cas returns a status',
+    WITH_CAS,
+    REGISTER,
+    casStore("{status: done ? 'swapped' : 'conflict'}"),
+    /status: "conflict" means/,
+  ],
+  [
+    'only a failed cas has a field',
+    WITH_CAS,
+    REGISTER,
+    casStore('done ? {} : {conflict: true}'),
+    /conflict: true means/,
+  ],
+  [
+    'both the key and the flag have other names',
+    [...keyed('name: {int: [0, 1]}'), `cas: {args: {name: {int: [0, 1]}, from: ${INT}, to: ${INT}}}`],
+    REGISTER,
+    casStore('{success: done}', 'b.name'),
+    /argument "name".*result "success"/,
+  ],
+  [
+    'a set is returned under another name',
+    SET,
+    SET_CHECK,
+    "(b, data) => b.type === 'read' ? {items: [...data.keys()]} : (data.set(b.element), {})",
+    /^system.cjs:3: "read" returned no "value", only items.*rename: \{value: items\}/,
+  ],
+  [
+    'a set refuses some elements',
+    SET,
+    SET_CHECK,
+    "(b, data) => b.type === 'read' ? {value: [...data.keys()]} : {added: b.element % 3 > 0 && !!data.set(b.element)}",
+    /^system.cjs:2: .*added: false means.*Reply with an error/,
+  ],
+  [
+    'a set can be cleared',
+    [...SET, 'clear: {}'],
+    SET_CHECK,
+    "(b, data) => b.type === 'read' ? {value: [...data.keys()]} : (b.type === 'add' ? data.set(b.element) : data.clear(), {})",
+    /^system.cjs:4: no check knows the operation "clear"/,
+  ],
+  [
+    'a counter is returned under another name',
+    ['add: {args: {delta: {int: [1, 3]}}}', 'read: {}'],
+    "finalRead: 'read', checks: ['counter']",
+    "(b, data) => b.type === 'read' ? {total: data.get(0) ?? 0} : (data.set(0, (data.get(0) ?? 0) + b.delta), {})",
+    /returned no "value", only total/,
+  ],
+  [
+    'an ID has another name',
+    ['generate: {}'],
+    "checks: ['unique-ids']",
+    '(b, data) => ({uid: data.set(data.size).size})',
+    /returned no "id", only uid/,
+  ],
+])('a correct node is not blamed if %s', (_, operations, rest, handle, why) =>
+  expect(simulate(operations, rest, handle)).toMatchObject({
+    verdict: 'unknown',
+    rules: [],
+    why: expect.stringMatching(why),
+  }),
+);
+
+test.each<[string, string[], string]>([
+  ['a request ID', keyed("id: 'unique'"), store('0', 'b.value !== 2')],
+  ['an option', keyed(`priority: ${INT}`), store('0', 'b.value !== 2')],
+  ['a key', keyed('name: {int: [0, 1]}'), store('b.name', 'b.value !== 2')],
+  ['a constant result', keyed('key: 0'), store('0', 'false').replace('{})', "{status: 'stored'})")],
+  ['a flag', WITH_CAS, casStore('{success: done}', '0', 'b.from !== 1')],
+])('a bug is still found although the checker does not read %s', (_, operations, handle) =>
+  expect(simulate(operations, REGISTER, handle).rules).toEqual(['linearizability/no-order']),
+);
+
+test('the suggested mappings make the node pass without a warning', () => {
+  const passed = { verdict: 'pass', warnings: [] };
+  expect(simulate(keyed(`key: ${INT}`, "rename: {key: 'name'}"), REGISTER, store('b.name'))).toMatchObject(passed);
+  const renamed = WITH_CAS.with(2, `cas: {args: {from: ${INT}, to: ${INT}}, rename: {ok: 'success'}}`);
+  expect(simulate(renamed, REGISTER, casStore('{success: done}'))).toMatchObject(passed);
+});
+
+test('an unread argument is reported even if the check passes', () =>
+  expect(simulate(keyed(`priority: ${INT}`), REGISTER, store('0'))).toMatchObject({
+    verdict: 'pass',
+    warnings: [expect.stringMatching(/^system.cjs:[23]: linearizability does not read the argument "priority"/)],
+  }));
+
+test.each([
+  ['mutualExclusion', "{enter: 'in', leave: 'out'}", 'mutual-exclusion'],
+  ['lamportClock', "{ticks: ['in']}", 'lamport-clock'],
+])('the section %s is reported if no check reads it', (section, value, check) => {
+  const rest = `events: ['in', 'out'], checks: ['unique-ids'],\n${section}: ${value}`;
+  expect(simulate(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})').warnings).toEqual([
+    `system.cjs:4: no check reads the section "${section}", so it was not tested. Add ${check} to "checks"`,
+  ]);
+});
+
+test.each([
+  ["rename: {kye: 'name'}", `key: ${INT}`, /system.cjs:2:\d+.*"kye" is no argument or result of read/s],
+  ["rename: {items: 'value'}", `key: ${INT}`, /"items" is no argument or result of read.*on the left/s],
+  ["rename: {key: 'name'}", `name: ${INT}`, /"key" is no argument or result of read.*on the left and in "args"/s],
+])('%s is refused', (rename, args, message) =>
+  expect(() => simulate(keyed(args, rename), REGISTER, store('b.name'))).toThrow(message),
+);
