@@ -26,8 +26,8 @@ export function runUserCheck<Result>(check: () => Result): Result {
     return withoutProcessExit(() => runInterruptibly(check, { breakOnSigint: true }));
   } catch (error) {
     // Stopping the code has consumed the signal, which the rest of the program must see too.
-    if ((error as NodeJS.ErrnoException)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED')
-      process.kill(process.pid, 'SIGINT');
+    const isInterrupted = (error as NodeJS.ErrnoException)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
+    if (isInterrupted && !process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
     throw error;
   }
 }

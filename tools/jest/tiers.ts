@@ -28,6 +28,7 @@ export const SLOW_TESTS = [
   'test/contracts/checkers/{contract,resharding,session-guarantees}',
   'test/contracts/cli/{debugging-loop,dropped-input,external-broker,join*,maelstrom*,outside,own-system,shell-terminal}',
   'test/contracts/docs/{distributed-page,pages}',
+  'test/contracts/own-system/user-code',
   'test/contracts/paxos-bank/{assignment-*,output-verdicts,print-formats,storage-styles}',
   'test/contracts/snapshot-bank/outputs',
   'tools/build/{mutants,tarball}',

@@ -55,7 +55,8 @@ export const BANS: readonly Ban[] = [
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
-    files: /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
+    files:
+      /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },

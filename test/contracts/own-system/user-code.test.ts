@@ -66,7 +66,7 @@ describe('user code that exits with 0', () => {
 
 test('Ctrl-C stops a checker that never returns', () => {
   const { code } = run({ checks: checker("process.kill(process.pid, 'SIGINT'); for (;;);") });
-  expect([130, 'SIGINT']).toContain(code);
+  expect(code).toBe(130);
 }, 60_000);
 
 test.each([
