@@ -1,9 +1,9 @@
 import type { CustomChecker } from '../../checkers/core/custom-checker.js';
-import { chooseHost, describeHostChoice } from '../app/host-choice.js';
-import { ensureProgramsRunnable } from '../app/node-programs.js';
-import { buildRunReport } from '../app/run-report.js';
+import { chooseHost, describeHostChoice } from '../app/run/host-choice.js';
+import { ensureProgramsRunnable } from '../app/run/node-programs.js';
+import { buildRunReport } from '../app/run/run-report.js';
+import { createScenarioOverride } from '../app/run/scenario-overrides.js';
 import { resolveScenarioFiles } from '../app/scenario-files.js';
-import { createScenarioOverride } from '../app/scenario-overrides.js';
 import { UsageError } from '../app/usage-error.js';
 import { discardPooledProcesses } from '../hosts/sim/lockstep/pool.js';
 import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, extname } from 'node:path';
-import { makeDirectories } from '../app/make-directories.js';
-import { readNodeLogs } from '../app/node-logs.js';
+import { makeDirectories } from '../app/reports/make-directories.js';
+import { readNodeLogs } from '../app/reports/node-logs.js';
 import { UsageError } from '../app/usage-error.js';
 import { describeWriteFailure } from '../app/write-errors.js';
 import { renderJunit } from '../report/ci/junit.js';

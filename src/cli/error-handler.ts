@@ -1,9 +1,9 @@
 import { CommanderError } from 'commander';
+import { EXIT } from '../app/exit-code.js';
 import { userErrorMessage } from '../app/user-errors.js';
 import { QueueError } from '../distributed/queue/queue-error.js';
 import { escapeTerminal } from '../report/escape.js';
 import type { CliConsole } from './console.js';
-import { EXIT } from './exit-code.js';
 
 /** Prints an error and returns its exit code. All errors of the CLI go through this function. */
 export function handleCliError(error: unknown, console: CliConsole): number {

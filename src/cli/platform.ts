@@ -1,5 +1,5 @@
+import { EXIT } from '../app/exit-code.js';
 import type { CliConsole } from './console.js';
-import { EXIT } from './exit-code.js';
 
 /**
  * Prints an error and returns an exit code on native Windows, and returns undefined elsewhere. The harness needs POSIX

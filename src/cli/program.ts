@@ -1,10 +1,10 @@
 import { Command } from 'commander';
+import { EXIT, translateExitCode } from '../app/exit-code.js';
 import { VERSION } from '../support/package-root.js';
 import { redactUrls } from '../support/redact.js';
 import type { AddCommand } from './command.js';
 import type { CliConsole } from './console.js';
 import { handleCliError } from './error-handler.js';
-import { EXIT, translateExitCode } from './exit-code.js';
 
 /** Each command is imported lazily, so that startup loads only the code that the command needs. */
 const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {

@@ -1,6 +1,6 @@
 import { sampleHistory } from '../../test/support/report/sample-history.js';
 import { sampleReport, sampleVerdict } from '../../test/support/report/sample-report.js';
-import { exitCodeOf } from '../cli/exit-code.js';
+import { exitCodeOf } from '../app/exit-code.js';
 import { renderGithubAnnotations } from './ci/github.js';
 import { renderJunit } from './ci/junit.js';
 import { renderCsv, renderMarkdown } from './ci/tables.js';

@@ -1,8 +1,8 @@
 import { runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict } from '../../checkers/core/run-verdict.js';
+import { assignmentInputToScenario, assignmentOutputLines } from '../../src/app/live/input-scenario.js';
 import { parseSnapshotScript } from '../../src/assignments/snapshot-bank/script.js';
 import { SYSTEMS } from '../../src/catalog/registry.js';
-import { assignmentInputToScenario, assignmentOutputLines } from '../../src/cli/assignment/input-scenario.js';
 import { createSeedTally, type SeedTally } from '../../src/explore/tally.js';
 import { parseHistory } from '../../src/history/io/read.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../src/run/open-scenario.js';

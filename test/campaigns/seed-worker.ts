@@ -1,4 +1,4 @@
-import { describeEarlyStop } from '../../src/cli/output/early-stop.js';
+import { describeEarlyStop } from '../../src/app/explore/early-stop.js';
 import { createSeedTally, mergeTally, type SeedTally } from '../../src/explore/tally.js';
 import { type SeedBatchResult, trySeeds } from '../../src/explore/try-seeds.js';
 import { serveTasks } from '../../src/explore/worker-pool.js';

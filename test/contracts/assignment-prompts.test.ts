@@ -1,9 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createCommandOutput } from '../../src/app/live/command-output.js';
+import { assignmentStep } from '../../src/app/live/input-scenario.js';
 import { SYSTEMS } from '../../src/catalog/registry.js';
-import { createCommandOutput } from '../../src/cli/assignment/command-output.js';
-import { assignmentStep } from '../../src/cli/assignment/input-scenario.js';
 import { formatPromptError } from '../../src/cli/assignment/prompt-error.js';
 import { openLiveRun } from '../../src/run/live/live-run.js';
 import { parseLiveScenario } from '../../src/run/live/live-scenario.js';

@@ -5,7 +5,7 @@ export const LIBRARY_ENTRIES = ['src/api/exports.ts', 'src/api/jest.ts'];
 export const BUNDLE_ENTRIES = [
   ...LIBRARY_ENTRIES,
   'src/cli/main.ts',
-  'src/cli/execution/run-worker.ts',
+  'src/app/run/run-worker.ts',
   'src/distributed/conformance/record-worker.ts',
   'src/explore/shrink/confirm-worker.ts',
   'src/explore/worker.ts',

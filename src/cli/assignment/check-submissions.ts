@@ -1,5 +1,8 @@
 import type { CheckSelection } from '../../app/check-selection.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { createHtmlWriter, type HtmlFlags } from '../../app/reports/html-file.js';
+import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { importWarningsOf } from '../../history/import/warnings.js';
@@ -10,12 +13,9 @@ import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
 import { AssignmentInputError } from '../../system-api/assignment.js';
 import { type CliConsole, createProgressLine } from '../console.js';
-import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';
 import type { RequirementFlags } from '../flags/requirement-flags.js';
-import { createHtmlWriter, type HtmlFlags } from '../output/html-file.js';
 import { type ReportFlags, writeReports } from '../output/report-files.js';
-import { buildUnreadableReport } from '../output/unreadable-report.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
 

@@ -1,9 +1,9 @@
+import { applyClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
 import { UsageError } from '../../app/usage-error.js';
 import { parseLiveScenario } from '../../run/live/live-scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import type { InputSettings } from '../../system-api/assignment.js';
 import type { System } from '../../system-api/system.js';
-import { applyClusterFlags, flagProblemError } from '../flags/cluster-flags.js';
 import { collectFlagValues } from '../flags/repeatable.js';
 
 export const INPUT_CONFIG_OPTION = [

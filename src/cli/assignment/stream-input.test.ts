@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { runCli } from '../../../test/support/cli/run-cli.js';
+import type { RunFlags } from '../../app/run/run-one.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
-import type { RunFlags } from '../execution/run-one.js';
 import type { GrowingText } from './growing-text.js';
 import { streamAssignmentInput } from './stream-input.js';
 

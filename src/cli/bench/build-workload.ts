@@ -1,13 +1,13 @@
-import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
-import { parseImbalanceFlag, parseIntegerFlag } from '../flags/numbers.js';
 import {
   type BenchFlags,
   parseCountFlag,
   parseDurationFlag,
   parseNumberFlag,
   parsePercentFlag,
-} from './bench-flags.js';
+} from '../../app/bench/bench-flags.js';
+import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
+import { UsageError, unknownValueError } from '../../app/usage-error.js';
+import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
 
 interface Preset {
   transactions: number;

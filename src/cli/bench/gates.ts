@@ -1,8 +1,8 @@
+import { type BenchFlags, parseDurationFlag, parseNumberFlag } from '../../app/bench/bench-flags.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { BenchmarkFigures } from '../../report/benchmark/figures.js';
 import type { UnmetExpectation } from '../../run/result.js';
 import { formatThousands } from '../../support/pluralize.js';
-import { type BenchFlags, parseDurationFlag, parseNumberFlag } from './bench-flags.js';
 import { MAX_BENCH_TPS } from './build-workload.js';
 
 /** The limits that a benchmark must meet to exit with 0. */

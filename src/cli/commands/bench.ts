@@ -1,7 +1,7 @@
-import type { BenchFlags } from '../bench/bench-flags.js';
+import type { BenchFlags } from '../../app/bench/bench-flags.js';
+import { NATS_OPTION } from '../../app/run/run-one.js';
 import { BENCH_PRESETS } from '../bench/build-workload.js';
 import type { AddCommand } from '../command.js';
-import { NATS_OPTION } from '../execution/run-one.js';
 import { addExternalFlags } from '../flags/external-flags.js';
 import { CLIENT_OPTION, MIX_OPTION, NODE_OPTION, TRANSPORT_OPTION } from '../flags/program-flags.js';
 import { collectFlagValues } from '../flags/repeatable.js';
@@ -73,7 +73,7 @@ export const addBenchCommand: AddCommand = (program, console, finish) => {
     .addHelpText('after', HELP)
     .action(async (system: string, flags: BenchFlags) => {
       // Help and completion load every command, and should not load the histogram library.
-      const { runBenchmark } = await import('../bench/run-benchmark.js');
+      const { runBenchmark } = await import('../../app/bench/run-benchmark.js');
       finish(await runBenchmark(system, flags, console));
     });
 };

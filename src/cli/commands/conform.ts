@@ -2,10 +2,29 @@ import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { rulesInReportOrder } from '../../../checkers/core/violation-order.js';
-import { ensureProgramsRunnable } from '../../app/node-programs.js';
+import { compareWithBaseline, createBaseline, findNewGaps } from '../../app/conform/baseline/apply-baseline.js';
+import { type Baseline, parseBaseline } from '../../app/conform/baseline/parse-baseline.js';
+import { openConformanceScenarios, type SelectionFlags, selectScenarios } from '../../app/conform/select-scenarios.js';
+import { createSimulationGuard } from '../../app/conform/simulation-guard.js';
+import { EXIT, worstExitCode } from '../../app/exit-code.js';
+import {
+  chooseRuleToShrink,
+  parseShrinkTimeout,
+  SHRINK_TIMEOUT_OPTION,
+  type ShrinkFlags,
+  shrinkAndPrint,
+} from '../../app/explore/shrink-failures.js';
+import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
+import { parseIntegerFlag, parseJobsFlag } from '../../app/options/numbers.js';
+import { createHtmlWriter, HTML_OPTION, type HtmlFlags } from '../../app/reports/html-file.js';
+import { createOutputDirectory, ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
+import { executeRuns, type FinishedRun, MAX_PLANNED_RUNS, type PlannedRun } from '../../app/run/execute-runs.js';
+import { ensureProgramsRunnable } from '../../app/run/node-programs.js';
+import { NATS_OPTION } from '../../app/run/run-one.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
+import { createWorkerExecutor } from '../../distributed/executors/run-on-workers.js';
 import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
 import { renderBadge } from '../../report/ci/badge.js';
 import { type ConformanceRun, isInconclusive, measureCoverage } from '../../report/conformance/conformance-run.js';
@@ -28,37 +47,18 @@ import { rerunCommandOf } from '../../report/report.js';
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { VERSION } from '../../support/package-root.js';
-import { compareWithBaseline, createBaseline, findNewGaps } from '../baseline/apply-baseline.js';
-import { type Baseline, parseBaseline } from '../baseline/parse-baseline.js';
 import type { AddCommand } from '../command.js';
-import { createRunLinePrinter } from '../conform/run-lines.js';
-import { openConformanceScenarios, type SelectionFlags, selectScenarios } from '../conform/select-scenarios.js';
-import { createSimulationGuard } from '../conform/simulation-guard.js';
 import { type CliConsole, layoutFor } from '../console.js';
-import { executeRuns, type FinishedRun, MAX_PLANNED_RUNS, type PlannedRun } from '../execution/execute-runs.js';
-import { NATS_OPTION } from '../execution/run-one.js';
-import {
-  chooseRuleToShrink,
-  parseShrinkTimeout,
-  SHRINK_TIMEOUT_OPTION,
-  type ShrinkFlags,
-  shrinkAndPrint,
-} from '../execution/shrink-failures.js';
-import { EXIT, worstExitCode } from '../exit-code.js';
-import { parseIntegerFlag, parseJobsFlag } from '../flags/numbers.js';
 import { TRANSPORT_OPTION } from '../flags/program-flags.js';
+import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../flags/queue-flags.js';
 import {
   addExtraCheckerFlag,
   addRequirementFlags,
   parseRequirementFlags,
   type RequirementFlags,
 } from '../flags/requirement-flags.js';
-import { createHtmlWriter, HTML_OPTION, type HtmlFlags } from '../output/html-file.js';
-import { createOutputDirectory, ensureFileWritable, writeOutputFile } from '../output/output-paths.js';
+import { createRunLinePrinter } from '../output/conformance-lines.js';
 import { addReportFlags, ensureReportFilesWritable, type ReportFlags, writeReports } from '../output/report-files.js';
-import { shrunkFileToJson } from '../output/shrink-report.js';
-import { addWorkersFlags, parseWorkersFlags, type WorkersFlags } from '../workers/queue-flags.js';
-import { createWorkerExecutor } from '../workers/run-on-workers.js';
 
 interface Options extends WorkersFlags, ReportFlags, RequirementFlags, HtmlFlags, SelectionFlags, ShrinkFlags {
   seeds?: string;

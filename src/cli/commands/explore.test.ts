@@ -2,11 +2,11 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../../test/support/cli/run-cli.js';
+import { EXIT } from '../../app/exit-code.js';
 import { mutexLedger } from '../../catalog/mutex-ledger.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { EXIT } from '../exit-code.js';
 
 const scenario = (name: string): string => join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`);
 const folders: string[] = [];

@@ -1,8 +1,25 @@
-import { ensureProgramsRunnable } from '../../app/node-programs.js';
+import { EXIT } from '../../app/exit-code.js';
+import { concludeExploration } from '../../app/explore/exploration-outcome.js';
+import { type ExploreReport, formatExploreJson, formatExploreReport } from '../../app/explore/explore-report.js';
+import {
+  chooseExploreHost,
+  DEFAULT_EXPLORE_SEEDS,
+  type ExploreFlags,
+  toRunFlags,
+  validateShrinkFlags,
+} from '../../app/explore/seed-selection.js';
+import { chooseRuleToShrink, SHRINK_TIMEOUT_OPTION, shrinkAndPrint } from '../../app/explore/shrink-failures.js';
+import { asPathArgument } from '../../app/options/command-line.js';
+import { createHtmlWriter, type HtmlWriter } from '../../app/reports/html-file.js';
+import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
+import { ensureProgramsRunnable } from '../../app/run/node-programs.js';
+import { rerunArguments, runAndReport } from '../../app/run/run-one.js';
+import { createScenarioOverride } from '../../app/run/scenario-overrides.js';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
-import { createScenarioOverride } from '../../app/scenario-overrides.js';
 import { UsageError } from '../../app/usage-error.js';
 import { fileSystemErrorMessage } from '../../app/write-errors.js';
+import { obtainExploration } from '../../distributed/executors/distribute-search.js';
+import { saveWorkerHistory } from '../../distributed/executors/worker-failures.js';
 import type { Exploration } from '../../explore/exploration.js';
 import type { ExplorationOutcome } from '../../explore/outcome.js';
 import { listViolatedRules } from '../../explore/tally.js';
@@ -11,28 +28,11 @@ import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
-import { rerunArguments, runAndReport } from '../execution/run-one.js';
-import { chooseRuleToShrink, SHRINK_TIMEOUT_OPTION, shrinkAndPrint } from '../execution/shrink-failures.js';
-import { EXIT } from '../exit-code.js';
-import { concludeExploration } from '../explore/exploration-outcome.js';
-import {
-  chooseExploreHost,
-  DEFAULT_EXPLORE_SEEDS,
-  type ExploreFlags,
-  toRunFlags,
-  validateShrinkFlags,
-} from '../explore/explore-flags.js';
-import { obtainExploration } from '../explore/run-exploration.js';
 import { CLIENT_OPTION, MIX_OPTION, NODE_OPTION, TRANSPORT_OPTION } from '../flags/program-flags.js';
+import { addWorkersFlags } from '../flags/queue-flags.js';
 import { addRequirementFlags } from '../flags/requirement-flags.js';
-import { asPathArgument } from '../output/command-line.js';
 import { buildExploreOverview } from '../output/explore-overview.js';
-import { type ExploreReport, formatExploreJson, formatExploreReport } from '../output/explore-report.js';
-import { createHtmlWriter, type HtmlWriter } from '../output/html-file.js';
-import { ensureDirectoryWritable } from '../output/output-paths.js';
 import { JSON_OPTION } from '../output/report-files.js';
-import { addWorkersFlags } from '../workers/queue-flags.js';
-import { saveWorkerHistory } from '../workers/worker-failures.js';
 
 /** `touchstone explore`. */
 export const addExploreCommand: AddCommand = (program, console, finish) => {

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
-import { createOutputDirectory } from '../output/output-paths.js';
 
 /** The starter files and commands for one language. */
 interface Language {

@@ -1,6 +1,8 @@
 import { createInterface } from 'node:readline';
-import { joinRun } from '../../app/join-run.js';
-import { ensureNodeCommandRunnable } from '../../app/node-programs.js';
+import { EXIT } from '../../app/exit-code.js';
+import { ensureDirectoryWritable } from '../../app/reports/output-paths.js';
+import { joinRun } from '../../app/run/join-run.js';
+import { ensureNodeCommandRunnable } from '../../app/run/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -8,8 +10,6 @@ import { JoinRefusedError } from '../../hosts/process/join/ticket.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import { EXIT } from '../exit-code.js';
-import { ensureDirectoryWritable } from '../output/output-paths.js';
 
 interface JoinFlags {
   node?: string;

@@ -1,6 +1,12 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { chooseHost } from '../../app/host-choice.js';
+import { EXIT } from '../../app/exit-code.js';
+import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { HTML_OPTION } from '../../app/reports/html-file.js';
+import { createOutputDirectory, writeOutputFile } from '../../app/reports/output-paths.js';
+import { type FinishedRun, MAX_PLANNED_RUNS } from '../../app/run/execute-runs.js';
+import { chooseHost } from '../../app/run/host-choice.js';
+import type { RunFlags } from '../../app/run/run-one.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -8,18 +14,12 @@ import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import { type FinishedRun, MAX_PLANNED_RUNS } from '../execution/execute-runs.js';
-import { runScenarios } from '../execution/run-all.js';
-import type { RunFlags } from '../execution/run-one.js';
-import { EXIT } from '../exit-code.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
 import { parseBinFlag } from '../maelstrom/node-flags.js';
 import { printRequestedLogs } from '../maelstrom/print-logs.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../maelstrom/test-flags.js';
 import { buildMaelstromScenario } from '../maelstrom/test-scenario.js';
-import { HTML_OPTION } from '../output/html-file.js';
-import { createOutputDirectory, writeOutputFile } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable } from '../output/report-files.js';
+import { runScenarios } from '../output/run-results.js';
 
 type Flags = MaelstromFlags & Omit<RunFlags, 'node'> & { printScenario?: boolean };
 

@@ -1,4 +1,13 @@
+import { EXIT, exitCodeOf } from '../../app/exit-code.js';
+import { excerptDifference } from '../../app/explore/early-stop.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import {
+  describeMissingPrograms,
+  type RecordedRun,
+  replayWithPrograms,
+  runsSystemCommand,
+} from '../../app/run/replay-with-programs.js';
+import type { RunFlags } from '../../app/run/run-one.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { type ReplayResult, replayRecordedRun } from '../../explore/replay/replay.js';
@@ -11,17 +20,8 @@ import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
-import {
-  describeMissingPrograms,
-  type RecordedRun,
-  replayWithPrograms,
-  runsSystemCommand,
-} from '../execution/replay-with-programs.js';
-import type { RunFlags } from '../execution/run-one.js';
-import { EXIT, exitCodeOf } from '../exit-code.js';
 import { TRANSPORT_OPTION } from '../flags/program-flags.js';
 import { addRequirementFlags, formatRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';
-import { excerptDifference } from '../output/early-stop.js';
 import { addReportFlags, ensureReportFilesWritable, writeReports } from '../output/report-files.js';
 import { runScenarioFiles } from './run.js';
 

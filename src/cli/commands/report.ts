@@ -2,6 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Option } from 'commander';
 import type { CheckSelection } from '../../app/check-selection.js';
+import { EXIT } from '../../app/exit-code.js';
+import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { writeHtmlReport } from '../../app/reports/html-file.js';
+import { ensureFileReplaceable, ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
@@ -11,10 +15,9 @@ import { numberViolations } from '../../report/violations.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
 import { areSubmissions } from '../assignment/check-submissions.js';
+import { checkAllInputs, checkInput } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import { checkAllInputs, checkInput } from '../execution/check-all.js';
-import { EXIT } from '../exit-code.js';
 import { printImportWarnings, readLogWithFlags, validateCheckFlags, warnIgnoredFlags } from '../flags/check-flags.js';
 import {
   addCheckCommandFlags,
@@ -23,10 +26,7 @@ import {
   parseCheckCommandFlags,
   resolveCheckInputs,
 } from '../flags/check-inputs.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
 import { writeCertificate } from '../output/certificate-file.js';
-import { writeHtmlReport } from '../output/html-file.js';
-import { ensureFileReplaceable, ensureFileWritable, writeOutputFile } from '../output/output-paths.js';
 import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
 
 interface Options extends CheckCommandFlags {

@@ -1,3 +1,5 @@
+import { EXIT } from '../../app/exit-code.js';
+import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatReshardPlan } from '../../reshard/format.js';
@@ -5,8 +7,6 @@ import { planResharding } from '../../reshard/plan.js';
 import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW, maxClusterSize } from '../../reshard/problem.js';
 import { formatThousands } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
-import { EXIT } from '../exit-code.js';
-import { parseImbalanceFlag, parseIntegerFlag } from '../flags/numbers.js';
 import { DEFAULT_INPUT_ITEMS } from '../reshard/input-problem.js';
 import { readReshardProblem } from '../reshard/read-problem.js';
 

@@ -1,6 +1,12 @@
 import { resolve } from 'node:path';
-import { chooseHost, externalNodesOf } from '../../app/host-choice.js';
-import { ensureProgramsRunnable } from '../../app/node-programs.js';
+import { parseJobsFlag } from '../../app/options/numbers.js';
+import { HTML_OPTION } from '../../app/reports/html-file.js';
+import { createOutputDirectory } from '../../app/reports/output-paths.js';
+import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
+import type { PlannedRun } from '../../app/run/execute-runs.js';
+import { chooseHost, externalNodesOf } from '../../app/run/host-choice.js';
+import { ensureProgramsRunnable } from '../../app/run/node-programs.js';
+import { NATS_OPTION, parseOverrideFlags, type RunFlags } from '../../app/run/run-one.js';
 import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -13,17 +19,11 @@ import { INPUT_CONFIG_OPTION } from '../assignment/input-settings.js';
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import type { PlannedRun } from '../execution/execute-runs.js';
-import { runScenarios } from '../execution/run-all.js';
-import { NATS_OPTION, parseOverrideFlags, type RunFlags } from '../execution/run-one.js';
 import { addExternalFlags, ensureSingleExternalRun } from '../flags/external-flags.js';
-import { parseJobsFlag } from '../flags/numbers.js';
 import { CLIENT_OPTION, MIX_OPTION, NODE_OPTION, TRANSPORT_OPTION } from '../flags/program-flags.js';
 import { addExtraCheckerFlag, addRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';
-import { HTML_OPTION } from '../output/html-file.js';
-import { createOutputDirectory } from '../output/output-paths.js';
 import { addReportFlags, ensureReportFilesWritable, writeReports } from '../output/report-files.js';
-import { buildUnreadableReport } from '../output/unreadable-report.js';
+import { runScenarios } from '../output/run-results.js';
 
 /** `touchstone run`. */
 export const addRunCommand: AddCommand = (program, console, finish) => {

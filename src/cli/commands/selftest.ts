@@ -1,7 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CheckSelection, selectChecks } from '../../app/check-selection.js';
+import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { detectLogFormat } from '../../history/import/formats.js';
@@ -16,11 +19,8 @@ import { didYouMean } from '../../support/did-you-mean.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
-import { EXIT } from '../exit-code.js';
 import { type CheckFlags, formatCheckFlags, parseCheckFlags, validateCheckFlags } from '../flags/check-flags.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
 import { formatRequirementFlags, type RequirementFlags } from '../flags/requirement-flags.js';
-import { createOutputDirectory } from '../output/output-paths.js';
 import { JSON_OPTION } from '../output/report-files.js';
 import {
   formatMutantCatalog,

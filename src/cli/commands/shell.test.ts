@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipedInput, runCli } from '../../../test/support/cli/run-cli.js';
+import { EXIT } from '../../app/exit-code.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
-import { EXIT } from '../exit-code.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'shell-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,10 +1,10 @@
+import { HTML_OPTION } from '../../app/reports/html-file.js';
+import { NATS_OPTION } from '../../app/run/run-one.js';
 import type { AddCommand } from '../command.js';
-import { NATS_OPTION } from '../execution/run-one.js';
 import { addExternalFlags } from '../flags/external-flags.js';
 import { CLIENT_OPTION, MIX_OPTION, NODE_OPTION, TRANSPORT_OPTION } from '../flags/program-flags.js';
 import { collectFlagValues } from '../flags/repeatable.js';
 import { addExtraCheckerFlag, addRequirementFlags } from '../flags/requirement-flags.js';
-import { HTML_OPTION } from '../output/html-file.js';
 import { addReportFlags } from '../output/report-files.js';
 import type { ShellFlags } from '../shell/cluster-plan.js';
 import { runShell } from '../shell/run-shell.js';

@@ -1,5 +1,6 @@
 import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { parseEventRange, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
@@ -27,7 +28,6 @@ import {
   readLogWithFlags,
   validateCheckFlags,
 } from '../flags/check-flags.js';
-import { parseEventRange, parseIntegerFlag } from '../flags/numbers.js';
 
 interface ShowFlags extends CheckFlags {
   events?: string;

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { LEVEL_ALIASES, levelImplies } from '../../../checkers/serializability/levels.js';
+import { EXIT } from '../../app/exit-code.js';
 import { importOptionsOf } from '../../app/import-options.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { Certificate, LinearizationCertificate } from '../../history/certificate.js';
@@ -17,7 +18,6 @@ import { findLinearizationFlaw } from '../../verify/linearization/verify.js';
 import { findCertificateFlaw } from '../../verify/verify.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
-import { EXIT } from '../exit-code.js';
 import {
   CHECK_OPTIONS,
   type CheckFlags,

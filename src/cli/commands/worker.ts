@@ -1,5 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { availableParallelism, hostname } from 'node:os';
+import { EXIT } from '../../app/exit-code.js';
+import { parseJobsFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { checkWorkerPrograms, type WorkerPrograms } from '../../distributed/job/admit-job.js';
 import { connectToQueue, type QueueConnection } from '../../distributed/queue/connection.js';
@@ -11,12 +13,10 @@ import { runQueueWorker } from '../../distributed/queue/queue-worker.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, createProgressLine } from '../console.js';
-import { EXIT } from '../exit-code.js';
-import { parseJobsFlag } from '../flags/numbers.js';
+import { addQueueLoginFlags, type QueueLoginFlags, takeQueueAddress } from '../flags/queue-flags.js';
 import { collectFlagValues } from '../flags/repeatable.js';
 import { JOB_KINDS } from '../workers/job-kinds.js';
 import { createNotifier } from '../workers/notices.js';
-import { addQueueLoginFlags, type QueueLoginFlags, takeQueueAddress } from '../workers/queue-flags.js';
 
 interface WorkerFlags extends WorkerPrograms, QueueLoginFlags {
   jobs?: string;

@@ -3,6 +3,7 @@ import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '..
 import { importUserModule, isModulePath, loadCheckers } from '../../app/checker-files.js';
 import { adaptCustomModel } from '../../app/custom-model.js';
 import { formatStartFlags, importOptionsOf, validateLogSettings } from '../../app/import-options.js';
+import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
@@ -12,7 +13,6 @@ import { escapeTerminal } from '../../report/escape.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
 import type { CliConsole } from '../console.js';
-import { parseIntegerFlag } from './numbers.js';
 import { parseRequirementFlags, type RequirementFlags } from './requirement-flags.js';
 
 /** The flags that select checks and describe an imported log. */

@@ -1,5 +1,6 @@
 import type { Command, Option } from 'commander';
 import type { CheckSelection } from '../../app/check-selection.js';
+import type { HtmlFlags } from '../../app/reports/html-file.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { findLogs } from '../../history/import/store.js';
@@ -15,7 +16,6 @@ import {
   wantsAssignmentOutput,
 } from '../assignment/read-output.js';
 import type { CliConsole } from '../console.js';
-import type { HtmlFlags } from '../output/html-file.js';
 import { addReportFlags, type ReportFlags } from '../output/report-files.js';
 import {
   CHECK_OPTIONS,

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { ID_PATTERN } from '../../history/event.js';
 import { findMissingScript, whyNotRunnable } from '../../hosts/process/executable-check.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
 import type { MaelstromFlags } from './test-flags.js';
 
 const DEFAULT_NODE_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { FinishedRun } from '../../app/run/execute-runs.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatTimestamp } from '../../report/format.js';
 import type { CliConsole } from '../console.js';
-import type { FinishedRun } from '../execution/execute-runs.js';
 import type { MaelstromFlags } from './test-flags.js';
 
 /** Prints what the `--log-` flags ask for. They read the run's folder afterwards, so they do not slow the nodes down. */

@@ -1,10 +1,10 @@
+import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { formatScenarioDuration, type ScenarioFields } from '../../explore/shrink/candidate.js';
 import { FAULTS } from '../../faults/registry.js';
 import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
 import { CONSISTENCY_MODELS } from '../../systems/maelstrom/consistency-models.js';
-import { parseIntegerFlag } from '../flags/numbers.js';
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';
 

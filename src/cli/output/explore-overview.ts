@@ -1,8 +1,3 @@
-import type { ExplorationOutcome } from '../../explore/outcome.js';
-import { listViolatedRules, type SeedFinding } from '../../explore/tally.js';
-import type { OverviewEntry, OverviewRow } from '../../report/html/overview-entry.js';
-import type { Overview, OverviewGroup } from '../../report/html/overview-groups.js';
-import { pluralize } from '../../support/pluralize.js';
 import {
   type ExploreReport,
   formatExploreCoverage,
@@ -12,8 +7,13 @@ import {
   rerunRangeCommand,
   rerunSeedCommand,
   sortByRunCount,
-} from './explore-report.js';
-import { formatShrunkFile } from './shrink-report.js';
+} from '../../app/explore/explore-report.js';
+import { formatShrunkFile } from '../../app/explore/shrink-report.js';
+import type { ExplorationOutcome } from '../../explore/outcome.js';
+import { listViolatedRules, type SeedFinding } from '../../explore/tally.js';
+import type { OverviewEntry, OverviewRow } from '../../report/html/overview-entry.js';
+import type { Overview, OverviewGroup } from '../../report/html/overview-groups.js';
+import { pluralize } from '../../support/pluralize.js';
 
 const HEADLINE_KINDS: Record<ExplorationOutcome['kind'], Overview['kind']> = {
   'as expected': 'pass',

@@ -1,8 +1,8 @@
+import { formatCommandLine } from '../../app/options/command-line.js';
 import type { JoinEvent } from '../../hosts/process/join/external-nodes.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { redactUrls } from '../../support/redact.js';
 import type { CliConsole, ProgressLine } from '../console.js';
-import { formatCommandLine } from './command-line.js';
 
 /** Returns the `onJoin` callback of a run. It writes to standard error, and is the only place that shows tickets. */
 export function createJoinPrinter(console: CliConsole, progress?: ProgressLine): (event: JoinEvent) => void {

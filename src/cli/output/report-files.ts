@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { renderGithubAnnotations } from '../../report/ci/github.js';
 import { renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
@@ -9,7 +10,6 @@ import { renderJsonReport } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
 import { VERSION } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
-import { ensureFileWritable, writeOutputFile } from './output-paths.js';
 
 /** The output flags of every command that produces reports. */
 export interface ReportFlags {

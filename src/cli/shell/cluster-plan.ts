@@ -1,5 +1,7 @@
-import { chooseHost, externalNodesOf, type HostChoice } from '../../app/host-choice.js';
-import { ensureProgramsRunnable } from '../../app/node-programs.js';
+import { applyClusterFlags, type ClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
+import { chooseHost, externalNodesOf, type HostChoice } from '../../app/run/host-choice.js';
+import { ensureProgramsRunnable } from '../../app/run/node-programs.js';
+import { parseOverrideFlags, type RunFlags } from '../../app/run/run-one.js';
 import { parseLiveScenario } from '../../run/live/live-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -8,8 +10,6 @@ import type { ClusterSetup } from '../../system-api/assignment.js';
 import type { Prompt } from '../../system-api/prompt.js';
 import type { System } from '../../system-api/system.js';
 import type { CliConsole } from '../console.js';
-import { parseOverrideFlags, type RunFlags } from '../execution/run-one.js';
-import { applyClusterFlags, type ClusterFlags, flagProblemError } from '../flags/cluster-flags.js';
 
 export type ShellFlags = RunFlags & ClusterFlags;
 

@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { makeDirectories } from '../../app/make-directories.js';
+import { makeDirectories } from '../../app/reports/make-directories.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { CliConsole } from '../console.js';
 

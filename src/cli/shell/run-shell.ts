@@ -1,13 +1,13 @@
+import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
+import { createHtmlWriter } from '../../app/reports/html-file.js';
+import { createOutputDirectory, ensureFileWritable } from '../../app/reports/output-paths.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { readTextArgument } from '../assignment/read-text.js';
 import type { CliConsole } from '../console.js';
-import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { parseRequirementFlags } from '../flags/requirement-flags.js';
-import { createHtmlWriter } from '../output/html-file.js';
-import { createOutputDirectory, ensureFileWritable } from '../output/output-paths.js';
 import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
 import type { CheckedCluster } from './cluster.js';
 import { type ClusterPlan, initialSetup, planCluster, type ShellFlags } from './cluster-plan.js';

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { createScenarioOverride, type RunOverrides } from '../../app/scenario-overrides.js';
+import { createScenarioOverride, type RunOverrides } from '../../app/run/scenario-overrides.js';
 import { discardPooledProcesses } from '../../hosts/sim/lockstep/pool.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate.js';

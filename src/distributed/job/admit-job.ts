@@ -1,4 +1,4 @@
-import { ensureNodeCommandRunnable } from '../../app/node-programs.js';
+import { ensureNodeCommandRunnable } from '../../app/run/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { SYSTEMS } from '../../catalog/registry.js';

@@ -1,4 +1,4 @@
-import { chooseRuleToShrink } from '../../../src/cli/execution/shrink-failures.js';
+import { chooseRuleToShrink } from '../../../src/app/explore/shrink-failures.js';
 import { shrinkToFile } from '../../../src/explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedTally, tallyRun } from '../../../src/explore/tally.js';
 import { openScenario } from '../../../src/run/open-scenario.js';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { EXIT } from '../../../src/cli/exit-code.js';
+import { EXIT } from '../../../src/app/exit-code.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 

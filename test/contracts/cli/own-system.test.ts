@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { check, run } from '../../../src/api/exports.js';
-import { EXIT } from '../../../src/cli/exit-code.js';
+import { EXIT } from '../../../src/app/exit-code.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { killCliProcesses, startCliProcess, waitForTicket } from '../../support/cli/cli-process.js';
 import { pipedInput, runCli } from '../../support/cli/run-cli.js';

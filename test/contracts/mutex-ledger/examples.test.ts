@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { HostChoice } from '../../../src/app/host-choice.js';
+import type { HostChoice } from '../../../src/app/run/host-choice.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
 import { withNodeCommand } from '../../../src/scenario/overrides.js';

@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { assignmentInputToScenario } from '../../../src/app/live/input-scenario.js';
 import { withAccountLetters } from '../../../src/assignments/cluster-bank/bank-layout.js';
 import { paxosBank } from '../../../src/catalog/paxos-bank.js';
 import { shardBank } from '../../../src/catalog/shard-bank.js';
-import { assignmentInputToScenario } from '../../../src/cli/assignment/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { parseScenario } from '../../../src/scenario/parse.js';
 import { checkAssignmentOutput, simulateAssignmentOutput } from '../../campaigns/outputs.js';

@@ -1,5 +1,5 @@
+import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
 import { shardBank } from '../../../src/catalog/shard-bank.js';
-import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/cli/assignment/input-scenario.js';
 import { RECORDED_SCENARIO_CONTEXT, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
 import { parseScenario } from '../../../src/scenario/parse.js';

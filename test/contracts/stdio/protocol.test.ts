@@ -1,6 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { EXIT } from '../../../src/cli/exit-code.js';
+import { EXIT } from '../../../src/app/exit-code.js';
 import { openScenario } from '../../../src/run/open-scenario.js';
 import { runScenario } from '../../../src/run/run.js';
 import { runInSimulation } from '../../../src/run/simulate.js';

@@ -1,6 +1,6 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { findIncompleteReply, unreadablePublicationsOf } from '../../../checkers/protocol/checker.js';
-import { buildRunReport } from '../../../src/app/run-report.js';
+import { buildRunReport } from '../../../src/app/run/run-report.js';
 import { SYSTEMS } from '../../../src/catalog/registry.js';
 import type { Body } from '../../../src/node-api/message.js';
 import type { NodeContext, NodeProgram } from '../../../src/node-api/program.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/cli/assignment/input-scenario.js';
+import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
 import { runTwice } from '../../../src/explore/determinism.js';
 import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';

@@ -1,6 +1,6 @@
+import { parseDurationFlag } from '../../../app/bench/bench-flags.js';
+import { parseMapFlag } from '../../../app/options/cluster-settings.js';
 import { UsageError } from '../../../app/usage-error.js';
-import { parseDurationFlag } from '../../bench/bench-flags.js';
-import { parseMapFlag } from '../../flags/cluster-flags.js';
 import type { StartedFault } from '../cluster.js';
 import type { ShellSession } from '../session.js';
 import { type NamedNodes, parseNodeArguments, parsePartitionArguments } from './node-arguments.js';

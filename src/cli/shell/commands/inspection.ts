@@ -1,12 +1,12 @@
 import { dirname, join } from 'node:path';
-import { describeHostChoice } from '../../../app/host-choice.js';
+import { writeHtmlReport } from '../../../app/reports/html-file.js';
+import { ensureFileReplaceable } from '../../../app/reports/output-paths.js';
+import { describeHostChoice } from '../../../app/run/host-choice.js';
 import { UsageError, unknownValueError } from '../../../app/usage-error.js';
 import { quoteShellWord } from '../../../report/escape.js';
 import { HTML_DOCUMENT_START } from '../../../report/html/document.js';
 import { formatHeadline, renderTerminalReport } from '../../../report/terminal/terminal-report.js';
 import { pluralize } from '../../../support/pluralize.js';
-import { writeHtmlReport } from '../../output/html-file.js';
-import { ensureFileReplaceable } from '../../output/output-paths.js';
 import type { ShellCluster } from '../cluster.js';
 import { SAVED_SCENARIO_START } from '../saved-scenario.js';
 import type { ShellSession } from '../session.js';

@@ -1,0 +1,30 @@
+import { sampleReport, sampleVerdict } from '../../../../test/support/report/sample-report.js';
+import type { ConformanceRun } from '../../../report/conformance/conformance-run.js';
+import type { Report } from '../../../report/report.js';
+import { compareWithBaseline, listGaps } from './apply-baseline.js';
+import { parseBaseline } from './parse-baseline.js';
+
+const FAILED = { ...sampleReport(), file: 'scenarios/mutex-ledger/reference-who-comes-first.yaml', unmet: [] };
+const UNDECIDED = { verdict: 'unknown' as const, checks: [sampleVerdict('unknown')] };
+const runOf = (changes: Partial<Report> = {}): ConformanceRun => ({ number: 1, report: { ...FAILED, ...changes } });
+
+test("identifies a gap by the scenario's file name and the rule or outcome", () => {
+  expect(listGaps([runOf(), runOf(), runOf(UNDECIDED)])).toEqual([
+    'reference-who-comes-first: mutual-exclusion/safety',
+    'reference-who-comes-first: unknown',
+  ]);
+});
+
+test.each([
+  ['a listed failure', runOf(), 0],
+  ['a listed problem in a newer scenario', runOf({ file: 'reference-new.yaml' }), 0],
+  ['another problem in a newer scenario', runOf({ ...UNDECIDED, file: 'reference-new.yaml' }), 1],
+  ['a listed problem in another old scenario', runOf({ file: 'reference-contention.yaml' }), 1],
+  ['a broken run that is listed', runOf({ ...UNDECIDED, broken: 'no broker' }), 4],
+  ['a listed failure in a run that then broke', runOf({ broken: 'the broker died' }), 4],
+  ['a listed failure in an interrupted run', { ...runOf({ broken: 'interrupted' }), interrupted: true }, 130],
+])('compares %s with an old baseline', (_, run, code) => {
+  const text = 'two at once: broken\ntwo at once: mutual-exclusion/safety\n';
+  const baseline = parseBaseline(text, 'mutex-ledger', ['reference-contention', 'reference-new']);
+  expect(compareWithBaseline(baseline, [run], () => {})).toBe(code);
+});

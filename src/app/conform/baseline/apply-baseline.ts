@@ -1,0 +1,86 @@
+import { violatedRules } from '../../../../checkers/core/expected-verdict.js';
+import { type ConformanceRun, isInconclusive, scenarioNameOf } from '../../../report/conformance/conformance-run.js';
+import type { ConformanceSummary } from '../../../report/conformance/summary.js';
+import { escapeTerminal } from '../../../report/escape.js';
+import { deriveReportOutcome } from '../../../report/outcome.js';
+import { pluralize } from '../../../support/pluralize.js';
+import { EXIT, worstExitCode } from '../../exit-code.js';
+import { writeOutputFile } from '../../reports/output-paths.js';
+import type { Baseline } from './parse-baseline.js';
+
+/**
+ * Lists what did not pass as `SCENARIO: RULE`, or `SCENARIO: OUTCOME` if no rule was violated. These are the lines of a
+ * baseline file, so they contain nothing that varies between runs. An inconclusive run says nothing about the node.
+ */
+export function listGaps(runs: readonly ConformanceRun[]): string[] {
+  const gaps = runs.flatMap((run) => {
+    const { report } = run;
+    if (report.asExpected || isInconclusive(run)) return [];
+    const problems = report.verdict === 'fail' ? violatedRules(report.checks) : [deriveReportOutcome(report).kind];
+    return problems.map((problem) => `${scenarioNameOf(report.file!)}: ${problem}`);
+  });
+  return [...new Set(gaps)].sort();
+}
+
+/** Returns the gaps of these runs that the baseline does not excuse. */
+export function findNewGaps(runs: readonly ConformanceRun[], { listed, inherited }: Baseline): string[] {
+  return listGaps(runs).filter((gap) => !listed.has(gap) && !inherited.has(gap));
+}
+
+/** Returns an exit code that counts only new gaps and inconclusive runs. */
+export function compareWithBaseline(
+  baseline: Baseline,
+  runs: readonly ConformanceRun[],
+  print: (text: string) => void,
+): number {
+  const [gaps, newGaps] = [listGaps(runs), findNewGaps(runs, baseline)];
+  for (const gap of gaps.filter((one) => !baseline.listed.has(one))) {
+    const label = newGaps.includes(gap) ? 'not in the baseline' : 'known problem in a scenario newer than the baseline';
+    print(`${label}: ${escapeTerminal(gap)}\n`);
+  }
+  const excused = gaps.length - newGaps.length;
+  if (excused > 0) print(`The baseline excuses ${pluralize(excused, 'known failure')}.\n`);
+  const codes = inconclusiveExitCodes(runs);
+  if (codes.length > 0) print(`${pluralize(codes.length, 'run')} did not complete. A baseline never excuses that.\n`);
+  return worstExitCode([...codes, newGaps.length === 0 ? EXIT.asExpected : EXIT.notAsExpected]);
+}
+
+/**
+ * Writes the current gaps to a new baseline file and returns the exit code. If a planned run is missing or inconclusive,
+ * nothing is written, because its gaps would later be mistaken for regressions.
+ */
+export function createBaseline(
+  file: string,
+  runs: readonly ConformanceRun[],
+  { notRun }: ConformanceSummary,
+  interrupted: boolean,
+  print: (text: string) => void,
+): number {
+  const refuse = (why: string, code: number): number => {
+    print(`Did not write the baseline ${escapeTerminal(file)}: ${why}.\n`);
+    return code;
+  };
+  const countSkipped = (reason: string) => notRun.filter((entry) => entry.reason === reason).length;
+  if (interrupted) return refuse('the test was interrupted', EXIT.interrupted);
+  const codes = inconclusiveExitCodes(runs);
+  if (codes.length > 0) return refuse(`${pluralize(codes.length, 'run')} did not complete`, worstExitCode(codes));
+  if (countSkipped('fail-fast') > 0)
+    return refuse('--fail-fast skipped some runs. Run once without it', EXIT.notAsExpected);
+  if (['hang', 'nondeterministic'].some((reason) => countSkipped(reason) > 0))
+    return refuse('the test stopped early', EXIT.broken);
+  const gaps = listGaps(runs);
+  writeOutputFile('--baseline', file, gaps.map((gap) => `${gap}\n`).join(''));
+  print(
+    `Wrote ${pluralize(gaps.length, 'known failure')} to ${escapeTerminal(file)}. From now on, only new failures count.\n`,
+  );
+  const omitted = countSkipped('first');
+  if (omitted > 0) print(`The baseline does not cover the ${pluralize(omitted, 'scenario')} that --first left out.\n`);
+  return EXIT.asExpected;
+}
+
+function inconclusiveExitCodes(runs: readonly ConformanceRun[]): number[] {
+  return runs.filter(isInconclusive).map(({ report, interrupted }) => {
+    if (interrupted === true) return EXIT.interrupted;
+    return report.isUnreadable === true ? EXIT.badInput : EXIT.broken;
+  });
+}

@@ -1,0 +1,29 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { LEGACY_SCENARIO_TITLES } from './legacy-titles.js';
+import { parseBaseline } from './parse-baseline.js';
+
+const LEGACY = Object.entries(LEGACY_SCENARIO_TITLES).flatMap(([system, titles]) =>
+  Object.entries(titles).map(([name, title]) => ({ system, name, title })),
+);
+
+test('translates every old title to the name of a scenario file that exists', () => {
+  for (const { system, name, title } of LEGACY) {
+    expect(parseBaseline(`${title}: protocol/died\r\n`, system, []).listed).toContain(`${name}: protocol/died`);
+    expect([name, existsSync(join(PACKAGE_ROOT, 'scenarios', system, `${name}.yaml`))]).toEqual([name, true]);
+  }
+});
+
+test('keeps lines that already use file names', () => {
+  const baseline = parseBaseline('reference-contention: unknown\n', 'mutex-ledger', ['reference-new']);
+  expect(baseline.listed).toContain('reference-contention: unknown');
+  expect(baseline.inherited).toEqual(new Set());
+});
+
+test('applies the problems of an old baseline to the scenarios added since, and only to those', () => {
+  const scenarios = ['reference-who-comes-first', 'reference-contention', 'reference-new'];
+  expect(parseBaseline('two at once: exactly-once/lost\n', 'mutex-ledger', scenarios).inherited).toEqual(
+    new Set(['reference-new: exactly-once/lost']),
+  );
+});

@@ -1,0 +1,96 @@
+import { readFileSync } from 'node:fs';
+import {
+  describeChangedFile,
+  describeUnrepeatedFailure,
+  MACHINE_HINT,
+} from '../../distributed/executors/worker-failures.js';
+import { watchJobFiles } from '../../distributed/job/file-changes.js';
+import { repeatIfDue, repeatThoroughly } from '../../explore/determinism.js';
+import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../explore/tally.js';
+import { type EarlyStop, tryFirstSeed } from '../../explore/try-seeds.js';
+import { hasUserPrograms } from '../../explore/user-programs.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
+import { rerunCommandOf } from '../../report/report.js';
+import { EXIT, exitCodeOf } from '../exit-code.js';
+import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';
+import { tallyReport } from '../explore/tally-report.js';
+import { buildUnreadableReport } from '../reports/unreadable-report.js';
+import type { FinishedRun, PlannedRun } from '../run/execute-runs.js';
+
+/** Applies `explore`'s rules for repeating runs and for stopping early to the runs of `conform`. */
+export interface SimulationGuard {
+  /** Repeats the run if that is due. A run that its seed does not reproduce is returned as broken, with a `stop`. */
+  review(run: FinishedRun): FinishedRun;
+  /** Returns the first reason to stop. */
+  stopReason(): EarlyStop['reason'] | 'workers' | undefined;
+  /** Explains that reason to the user, or returns undefined if there is none. */
+  explain(): string | undefined;
+}
+
+export function createSimulationGuard(planned: readonly PlannedRun[], isOnWorkers = false): SimulationGuard {
+  let firstStopped: FinishedRun | undefined;
+  /** What to do if the first stop is due to a difference between a worker and this machine. */
+  let machineAdvice: string | undefined;
+  const earlier = createSeedTally();
+  const findChangedFile = watchJobFiles(isOnWorkers ? planned.map(({ scenario }) => scenario) : []);
+
+  function checkDeterminism(run: FinishedRun): FinishedRun {
+    const { index, report } = run;
+    const { scenario, hostChoice } = planned[index]!;
+    if (hostChoice.kind !== 'sim' || !hasUserPrograms(scenario) || report.history === undefined) return run;
+    const history = readFileSync(report.history);
+    const tally = tallyReport(report);
+    const occurrences = countEarlierOccurrences(tally, earlier);
+    mergeTally(earlier, tally);
+    const divergence =
+      index === 0 ? repeatThoroughly(scenario, history) : repeatIfDue(scenario, history, index, occurrences);
+    if (divergence === undefined) return run;
+    const stop: EarlyStop = { seed: scenario.seed, reason: 'nondeterministic', divergence };
+    const broken = { ...report, asExpected: false, broken: describeEarlyStop(stop) };
+    return { ...run, report: broken, code: exitCodeOf(broken), stop, coverage: undefined };
+  }
+
+  /** A worker's run has no verdict if its stop does not occur when all runs of the seed are on this machine. */
+  function checkMachine(run: FinishedRun, reviewed: FinishedRun): FinishedRun {
+    const { index, report, worker } = run;
+    const { stop } = reviewed;
+    if (worker === undefined || stop === undefined || stop.reason === 'hang') return reviewed;
+    const file = findChangedFile();
+    if (file === undefined && tryFirstSeed(planned[index]!.scenario).stop?.reason === stop.reason) return reviewed;
+    const { scenario, system, seed, where, history, program, again } = report;
+    const difference = report.asExpected
+      ? `seed ${seed} runs differently on worker ${worker} than on this machine`
+      : describeUnrepeatedFailure(worker, { seed, cause: deriveReportOutcome(report).summary });
+    machineAdvice = file === undefined ? MACHINE_HINT : 'Run the command again.';
+    const broken = buildUnreadableReport(report.file!, file === undefined ? difference : describeChangedFile(file), {
+      ...{ scenario: scenario!, system, seed, where, program, again, isUnreadable: false },
+      ...(history !== undefined && { history }),
+    });
+    return { ...reviewed, report: broken, code: EXIT.broken };
+  }
+
+  return {
+    review(finished) {
+      // An interrupted run may be cut short, so it would differ from its repetition.
+      if (firstStopped !== undefined || finished.code === EXIT.interrupted) return finished;
+      const run = checkMachine(finished, finished.stop === undefined ? checkDeterminism(finished) : finished);
+      if (run.stop !== undefined) firstStopped = run;
+      return run;
+    },
+    stopReason: () => (machineAdvice === undefined ? firstStopped?.stop?.reason : 'workers'),
+    explain() {
+      if (firstStopped?.stop === undefined) return undefined;
+      const { index, report, stop } = firstStopped;
+      if (machineAdvice !== undefined) {
+        const history = report.history === undefined ? [] : [`The worker's history is in ${report.history}.`];
+        return [`Fix next: ${report.broken}.`, machineAdvice, ...history].map(escapeTerminal).join('\n');
+      }
+      const details =
+        stop.reason === 'nondeterministic'
+          ? formatDivergence(planned[index]!.scenario, stop.divergence)
+          : stop.message.split('\n').map(escapeTerminal);
+      return [`Fix next: ${details[0]}`, ...details.slice(1), rerunCommandOf(report)].join('\n');
+    },
+  };
+}

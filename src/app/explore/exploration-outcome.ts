@@ -1,0 +1,34 @@
+import { INTERRUPTED_REASON } from '../../explore/collector.js';
+import type { Exploration } from '../../explore/exploration.js';
+import { type ExplorationOutcome, evaluateExploration } from '../../explore/outcome.js';
+import type { ExplorationShard } from '../../explore/seed-range.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { describeEarlyStop } from './early-stop.js';
+
+const MAX_NAMED_REASONS = 5;
+
+/** An exploration is never as expected if some of its seeds did not run. A failure that it found still counts. */
+export function concludeExploration(
+  { expect }: Scenario,
+  { tally, stop, notRun, interrupted }: Exploration,
+  shard: ExplorationShard | undefined,
+): ExplorationOutcome {
+  const isIncomplete = stop !== undefined || notRun.length > 0 || interrupted;
+  const outcome = evaluateExploration(expect, tally, { isPart: isIncomplete || (shard?.count ?? 1) > 1 });
+  if (!isIncomplete) return outcome;
+  const because =
+    stop === undefined
+      ? `not all seeds ran, because ${listReasons(notRun)}`
+      : `stopped early, because ${describeEarlyStop(stop)}`;
+  if (stop?.reason === 'nondeterministic') return { kind: 'not as expected', because };
+  if (outcome.kind === 'not as expected' || (outcome.kind === 'broken' && stop === undefined))
+    return { ...outcome, because: `${outcome.because}; ${because}` };
+  return { kind: stop === undefined ? 'undecided' : 'broken', because };
+}
+
+function listReasons(notRun: Exploration['notRun']): string {
+  const reasons = [...new Set(notRun.map(({ reason }) => reason))];
+  if (reasons.length === 0) return INTERRUPTED_REASON;
+  const more = reasons.length > MAX_NAMED_REASONS ? [`and ${reasons.length - MAX_NAMED_REASONS} more`] : [];
+  return [...reasons.slice(0, MAX_NAMED_REASONS), ...more].join('; ');
+}

@@ -1,0 +1,260 @@
+import { dirname } from 'node:path';
+import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
+import { formatRequirementFlags, type RequirementFlags } from '../../cli/flags/requirement-flags.js';
+import { isWorkerHistory } from '../../distributed/executors/worker-failures.js';
+import type { Exploration } from '../../explore/exploration.js';
+import type { ExplorationOutcome } from '../../explore/outcome.js';
+import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../explore/seed-range.js';
+import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
+import { listViolatedRules, type SeedFinding, type SeedTally } from '../../explore/tally.js';
+import { hasUserPrograms } from '../../explore/user-programs.js';
+import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { VERSION } from '../../support/package-root.js';
+import { formatThousands, pluralize } from '../../support/pluralize.js';
+import { asPathArgument, formatCommandLine } from '../options/command-line.js';
+import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../run/host-choice.js';
+import { describeEarlyStop, formatDivergence } from './early-stop.js';
+import { shrunkFileToJson } from './shrink-report.js';
+
+/** The results of `touchstone explore`. */
+export interface ExploreReport {
+  scenario: Scenario;
+  hostChoice: HostChoice;
+  /** The flags that every command for repeating a run must include. */
+  flags: ProgramFlags & RequirementFlags;
+  /** The command that starts Touchstone. */
+  program: readonly string[];
+  exploration: Exploration;
+  outcome: ExplorationOutcome;
+  /** The paths of the saved histories, by seed. */
+  histories: Map<number, string>;
+  shrunk: ShrunkFile[];
+  /** The part of a larger exploration that this one is, and the file with its result. */
+  shard?: (ExplorationShard & { file: string }) | undefined;
+  /** Why nothing was shrunk, if `--shrink` was given and the result was unexpected. */
+  notShrunk?: string | undefined;
+}
+
+/** Formats the progress line. */
+export function formatExploreProgress(exploration: Exploration): string {
+  const { tally, received, seeds, seconds, durationMs } = exploration;
+  const failed = Object.keys(tally.rules).length;
+  const rules = failed === 0 ? 'nothing failed' : `${pluralize(failed, 'rule')} violated`;
+  const done =
+    durationMs === undefined
+      ? `${formatThousands(received)} of ${pluralize(seeds, 'seed')}`
+      : `${pluralize(received, 'seed')} in ${formatThousands(Math.floor(seconds))} of ${formatThousands(Math.ceil(durationMs / 1000))} s`;
+  return `${done}, ${formatRate(received, seconds)}, ${formatOrders(exploration)}, ${rules}`;
+}
+
+/** Formats the outcome and its warnings. */
+function formatExploreOutcome({ exploration, outcome }: ExploreReport, layout: TextLayout): string[] {
+  const { good, bad, warning: caution, bold } = layout.palette;
+  const { tally, interrupted } = exploration;
+  const failed = listViolatedRules(tally);
+  const label = interrupted ? 'INTERRUPTED' : outcome.kind.toUpperCase();
+  const color = interrupted
+    ? caution
+    : { 'as expected': good, 'not as expected': bad, undecided: caution, broken: bad, deferred: caution }[outcome.kind];
+  const soFar = failed.length === 0 ? 'nothing failed so far' : `violated so far: ${failed.join(', ')}`;
+  const lines = wrapOnTerminal(
+    `${color(bold(label))}  `,
+    2,
+    interrupted ? soFar : outcome.because,
+    layout,
+    label.length + 2,
+  );
+  return [...lines, ...formatExploreWarnings(exploration).flatMap((text) => wrapText('  ', 4, text, layout, 2))];
+}
+
+export function formatExploreWarnings(exploration: Exploration): string[] {
+  return commonWarnings(exploration).map(([warning, { runs, seeds, summary }]) => {
+    const example = summary === warning ? '' : ` (seed ${seeds[0]}: ${summary})`;
+    return `on ${formatThousands(runs)} of ${pluralize(exploration.tally.runs, 'seed')}: ${warning}${example}`;
+  });
+}
+
+/** Formats the outcome, the coverage, and the failures grouped by rule, each with a command that reproduces it. */
+export function formatExploreReport(report: ExploreReport, layout: TextLayout): string {
+  const { palette } = layout;
+  const { scenario, hostChoice, exploration, outcome, histories, notShrunk, shard } = report;
+  const { tally, stop } = exploration;
+  const lines = [
+    ...formatExploreOutcome(report, layout),
+    '',
+    ...wrapOnTerminal('', 2, formatExploreTitle(report), layout, 0).map(palette.bold),
+    ...wrapOnTerminal('covered  ', 9, formatExploreCoverage(exploration), layout),
+    ...formatSeedsNotRun(exploration).flatMap((text) => wrapText('not run  ', 9, text, layout)),
+    ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
+  ];
+  const addFinding = (title: string, { runs, seeds: [first], summary }: SeedFinding): void => {
+    lines.push('', `${palette.bad(escapeTerminal(title))}  on ${pluralize(runs, 'seed')}, first on seed ${first}`);
+    // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
+    const [sentence, ...output] = summary.split('\n');
+    lines.push(...wrapText('  ', 2, sentence!, layout), ...output.map((line) => `    ${escapeTerminal(line)}`));
+    lines.push(`  rerun    ${rerunSeedCommand(report, first!)}`);
+    const history = histories.get(first!);
+    if (history === undefined) return;
+    lines.push(`  history  ${escapeTerminal(history)}`);
+    if (hasUserPrograms(scenario) && !isWorkerHistory(history))
+      lines.push(`  output   ${escapeTerminal(dirname(history))}/*.log`);
+  };
+  for (const [rule, finding] of findingsByRule(tally)) addFinding(rule, finding);
+  for (const [where, finding] of sortByRunCount(tally.unmet)) addFinding(`unmet expectation at ${where}`, finding);
+  for (const [reason, finding] of sortByRunCount(tally.undecided)) addFinding(`undecided: ${reason}`, finding);
+  for (const [, finding] of sortByRunCount(tally.broken)) addFinding('broken', finding);
+  if (stop?.reason === 'nondeterministic') {
+    lines.push(
+      '',
+      ...formatDivergence(scenario, stop.divergence),
+      `  rerun       ${rerunSeedCommand(report, stop.seed)}`,
+    );
+  }
+  if (hostChoice.kind === 'nats' && histories.size > 0)
+    lines.push(
+      '',
+      'On a broker, a seed does not fix the timing, so a rerun may differ. The histories show what happened.',
+    );
+  if (notShrunk !== undefined) lines.push('', ...wrapText('', 2, `nothing was shrunk: ${notShrunk}`, layout, 0));
+  const isFine = ['as expected', 'deferred'].includes(outcome.kind) && !exploration.interrupted;
+  const { firstSeed: first, seeds: count, ran, durationMs } = exploration;
+  const requested = isFine ? [] : [{ first, count }];
+  // The same time limit would not give the same seeds again.
+  const ranges = durationMs === undefined ? requested : ran;
+  if (ranges.length > 0) lines.push('', ...ranges.map((range) => `rerun    ${rerunRangeCommand(report, range)}`));
+  return `${lines.join('\n')}\n`;
+}
+
+/** Formats the scenario, its seeds and its host. */
+export function formatExploreTitle({ scenario, hostChoice, exploration, shard }: ExploreReport): string {
+  const { tally, firstSeed, seeds, ran, durationMs } = exploration;
+  const count =
+    tally.runs < seeds ? `${formatThousands(tally.runs)} of ${pluralize(seeds, 'seed')}` : pluralize(seeds, 'seed');
+  const isTimed = durationMs !== undefined;
+  const start =
+    isTimed && ran.length > 1
+      ? `in ${ran.length} ranges`
+      : `starting at ${(isTimed ? ran[0]?.first : undefined) ?? firstSeed}`;
+  const part = shard === undefined ? '' : ` (shard ${shard.index}/${shard.count})`;
+  return `${scenario.name}: ${count} ${start}${part}, ${describeHostChoice(hostChoice, scenario)}`;
+}
+
+const MAX_LISTED_GAPS = 20;
+
+/** Formats each range of seeds that did not run, with the reason. */
+export function formatSeedsNotRun({ notRun }: Exploration): string[] {
+  const listed = notRun.slice(0, MAX_LISTED_GAPS).map((gap) => `${formatSeedRange(gap)}: ${gap.reason}`);
+  const more = notRun.length - listed.length;
+  return more === 0 ? listed : [...listed, `${pluralize(more, 'more range')}, which --json lists`];
+}
+
+/** Renders the `--json` document. */
+export function formatExploreJson(report: ExploreReport): string {
+  const { scenario, hostChoice, flags, program, exploration, outcome, histories, shrunk, notShrunk, shard } = report;
+  const { tally, stop, firstSeed, seeds, orders, seconds, interrupted, ran, notRun, durationMs } = exploration;
+  const groups = (findings: [string, SeedFinding][], key: string) =>
+    findings.map(([name, { runs, seeds, summary }]) => ({
+      [key]: name,
+      runs,
+      seeds,
+      summary,
+      histories: seeds.flatMap((seed) => histories.get(seed) ?? []),
+      again: rerunSeedCommand(report, seeds[0]!),
+    }));
+  const document = {
+    version: VERSION,
+    scenario: scenario.name,
+    file: scenario.file,
+    host: hostChoice.kind,
+    firstSeed,
+    seeds,
+    ...(shard && { shard: { index: shard.index, count: shard.count, file: shard.file } }),
+    ...(durationMs !== undefined && {
+      timeLimitSeconds: durationMs / 1000,
+      ran: ran.map((range) => ({
+        firstSeed: range.first,
+        seeds: range.count,
+        again: rerunRangeCommand(report, range),
+      })),
+    }),
+    ...(notRun.length > 0 && {
+      notRun: notRun.map(({ first, count, reason }) => ({ firstSeed: first, seeds: count, reason })),
+    }),
+    orders,
+    ...(exploration.orderSample.level > 0 && { ordersEstimated: true }),
+    seconds,
+    interrupted,
+    ...(stop && { stopped: { message: describeEarlyStop(stop), ...stop, again: rerunSeedCommand(report, stop.seed) } }),
+    runs: tally.runs,
+    expected: 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict,
+    outcome: outcome.kind,
+    because: outcome.because,
+    passed: tally.pass,
+    covered: tally.covered,
+    violated: groups(findingsByRule(tally), 'rule'),
+    unmet: groups(sortByRunCount(tally.unmet), 'where'),
+    undecided: groups(sortByRunCount(tally.undecided), 'reason'),
+    broken: groups(sortByRunCount(tally.broken), 'reason'),
+    remarks: commonWarnings(exploration).map(([warning, finding]) => ({ remark: warning, ...finding })),
+    shrunk: shrunk.map((file) => shrunkFileToJson(file, flags, program)),
+    ...(notShrunk !== undefined && { notShrunk }),
+  };
+  return `${stringifySafely(document, 2)}\n`;
+}
+
+/** Returns the warnings that occurred on more than half of the seeds. */
+function commonWarnings({ tally }: Exploration): [string, SeedFinding][] {
+  return sortByRunCount(tally.warnings).filter(([, { runs }]) => runs * 2 > tally.runs);
+}
+
+export function formatExploreCoverage(exploration: Exploration): string {
+  const { tally, seconds } = exploration;
+  const { operations, deliveries, faults, events } = tally.covered;
+  const counts = [
+    pluralize(operations, 'operation'),
+    pluralize(deliveries, 'message'),
+    formatOrders(exploration),
+    ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
+    pluralize(events, 'event'),
+  ];
+  return `${counts.join(', ')}; ${formatThousands(tally.pass)} of ${pluralize(tally.runs, 'run')} passed; ${seconds.toFixed(1)} s, ${formatRate(tally.runs, seconds)}`;
+}
+
+function formatOrders({ orders, orderSample }: Exploration): string {
+  return `${orderSample.level > 0 ? 'about ' : ''}${pluralize(orders, 'delivery order')}`;
+}
+
+function findingsByRule(tally: SeedTally): [string, SeedFinding][] {
+  return listViolatedRules(tally).map((rule) => [rule, tally.rules[rule]!]);
+}
+
+export function sortByRunCount(findings: Readonly<Record<string, SeedFinding>>): [string, SeedFinding][] {
+  return Object.entries(findings).sort(([, a], [, b]) => b.runs - a.runs || a.seeds[0]! - b.seeds[0]!);
+}
+
+export function rerunSeedCommand(report: ExploreReport, seed: number): string {
+  return formatScenarioCommand(report, 'run', [...hostChoiceFlags(report.hostChoice), '--seed', String(seed)]);
+}
+
+export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
+  const { hostChoice } = report;
+  const host = hostChoice.kind === 'sim' ? [] : ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'];
+  return formatScenarioCommand(report, 'explore', [...host, '--first-seed', String(first), '--seeds', String(count)]);
+}
+
+function formatScenarioCommand({ scenario, flags, program }: ExploreReport, command: string, args: string[]): string {
+  return formatCommandLine(program, [
+    command,
+    asPathArgument(scenario.file),
+    ...args,
+    ...formatProgramFlags(flags),
+    ...formatRequirementFlags(flags),
+  ]);
+}
+
+function formatRate(runs: number, seconds: number): string {
+  const rate = runs / Math.max(seconds, 0.001);
+  return `${rate < 10 ? rate.toFixed(1) : formatThousands(Math.round(rate))} per second`;
+}

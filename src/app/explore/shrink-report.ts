@@ -1,0 +1,50 @@
+import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
+import { formatRequirementFlags, type RequirementFlags } from '../../cli/flags/requirement-flags.js';
+import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
+import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
+import { escapeTerminal } from '../../report/escape.js';
+import { pluralize } from '../../support/pluralize.js';
+import { asPathArgument, formatCommandLine } from '../options/command-line.js';
+
+/** The flags that the command for running a shrunk scenario needs. */
+export type RerunFlags = ProgramFlags & Pick<RequirementFlags, 'blackBox'>;
+
+/** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */
+const MAX_PRINTED_LINES = 14;
+
+/** Formats the result of shrinking: the size, the steps and faults, the file, and the command that runs it. */
+export function formatShrunkFile(file: ShrunkFile, flags: RerunFlags, program: readonly string[]): string {
+  const rule = escapeTerminal(file.rule);
+  if ('problem' in file) return `${rule} was not shrunk: ${escapeTerminal(file.problem)}\n`;
+  const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
+  const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+  const essence = Object.entries(document).filter(([key]) => ['steps', 'faults'].includes(key));
+  const yaml = formatScenarioYaml(Object.fromEntries(essence), []).split('\n').slice(0, -1);
+  return [
+    `shrunk   ${rule}: from ${pluralize(originalOperations, 'operation')} to ${size} in ${pluralize(runs, 'run')}; reproduced twice`,
+    // With one operation and no fault, there is nothing left to remove.
+    ...(timedOut && operations + faults > 1
+      ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
+      : []),
+    ...(yaml.length > MAX_PRINTED_LINES || essence.length === 0 ? [] : yaml.map((line) => `    ${line}`)),
+    `  file     ${escapeTerminal(file.path)}`,
+    `  rerun    ${formatRerun(file.path, flags, program)}`,
+    '',
+  ].join('\n');
+}
+
+/** Returns an element of `shrunk` in the `--json` document. */
+export function shrunkFileToJson(file: ShrunkFile, flags: RerunFlags, program: readonly string[]): object {
+  if ('problem' in file) return file;
+  const { rule, path } = file;
+  const { operations, faults, runs, summary, timedOut } = file.shrunk;
+  return { rule, path, operations, faults, runs, summary, timedOut, again: formatRerun(path, flags, program) };
+}
+
+function formatRerun(path: string, flags: RerunFlags, program: readonly string[]): string {
+  // After --mix, only the file knows which of its nodes is the user's, because shrinking renames nodes.
+  const programs = flags.mix === true ? { client: flags.client } : flags;
+  // --min-ok is left out, because a share of the original operations means nothing for one or two.
+  const requirements = formatRequirementFlags({ blackBox: flags.blackBox === true });
+  return formatCommandLine(program, ['run', asPathArgument(path), ...formatProgramFlags(programs), ...requirements]);
+}

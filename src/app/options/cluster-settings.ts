@@ -1,0 +1,57 @@
+import type { ProgramFlags } from '../../cli/flags/program-flags.js';
+import { createScenarioDocument } from '../../scenario/document.js';
+import type { ScenarioProblem } from '../../scenario/scenario-error.js';
+import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
+import { readYaml } from '../../scenario/yaml/tree.js';
+import { parseCountFlag } from '../bench/bench-flags.js';
+import { UsageError } from '../usage-error.js';
+
+/** The flags that describe a cluster, for commands that have no scenario file. */
+export interface ClusterFlags extends ProgramFlags {
+  nodes?: string;
+  config?: readonly string[];
+  mutant?: string;
+}
+
+/** Returns the `nodes` and `config` of a scenario: the given defaults, overridden by the flags. Throws UsageError. */
+export function applyClusterFlags(count: number, config: Record<string, unknown>, flags: ClusterFlags) {
+  if (flags.mutant !== undefined && flags.node !== undefined && flags.mix !== true)
+    throw new UsageError('--mutant cannot be combined with --node, because each replaces the program of every node.');
+  return {
+    nodes: {
+      count: flags.nodes === undefined ? count : parseCountFlag('--nodes', flags.nodes, MAX_SCENARIO_NODES),
+      ...(flags.mutant !== undefined && { run: { mutant: flags.mutant } }),
+    },
+    config: Object.fromEntries([...Object.entries(config), ...(flags.config ?? []).flatMap(parseSettings)]),
+  };
+}
+
+/** Reports a problem in a generated scenario against the flag that caused it. */
+export function flagProblemError(flag: string, problem: ScenarioProblem): UsageError {
+  const expected = problem.expected === undefined ? '' : ` Expected ${problem.expected}.`;
+  const nearest = problem.nearest === undefined ? '' : ` Did you mean ${problem.nearest}?`;
+  return new UsageError(`${flag}: ${problem.message}.${nearest}${expected}`);
+}
+
+/** Parses `key=value` or a YAML map. */
+function parseSettings(text: string): [string, unknown][] {
+  return Object.entries(parseMapFlag('--config', text.replace(/^(\w+)=/, '$1: '), 'items=1000'));
+}
+
+/** Parses a YAML map in flow style, whose outer braces are optional. */
+export function parseMapFlag(flag: string, text: string, example: string): object {
+  const invalid = (why: string) =>
+    new UsageError(`${flag} "${text}" is invalid: ${why}. Example: ${flag} "${example}"`);
+  const source = text.trimStart().startsWith('{') ? text : `{${text}}`;
+  const tree = readYaml(source, (_offset, message) => {
+    throw invalid(message);
+  });
+  if (tree?.kind !== 'map') throw invalid('it is not a YAML map');
+  const document = createScenarioDocument(flag, source);
+  document.setTree(tree);
+  const map = document.value;
+  if (Object.keys(map).length === 0) throw invalid('it is empty');
+  const bare = Object.entries(map).find(([, value]) => value === null);
+  if (bare !== undefined) throw invalid(`"${bare[0]}" has no value`);
+  return map;
+}

@@ -1,0 +1,50 @@
+import { UsageError } from '../usage-error.js';
+
+/** Parses a flag's value as a safe integer of at least `min`. Throws UsageError. */
+export function parseIntegerFlag(flag: string, text: string, min: number): number {
+  const value = Number(text);
+  if (!/^\d{1,16}$/.test(text) || !Number.isSafeInteger(value) || value < min)
+    throw new UsageError(`${flag} must be an integer from ${min} to 9007199254740991, but got "${text}".`);
+  return value;
+}
+
+/** Parses `--imbalance`, a share such as `5%` or `0.05`, as a fraction. Throws UsageError. */
+export function parseImbalanceFlag(text: string): number {
+  const [, digits, percentSign] = /^(\d{1,9}(?:\.\d*)?|\.\d+)(%?)$/.exec(text) ?? [];
+  if (digits === undefined) throw new UsageError(`--imbalance must be a share such as 5% or 0.05, but got "${text}".`);
+  const value = Number(digits);
+  if (percentSign === '%') return value / 100;
+  if (value <= 1) return value;
+  throw new UsageError(
+    `--imbalance ${text} is ambiguous. Write ${text}% or ${Number((value * 100).toPrecision(12))}%.`,
+  );
+}
+
+/** Parses `--jobs`, the number of parallel processes. */
+export function parseJobsFlag(text: string): number {
+  const jobs = parseIntegerFlag('--jobs', text, 1);
+  if (jobs <= MAX_JOBS) return jobs;
+  throw new UsageError(`--jobs must be at most ${MAX_JOBS}, but got ${jobs}.`);
+}
+
+const MAX_JOBS = 256;
+
+/** Parses a range of event indexes: `A..B`, `A..` or `..B`. A single index `A` selects the events around it. */
+export function parseEventRange(flag: string, text: string): [first: number, last: number] {
+  const match = /^#?(\d{1,15})?(\.\.)?#?(\d{1,15})?$/.exec(text);
+  if (
+    match === null ||
+    (match[1] === undefined && match[3] === undefined) ||
+    (match[2] === undefined && match[3] !== undefined)
+  )
+    throw new UsageError(`${flag} must be a range such as 120..140 or an index such as 120, but got "${text}".`);
+  if (match[2] === undefined)
+    return [Math.max(Number(match[1]) - CONTEXT_EVENTS, 0), Number(match[1]) + CONTEXT_EVENTS];
+  const first = Number(match[1] ?? 0);
+  const last = match[3] === undefined ? Number.MAX_SAFE_INTEGER : Number(match[3]);
+  if (first > last) throw new UsageError(`${flag} ${text} is reversed. Put the lower index first.`);
+  return [first, last];
+}
+
+/** How many events a single index selects on each side. */
+const CONTEXT_EVENTS = 10;

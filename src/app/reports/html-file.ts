@@ -1,0 +1,141 @@
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { History } from '../../history/history.js';
+import {
+  createOverviewEntry,
+  type OverviewEntry,
+  overviewGroupKey,
+  renderOverviewDetails,
+} from '../../report/html/overview-entry.js';
+import { groupOverviewEntries, type Overview } from '../../report/html/overview-groups.js';
+import { renderOverviewPage } from '../../report/html/overview-page.js';
+import { renderHtmlReport } from '../../report/html/page.js';
+import type { Report } from '../../report/report.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
+import { pluralize } from '../../support/pluralize.js';
+import { readNodeLogs } from './node-logs.js';
+import { ensureFileWritable, writeOutputFile } from './output-paths.js';
+import { openPageFolder } from './page-folder.js';
+
+/** The bundled browser script of the timeline. */
+const TIMELINE_SCRIPT = join(PACKAGE_ROOT, 'dist', 'timeline.js');
+
+export interface HtmlFlags {
+  html?: string;
+}
+
+export const HTML_OPTION = [
+  '--html <file>',
+  'also write an HTML report: with a timeline for one history, or for several an overview that links to a page for each failure',
+] as const;
+
+/**
+ * Collects reports and writes the `--html` file at the end: a full report for one history, or an overview for several.
+ * The pages to which an overview links are written as the reports arrive, so that no history is kept in memory.
+ */
+export interface HtmlWriter {
+  add(report: Report, history: History | undefined): void;
+  /** A second call replaces the file, unless it is a stream. */
+  write(options?: HtmlWriteOptions): void;
+}
+
+interface HtmlWriteOptions {
+  /** HTML about all runs together. */
+  summary?: string | undefined;
+  /** What was tested. It is shown below the headline. */
+  subject?: string;
+  /** What the overview counts. The default is `run`. */
+  noun?: string;
+  /** Replaces the usual headline and grouping of the overview. */
+  arrange?(entries: readonly OverviewEntry[]): Overview;
+}
+
+/** Beyond these sizes in characters, only the first runs of each group get details in the overview, or a page. */
+const MAX_DETAILS_SIZE = 4e6;
+const MAX_PAGES_SIZE = 250e6;
+const FIRST_RUNS_OF_GROUP = 3;
+
+/** Throws UsageError at once if the file cannot be written. */
+export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number | 'unknown'): HtmlWriter {
+  ensureFileWritable('--html', file);
+  if (file === undefined) return { add() {}, write() {} };
+  const overview = createOverviewBuilder(file);
+  let canBeSingle = reportCount === 1 || reportCount === 'unknown';
+  let isWritten = false;
+  let single: [Report, History] | undefined;
+  return {
+    add(report, history) {
+      if (single !== undefined) overview.add(...single);
+      single = canBeSingle && history !== undefined ? [report, history] : undefined;
+      if (single === undefined) overview.add(report, history);
+      canBeSingle = false;
+    },
+    write(options = {}) {
+      if (isWritten && isStream(file)) return;
+      isWritten = true;
+      const page =
+        single === undefined
+          ? overview.render(options)
+          : renderPage(...single).replace('<main>', (tag) => tag + (options.summary ?? ''));
+      writeOutputFile('--html', file, page);
+    },
+  };
+}
+
+/** Whether a path is a pipe or a device. /dev/stdout counts even if it is redirected to a regular file. */
+function isStream(file: string): boolean {
+  return /^\/(dev\/(std|fd\/)|proc\/)/.test(file) || statSync(file, { throwIfNoEntry: false })?.isFile() === false;
+}
+
+function createOverviewBuilder(file: string) {
+  // A browser finds no folder beside a stream.
+  const pages = isStream(file) ? undefined : openPageFolder(file);
+  const entries: OverviewEntry[] = [];
+  const groupSizes = new Map<string, number>();
+  let [detailsSize, pagesSize, omittedPages] = [0, 0, 0];
+
+  function add(report: Report, history: History | undefined): void {
+    const entry = createOverviewEntry(report);
+    entries.push(entry);
+    const key = overviewGroupKey(entry);
+    groupSizes.set(key, (groupSizes.get(key) ?? 0) + 1);
+    const isAmongFirst = groupSizes.get(key)! <= FIRST_RUNS_OF_GROUP;
+    if (isAmongFirst || detailsSize < MAX_DETAILS_SIZE) {
+      entry.details = renderOverviewDetails(report, history);
+      detailsSize += entry.details.length;
+    }
+    if (entry.kind === 'pass' || history === undefined || pages === undefined) return;
+    if (isAmongFirst || pagesSize < MAX_PAGES_SIZE) {
+      const page = renderPage(report, history);
+      pagesSize += page.length;
+      entry.link = pages.add(page);
+    } else omittedPages++;
+  }
+
+  function render({ summary, subject, noun = 'run', arrange }: HtmlWriteOptions): string {
+    pages?.removeOldPages();
+    const overview = arrange?.(entries) ?? groupOverviewEntries(entries, noun);
+    const omitted = `To save space, no page was written for ${pluralize(omittedPages, noun)}. Add --html to the command in a row to get its page.`;
+    const notes = [subject ?? [], ...overview.notes, pages?.problem() ?? [], omittedPages === 0 ? [] : omitted].flat();
+    return renderOverviewPage({ subject, ...overview, notes }, summary);
+  }
+
+  return { add, render };
+}
+
+function renderPage(report: Report, history: History, violationNumber?: number): string {
+  // The page of one violation is an excerpt for sharing, so it leaves the logs out.
+  const logs = violationNumber === undefined ? readNodeLogs(report.history, history) : [];
+  return renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), violationNumber, logs);
+}
+
+/** Writes the HTML report of a history, or of one violation. `flag` names the option in error messages. */
+export function writeHtmlReport(
+  flag: string,
+  file: string,
+  report: Report,
+  history: History,
+  violationNumber?: number,
+): void {
+  writeOutputFile(flag, file, renderPage(report, history, violationNumber));
+}

@@ -1,0 +1,70 @@
+import { lstatSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { History } from '../../history/history.js';
+import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
+import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
+import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
+import type { NodeLog } from '../../report/html/place-logs.js';
+import { createStreamRedactor, isSecretName } from '../../support/redact.js';
+
+/** Shorter values, such as `1` or `true`, would mask ordinary text. */
+const MIN_SECRET_LENGTH = 6;
+
+/** Finds the logs that a run left beside its history. A history that was imported, renamed or never saved has none. */
+export function readNodeLogs(path: string | undefined, { header, processes }: History): NodeLog[] {
+  if (path === undefined || header.host === 'import' || basename(path) !== 'history.jsonl') return [];
+  const [endings, read] =
+    header.host === 'sim' ? [['log'], readSimulatedLog] : [['err.log', 'out.log'], readProcessLog];
+  return processes.flatMap(({ participant, life: incarnation }, index) =>
+    endings
+      .map((ending) => `${participant}.${incarnation}.${ending}`)
+      .filter((file) => file === basename(file) && isLogFile(join(dirname(path), file)))
+      .map((file) => ({ file, process: index, read: () => read(join(dirname(path), file)) })),
+  );
+}
+
+function readSimulatedLog(path: string): ReturnType<NodeLog['read']> {
+  const stamped = readLines(path).map(splitStamp);
+  return { lines: stamped.map(({ text }) => text), times: stamped.map(({ time }) => time) };
+}
+
+function readProcessLog(path: string): ReturnType<NodeLog['read']> {
+  const lines = readLines(path);
+  const timesPath = lineTimesPath(path);
+  return {
+    lines,
+    times: isLogFile(timesPath) ? parseLineTimes(readOrExplain(timesPath).toString(), lines.length) : [],
+  };
+}
+
+/** A node can write to the run's directory, so a link, a pipe or a file too large to be a saved log is ignored. */
+function isLogFile(path: string): boolean {
+  try {
+    const stats = lstatSync(path, { throwIfNoEntry: false });
+    return stats?.isFile() === true && stats.size > 0 && stats.size <= 2 * MAX_LOG_BYTES;
+  } catch {
+    return false;
+  }
+}
+
+/** Programs inherit the environment and may print it, so the secrets in it are masked. */
+function readLines(path: string): string[] {
+  const secrets = Object.entries(process.env).flatMap(([name, value = '']) =>
+    isSecretName(name) ? value.split('\n').filter((line) => line.length >= MIN_SECRET_LENGTH) : [],
+  );
+  const bytes = readOrExplain(path);
+  const redact = createStreamRedactor(...secrets);
+  const masked = secrets.length === 0 ? bytes : Buffer.concat([redact(bytes), redact()]);
+  return masked
+    .toString()
+    .replace(/\r?\n$/, '')
+    .split(/\r?\n/);
+}
+
+function readOrExplain(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    return Buffer.from(`[touchstone cannot read this log: ${(error as NodeJS.ErrnoException).code}]`);
+  }
+}

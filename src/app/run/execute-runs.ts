@@ -1,0 +1,208 @@
+import { setImmediate } from 'node:timers/promises';
+import { type CliConsole, createProgressLine } from '../../cli/console.js';
+import type { EarlyStop } from '../../explore/try-seeds.js';
+import type { History } from '../../history/history.js';
+import { readHistoryFile } from '../../history/io/read.js';
+import type { RunCoverage } from '../../report/conformance/conformance-run.js';
+import type { Report } from '../../report/report.js';
+import { toPortableScenario } from '../../run/open-system.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { EXIT, exitCodeOf } from '../exit-code.js';
+import { asPathArgument } from '../options/command-line.js';
+import { buildUnreadableReport } from '../reports/unreadable-report.js';
+import { UsageError } from '../usage-error.js';
+import { describeHostChoice, type HostChoice } from './host-choice.js';
+import { type RunFlags, type RunHooks, rerunArguments } from './run-one.js';
+import { type PortableRunTask, performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
+
+/** A scenario and the host chosen for it. */
+export interface PlannedRun {
+  scenario: Scenario;
+  hostChoice: HostChoice;
+}
+
+/** All runs are planned in advance, and their reports may stay in memory. */
+export const MAX_PLANNED_RUNS = 100_000;
+
+/** A run that has ended in any way. Every run that starts gets one, so that it appears in the report files. */
+export interface FinishedRun {
+  /** The position in the list of planned runs. */
+  index: number;
+  report: Report;
+  /** The exit code of this run alone. */
+  code: number;
+  /** The message of an error that prevented a result, formatted for standard error. */
+  errorText?: string;
+  /** Set if a program hung or could not be simulated, which later runs would probably repeat. */
+  stop?: EarlyStop | undefined;
+  /** Set if the run passed on another machine, so that nothing needs to read its history. */
+  coverage?: RunCoverage | undefined;
+  /** The name of the `touchstone worker` that simulated the run, if any. */
+  worker?: string | undefined;
+  /** Returns the history. A worker does not send its history back, so this may read it from disk. */
+  loadHistory(): History | undefined;
+}
+
+export interface RunObserver {
+  /** Called first when a run ends. The other callbacks receive the run that it returns. */
+  review?(run: FinishedRun): FinishedRun;
+  /** Receives the runs in the planned order. A run that ends early waits until all earlier ones have ended. */
+  onRun(run: FinishedRun): void;
+  /** Called as soon as a run ends. If it returns true, no more runs start. Active runs still finish. */
+  shouldStop?(run: FinishedRun): boolean;
+  /** Applies only to runs in this process, so `jobs` must be 1. */
+  hooks?: RunHooks;
+}
+
+/** Receives the results of runs that are executed elsewhere. */
+export interface RunCollector {
+  tasks: readonly RunTask[];
+  signal: AbortSignal;
+  /** Whether the observer wants no more runs. */
+  isStopped(): boolean;
+  finish(result: RunTaskResult, history?: History): void;
+  /** Reports a run that has no result. `why` is a clause. */
+  abort(index: number, why: string): void;
+}
+
+/** Executes all runs in its own way. `isCutShort` means that it could not execute the remaining ones. */
+export type RunExecutor = (collector: RunCollector) => Promise<{ isCutShort: boolean }>;
+
+/**
+ * Runs scenarios, up to `jobs` at a time. With several jobs they run in worker processes, each with its own broker if it
+ * needs one. On an interrupt, active runs shut down cleanly and no more start. `jobs` may also be an executor.
+ */
+export function executeRuns(
+  planned: readonly PlannedRun[],
+  jobs: number | RunExecutor,
+  options: RunFlags,
+  console: CliConsole,
+  observer: RunObserver,
+): Promise<{ interrupted: boolean; isCutShort: boolean }> {
+  const sharing = planned.filter(({ scenario }) => scenario.outside?.parallel === false);
+  if (jobs !== 1 && sharing.length > 1)
+    throw new UsageError(
+      `${sharing[0]!.scenario.file} uses an outside system, which parallel runs would share and reset for each other. Pass --jobs 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
+    );
+  const waiting = planned.map(({ scenario, hostChoice }, index): RunTask => {
+    const source = [
+      asPathArgument(scenario.file),
+      ...(options.system === undefined ? [] : ['--system', options.system]),
+    ];
+    return { index, scenario, hostChoice, source, options, program: console.program };
+  });
+  const tasks = [...waiting];
+  const buffered = new Map<number, FinishedRun>();
+  let delivered = 0;
+  let isStopped = false;
+
+  function finish(result: RunTaskResult, history?: History): void {
+    const finished = toFinishedRun(tasks[result.index]!, result, history);
+    const run = observer.review?.(finished) ?? finished;
+    if (observer.shouldStop?.(run) === true) isStopped = true;
+    buffered.set(run.index, run);
+    while (buffered.has(delivered)) deliver(buffered.get(delivered++)!);
+  }
+
+  function abort(index: number, why: string): void {
+    finish({ index, report: buildAbortedReport(tasks[index]!, why), interrupted: false });
+  }
+
+  function deliver(run: FinishedRun): void {
+    buffered.delete(run.index);
+    observer.onRun(run);
+  }
+
+  return console.interruptible(async (signal) => {
+    const next = (): RunTask | undefined => (signal.aborted || isStopped ? undefined : waiting.shift());
+    let isCutShort = false;
+    if (typeof jobs === 'function')
+      ({ isCutShort } = await jobs({ tasks, signal, isStopped: () => isStopped, finish, abort }));
+    else if (jobs > 1 && tasks.length > 1) await runInWorkers(tasks, jobs, next, finish, signal, console);
+    else {
+      // All runs share one signal, so that an interrupt between two runs is not lost.
+      const shared: CliConsole = { ...console, interruptible: (work) => work(signal) };
+      for (let task = next(); task !== undefined; task = next()) {
+        const { result, history } = await performRunTask(task, shared, observer.hooks);
+        finish(result, history);
+        // A simulation never returns to the event loop, where an interrupt is handled.
+        await setImmediate();
+      }
+    }
+    // An interrupt can end a worker before its run has begun, which leaves a gap in the order.
+    for (const run of [...buffered.values()].sort((a, b) => a.index - b.index)) deliver(run);
+    return { interrupted: signal.aborted, isCutShort };
+  });
+}
+
+async function runInWorkers(
+  tasks: readonly RunTask[],
+  jobs: number,
+  next: () => RunTask | undefined,
+  finish: (result: RunTaskResult) => void,
+  signal: AbortSignal,
+  console: CliConsole,
+): Promise<void> {
+  const { runWorkerPool } = await import('../../explore/worker-pool.js');
+  const progress = createProgressLine(console);
+  let done = 0;
+  const onResult = (result: RunTaskResult): void => {
+    progress.clear();
+    finish(result);
+    progress.show('scenarios', `${++done} of ${tasks.length} done`);
+  };
+  try {
+    await runWorkerPool<PortableRunTask, RunTaskResult>({
+      entry: 'src/app/run/run-worker.ts',
+      jobs,
+      signal,
+      killSignal: 'SIGINT',
+      next() {
+        const task = next();
+        return task && { ...task, scenario: toPortableScenario(task.scenario) };
+      },
+      onResult,
+      onWorkerExit(task, cause) {
+        const hint = cause === 'SIGKILL' ? ' (the system may be out of memory; try fewer --jobs)' : '';
+        const report = buildAbortedReport(
+          tasks[task.index]!,
+          `the worker process for this run exited with ${cause}${hint}`,
+        );
+        onResult({ index: task.index, report, interrupted: false });
+      },
+    });
+  } finally {
+    progress.clear();
+  }
+}
+
+function toFinishedRun(task: RunTask, result: RunTaskResult, history: History | undefined): FinishedRun {
+  if ('errorText' in result) {
+    const report = buildAbortedReport(task, result.errorText.trim(), result.code === EXIT.badInput);
+    return { ...result, report, loadHistory: () => undefined };
+  }
+  const { index, report, interrupted, stop, coverage, worker } = result;
+  return {
+    index,
+    report,
+    stop,
+    coverage,
+    worker,
+    code: interrupted ? EXIT.interrupted : exitCodeOf(report),
+    loadHistory: () => history ?? (report.history === undefined ? undefined : readHistoryFile(report.history)),
+  };
+}
+
+/** Builds the report of a run that produced no result. */
+function buildAbortedReport(task: RunTask, why: string, isUnreadable = false): Report {
+  const { scenario, hostChoice, source, options, program } = task;
+  return buildUnreadableReport(scenario.file, why, {
+    scenario: scenario.name,
+    system: scenario.system,
+    seed: scenario.seed,
+    where: describeHostChoice(hostChoice, scenario),
+    isUnreadable,
+    program,
+    again: rerunArguments(scenario, hostChoice, source, options),
+  });
+}

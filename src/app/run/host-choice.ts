@@ -1,0 +1,105 @@
+import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
+import { parseBrokerChoice } from '../../nats/open-broker.js';
+import { needsBroker, stdioNodesOf } from '../../run/header.js';
+import { findUnsupportedFault } from '../../run/unsupported-faults.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { didYouMean } from '../../support/did-you-mean.js';
+import { UsageError } from '../usage-error.js';
+import { chooseExternalNodes, type ExternalFlags, formatExternalFlags } from './external-choice.js';
+
+/** Where a scenario runs: in the simulator, or as processes on a NATS broker. */
+export type HostChoice = { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
+
+export interface HostFlags extends ExternalFlags {
+  nats?: string;
+  sim?: boolean;
+}
+
+/**
+ * Chooses the simulator if `--sim` or the scenario asks for it. Otherwise chooses the broker from `--nats`, then from
+ * TOUCHSTONE_NATS_URL, then the embedded broker. Throws UsageError if the scenario cannot run there.
+ */
+export function chooseHost(
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside'> & Partial<Pick<Scenario, 'nodes'>>,
+  options: HostFlags,
+  env: Readonly<Record<string, string | undefined>>,
+): HostChoice {
+  const host = chooseSimulatorOrBroker(scenario, options, env);
+  const known = scenario.nodes?.map(({ id }) => id) ?? [];
+  const external = chooseExternalNodes(options, known, host.kind === 'sim' ? undefined : host.broker);
+  const stdioNodes = stdioNodesOf({ nodes: scenario.nodes ?? [] });
+  const unreachable = external?.nodes.find((id) => stdioNodes.has(id));
+  if (unreachable !== undefined)
+    throw new UsageError(`${unreachable} uses stdio, so it cannot be external: a node that joins a run must use NATS.`);
+  return host.kind === 'sim' || external === undefined ? host : { ...host, external };
+}
+
+function chooseSimulatorOrBroker(
+  scenario: Pick<Scenario, 'file' | 'host' | 'faults' | 'outside'>,
+  options: HostFlags,
+  env: Readonly<Record<string, string | undefined>>,
+): HostChoice {
+  if (options.sim === true && options.nats !== undefined)
+    throw new UsageError('--sim cannot be combined with --nats, because the simulator has no broker.');
+  if (options.nats !== undefined) validateBroker(options.nats, '--nats');
+  if (scenario.host === 'sim' && options.nats !== undefined)
+    throw new UsageError(`${scenario.file} sets host: sim, so it cannot run with --nats.`);
+  if (scenario.host === 'nats' && options.sim === true)
+    throw new UsageError(`${scenario.file} sets host: nats, so it cannot run with --sim.`);
+  const simulated = options.sim === true || scenario.host === 'sim';
+  const impossible = findUnsupportedFault(simulated ? 'sim' : 'nats', scenario);
+  if (impossible !== undefined) throw new UsageError(`${scenario.file}: ${impossible}`);
+  if (simulated) return { kind: 'sim' };
+  const fromEnv = env.TOUCHSTONE_NATS_URL ?? '';
+  if (options.nats === undefined && fromEnv !== '') validateBroker(fromEnv, 'TOUCHSTONE_NATS_URL');
+  const broker = options.nats ?? (fromEnv === '' ? 'embedded' : fromEnv);
+  const unsupportedByBroker = broker === 'embedded' ? undefined : findUnsupportedFault('server', scenario);
+  if (unsupportedByBroker !== undefined) throw new UsageError(`${scenario.file}: ${unsupportedByBroker}`);
+  return { kind: 'nats', broker };
+}
+
+/** Returns the nodes that the user starts with `touchstone join`. */
+export function externalNodesOf(host: HostChoice): readonly string[] {
+  return host.kind === 'sim' ? [] : (host.external?.nodes ?? []);
+}
+
+/** Describes the host as a phrase, without any credentials in the broker's URL. */
+export function describeHostChoice(host: HostChoice, scenario?: Pick<Scenario, 'nodes' | 'client'>): string {
+  if (host.kind === 'sim') return 'in simulation';
+  if (host.external !== undefined)
+    return `${describeHostChoice({ kind: 'nats', broker: host.broker })} with external ${host.external.nodes.join(', ')}`;
+  if (scenario !== undefined && !needsBroker(scenario)) return 'over stdio';
+  if (host.broker === 'embedded') return 'on the embedded broker';
+  return host.broker === 'server' ? 'on nats-server' : `on ${withoutCredentials(host.broker)}`;
+}
+
+/** Returns the flags that select the same host, without credentials. */
+export function hostChoiceFlags(host: HostChoice): string[] {
+  if (host.kind === 'sim') return ['--sim'];
+  return [
+    ...(host.broker === 'embedded' ? [] : ['--nats', withoutCredentials(host.broker)]),
+    ...(host.external === undefined ? [] : formatExternalFlags(host.external)),
+  ];
+}
+
+function validateBroker(given: string, from: string): void {
+  try {
+    parseBrokerChoice(given);
+    return;
+  } catch {
+    // The message below also names the flag or variable.
+  }
+  // In malformed text a password could be anywhere, so only a plain host and port are quoted.
+  const isQuotable = /^([a-z]+:\/\/)?[\w.-]*(:\d{1,5})?$/i.test(given);
+  const suggestion = didYouMean(given, ['embedded', 'server']);
+  const what = isQuotable ? `"${given}" in ${from}` : `in ${from} (not shown, because it may contain a password)`;
+  throw new UsageError(
+    `invalid broker ${what}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
+  );
+}
+
+/** Formats a valid broker from its parsed servers, so that no part of a login can remain. */
+function withoutCredentials(broker: string): string {
+  const choice = parseBrokerChoice(broker);
+  return typeof choice === 'string' ? choice : choice.servers.join(',');
+}

@@ -1,0 +1,186 @@
+import { readFileSync } from 'node:fs';
+import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import type { Verdict } from '../../../checkers/core/verdict.js';
+import type { CliConsole } from '../../cli/console.js';
+import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
+import { formatRequirementFlags } from '../../cli/flags/requirement-flags.js';
+import { compareEvents, type ReplayResult } from '../../explore/replay/replay.js';
+import type { History } from '../../history/history.js';
+import { quoteShellWord } from '../../report/escape.js';
+import type { Report } from '../../report/report.js';
+import { parseRecordedScenario } from '../../run/open-scenario.js';
+import { isSystemCommand } from '../../run/open-system.js';
+import { withClientCommand, withNodeCommand } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { System } from '../../system-api/system.js';
+import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
+import { asPathArgument } from '../options/command-line.js';
+import { splitCommand } from '../split-command.js';
+import { UsageError } from '../usage-error.js';
+import { chooseHost, hostChoiceFlags } from './host-choice.js';
+import { ensureProgramsRunnable } from './node-programs.js';
+import { type RunFlags, runAndReport } from './run-one.js';
+import { parseTransport } from './scenario-overrides.js';
+
+/** A history to replay. */
+export interface RecordedRun {
+  file: string;
+  bytes: Uint8Array;
+  history: History;
+  /** The results of checking it. */
+  checks: readonly Verdict[];
+  /** The user's system, from the file named on the command line. */
+  system?: System | undefined;
+}
+
+export interface ProgramReplay {
+  /** The report of the new run. */
+  report: Report;
+  history: History | undefined;
+  /** How the new run compares with the recorded one. Absent unless both were simulated. */
+  comparison?: ReplayResult;
+  /** Sentences that say what the new run shows about the recorded violations. */
+  conclusion: string[];
+  code: number;
+}
+
+/**
+ * Runs a history's scenario and seed again with the programs that the user named. The commands in the history are never
+ * run, because a history may come from anyone. Throws UsageError if one of them has no replacement.
+ */
+export async function replayWithPrograms(
+  recorded: RecordedRun,
+  flags: RunFlags,
+  console: CliConsole,
+): Promise<ProgramReplay> {
+  const scenario = withNamedPrograms(recorded, flags);
+  const wasSimulated = recorded.history.header.host === 'sim';
+  const hostChoice = chooseHost(
+    scenario,
+    wasSimulated && flags.nats === undefined ? { sim: true } : flags,
+    console.env,
+  );
+  ensureProgramsRunnable([scenario]);
+  const hostFlags = wasSimulated && hostChoice.kind === 'sim' ? [] : hostChoiceFlags(hostChoice);
+  const again = [
+    'replay',
+    asPathArgument(recorded.file),
+    ...(flags.system === undefined ? [] : ['--system', flags.system]),
+    ...hostFlags,
+    ...formatProgramFlags(flags),
+    ...formatRequirementFlags(flags),
+  ];
+  const run = await runAndReport(scenario, hostChoice, again, flags, console);
+  const { history: path, log: history } = run.result;
+  const comparison =
+    wasSimulated && hostChoice.kind === 'sim'
+      ? compareEvents(recorded.history, recorded.bytes, readFileSync(path!))
+      : undefined;
+  const report = { ...run.report, file: recorded.file };
+  const before = violatedRules(recorded.checks);
+  const isRecurring = violatedRules(report.checks).some((rule) => before.includes(rule));
+  // In real time, a bug that does not show may just have been lucky.
+  const isInconclusive = comparison === undefined && before.length > 0 && !isRecurring;
+  const code = worstExitCode([exitCodeOf(report), isInconclusive ? EXIT.undecided : EXIT.asExpected]);
+  const conclusion = [...describeSchedule(comparison), ...describeViolations(before, report, comparison)];
+  return {
+    report,
+    history,
+    ...(comparison && { comparison }),
+    conclusion,
+    code: run.interrupted ? EXIT.interrupted : code,
+  };
+}
+
+/** Returns what the user must pass to replay a history, or undefined if the flags replace all of its external programs. */
+export function describeMissingPrograms(
+  { history, file, system }: RecordedRun,
+  flags: ProgramFlags,
+): string | undefined {
+  const { nodes, definition, outside } = parseRecordedScenario(history, file, system);
+  if (outside !== undefined)
+    return 'replay never runs a command from a history. To test the outside system again, run the scenario file.';
+  const [command] = nodes.flatMap(({ run }) =>
+    'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],
+  );
+  const missing = [
+    ...(command !== undefined && flags.node === undefined
+      ? [`--node with the command that starts your node (the history names: ${command})`]
+      : []),
+    ...(hasClientProcesses(history) && flags.client === undefined
+      ? ['--client with the command that starts your client']
+      : []),
+  ];
+  return missing.length === 0
+    ? undefined
+    : `replay never runs a command from a history. Pass ${missing.join(', and ')}.`;
+}
+
+/** Whether a node runs the command from the system file. The user named that file, so the command may be run. */
+export function runsSystemCommand({ history, file, system }: RecordedRun): boolean {
+  if (system === undefined) return false;
+  return parseRecordedScenario(history, file, system).nodes.some(({ run }) => isSystemCommand(system, run));
+}
+
+function hasClientProcesses(history: History): boolean {
+  const { kind, process, processes } = history;
+  const start = history.kindOf('run', 'start');
+  return kind.some((eventKind, row) => eventKind === start && processes[process[row]!]?.role === 'client');
+}
+
+function withNamedPrograms(recorded: RecordedRun, flags: ProgramFlags): Scenario {
+  const missing = describeMissingPrograms(recorded, flags);
+  if (missing !== undefined)
+    throw new UsageError(`${recorded.file} was recorded with external programs, and ${missing}`);
+  let scenario = parseRecordedScenario(recorded.history, recorded.file, recorded.system);
+  const transport = parseTransport(flags);
+  if (flags.node !== undefined) {
+    // Built-in nodes that ran beside the user's, as with --mix, stay as they were.
+    const external = scenario.nodes.filter(({ run }) => 'command' in run).map(({ id }) => id);
+    scenario = withNodeCommand(
+      scenario,
+      splitCommand(flags.node),
+      external.length === 0 ? undefined : external,
+      transport,
+    );
+  }
+  if (flags.client !== undefined) scenario = withClientCommand(scenario, splitCommand(flags.client, '--client'));
+  // The question is whether the violation is gone, even if the scenario was written to show it.
+  return 'fail' in scenario.expect ? { ...scenario, expect: { verdict: 'pass' } } : scenario;
+}
+
+function describeSchedule(comparison: ReplayResult | undefined): string[] {
+  if (comparison !== undefined) return [];
+  return [
+    'A run on a broker depends on real timing, so it cannot be repeated exactly. The recorded scenario and seed were run again, with a different schedule.',
+  ];
+}
+
+function describeViolations(before: readonly string[], report: Report, comparison: ReplayResult | undefined): string[] {
+  const after = violatedRules(report.checks);
+  const difference = comparison?.difference;
+  const remaining = before.filter((rule) => after.includes(rule));
+  const added = after.filter((rule) => !before.includes(rule));
+  const newViolations =
+    added.length === 0 ? [] : [`The replay violates ${added.join(', ')}, which the recorded run did not.`];
+  const ifUnchanged = difference === undefined ? [] : ['If you did not change the program, it is not deterministic.'];
+  if (before.length === 0) return [...newViolations, ...ifUnchanged];
+  if (remaining.length > 0) {
+    const what = comparison !== undefined && difference === undefined ? 'reproduced' : 'still there';
+    return [`The violation is ${what}: ${remaining.join(', ')}.`, ...newViolations];
+  }
+  const rules = before.join(', ');
+  if (report.verdict !== 'pass' || !report.asExpected)
+    return [
+      `It is unknown whether the violation is gone: ${rules} did not occur, but the replay did not pass.`,
+      ...newViolations,
+    ];
+  if (comparison === undefined)
+    return [
+      `It is unknown whether the violation is gone: ${rules} did not occur this time. Use explore to try many seeds.`,
+    ];
+  return [
+    `The violation is gone: this scenario and seed no longer violate ${rules}.`,
+    `The schedule differs after event ${difference?.row ?? 0}, so the replay may have avoided the bug by chance. Use explore to try other seeds.`,
+  ];
+}

@@ -1,0 +1,48 @@
+import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
+import type { Report } from '../../report/report.js';
+import { systemReference } from '../../run/open-system.js';
+import type { RunResult } from '../../run/result.js';
+
+/** Builds the report for a completed run. */
+export function buildRunReport(
+  result: RunResult,
+  where: string,
+  again: readonly string[],
+  program: readonly string[],
+): Report {
+  const { scenario, verdict, broken, silent, history } = result;
+  const { definition } = scenario;
+  // `show` runs a system's own checkers only if it is given the file.
+  const needsFile = definition.file !== undefined && (definition.checkers ?? []).length > 0;
+  const statistics = result.log && reportedStatisticsOf(result.log);
+  return {
+    scenario: scenario.name,
+    system: scenario.system,
+    nodes: scenario.nodes.map(({ id }) => id),
+    seed: result.seed,
+    where,
+    ...(history !== undefined && { history }),
+    expected: 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict,
+    asExpected: result.asExpected,
+    verdict: verdict.verdict,
+    because: isExplainedBySilence(result) ? `${silent}; ${verdict.because}` : verdict.because,
+    checks: result.checks,
+    notExercised: verdict.notExercised,
+    remarks: verdict.remarks,
+    onTrust: verdict.onTrust,
+    unmet: result.unmet,
+    ...(statistics && { statistics }),
+    ...(broken !== undefined && { broken }),
+    ...(silent !== undefined && { silent, blamesSilence: verdict.because === silent || isExplainedBySilence(result) }),
+    ...(needsFile && { showFlags: ['--system', systemReference(definition)] }),
+    program,
+    again,
+  };
+}
+
+/** If only the progress check failed and a node stopped responding, that node is the likely cause. */
+function isExplainedBySilence({ checks, silent, verdict: { verdict } }: RunResult): boolean {
+  const onlyProgressFailed =
+    verdict === 'fail' && checks.every((check) => check.verdict !== 'fail' || check.checker === 'progress');
+  return silent !== undefined && onlyProgressFailed;
+}

@@ -1,0 +1,90 @@
+import type { CheckSelection } from '../../app/check-selection.js';
+import { exitCodeOf, worstExitCode } from '../../app/exit-code.js';
+import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { createHtmlWriter } from '../../app/reports/html-file.js';
+import { ensureFileWritable } from '../../app/reports/output-paths.js';
+import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
+import { UsageError } from '../../app/usage-error.js';
+import { userErrorMessage } from '../../app/user-errors.js';
+import type { History } from '../../history/history.js';
+import type { Report } from '../../report/report.js';
+import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
+import type { CheckOverrides } from '../../run/check-run.js';
+import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
+import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
+import { handleCliError } from '../error-handler.js';
+import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
+import { type CheckCommandFlags, type CheckInput, resolveCheckInputs } from '../flags/check-inputs.js';
+import { writeCertificate } from '../output/certificate-file.js';
+import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
+
+/** Checks every input, prints the results and writes the requested files. Returns the exit code. */
+export function checkAllInputs(
+  files: readonly string[],
+  selection: CheckSelection & CheckOverrides,
+  options: CheckCommandFlags,
+  console: CliConsole,
+): number {
+  if (areSubmissions(files, options)) {
+    warnIgnoredFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file', console);
+    ensureReportFilesWritable(options);
+    return checkSubmissions(files, selection, options, console);
+  }
+  const inputs = resolveCheckInputs(files, options);
+  ensureReportFilesWritable(options);
+  ensureFileWritable('--certificate', options.certificate);
+  const stream = options.json === true ? 'err' : 'out';
+  const reports: Report[] = [];
+  const codes: number[] = [];
+  const htmlWriter = createHtmlWriter(options, inputs.length);
+  for (const [index, input] of inputs.entries()) {
+    const { name, again } = input;
+    try {
+      const { report, history } = checkInput(input, selection, options, console, { rejectsMisappliedFlags: true });
+      console[stream](`${index > 0 ? '\n' : ''}${renderTerminalReport(report, history, layoutFor(console, stream))}`);
+      if (options.certificate !== undefined)
+        writeCertificate(options.certificate, report.checks, { history, name, flags: options }, console);
+      htmlWriter.add(report, history);
+      reports.push(report);
+      codes.push(exitCodeOf(report));
+    } catch (error) {
+      codes.push(handleCliError(error, console));
+      // Without a row for this input, the report files would show only the inputs that could be read.
+      const why = userErrorMessage(error) ?? `internal error: ${String(error)}`;
+      const report = buildUnreadableReport(name, why, { program: console.program, again });
+      htmlWriter.add(report, undefined);
+      reports.push(report);
+    }
+  }
+  writeReports(reports, options, console);
+  htmlWriter.write();
+  return worstExitCode(codes);
+}
+
+/**
+ * Reads and checks one input, and prints the importer's warnings. A flag that does not apply to this kind of log is a
+ * warning unless `rejectsMisappliedFlags` is set.
+ */
+export function checkInput(
+  { name, read, again, reportFields }: CheckInput,
+  selection: CheckSelection & CheckOverrides,
+  options: CheckCommandFlags,
+  console: CliConsole,
+  { rejectsMisappliedFlags = false } = {},
+): { report: Report; history: History } {
+  const progress = createProgressLine(console);
+  try {
+    progress.show(name, 'reading');
+    const budget = startTimeBudget(options);
+    const history = read();
+    const [misapplied] = misappliedBankFlags(history, name, options);
+    if (rejectsMisappliedFlags && misapplied !== undefined) throw new UsageError(misapplied);
+    const checks = runSelectedChecks(history, selection, (text) => progress.show(name, text), budget);
+    const report = { ...buildHistoryReport(history, name, checks, selection, console.program), ...reportFields, again };
+    progress.clear();
+    printImportWarnings(history, name, console, options);
+    return { report, history };
+  } finally {
+    progress.clear();
+  }
+}
