@@ -1,3 +1,5 @@
+import { type OptionName, optionSpecOf } from '../app/options/option-table.js';
+import { flagKeyOf, type OptionFlags } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 
 /**
@@ -16,6 +18,29 @@ export function validateOptions(options: unknown, functionName: string, types: R
     if (value !== undefined && value !== null && !types[name].split(' or ').includes(type))
       throw new UsageError(`the ${name} option must be a ${types[name]}, but got ${describeArgument(value)}.`);
   }
+}
+
+/** Returns the types that `validateOptions` needs for options from the table. */
+export function optionTypesOf(names: readonly OptionName[]): Record<string, string> {
+  return Object.fromEntries(names.map((name) => [name, optionSpecOf(name).value.type]));
+}
+
+/** Writes validated options as the command line would, so that one parser serves both. An object has no such form. */
+export function toOptionFlags(options: object, names: readonly OptionName[]): OptionFlags {
+  const entries = names.flatMap((name): [string, unknown][] => {
+    const [key, value] = [flagKeyOf(name), (options as Record<string, unknown>)[name]];
+    // Unlike `String`, this never writes an exponent.
+    if (typeof value === 'number')
+      return [[key, value.toLocaleString('en-US', { useGrouping: false, maximumFractionDigits: 20 })]];
+    if (!Array.isArray(value)) return value === undefined || typeof value === 'object' ? [] : [[key, value]];
+    const other = value.findIndex((item) => typeof item !== 'string');
+    if (other >= 0 && name !== 'checkers')
+      throw new UsageError(
+        `the ${name} option must be a list of strings, but contains ${describeArgument(value[other])}.`,
+      );
+    return [[key, value.filter((item) => typeof item === 'string')]];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** Describes an invalid argument in a few words, for an error message. */

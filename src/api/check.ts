@@ -7,10 +7,13 @@ import { adaptCustomModel } from '../app/custom-model.js';
 import type { CustomModel } from '../app/guard-model.js';
 import { buildHistoryReport, runSelectedChecks } from '../app/history-report.js';
 import { formatStartFlags } from '../app/import-options.js';
+import { VERDICT_OPTIONS } from '../app/options/option-table.js';
+import type { Requirements } from '../app/options/run-request.js';
+import { parseOptions } from '../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../app/usage-error.js';
 import type { History } from '../history/history.js';
 import type { System } from '../system-api/system.js';
-import { describeArgument, validateOptions } from './arguments.js';
+import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import {
   importFile,
   importOperations,
@@ -19,12 +22,13 @@ import {
   type ReadOptions,
   sourceFileOf,
 } from './histories.js';
+import type { VerdictOptions } from './option-types.js';
 import { createApiResult, type Result, reportOfApiResult, systemOfResult } from './result.js';
 import { resolveSystemOption, type SystemOption } from './system-option.js';
 import { withTrimmedStack } from './trim-stack.js';
 
 /** Selects what `check` checks. By default it runs the checks that the history's header lists. */
-export interface CheckOptions extends ReadOptions {
+export interface CheckOptions extends ReadOptions, VerdictOptions {
   /** The user's system that the history is of. Without it, the verdict of the system's own checkers is unknown. */
   system?: SystemOption;
   /** Run only these checkers: built-in ones by name (see `touchstone list checkers`) and custom ones as objects. */
@@ -33,10 +37,6 @@ export interface CheckOptions extends ReadOptions {
   level?: SelectableLevel | 'strict';
   /** Check single-object operations for linearizability against this model: a built-in one by name, or your own. */
   model?: 'bank' | 'register' | 'map' | 'multi-register' | 'mutex' | 'queue' | (string & {}) | CustomModel;
-  /** Do not return unknown for guarantees that cannot be checked without the nodes' local events. */
-  blackBox?: boolean;
-  /** The minimum fraction of operations that must succeed, from 0 to 1. */
-  minOk?: number;
 }
 
 /** What to check: full options, the name of a checker or isolation level, or a custom checker. */
@@ -50,8 +50,7 @@ const OPTIONS = {
   checkers: 'list',
   level: 'string',
   model: 'string or object',
-  blackBox: 'boolean',
-  minOk: 'number',
+  ...optionTypesOf(VERDICT_OPTIONS),
   ...READ_OPTIONS,
 } as const;
 
@@ -117,32 +116,18 @@ function isOwnChecker(name: string, system: System | undefined): boolean {
   return system?.checkers?.some((checker) => checker.name === name) === true;
 }
 
-function toCheckSelection({
-  system: givenSystem,
-  checkers,
-  level,
-  model,
-  blackBox,
-  minOk,
-}: CheckOptions): CheckSelection & { blackBox?: boolean; minOk?: number } {
+function toCheckSelection(options: CheckOptions): CheckSelection & Requirements {
+  const { system: givenSystem, checkers, level, model } = options;
   const isCustom = typeof model === 'object' && model !== null;
   validateCheckSelection(isCustom ? { level, hasCustomModel: true } : { level, model });
-  validateMinOk(minOk);
   const system = givenSystem ? resolveSystemOption(givenSystem) : undefined;
   return {
     ...(system !== undefined && { system }),
     ...(checkers !== undefined && { checkers: resolveCheckerOption(checkers, system) }),
     ...(level !== undefined && { level }),
     ...(isCustom ? { customModel: adaptCustomModel(model, 'the model') } : model !== undefined && { model }),
-    ...(blackBox !== undefined && { blackBox }),
-    ...(minOk !== undefined && { minOk }),
+    ...parseOptions(toOptionFlags(options, VERDICT_OPTIONS), VERDICT_OPTIONS),
   };
-}
-
-/** Throws UsageError unless `minOk` is undefined or between 0 and 1. */
-export function validateMinOk(minOk: number | undefined): void {
-  if (minOk !== undefined && !(minOk >= 0 && minOk <= 1))
-    throw new UsageError(`minOk must be a number from 0 to 1, but got ${describeArgument(minOk)}.`);
 }
 
 /** Validates built-in checker names and adapts custom checkers. Throws UsageError or CheckerError. */

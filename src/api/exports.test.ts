@@ -195,9 +195,11 @@ test('rejects a scenario that cannot be run, with a stack that includes the call
   await expect(run({ ...overdrawn, system: 'mutex-leger' })).rejects.toThrow('did you mean mutex-ledger?');
   await expect(run('mutex-ledger')).rejects.toThrow(/^run expects one scenario, but mutex-ledger matches \d+/);
   await expect(run(overdrawn, { node: './no-such-program' })).rejects.toThrow('no-such-program');
-  await expect(run(overdrawn, { minOk: 90 })).rejects.toThrow('minOk must be a number from 0 to 1, but got 90');
+  await expect(run(overdrawn, { minOk: 90 })).rejects.toThrow(
+    /^options\.minOk must be a number from 0 to 1 .* but got "90"/,
+  );
   const error: Error = await run(overdrawn, { sim: true, out: '/dev/null/runs' }).catch((thrown) => thrown);
-  expect(error.message).toMatch(/^cannot write \/dev\/null\/runs/);
+  expect(error.message).toMatch(/^cannot write to options\.out \/dev\/null\/runs/);
   expect(error.stack).toMatch(/^ {4}at .*exports\.test/m);
 });
 

@@ -26,9 +26,7 @@ function objectSource(value: object): SystemFileSource {
   const report: SystemFileSource['report'] = ({ path, message, expected, nearest }) => {
     const hint =
       nearest !== undefined ? `; did you mean ${nearest}?` : expected !== undefined ? `; expected ${expected}` : '';
-    problems.push(
-      `  ${formatFieldPath(['system', ...path])}: ${message.replace(/^the scenario/, 'the system')}${hint}`,
-    );
+    problems.push(`  ${formatFieldPath(['system', ...path])}: ${message}${hint}`);
   };
   return {
     file: 'the system object',

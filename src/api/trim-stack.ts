@@ -1,3 +1,4 @@
+import { flagOfOption, OPTION_NAMES } from '../app/options/option-table.js';
 import { userErrorMessage } from '../app/user-errors.js';
 
 type ApiFunction = (...given: never[]) => unknown;
@@ -13,13 +14,18 @@ export function withTrimmedStack<T>(apiFunction: ApiFunction, work: () => T): T 
 
 /**
  * Makes the stack trace of a user error start at the caller of `apiFunction`, which is where it must be fixed. Internal
- * errors keep their full stack.
+ * errors keep their full stack. The message names options instead of flags, and ends with `hints`.
  */
-export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction): unknown {
-  const message = userErrorMessage(error);
+export function trimUserErrorStack(error: unknown, apiFunction: ApiFunction, hints: readonly string[] = []): unknown {
+  const message = userErrorMessage(error, nameOption);
   if (message === undefined) return error;
   const userError = error as Error;
-  userError.message = message;
+  userError.message = [message, ...hints].join('\n');
   Error.captureStackTrace(userError, apiFunction);
   return userError;
+}
+
+function nameOption(flag: string): string {
+  const name = OPTION_NAMES.find((option) => flagOfOption(option) === flag);
+  return name === undefined ? flag : `options.${name}`;
 }

@@ -33,14 +33,3 @@ export function worstExitCode(codes: readonly number[]): number {
   const bySeverity = [interrupted, badInput, notAsExpected, broken, undecided];
   return bySeverity.find((code) => codes.includes(code)) ?? asExpected;
 }
-
-const MAELSTROM_EXIT: Readonly<Record<number, number>> = {
-  [EXIT.undecided]: 2,
-  [EXIT.badInput]: 254,
-  [EXIT.broken]: 255,
-};
-
-/** Returns the code with which a command line exits. `maelstrom` stands in for another tool, and uses that tool's codes. */
-export function translateExitCode([command]: readonly string[], code: number): number {
-  return command === 'maelstrom' ? (MAELSTROM_EXIT[code] ?? code) : code;
-}

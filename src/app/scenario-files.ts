@@ -1,9 +1,11 @@
+import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { systemReference } from '../run/open-system.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import type { System } from '../system-api/system.js';
+import { createOutputDirectory, writeOutputFile } from './reports/output-paths.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
 const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');
@@ -54,6 +56,17 @@ export function scenarioFilesOf(system: System): string[] {
       `${name} has no scenarios, because there is no folder ${folder}. Create it, and put scenarios with "system: ${systemReference(system, folder)}" in it.`,
     );
   return scenarioFilesIn(folder, folder).filter((found) => resolve(found) !== file);
+}
+
+/**
+ * Saves a generated scenario in the output directory, so that printed commands can name it. Its name depends on its text,
+ * so other scenarios do not replace it. Returns its path. Throws UsageError.
+ */
+export function saveGeneratedScenario(out: string, prefix: string, text: string): string {
+  createOutputDirectory(out);
+  const file = join(out, `${prefix}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.yaml`);
+  writeOutputFile('--out', file, text);
+  return file;
 }
 
 function scenarioFilesIn(folder: string, displayName: string): string[] {

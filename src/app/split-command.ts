@@ -20,9 +20,11 @@ export function splitCommand(command: string, flag: '--node' | '--client' = '--n
       word = (word ?? '') + command[++i]!;
     } else word = (word ?? '') + c;
   }
-  if (quote !== '') throw new UsageError(`${flag} has an unclosed ${quote} quote: ${command}`);
+  if (quote !== '') throw new UsageError((nameOf) => `${nameOf(flag)} has an unclosed ${quote} quote: ${command}`);
   if (word !== undefined) words.push(word);
   if (words.length === 0)
-    throw new UsageError(`${flag} is empty. Expected a command, such as "python3 my_${flag.slice(2)}.py".`);
+    throw new UsageError(
+      (nameOf) => `${nameOf(flag)} is empty. Expected a command, such as "python3 my_${flag.slice(2)}.py".`,
+    );
   return words;
 }

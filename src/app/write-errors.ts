@@ -1,3 +1,5 @@
+import type { OptionNamer } from './usage-error.js';
+
 /** For each error code that a write can fail with, what it means and how to fix it. */
 const WRITE_ERRORS: Readonly<Record<string, [reason: string, fix: string]>> = {
   EACCES: ['permission denied', 'Fix the permissions'],
@@ -23,10 +25,10 @@ export function describeWriteFailure(error: unknown): string {
 }
 
 /** Returns a message for a write that the operating system refused, or undefined for any other error. */
-export function fileSystemErrorMessage(error: unknown): string | undefined {
+export function fileSystemErrorMessage(error: unknown, nameOf: OptionNamer = (flag) => flag): string | undefined {
   const { code = '', path, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   if (syscall === undefined || !Object.hasOwn(WRITE_ERRORS, code)) return undefined;
   const [, fix] = WRITE_ERRORS[code]!;
   const target = path === undefined ? '' : ` ${path}`;
-  return `cannot write${target}: ${describeWriteFailure(error)}. ${fix}, or write elsewhere (see --out).`;
+  return `cannot write${target}: ${describeWriteFailure(error)}. ${fix}, or write elsewhere (see ${nameOf('--out')}).`;
 }

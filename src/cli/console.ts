@@ -1,10 +1,12 @@
 import type { Readable, Writable } from 'node:stream';
+import type { AppContext, ProgressLine } from '../app/context.js';
 import { escapeTerminal } from '../report/escape.js';
 import { PLAIN_LAYOUT, type TextLayout, truncateToWidth } from '../report/terminal/layout.js';
 import { ANSI_COLORS, NO_COLORS } from '../report/terminal/palette.js';
+import { formatJoinEvent } from './output/join-events.js';
 
 /** A command's access to its process: output streams, environment and signals. Tests substitute their own. */
-export interface CliConsole {
+export interface CliConsole extends Pick<AppContext, 'program' | 'env' | 'interruptible'> {
   /** Writes results to standard output. */
   out(text: string): void;
   /** Writes errors and progress to standard error. */
@@ -16,11 +18,6 @@ export interface CliConsole {
    * user types the input. Absent if there is no input.
    */
   openInput?(): { stream: Readable; terminal?: Writable | undefined };
-  env: Readonly<Record<string, string | undefined>>;
-  /** Runs `work` with a signal that is aborted when the user interrupts the process. */
-  interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T>;
-  /** The command that starts Touchstone from the user's directory, such as `npx touchstone`. */
-  program: readonly string[];
 }
 
 /**
@@ -32,13 +29,6 @@ export function layoutFor(console: CliConsole, stream: 'out' | 'err'): TextLayou
   if (width === undefined) return PLAIN_LAYOUT;
   const isPlain = (console.env.NO_COLOR ?? '') !== '' || console.env.TERM === 'dumb';
   return { palette: isPlain ? NO_COLORS : ANSI_COLORS, width, isTerminal: true };
-}
-
-/** Shows the progress of a long task. */
-export interface ProgressLine {
-  /** `label` names the task and `text` describes its current state. */
-  show(label: string, text: string): void;
-  clear(): void;
 }
 
 /** The default time between progress lines when the output is not a terminal. */
@@ -75,5 +65,25 @@ export function createProgressLine(
       if (isVisible) console.err('\r\u001b[K');
       isVisible = false;
     },
+  };
+}
+
+/** Returns a function that prints a line in place of the progress line. A notice may quote text from the queue. */
+export function createNotifier(console: CliConsole): (notice: string) => void {
+  const clearLine = console.columns('err') === undefined || console.env.TERM === 'dumb' ? '' : '\r\u001b[K';
+  return (notice) => console.err(`${clearLine}${escapeTerminal(notice)}\n`);
+}
+
+/** Returns the context in which the application layer shows its progress on this console. */
+export function contextOf(console: CliConsole): AppContext {
+  const { program, env, interruptible } = console;
+  return {
+    program,
+    env,
+    interruptible,
+    openProgress: ({ logIntervalMs, isMinor } = {}) =>
+      createProgressLine(isMinor ? { ...console, columns: () => undefined } : console, undefined, logIntervalMs),
+    onJoin: (event) => console.err(`${formatJoinEvent(event, program).map(escapeTerminal).join('\n')}\n`),
+    onNotice: createNotifier(console),
   };
 }

@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
 import { EXIT } from '../app/exit-code.js';
-import { userErrorMessage } from '../app/user-errors.js';
+import { explainError } from '../app/user-errors.js';
 import { QueueError } from '../distributed/queue/queue-error.js';
 import { escapeTerminal } from '../report/escape.js';
 import type { CliConsole } from './console.js';
@@ -12,17 +12,18 @@ export function handleCliError(error: unknown, console: CliConsole): number {
     console.err(`${escapeTerminal(error.message)}\n`);
     return error.kind === 'setup' ? EXIT.badInput : EXIT.broken;
   }
-  const userMessage = userErrorMessage(error);
-  if (userMessage !== undefined) {
-    console.err(`${userMessage.split('\n').map(escapeTerminal).join('\n')}\n`);
-    return EXIT.badInput;
-  }
-  const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  console.err(
-    `touchstone: internal error: ${escapeTerminal(message)}\n` +
-      'This is a bug in Touchstone, not in your system. Please report it with this message, your command and your input file.\n',
-  );
-  if ((console.env.TOUCHSTONE_DEBUG ?? '') === '') console.err('Set TOUCHSTONE_DEBUG=1 to see the stack trace.\n');
-  else if (error instanceof Error) console.err(`${(error.stack ?? '').split('\n').map(escapeTerminal).join('\n')}\n`);
-  return EXIT.broken;
+  const { errorText, code } = explainError(error, console.env);
+  console.err(errorText);
+  return code;
+}
+
+const MAELSTROM_EXIT: Readonly<Record<number, number>> = {
+  [EXIT.undecided]: 2,
+  [EXIT.badInput]: 254,
+  [EXIT.broken]: 255,
+};
+
+/** Returns the code with which a command line exits. `maelstrom` stands in for another tool, and uses that tool's codes. */
+export function translateExitCode([command]: readonly string[], code: number): number {
+  return command === 'maelstrom' ? (MAELSTROM_EXIT[code] ?? code) : code;
 }

@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { realpathSync } from 'node:fs';
-import { EXIT, translateExitCode } from '../app/exit-code.js';
+import { EXIT } from '../app/exit-code.js';
 import type { CliConsole } from './console.js';
-import { handleCliError } from './error-handler.js';
+import { handleCliError, translateExitCode } from './error-handler.js';
 import { detectInvocation } from './invocation.js';
 import { refuseUnsupportedPlatform } from './platform.js';
 import { runCommandLine } from './program.js';

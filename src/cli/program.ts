@@ -1,32 +1,45 @@
 import { Command } from 'commander';
-import { EXIT, translateExitCode } from '../app/exit-code.js';
+import { EXIT } from '../app/exit-code.js';
+import { describeInstalledExamples } from '../app/installed-examples.js';
 import { VERSION } from '../support/package-root.js';
 import { redactUrls } from '../support/redact.js';
 import type { AddCommand } from './command.js';
 import type { CliConsole } from './console.js';
-import { handleCliError } from './error-handler.js';
+import { handleCliError, translateExitCode } from './error-handler.js';
 
-/** Each command is imported lazily, so that startup loads only the code that the command needs. */
-const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
-  init: async () => (await import('./commands/init.js')).addInitCommand,
-  run: async () => (await import('./commands/run.js')).addRunCommand,
-  shell: async () => (await import('./commands/shell.js')).addShellCommand,
-  join: async () => (await import('./commands/join.js')).addJoinCommand,
-  check: async () => (await import('./commands/check.js')).addCheckCommand,
-  show: async () => (await import('./commands/show.js')).addShowCommand,
-  report: async () => (await import('./commands/report.js')).addReportCommand,
-  verify: async () => (await import('./commands/verify.js')).addVerifyCommand,
-  conform: async () => (await import('./commands/conform.js')).addConformCommand,
-  maelstrom: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
-  explore: async () => (await import('./commands/explore.js')).addExploreCommand,
-  worker: async () => (await import('./commands/worker.js')).addWorkerCommand,
-  bench: async () => (await import('./commands/bench.js')).addBenchCommand,
-  reshard: async () => (await import('./commands/reshard.js')).addReshardCommand,
-  replay: async () => (await import('./commands/replay.js')).addReplayCommand,
-  selftest: async () => (await import('./commands/selftest.js')).addSelftestCommand,
-  list: async () => (await import('./commands/list.js')).addListCommand,
-  completion: async () => (await import('./commands/completion.js')).addCompletionCommand,
+/** The commands by task, in the order of the help. Each is imported lazily, so that startup loads only the code that the command needs. */
+const COMMAND_GROUPS: Readonly<Record<string, Record<string, () => Promise<AddCommand>>>> = {
+  Start: {
+    init: async () => (await import('./commands/init.js')).addInitCommand,
+    run: async () => (await import('./commands/run.js')).addRunCommand,
+    shell: async () => (await import('./commands/shell.js')).addShellCommand,
+    list: async () => (await import('./commands/list.js')).addListCommand,
+  },
+  'Find bugs': {
+    conform: async () => (await import('./commands/conform.js')).addConformCommand,
+    explore: async () => (await import('./commands/explore.js')).addExploreCommand,
+    replay: async () => (await import('./commands/replay.js')).addReplayCommand,
+    maelstrom: async () => (await import('./commands/maelstrom.js')).addMaelstromCommand,
+  },
+  'Check logs': {
+    check: async () => (await import('./commands/check.js')).addCheckCommand,
+    show: async () => (await import('./commands/show.js')).addShowCommand,
+    report: async () => (await import('./commands/report.js')).addReportCommand,
+    verify: async () => (await import('./commands/verify.js')).addVerifyCommand,
+  },
+  Automate: {
+    worker: async () => (await import('./commands/worker.js')).addWorkerCommand,
+    join: async () => (await import('./commands/join.js')).addJoinCommand,
+    selftest: async () => (await import('./commands/selftest.js')).addSelftestCommand,
+    completion: async () => (await import('./commands/completion.js')).addCompletionCommand,
+  },
+  Measure: {
+    bench: async () => (await import('./commands/bench.js')).addBenchCommand,
+    reshard: async () => (await import('./commands/reshard.js')).addReshardCommand,
+  },
 };
+
+const COMMANDS = Object.values(COMMAND_GROUPS).flatMap(Object.keys);
 
 /** Returns the commander program with every command, without running it. The command reference is generated from it. */
 export function createFullProgram(): Promise<Command> {
@@ -38,7 +51,7 @@ export function createFullProgram(): Promise<Command> {
     interruptible: (work) => work(new AbortController().signal),
     program: ['touchstone'],
   };
-  return createProgram(Object.keys(COMMANDS), silent, () => {});
+  return createProgram(COMMANDS, silent, () => {});
 }
 
 /** Runs a command line, given as the arguments after the program name, and returns its exit code. Never throws. */
@@ -51,10 +64,11 @@ export async function runCommandLine(args: readonly string[], console: CliConsol
       return EXIT.badInput;
     }
     await program.parseAsync([...args], { from: 'user' });
-    return translateExitCode(args, code);
   } catch (error) {
-    return translateExitCode(args, handleCliError(error, console));
+    code = handleCliError(error, console);
   }
+  if (code === EXIT.badInput) for (const hint of describeInstalledExamples(args)) console.err(`${hint}\n`);
+  return translateExitCode(args, code);
 }
 
 async function createProgram(
@@ -64,7 +78,7 @@ async function createProgram(
 ): Promise<Command> {
   const program = new Command('touchstone')
     .description(
-      'Touchstone tests distributed banking systems: it runs a scenario, records every event and checks the history.',
+      'Touchstone tests distributed systems for consistency bugs: it runs a scenario, records every event and checks the history.',
     )
     .version(VERSION, '-V, --version')
     .showHelpAfterError('(use --help for usage)')
@@ -75,16 +89,18 @@ async function createProgram(
       outputError: (text, write) => write(redactUrls(text)),
     })
     .addHelpText('after', HELP);
-  for (const command of commands) (await COMMANDS[command]!())(program, console, finish);
-  return program;
+  for (const [task, group] of Object.entries(COMMAND_GROUPS)) {
+    program.commandsGroup(`${task}:`);
+    for (const [name, load] of Object.entries(group))
+      if (commands.includes(name)) (await load())(program, console, finish);
+  }
+  return program.commandsGroup('Help:').helpCommand(true);
 }
 
 /** Returns the commands that a command line needs. Help, completion and an unknown command need all of them. */
 function commandsToLoad([first]: readonly string[]): string[] {
   if (first === '--version' || first === '-V') return [];
-  return first !== undefined && first !== 'completion' && Object.hasOwn(COMMANDS, first)
-    ? [first]
-    : Object.keys(COMMANDS);
+  return first !== undefined && first !== 'completion' && COMMANDS.includes(first) ? [first] : COMMANDS;
 }
 
 const HELP = `

@@ -35,7 +35,7 @@ export interface ExploreOptions {
   /** Number of worker processes. Defaults to one per core. */
   jobs?: number;
   /** What a run must show in order to pass, regardless of the scenario. */
-  requirements?: Pick<CheckOverrides, 'blackBox' | 'minOk'>;
+  requirements?: Omit<CheckOverrides, 'checkers'>;
   /** Stops the exploration early. Results collected so far are kept. */
   signal?: AbortSignal;
   onProgress?(progress: Exploration): void;

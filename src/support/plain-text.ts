@@ -126,3 +126,8 @@ export function toPlainUtf8(bytes: Buffer): Buffer {
     return bytes;
   return isPlain && bytes.length > constants.MAX_STRING_LENGTH ? bytes : Buffer.from(decodePlainText(bytes));
 }
+
+/** Splits a message for layout, such as escaping or indenting each line. */
+export function splitMessageLines(text: string): string[] {
+  return text.split('\n');
+}

@@ -106,8 +106,8 @@ export interface RecordedEvents {
 /** An error in an assignment input or output. The message starts with file:line. */
 export class AssignmentInputError extends UserError {
   constructor(
-    file: string,
-    line: number,
+    readonly file: string,
+    readonly line: number,
     readonly reason: string,
   ) {
     super(`${file}:${line}: ${reason}`);

@@ -56,7 +56,7 @@ export const BANS: readonly Ban[] = [
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },
   {
     files:
-      /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
+      /^(?!src\/cli\/|src\/hosts\/process\/|src\/run\/child\.|src\/app\/run\/run-worker\.|src\/support\/user-code-guards\.|links\/|bench\/|test\/campaigns\/).*\.ts$/,
     words: /\bprocess\s*\.\s*exit\b/,
     instead: 'an error',
   },

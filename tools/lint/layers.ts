@@ -7,8 +7,8 @@ const SYSTEMS = [...SYSTEM_API, 'src/reshard', 'src/systems'];
 const CATALOG = [...SYSTEMS, 'src/assignments', 'src/catalog'];
 const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/clients', 'src/hosts'];
 const RUNS = [...CATALOG, ...HOSTS, 'src/history/io', 'src/faults', 'src/outside', 'src/scenario', 'src/run'];
-const APP = [...RUNS, 'src/history/import', 'src/report', 'src/app'];
-const PRODUCT = [...APP, 'src/verify', 'src/explore', 'src/selftest'];
+const APP = [...RUNS, 'src/history/import', 'src/report', 'src/explore', 'src/app', 'src/cli/bench'];
+const PRODUCT = [...APP, 'src/verify', 'src/selftest'];
 
 /**
  * The layers of the product, each with the other layers that it may import. A file belongs to the layer with the
@@ -41,6 +41,8 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
+  // The workload and the gates of a benchmark know no console, and the library uses them.
+  'src/cli/bench': APP,
   'src/api': PRODUCT,
   'src/distributed': PRODUCT,
   'src/cli': [...PRODUCT, 'src/distributed'],

@@ -8,7 +8,6 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError, type ScenarioProblem } from '../../scenario/scenario-error.js';
 import type { System } from '../../system-api/system.js';
 import { applyClusterFlags, flagProblemError, parseMapFlag } from '../options/cluster-settings.js';
-import { parseOverrideFlags } from '../run/run-one.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import type { BenchFlags } from './bench-flags.js';
@@ -20,15 +19,15 @@ const CLUSTERED_ITEMS = 900;
 /** The default numbers of nodes. A sharded system gets three clusters of three. */
 const NODE_COUNTS = { sharded: 9, unsharded: 3 };
 
-/** Builds the scenario that `bench` runs. Throws UsageError with a message that names the flag at fault. */
+/** Builds the scenario that `bench` runs, before the request's overrides. Throws UsageError with a message that names the flag at fault. */
 export function buildBenchScenario(nameOrPath: string, flags: BenchFlags): Scenario {
   const system = resolveSystemArgument(nameOrPath);
   const systemName = system.name;
-  const override = parseOverrideFlags(flags);
   if (flags.reshard === true && system.spec.migration === undefined) {
     const able = Object.values(SYSTEMS).filter(({ spec }) => spec.migration !== undefined);
     throw new UsageError(
-      `--reshard needs a system that can migrate accounts, but ${systemName} cannot. Use ${able.map(({ name }) => name).join(' or ')}.`,
+      (nameOf) =>
+        `${nameOf('--reshard')} needs a system that can migrate accounts, but ${systemName} cannot. Use ${able.map(({ name }) => name).join(' or ')}.`,
     );
   }
   const isClustered = system.groups !== undefined && distributionOf(flags) === 'clustered';
@@ -51,7 +50,10 @@ export function buildBenchScenario(nameOrPath: string, flags: BenchFlags): Scena
   );
   const single = Object.keys(groups ?? {}).length === 1 ? 'there is only one (see --nodes)' : undefined;
   if (system.standardMix === undefined && flags.readOnly !== undefined)
-    throw new UsageError(`--read-only does not apply, because ${systemName} does not say which operation is a read.`);
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--read-only')} does not apply, because ${systemName} does not say which operation is a read.`,
+    );
   const hasAccounts =
     Object.keys(
       system.accounts(
@@ -60,11 +62,14 @@ export function buildBenchScenario(nameOrPath: string, flags: BenchFlags): Scena
       ),
     ).length > 0;
   if (!hasAccounts && distributionOf(flags) !== 'uniform')
-    throw new UsageError(`--distribution and --zipf-exponent choose accounts, but ${systemName} has none.`);
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--distribution')} and ${nameOf('--zipf-exponent')} choose accounts, but ${systemName} has none.`,
+    );
   const workload = buildBenchWorkload(flags, groups === undefined ? `${systemName} is not sharded` : single);
   if (system.standardMix === undefined) delete workload.reads;
-  const faults = (flags.fault ?? []).map((text) => parseMapFlag('--fault', text, 'at: 8s, for: 1s, crash: n1'));
-  return override(parseBuiltScenario({ ...base, workload, ...(faults.length > 0 && { faults }) }, flags, system));
+  const faults = (flags.faults ?? []).map((text) => parseMapFlag('--fault', text, 'at: 8s, for: 1s, crash: n1'));
+  return parseBuiltScenario({ ...base, workload, ...(faults.length > 0 && { faults }) }, flags, system);
 }
 
 /** A user's system may have no such key, and `balances` excludes it. */
@@ -84,7 +89,10 @@ function parseBuiltScenario(document: Record<string, unknown>, flags: BenchFlags
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const [problem] = error.problems as [ScenarioProblem];
-    throw flagProblemError(flagAt(text.split('\n'), problem, flags), problem);
+    const lines = text.split('\n');
+    const faultsLine = lines.indexOf('faults:') + 1;
+    if (faultsLine === 0 || problem.line < faultsLine) throw flagProblemError(flagAt(lines, problem, flags), problem);
+    throw flagProblemError('--fault', problem, flags.faults![Math.max(0, problem.line - faultsLine - 1)]);
   }
 }
 
@@ -107,10 +115,8 @@ const FLAGS_BY_KEY: Readonly<Record<string, string>> = {
   minGain: '--min-gain',
 };
 
-/** Returns the flag behind a position in the scenario, which has one line for each top-level key and each fault. */
+/** Returns the flag behind a position in the scenario, which has one line for each top-level key. */
 function flagAt(lines: readonly string[], { line, column }: ScenarioProblem, flags: BenchFlags): string {
-  const faultsLine = lines.indexOf('faults:') + 1;
-  if (faultsLine > 0 && line >= faultsLine) return `--fault "${flags.fault![Math.max(0, line - faultsLine - 1)]}"`;
   const text = lines[line - 1] ?? '';
   if (text.startsWith('config:')) return flags.config === undefined ? '--nodes' : '--config';
   const keys = [...text.matchAll(/(\w+):/g)].filter(({ index }) => index < column);

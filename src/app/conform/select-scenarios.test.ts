@@ -21,7 +21,7 @@ test('orders the reference scenarios by effort and says why each of the others i
     writeScenario('reference-easy.yaml', 2),
     writeScenario('reference-simulated.yaml', 1, { host: 'sim' }),
   ];
-  expect(selectScenarios('mutex-ledger', files, { first: '1' }, {}).scenarios).toEqual([
+  expect(selectScenarios('mutex-ledger', files, { first: 1 }, {}).scenarios).toEqual([
     { name: 'reference-simulated', skipped: 'simulation-only' },
     { name: 'reference-easy', number: 1 },
     { name: 'reference-hard', skipped: 'first' },
@@ -33,7 +33,7 @@ test('with --sim, selects the scenarios that need the simulator and skips those 
     writeScenario('reference-simulated.yaml', 1, { host: 'sim' }),
     writeScenario('reference-live.yaml', 2, { host: 'nats' }),
   ];
-  expect(selectScenarios('mutex-ledger', files, { sim: true, node: 'true' }, {}).scenarios).toEqual([
+  expect(selectScenarios('mutex-ledger', files, { sim: true }, {}).scenarios).toEqual([
     { name: 'reference-simulated', number: 1 },
     { name: 'reference-live', skipped: 'broker-only' },
   ]);

@@ -1,21 +1,14 @@
-import type { CliConsole } from '../../cli/console.js';
-import type { ProgramFlags } from '../../cli/flags/program-flags.js';
 import { scenarioNameOf } from '../../report/conformance/conformance-run.js';
 import type { ConformanceScenario, SkipReason } from '../../report/conformance/summary.js';
 import { openScenario } from '../../run/open-scenario.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { System } from '../../system-api/system.js';
-import { parseIntegerFlag } from '../options/numbers.js';
-import type { PlannedRun } from '../run/execute-runs.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
 import { chooseHost, type HostFlags } from '../run/host-choice.js';
-import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { inheritedScenarioFiles, referenceScenarioFiles, scenarioFilesOf } from '../scenario-files.js';
 import { UsageError } from '../usage-error.js';
-
-export interface SelectionFlags extends HostFlags, ProgramFlags {
-  first?: string;
-}
 
 /** Returns the scenarios that every correct node of a system must pass. Throws UsageError or ScenarioError. */
 export function openConformanceScenarios(system: System): Scenario[] {
@@ -35,21 +28,19 @@ export function openConformanceScenarios(system: System): Scenario[] {
 export function selectScenarios(
   system: string,
   candidates: readonly Scenario[],
-  flags: SelectionFlags,
-  env: CliConsole['env'],
-): { selected: PlannedRun[]; scenarios: ConformanceScenario[] } {
-  const maxCount = flags.first === undefined ? Infinity : parseIntegerFlag('--first', flags.first, 1);
+  options: HostFlags & Pick<RunRequest, 'first'>,
+  env: AppContext['env'],
+): { selected: Scenario[]; scenarios: ConformanceScenario[] } {
+  const maxCount = options.first ?? Infinity;
   const references = [...candidates].sort(
     (a, b) => (a.features?.length ?? 0) - (b.features?.length ?? 0) || estimateEffort(a) - estimateEffort(b),
   );
-  const withUserPrograms = createScenarioOverride(flags);
-  const selected: PlannedRun[] = [];
+  const selected: Scenario[] = [];
   const scenarios = references.map((reference): ConformanceScenario => {
     const name = scenarioNameOf(reference.file);
-    const skipped = whyUnsupported(reference, flags, env) ?? (selected.length < maxCount ? undefined : 'first');
+    const skipped = whyUnsupported(reference, options, env) ?? (selected.length < maxCount ? undefined : 'first');
     if (skipped !== undefined) return { name, skipped };
-    const scenario = withUserPrograms(reference);
-    selected.push({ scenario, hostChoice: chooseHost(scenario, flags, env) });
+    selected.push(reference);
     return { name, number: selected.length };
   });
   if (selected.length === 0)
@@ -61,10 +52,10 @@ function estimateEffort({ workload, steps = [], faults, nodes }: Scenario): numb
   return (workload?.operations ?? steps.length) + 30 * faults.length + 3 * nodes.length;
 }
 
-/** Returns why the scenario cannot run on the host that the flags select, or undefined if it can. */
-function whyUnsupported(scenario: Scenario, flags: HostFlags, env: CliConsole['env']): SkipReason | undefined {
+/** Returns why the scenario cannot run on the host that the options select, or undefined if it can. */
+function whyUnsupported(scenario: Scenario, options: HostFlags, env: AppContext['env']): SkipReason | undefined {
   // Without its faults and its `host` key, a scenario can run anywhere.
-  const host = chooseHost({ ...scenario, host: 'any', faults: [] }, flags, env);
+  const host = chooseHost({ ...scenario, host: 'any', faults: [] }, options, env);
   if (host.kind === 'sim')
     return scenario.host === 'nats' || findUnsupportedFault('sim', scenario) !== undefined ? 'broker-only' : undefined;
   if (scenario.host === 'sim') return 'simulation-only';

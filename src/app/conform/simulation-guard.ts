@@ -1,22 +1,18 @@
 import { readFileSync } from 'node:fs';
-import {
-  describeChangedFile,
-  describeUnrepeatedFailure,
-  MACHINE_HINT,
-} from '../../distributed/executors/worker-failures.js';
-import { watchJobFiles } from '../../distributed/job/file-changes.js';
 import { repeatIfDue, repeatThoroughly } from '../../explore/determinism.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally } from '../../explore/tally.js';
-import { type EarlyStop, tryFirstSeed } from '../../explore/try-seeds.js';
+import type { EarlyStop } from '../../explore/try-seeds.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
 import { escapeTerminal } from '../../report/escape.js';
-import { deriveReportOutcome } from '../../report/outcome.js';
 import { rerunCommandOf } from '../../report/report.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
 import { describeEarlyStop, formatDivergence } from '../explore/early-stop.js';
 import { tallyReport } from '../explore/tally-report.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
-import type { FinishedRun, PlannedRun } from '../run/execute-runs.js';
+import type { FinishedRun } from '../run/execute-runs.js';
+import type { PlannedRun } from '../run/plan-runs.js';
 
 /** Applies `explore`'s rules for repeating runs and for stopping early to the runs of `conform`. */
 export interface SimulationGuard {
@@ -28,12 +24,21 @@ export interface SimulationGuard {
   explain(): string | undefined;
 }
 
-export function createSimulationGuard(planned: readonly PlannedRun[], isOnWorkers = false): SimulationGuard {
+/** Says why a stop is due to a difference between the machine of a run and this one, and what to do about it. */
+export type MachineCheck = (
+  run: FinishedRun,
+  stop: EarlyStop,
+  scenario: Scenario,
+) => { why: string; advice: string } | undefined;
+
+export function createSimulationGuard(
+  planned: readonly PlannedRun[],
+  findMachineDifference?: MachineCheck,
+): SimulationGuard {
   let firstStopped: FinishedRun | undefined;
   /** What to do if the first stop is due to a difference between a worker and this machine. */
   let machineAdvice: string | undefined;
   const earlier = createSeedTally();
-  const findChangedFile = watchJobFiles(isOnWorkers ? planned.map(({ scenario }) => scenario) : []);
 
   function checkDeterminism(run: FinishedRun): FinishedRun {
     const { index, report } = run;
@@ -51,19 +56,14 @@ export function createSimulationGuard(planned: readonly PlannedRun[], isOnWorker
     return { ...run, report: broken, code: exitCodeOf(broken), stop, coverage: undefined };
   }
 
-  /** A worker's run has no verdict if its stop does not occur when all runs of the seed are on this machine. */
+  /** A run whose stop is due to its machine has no verdict. */
   function checkMachine(run: FinishedRun, reviewed: FinishedRun): FinishedRun {
-    const { index, report, worker } = run;
-    const { stop } = reviewed;
-    if (worker === undefined || stop === undefined || stop.reason === 'hang') return reviewed;
-    const file = findChangedFile();
-    if (file === undefined && tryFirstSeed(planned[index]!.scenario).stop?.reason === stop.reason) return reviewed;
+    const { index, report } = run;
+    const difference = reviewed.stop && findMachineDifference?.(run, reviewed.stop, planned[index]!.scenario);
+    if (difference === undefined) return reviewed;
     const { scenario, system, seed, where, history, program, again } = report;
-    const difference = report.asExpected
-      ? `seed ${seed} runs differently on worker ${worker} than on this machine`
-      : describeUnrepeatedFailure(worker, { seed, cause: deriveReportOutcome(report).summary });
-    machineAdvice = file === undefined ? MACHINE_HINT : 'Run the command again.';
-    const broken = buildUnreadableReport(report.file!, file === undefined ? difference : describeChangedFile(file), {
+    machineAdvice = difference.advice;
+    const broken = buildUnreadableReport(report.file!, difference.why, {
       ...{ scenario: scenario!, system, seed, where, program, again, isUnreadable: false },
       ...(history !== undefined && { history }),
     });
@@ -89,7 +89,7 @@ export function createSimulationGuard(planned: readonly PlannedRun[], isOnWorker
       const details =
         stop.reason === 'nondeterministic'
           ? formatDivergence(planned[index]!.scenario, stop.divergence)
-          : stop.message.split('\n').map(escapeTerminal);
+          : splitMessageLines(stop.message).map(escapeTerminal);
       return [`Fix next: ${details[0]}`, ...details.slice(1), rerunCommandOf(report)].join('\n');
     },
   };

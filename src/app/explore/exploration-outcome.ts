@@ -3,6 +3,7 @@ import type { Exploration } from '../../explore/exploration.js';
 import { type ExplorationOutcome, evaluateExploration } from '../../explore/outcome.js';
 import type { ExplorationShard } from '../../explore/seed-range.js';
 import type { Scenario } from '../../scenario/scenario.js';
+import { EXIT } from '../exit-code.js';
 import { describeEarlyStop } from './early-stop.js';
 
 const MAX_NAMED_REASONS = 5;
@@ -31,4 +32,17 @@ function listReasons(notRun: Exploration['notRun']): string {
   if (reasons.length === 0) return INTERRUPTED_REASON;
   const more = reasons.length > MAX_NAMED_REASONS ? [`and ${reasons.length - MAX_NAMED_REASONS} more`] : [];
   return [...reasons.slice(0, MAX_NAMED_REASONS), ...more].join('; ');
+}
+
+const EXIT_CODES: Record<ExplorationOutcome['kind'], number> = {
+  'as expected': EXIT.asExpected,
+  'not as expected': EXIT.notAsExpected,
+  undecided: EXIT.undecided,
+  broken: EXIT.broken,
+  // A CI matrix must not fail because a bug needs a seed of another shard.
+  deferred: EXIT.asExpected,
+};
+
+export function exitCodeOfExploration({ interrupted }: Exploration, { kind }: ExplorationOutcome): number {
+  return interrupted ? EXIT.interrupted : EXIT_CODES[kind];
 }

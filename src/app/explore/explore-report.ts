@@ -1,7 +1,4 @@
 import { dirname } from 'node:path';
-import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
-import { formatRequirementFlags, type RequirementFlags } from '../../cli/flags/requirement-flags.js';
-import { isWorkerHistory } from '../../distributed/executors/worker-failures.js';
 import type { Exploration } from '../../explore/exploration.js';
 import type { ExplorationOutcome } from '../../explore/outcome.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../explore/seed-range.js';
@@ -12,8 +9,11 @@ import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
+import type { OptionFlags } from '../options/run-request.js';
+import { formatOptions } from '../options/run-request.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../run/host-choice.js';
 import { describeEarlyStop, formatDivergence } from './early-stop.js';
 import { shrunkFileToJson } from './shrink-report.js';
@@ -22,14 +22,16 @@ import { shrunkFileToJson } from './shrink-report.js';
 export interface ExploreReport {
   scenario: Scenario;
   hostChoice: HostChoice;
-  /** The flags that every command for repeating a run must include. */
-  flags: ProgramFlags & RequirementFlags;
+  /** The options as given, for the commands that repeat a run. */
+  flags: OptionFlags;
   /** The command that starts Touchstone. */
   program: readonly string[];
   exploration: Exploration;
   outcome: ExplorationOutcome;
   /** The paths of the saved histories, by seed. */
   histories: Map<number, string>;
+  /** True if the histories come from other machines, so that no output of the nodes lies beside them. */
+  hasRemoteHistories: boolean;
   shrunk: ShrunkFile[];
   /** The part of a larger exploration that this one is, and the file with its result. */
   shard?: (ExplorationShard & { file: string }) | undefined;
@@ -92,13 +94,13 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
   const addFinding = (title: string, { runs, seeds: [first], summary }: SeedFinding): void => {
     lines.push('', `${palette.bad(escapeTerminal(title))}  on ${pluralize(runs, 'seed')}, first on seed ${first}`);
     // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
-    const [sentence, ...output] = summary.split('\n');
+    const [sentence, ...output] = splitMessageLines(summary);
     lines.push(...wrapText('  ', 2, sentence!, layout), ...output.map((line) => `    ${escapeTerminal(line)}`));
     lines.push(`  rerun    ${rerunSeedCommand(report, first!)}`);
     const history = histories.get(first!);
     if (history === undefined) return;
     lines.push(`  history  ${escapeTerminal(history)}`);
-    if (hasUserPrograms(scenario) && !isWorkerHistory(history))
+    if (hasUserPrograms(scenario) && !report.hasRemoteHistories)
       lines.push(`  output   ${escapeTerminal(dirname(history))}/*.log`);
   };
   for (const [rule, finding] of findingsByRule(tally)) addFinding(rule, finding);
@@ -245,13 +247,7 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
 }
 
 function formatScenarioCommand({ scenario, flags, program }: ExploreReport, command: string, args: string[]): string {
-  return formatCommandLine(program, [
-    command,
-    asPathArgument(scenario.file),
-    ...args,
-    ...formatProgramFlags(flags),
-    ...formatRequirementFlags(flags),
-  ]);
+  return formatCommandLine(program, [command, asPathArgument(scenario.file), ...args, ...formatOptions(flags)]);
 }
 
 function formatRate(runs: number, seconds: number): string {

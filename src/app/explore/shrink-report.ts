@@ -1,19 +1,17 @@
-import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
-import { formatRequirementFlags, type RequirementFlags } from '../../cli/flags/requirement-flags.js';
 import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
-
-/** The flags that the command for running a shrunk scenario needs. */
-export type RerunFlags = ProgramFlags & Pick<RequirementFlags, 'blackBox'>;
+import { optionSpecOf, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../options/option-table.js';
+import type { OptionFlags } from '../options/run-request.js';
+import { formatOptions } from '../options/run-request.js';
 
 /** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */
 const MAX_PRINTED_LINES = 14;
 
 /** Formats the result of shrinking: the size, the steps and faults, the file, and the command that runs it. */
-export function formatShrunkFile(file: ShrunkFile, flags: RerunFlags, program: readonly string[]): string {
+export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: readonly string[]): string {
   const rule = escapeTerminal(file.rule);
   if ('problem' in file) return `${rule} was not shrunk: ${escapeTerminal(file.problem)}\n`;
   const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
@@ -34,17 +32,20 @@ export function formatShrunkFile(file: ShrunkFile, flags: RerunFlags, program: r
 }
 
 /** Returns an element of `shrunk` in the `--json` document. */
-export function shrunkFileToJson(file: ShrunkFile, flags: RerunFlags, program: readonly string[]): object {
+export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: readonly string[]): object {
   if ('problem' in file) return file;
   const { rule, path } = file;
   const { operations, faults, runs, summary, timedOut } = file.shrunk;
   return { rule, path, operations, faults, runs, summary, timedOut, again: formatRerun(path, flags, program) };
 }
 
-function formatRerun(path: string, flags: RerunFlags, program: readonly string[]): string {
+function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {
   // After --mix, only the file knows which of its nodes is the user's, because shrinking renames nodes.
-  const programs = flags.mix === true ? { client: flags.client } : flags;
-  // --min-ok is left out, because a share of the original operations means nothing for one or two.
-  const requirements = formatRequirementFlags({ blackBox: flags.blackBox === true });
-  return formatCommandLine(program, ['run', asPathArgument(path), ...formatProgramFlags(programs), ...requirements]);
+  const programs = flags.mix === true ? (['client'] as const) : PROGRAM_OPTIONS;
+  const requirements = VERDICT_OPTIONS.filter((name) => !optionSpecOf(name).needsWholeWorkload);
+  return formatCommandLine(program, [
+    'run',
+    asPathArgument(path),
+    ...formatOptions(flags, [...programs, ...requirements]),
+  ]);
 }

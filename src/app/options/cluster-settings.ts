@@ -1,22 +1,21 @@
-import type { ProgramFlags } from '../../cli/flags/program-flags.js';
 import { createScenarioDocument } from '../../scenario/document.js';
 import type { ScenarioProblem } from '../../scenario/scenario-error.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { readYaml } from '../../scenario/yaml/tree.js';
 import { parseCountFlag } from '../bench/bench-flags.js';
 import { UsageError } from '../usage-error.js';
+import type { ParsedOptions } from './run-request.js';
 
-/** The flags that describe a cluster, for commands that have no scenario file. */
-export interface ClusterFlags extends ProgramFlags {
-  nodes?: string;
-  config?: readonly string[];
-  mutant?: string;
-}
+/** The options that describe a cluster, for commands that have no scenario file. */
+type ClusterSettings = Pick<ParsedOptions, 'nodes' | 'config' | 'mutant' | 'node' | 'mix'>;
 
 /** Returns the `nodes` and `config` of a scenario: the given defaults, overridden by the flags. Throws UsageError. */
-export function applyClusterFlags(count: number, config: Record<string, unknown>, flags: ClusterFlags) {
+export function applyClusterFlags(count: number, config: Record<string, unknown>, flags: ClusterSettings) {
   if (flags.mutant !== undefined && flags.node !== undefined && flags.mix !== true)
-    throw new UsageError('--mutant cannot be combined with --node, because each replaces the program of every node.');
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--mutant')} cannot be combined with ${nameOf('--node')}, because each replaces the program of every node.`,
+    );
   return {
     nodes: {
       count: flags.nodes === undefined ? count : parseCountFlag('--nodes', flags.nodes, MAX_SCENARIO_NODES),
@@ -27,10 +26,12 @@ export function applyClusterFlags(count: number, config: Record<string, unknown>
 }
 
 /** Reports a problem in a generated scenario against the flag that caused it. */
-export function flagProblemError(flag: string, problem: ScenarioProblem): UsageError {
+export function flagProblemError(flag: string, problem: ScenarioProblem, value?: string): UsageError {
   const expected = problem.expected === undefined ? '' : ` Expected ${problem.expected}.`;
   const nearest = problem.nearest === undefined ? '' : ` Did you mean ${problem.nearest}?`;
-  return new UsageError(`${flag}: ${problem.message}.${nearest}${expected}`);
+  return new UsageError(
+    (nameOf) => `${nameOf(flag)}${value === undefined ? '' : ` "${value}"`}: ${problem.message}.${nearest}${expected}`,
+  );
 }
 
 /** Parses `key=value` or a YAML map. */
@@ -41,7 +42,7 @@ function parseSettings(text: string): [string, unknown][] {
 /** Parses a YAML map in flow style, whose outer braces are optional. */
 export function parseMapFlag(flag: string, text: string, example: string): object {
   const invalid = (why: string) =>
-    new UsageError(`${flag} "${text}" is invalid: ${why}. Example: ${flag} "${example}"`);
+    new UsageError((nameOf) => `${nameOf(flag)} "${text}" is invalid: ${why}. Example: ${nameOf(flag)} "${example}"`);
   const source = text.trimStart().startsWith('{') ? text : `{${text}}`;
   const tree = readYaml(source, (_offset, message) => {
     throw invalid(message);

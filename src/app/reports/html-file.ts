@@ -20,15 +20,6 @@ import { openPageFolder } from './page-folder.js';
 /** The bundled browser script of the timeline. */
 const TIMELINE_SCRIPT = join(PACKAGE_ROOT, 'dist', 'timeline.js');
 
-export interface HtmlFlags {
-  html?: string;
-}
-
-export const HTML_OPTION = [
-  '--html <file>',
-  'also write an HTML report: with a timeline for one history, or for several an overview that links to a page for each failure',
-] as const;
-
 /**
  * Collects reports and writes the `--html` file at the end: a full report for one history, or an overview for several.
  * The pages to which an overview links are written as the reports arrive, so that no history is kept in memory.
@@ -39,7 +30,9 @@ export interface HtmlWriter {
   write(options?: HtmlWriteOptions): void;
 }
 
-interface HtmlWriteOptions {
+export interface HtmlWriteOptions {
+  /** True if several runs were planned. They get an overview even if only one of them ended. */
+  isOverview?: boolean;
   /** HTML about all runs together. */
   summary?: string | undefined;
   /** What was tested. It is shown below the headline. */
@@ -56,11 +49,11 @@ const MAX_PAGES_SIZE = 250e6;
 const FIRST_RUNS_OF_GROUP = 3;
 
 /** Throws UsageError at once if the file cannot be written. */
-export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number | 'unknown'): HtmlWriter {
+export function createHtmlWriter(file: string | undefined): HtmlWriter {
   ensureFileWritable('--html', file);
   if (file === undefined) return { add() {}, write() {} };
   const overview = createOverviewBuilder(file);
-  let canBeSingle = reportCount === 1 || reportCount === 'unknown';
+  let canBeSingle = true;
   let isWritten = false;
   let single: [Report, History] | undefined;
   return {
@@ -73,6 +66,10 @@ export function createHtmlWriter({ html: file }: HtmlFlags, reportCount: number 
     write(options = {}) {
       if (isWritten && isStream(file)) return;
       isWritten = true;
+      if (single !== undefined && options.isOverview === true) {
+        overview.add(...single);
+        single = undefined;
+      }
       const page =
         single === undefined
           ? overview.render(options)

@@ -91,13 +91,18 @@ export function writeOutputFile(flag: string, file: string, text: string): void 
 }
 
 function unwritableFileError(flag: string, file: string, error: unknown): UsageError {
-  return new UsageError(`${flag} cannot write ${file}: ${describeWriteFailure(error)}. Choose a writable file.`);
+  return new UsageError(
+    (nameOf) => `${nameOf(flag)} cannot write ${file}: ${describeWriteFailure(error)}. Choose a writable file.`,
+  );
 }
 
 function withDirectoryError(out: string, action: () => unknown): void {
   try {
     action();
   } catch (error) {
-    throw new UsageError(`cannot write to --out ${out}: ${describeWriteFailure(error)}. Choose a writable directory.`);
+    throw new UsageError(
+      (nameOf) =>
+        `cannot write to ${nameOf('--out')} ${out}: ${describeWriteFailure(error)}. Choose a writable directory.`,
+    );
   }
 }

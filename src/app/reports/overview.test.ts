@@ -51,11 +51,11 @@ function failure(rule: string, summary = 'n1 did wrong.'): Report {
   return { ...sampleReport(), unmet: [], checks: [{ ...verdict, violations: [{ ...verdict.violations[0]!, rule }] }] };
 }
 
-function writeOverview(reports: readonly Report[], count: number | 'unknown' = reports.length): string {
-  const writer = createHtmlWriter({ html: file }, count);
+function writeOverview(reports: readonly Report[], isOverview = false): string {
+  const writer = createHtmlWriter(file);
   const history = sampleHistory();
   for (const report of reports) writer.add(report, history);
-  writer.write();
+  writer.write({ isOverview });
   return read(file);
 }
 
@@ -79,7 +79,7 @@ test("keeps users' text as text", () => {
 });
 
 test('with thousands of runs, folds the rows and still shows a rare failure in full', () => {
-  const writer = createHtmlWriter({ html: file }, 3001);
+  const writer = createHtmlWriter(file);
   const verbose = { ...PASS, remarks: ['x'.repeat(10_000)] };
   for (let n = 0; n < 3000; n++) writer.add(verbose, undefined);
   writer.add(failure('rare'), sampleHistory());
@@ -115,10 +115,11 @@ test('says so if a file has the name of the folder', () => {
   expect([linksOf(html), read(pages)]).toEqual([[], 'mine']);
 });
 
-test('chooses between a report and an overview when the number of runs is unknown', () => {
-  expect(writeOverview([failure('a')], 'unknown')).toContain('<p class="verdict">FAIL</p>');
+test('chooses between a report and an overview by the number of runs', () => {
+  expect(writeOverview([failure('a')])).toContain('<p class="verdict">FAIL</p>');
   expect(existsSync(pages)).toBe(false);
-  expect(linksOf(writeOverview([failure('a'), failure('a'), failure('a')], 'unknown'))).toHaveLength(3);
+  expect(linksOf(writeOverview([failure('a'), failure('a'), failure('a')]))).toHaveLength(3);
+  expect(linksOf(writeOverview([failure('a')], true))).toHaveLength(1);
 });
 
 test('explore counts all seeds and links to the saved ones', async () => {

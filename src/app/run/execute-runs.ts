@@ -1,28 +1,19 @@
 import { setImmediate } from 'node:timers/promises';
-import { type CliConsole, createProgressLine } from '../../cli/console.js';
 import type { EarlyStop } from '../../explore/try-seeds.js';
 import type { History } from '../../history/history.js';
 import { readHistoryFile } from '../../history/io/read.js';
 import type { RunCoverage } from '../../report/conformance/conformance-run.js';
 import type { Report } from '../../report/report.js';
 import { toPortableScenario } from '../../run/open-system.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { type AppContext, withSignal } from '../context.js';
 import { EXIT, exitCodeOf } from '../exit-code.js';
-import { asPathArgument } from '../options/command-line.js';
+import type { RunRequest } from '../options/run-request.js';
 import { buildUnreadableReport } from '../reports/unreadable-report.js';
 import { UsageError } from '../usage-error.js';
-import { describeHostChoice, type HostChoice } from './host-choice.js';
-import { type RunFlags, type RunHooks, rerunArguments } from './run-one.js';
+import { describeHostChoice } from './host-choice.js';
+import type { PlannedRun } from './plan-runs.js';
+import { type RunHooks, rerunArguments } from './run-one.js';
 import { type PortableRunTask, performRunTask, type RunTask, type RunTaskResult } from './run-task.js';
-
-/** A scenario and the host chosen for it. */
-export interface PlannedRun {
-  scenario: Scenario;
-  hostChoice: HostChoice;
-}
-
-/** All runs are planned in advance, and their reports may stay in memory. */
-export const MAX_PLANNED_RUNS = 100_000;
 
 /** A run that has ended in any way. Every run that starts gets one, so that it appears in the report files. */
 export interface FinishedRun {
@@ -55,7 +46,7 @@ export interface RunObserver {
 }
 
 /** Receives the results of runs that are executed elsewhere. */
-export interface RunCollector {
+export interface RunSink {
   tasks: readonly RunTask[];
   signal: AbortSignal;
   /** Whether the observer wants no more runs. */
@@ -66,7 +57,7 @@ export interface RunCollector {
 }
 
 /** Executes all runs in its own way. `isCutShort` means that it could not execute the remaining ones. */
-export type RunExecutor = (collector: RunCollector) => Promise<{ isCutShort: boolean }>;
+export type RunExecutor = (collector: RunSink) => Promise<{ isCutShort: boolean }>;
 
 /**
  * Runs scenarios, up to `jobs` at a time. With several jobs they run in worker processes, each with its own broker if it
@@ -75,29 +66,24 @@ export type RunExecutor = (collector: RunCollector) => Promise<{ isCutShort: boo
 export function executeRuns(
   planned: readonly PlannedRun[],
   jobs: number | RunExecutor,
-  options: RunFlags,
-  console: CliConsole,
+  request: RunRequest,
+  context: AppContext,
   observer: RunObserver,
 ): Promise<{ interrupted: boolean; isCutShort: boolean }> {
   const sharing = planned.filter(({ scenario }) => scenario.outside?.parallel === false);
   if (jobs !== 1 && sharing.length > 1)
     throw new UsageError(
-      `${sharing[0]!.scenario.file} uses an outside system, which parallel runs would share and reset for each other. Pass --jobs 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
+      (nameOf) =>
+        `${sharing[0]!.scenario.file} uses an outside system, which parallel runs would share and reset for each other. Pass ${nameOf('--jobs')} 1, or set "parallel: true" under "outside" if each setup creates a system of its own.`,
     );
-  const waiting = planned.map(({ scenario, hostChoice }, index): RunTask => {
-    const source = [
-      asPathArgument(scenario.file),
-      ...(options.system === undefined ? [] : ['--system', options.system]),
-    ];
-    return { index, scenario, hostChoice, source, options, program: console.program };
-  });
+  const waiting = planned.map((run, index): RunTask => ({ ...run, index, request }));
   const tasks = [...waiting];
   const buffered = new Map<number, FinishedRun>();
   let delivered = 0;
   let isStopped = false;
 
   function finish(result: RunTaskResult, history?: History): void {
-    const finished = toFinishedRun(tasks[result.index]!, result, history);
+    const finished = toFinishedRun(tasks[result.index]!, result, history, context);
     const run = observer.review?.(finished) ?? finished;
     if (observer.shouldStop?.(run) === true) isStopped = true;
     buffered.set(run.index, run);
@@ -105,7 +91,7 @@ export function executeRuns(
   }
 
   function abort(index: number, why: string): void {
-    finish({ index, report: buildAbortedReport(tasks[index]!, why), interrupted: false });
+    finish({ index, report: buildAbortedReport(tasks[index]!, why, context), interrupted: false });
   }
 
   function deliver(run: FinishedRun): void {
@@ -113,15 +99,15 @@ export function executeRuns(
     observer.onRun(run);
   }
 
-  return console.interruptible(async (signal) => {
+  return context.interruptible(async (signal) => {
     const next = (): RunTask | undefined => (signal.aborted || isStopped ? undefined : waiting.shift());
     let isCutShort = false;
     if (typeof jobs === 'function')
       ({ isCutShort } = await jobs({ tasks, signal, isStopped: () => isStopped, finish, abort }));
-    else if (jobs > 1 && tasks.length > 1) await runInWorkers(tasks, jobs, next, finish, signal, console);
+    else if (jobs > 1 && tasks.length > 1) await runInWorkers(tasks, jobs, next, finish, signal, context);
     else {
       // All runs share one signal, so that an interrupt between two runs is not lost.
-      const shared: CliConsole = { ...console, interruptible: (work) => work(signal) };
+      const shared = withSignal(context, signal);
       for (let task = next(); task !== undefined; task = next()) {
         const { result, history } = await performRunTask(task, shared, observer.hooks);
         finish(result, history);
@@ -141,10 +127,10 @@ async function runInWorkers(
   next: () => RunTask | undefined,
   finish: (result: RunTaskResult) => void,
   signal: AbortSignal,
-  console: CliConsole,
+  context: AppContext,
 ): Promise<void> {
   const { runWorkerPool } = await import('../../explore/worker-pool.js');
-  const progress = createProgressLine(console);
+  const progress = context.openProgress();
   let done = 0;
   const onResult = (result: RunTaskResult): void => {
     progress.clear();
@@ -159,7 +145,9 @@ async function runInWorkers(
       killSignal: 'SIGINT',
       next() {
         const task = next();
-        return task && { ...task, scenario: toPortableScenario(task.scenario) };
+        if (task === undefined) return undefined;
+        const { request, scenario, ...rest } = task;
+        return { ...rest, scenario: toPortableScenario(scenario), flags: request.flags, program: context.program };
       },
       onResult,
       onWorkerExit(task, cause) {
@@ -167,6 +155,7 @@ async function runInWorkers(
         const report = buildAbortedReport(
           tasks[task.index]!,
           `the worker process for this run exited with ${cause}${hint}`,
+          context,
         );
         onResult({ index: task.index, report, interrupted: false });
       },
@@ -176,9 +165,14 @@ async function runInWorkers(
   }
 }
 
-function toFinishedRun(task: RunTask, result: RunTaskResult, history: History | undefined): FinishedRun {
+function toFinishedRun(
+  task: RunTask,
+  result: RunTaskResult,
+  history: History | undefined,
+  context: AppContext,
+): FinishedRun {
   if ('errorText' in result) {
-    const report = buildAbortedReport(task, result.errorText.trim(), result.code === EXIT.badInput);
+    const report = buildAbortedReport(task, result.errorText.trim(), context, result.code === EXIT.badInput);
     return { ...result, report, loadHistory: () => undefined };
   }
   const { index, report, interrupted, stop, coverage, worker } = result;
@@ -194,8 +188,8 @@ function toFinishedRun(task: RunTask, result: RunTaskResult, history: History | 
 }
 
 /** Builds the report of a run that produced no result. */
-function buildAbortedReport(task: RunTask, why: string, isUnreadable = false): Report {
-  const { scenario, hostChoice, source, options, program } = task;
+function buildAbortedReport(task: RunTask, why: string, { program }: AppContext, isUnreadable = false): Report {
+  const { scenario, hostChoice, request } = task;
   return buildUnreadableReport(scenario.file, why, {
     scenario: scenario.name,
     system: scenario.system,
@@ -203,6 +197,6 @@ function buildAbortedReport(task: RunTask, why: string, isUnreadable = false): R
     where: describeHostChoice(hostChoice, scenario),
     isUnreadable,
     program,
-    again: rerunArguments(scenario, hostChoice, source, options),
+    again: rerunArguments(task, request),
   });
 }

@@ -1,14 +1,12 @@
 import type { ExternalNodes } from '../../hosts/process/join/external-nodes.js';
 import { formatListenAddress, parseListenAddress } from '../../nats/listen-address.js';
 import { parseDuration } from '../../node-api/duration.js';
+import type { EXTERNAL_OPTIONS } from '../options/option-table.js';
+import type { ParsedOptions } from '../options/run-request.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 
 /** The flags for nodes that the user starts with `touchstone join`. */
-export interface ExternalFlags {
-  external?: string;
-  listen?: string;
-  joinTimeout?: string;
-}
+export type ExternalFlags = Pick<ParsedOptions, (typeof EXTERNAL_OPTIONS)[number]>;
 
 /** The longest delay that a timer supports is about 24 days. */
 const MAX_JOIN_TIMEOUT_MS = 7 * 24 * 3600e3;
@@ -41,6 +39,14 @@ export function chooseExternalNodes(
     listen: listen === undefined ? undefined : parseListenFlag(listen, broker),
     timeoutMs: joinTimeout === undefined ? undefined : parseJoinTimeoutFlag(joinTimeout),
   };
+}
+
+/** Throws UsageError if `--external` is given for more than one run. */
+export function ensureSingleExternalRun({ external }: ExternalFlags, runs: number): void {
+  if (external !== undefined && runs > 1)
+    throw new UsageError(
+      `--external needs exactly one run, because a ticket is valid for one run only, but this command has ${runs}. Run them one at a time.`,
+    );
 }
 
 /** Converts the choice back to command-line arguments. */

@@ -11,9 +11,12 @@ import { chooseExternalNodes, type ExternalFlags, formatExternalFlags } from './
 export type HostChoice = { kind: 'sim' } | { kind: 'nats'; broker: string; external?: ExternalNodes };
 
 export interface HostFlags extends ExternalFlags {
-  nats?: string;
-  sim?: boolean;
+  nats?: string | undefined;
+  sim?: boolean | undefined;
 }
+
+/** The options are valid, but this scenario cannot run on the host that they select. */
+export class UnsupportedHostError extends UsageError {}
 
 /**
  * Chooses the simulator if `--sim` or the scenario asks for it. Otherwise chooses the broker from `--nats`, then from
@@ -40,21 +43,28 @@ function chooseSimulatorOrBroker(
   env: Readonly<Record<string, string | undefined>>,
 ): HostChoice {
   if (options.sim === true && options.nats !== undefined)
-    throw new UsageError('--sim cannot be combined with --nats, because the simulator has no broker.');
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--sim')} cannot be combined with ${nameOf('--nats')}, because the simulator has no broker.`,
+    );
   if (options.nats !== undefined) validateBroker(options.nats, '--nats');
   if (scenario.host === 'sim' && options.nats !== undefined)
-    throw new UsageError(`${scenario.file} sets host: sim, so it cannot run with --nats.`);
+    throw new UnsupportedHostError(
+      (nameOf) => `${scenario.file} sets host: sim, so it cannot run with ${nameOf('--nats')}.`,
+    );
   if (scenario.host === 'nats' && options.sim === true)
-    throw new UsageError(`${scenario.file} sets host: nats, so it cannot run with --sim.`);
+    throw new UnsupportedHostError(
+      (nameOf) => `${scenario.file} sets host: nats, so it cannot run with ${nameOf('--sim')}.`,
+    );
   const simulated = options.sim === true || scenario.host === 'sim';
   const impossible = findUnsupportedFault(simulated ? 'sim' : 'nats', scenario);
-  if (impossible !== undefined) throw new UsageError(`${scenario.file}: ${impossible}`);
+  if (impossible !== undefined) throw new UnsupportedHostError(`${scenario.file}: ${impossible}`);
   if (simulated) return { kind: 'sim' };
   const fromEnv = env.TOUCHSTONE_NATS_URL ?? '';
   if (options.nats === undefined && fromEnv !== '') validateBroker(fromEnv, 'TOUCHSTONE_NATS_URL');
   const broker = options.nats ?? (fromEnv === '' ? 'embedded' : fromEnv);
   const unsupportedByBroker = broker === 'embedded' ? undefined : findUnsupportedFault('server', scenario);
-  if (unsupportedByBroker !== undefined) throw new UsageError(`${scenario.file}: ${unsupportedByBroker}`);
+  if (unsupportedByBroker !== undefined) throw new UnsupportedHostError(`${scenario.file}: ${unsupportedByBroker}`);
   return { kind: 'nats', broker };
 }
 
@@ -92,9 +102,11 @@ function validateBroker(given: string, from: string): void {
   // In malformed text a password could be anywhere, so only a plain host and port are quoted.
   const isQuotable = /^([a-z]+:\/\/)?[\w.-]*(:\d{1,5})?$/i.test(given);
   const suggestion = didYouMean(given, ['embedded', 'server']);
-  const what = isQuotable ? `"${given}" in ${from}` : `in ${from} (not shown, because it may contain a password)`;
+  const what = (name: string) =>
+    isQuotable ? `"${given}" in ${name}` : `in ${name} (not shown, because it may contain a password)`;
   throw new UsageError(
-    `invalid broker ${what}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
+    (nameOf) =>
+      `invalid broker ${what(nameOf(from))}.${suggestion === undefined ? '' : ` Did you mean ${suggestion}?`} Expected embedded, server, or a URL such as nats://127.0.0.1:4222.`,
   );
 }
 

@@ -58,13 +58,17 @@ export function ensureNodeCommandRunnable(command: readonly string[], flag: 'nod
 function noProgramError({ name, node, spec }: System, id: string): UsageError {
   if (traitsOf(spec).defaultTransport === 'stdio')
     return new UsageError(
-      `${id} has no program to run, because ${name} has no built-in node. Pass your Maelstrom node with --node COMMAND, or set "nodes: {run: {command: [...]}}" in the scenario. Example nodes are in ${join(PACKAGE_ROOT, 'examples', 'maelstrom')}.`,
+      (nameOf) =>
+        `${id} has no program to run, because ${name} has no built-in node. Pass your Maelstrom node with ${nameOf('--node')} COMMAND, or set "nodes: {run: {command: [...]}}" in the scenario. Example nodes are in ${join(PACKAGE_ROOT, 'examples', 'maelstrom')}.`,
     );
-  const remedy =
+  const remedy = (flag: string) =>
     node === undefined
-      ? 'Pass --node COMMAND, set "nodes: {run: {command: [...]}}" in the scenario, or add "node" to the system.'
+      ? `Pass ${flag} COMMAND, set "nodes: {run: {command: [...]}}" in the scenario, or add "node" to the system.`
       : 'Remove "run: reference" from the scenario to use the node that the system names.';
-  return new UsageError(`${id} has no program to run, because ${name} has no reference implementation. ${remedy}`);
+  return new UsageError(
+    (nameOf) =>
+      `${id} has no program to run, because ${name} has no reference implementation. ${remedy(nameOf('--node'))}`,
+  );
 }
 
 interface ProgramProblem {
@@ -75,7 +79,8 @@ interface ProgramProblem {
 function programFlagError(flag: 'node' | 'client', { message, suggestion }: ProgramProblem): UsageError {
   const hint = suggestion === undefined ? '' : ` Did you mean ${suggestion}?`;
   return new UsageError(
-    `--${flag}: ${message}.${hint} Expected a program and its arguments, such as "python3 my_${flag}.py".`,
+    (nameOf) =>
+      `${nameOf(`--${flag}`)}: ${message}.${hint} Expected a program and its arguments, such as "python3 my_${flag}.py".`,
   );
 }
 

@@ -1,9 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../../checkers/core/verdict.js';
-import type { CliConsole } from '../../cli/console.js';
-import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
-import { formatRequirementFlags } from '../../cli/flags/requirement-flags.js';
 import { compareEvents, type ReplayResult } from '../../explore/replay/replay.js';
 import type { History } from '../../history/history.js';
 import { quoteShellWord } from '../../report/escape.js';
@@ -13,14 +10,17 @@ import { isSystemCommand } from '../../run/open-system.js';
 import { withClientCommand, withNodeCommand } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { System } from '../../system-api/system.js';
+import type { AppContext } from '../context.js';
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
+import type { RunRequest } from '../options/run-request.js';
+import { formatOptions } from '../options/run-request.js';
 import { splitCommand } from '../split-command.js';
 import { UsageError } from '../usage-error.js';
-import { chooseHost, hostChoiceFlags } from './host-choice.js';
-import { ensureProgramsRunnable } from './node-programs.js';
-import { type RunFlags, runAndReport } from './run-one.js';
-import { parseTransport } from './scenario-overrides.js';
+import { hostChoiceFlags } from './host-choice.js';
+import { planRuns } from './plan-runs.js';
+import { runAndReport } from './run-one.js';
+import { ensureTransportHasNode, type RunOverrides } from './scenario-overrides.js';
 
 /** A history to replay. */
 export interface RecordedRun {
@@ -50,27 +50,23 @@ export interface ProgramReplay {
  */
 export async function replayWithPrograms(
   recorded: RecordedRun,
-  flags: RunFlags,
-  console: CliConsole,
+  request: RunRequest,
+  context: AppContext,
 ): Promise<ProgramReplay> {
-  const scenario = withNamedPrograms(recorded, flags);
   const wasSimulated = recorded.history.header.host === 'sim';
-  const hostChoice = chooseHost(
-    scenario,
-    wasSimulated && flags.nats === undefined ? { sim: true } : flags,
-    console.env,
-  );
-  ensureProgramsRunnable([scenario]);
+  const { out, nats, sim = wasSimulated && nats === undefined } = request;
+  // The programs replace only the recorded ones, so the plan gets no overrides.
+  const [planned] = planRuns([withNamedPrograms(recorded, request)], { out, nats, sim }, context);
+  const { hostChoice } = planned;
   const hostFlags = wasSimulated && hostChoice.kind === 'sim' ? [] : hostChoiceFlags(hostChoice);
   const again = [
     'replay',
     asPathArgument(recorded.file),
-    ...(flags.system === undefined ? [] : ['--system', flags.system]),
+    ...formatOptions(request.flags, ['system']),
     ...hostFlags,
-    ...formatProgramFlags(flags),
-    ...formatRequirementFlags(flags),
+    ...formatOptions(request.flags),
   ];
-  const run = await runAndReport(scenario, hostChoice, again, flags, console);
+  const run = await runAndReport(planned, again, request, context);
   const { history: path, log: history } = run.result;
   const comparison =
     wasSimulated && hostChoice.kind === 'sim'
@@ -95,7 +91,7 @@ export async function replayWithPrograms(
 /** Returns what the user must pass to replay a history, or undefined if the flags replace all of its external programs. */
 export function describeMissingPrograms(
   { history, file, system }: RecordedRun,
-  flags: ProgramFlags,
+  request: RunOverrides,
 ): string | undefined {
   const { nodes, definition, outside } = parseRecordedScenario(history, file, system);
   if (outside !== undefined)
@@ -104,10 +100,10 @@ export function describeMissingPrograms(
     'command' in run && !isSystemCommand(definition, run) ? [run.command.map(quoteShellWord).join(' ')] : [],
   );
   const missing = [
-    ...(command !== undefined && flags.node === undefined
+    ...(command !== undefined && request.node === undefined
       ? [`--node with the command that starts your node (the history names: ${command})`]
       : []),
-    ...(hasClientProcesses(history) && flags.client === undefined
+    ...(hasClientProcesses(history) && request.client === undefined
       ? ['--client with the command that starts your client']
       : []),
   ];
@@ -128,23 +124,23 @@ function hasClientProcesses(history: History): boolean {
   return kind.some((eventKind, row) => eventKind === start && processes[process[row]!]?.role === 'client');
 }
 
-function withNamedPrograms(recorded: RecordedRun, flags: ProgramFlags): Scenario {
-  const missing = describeMissingPrograms(recorded, flags);
+function withNamedPrograms(recorded: RecordedRun, request: RunOverrides): Scenario {
+  const missing = describeMissingPrograms(recorded, request);
   if (missing !== undefined)
     throw new UsageError(`${recorded.file} was recorded with external programs, and ${missing}`);
   let scenario = parseRecordedScenario(recorded.history, recorded.file, recorded.system);
-  const transport = parseTransport(flags);
-  if (flags.node !== undefined) {
+  ensureTransportHasNode(request);
+  if (request.node !== undefined) {
     // Built-in nodes that ran beside the user's, as with --mix, stay as they were.
     const external = scenario.nodes.filter(({ run }) => 'command' in run).map(({ id }) => id);
     scenario = withNodeCommand(
       scenario,
-      splitCommand(flags.node),
+      splitCommand(request.node),
       external.length === 0 ? undefined : external,
-      transport,
+      request.transport,
     );
   }
-  if (flags.client !== undefined) scenario = withClientCommand(scenario, splitCommand(flags.client, '--client'));
+  if (request.client !== undefined) scenario = withClientCommand(scenario, splitCommand(request.client, '--client'));
   // The question is whether the violation is gone, even if the scenario was written to show it.
   return 'fail' in scenario.expect ? { ...scenario, expect: { verdict: 'pass' } } : scenario;
 }

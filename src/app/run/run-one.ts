@@ -1,10 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type CliConsole, createProgressLine } from '../../cli/console.js';
-import { formatProgramFlags, type ProgramFlags } from '../../cli/flags/program-flags.js';
-import { formatRequirementFlags, parseRequirementFlags } from '../../cli/flags/requirement-flags.js';
-import { createJoinPrinter } from '../../cli/output/join-printer.js';
-import type { ReportFlags } from '../../cli/output/report-files.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
@@ -13,42 +8,14 @@ import type { Report } from '../../report/report.js';
 import type { RunResult } from '../../run/result.js';
 import { type RecordedSimulation, runScenario } from '../../run/run.js';
 import type { RunProgress } from '../../run/runner/progress.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import { withErrorPath } from '../../support/error-path.js';
-import { parseIntegerFlag } from '../options/numbers.js';
-import type { HtmlFlags } from '../reports/html-file.js';
+import type { AppContext } from '../context.js';
+import { asPathArgument } from '../options/command-line.js';
+import { checkOverridesOf, formatOptions, parseOptions, type RunRequest } from '../options/run-request.js';
 import { createOutputDirectory } from '../reports/output-paths.js';
-import { describeHostChoice, type HostChoice, type HostFlags, hostChoiceFlags } from './host-choice.js';
+import { describeHostChoice, type HostChoice, hostChoiceFlags } from './host-choice.js';
+import type { PlannedRun } from './plan-runs.js';
 import { buildRunReport } from './run-report.js';
-import { createScenarioOverride } from './scenario-overrides.js';
-
-export interface RunFlags extends ReportFlags, HostFlags, HtmlFlags, ProgramFlags {
-  seed?: string;
-  jobs?: string;
-  out: string;
-  system?: string;
-  input?: string;
-  config?: readonly string[];
-  blackBox?: boolean;
-  minOk?: string;
-  checker?: readonly string[];
-}
-
-export const NATS_OPTION = [
-  '--nats <broker>',
-  'the NATS broker: embedded (the default), server (starts a local nats-server) or a URL',
-] as const;
-
-/** Parses `--seed` and the program flags into a function that applies them to a scenario. Throws UsageError. */
-export function parseOverrideFlags({ seed, node, transport, client, mix }: RunFlags): (scenario: Scenario) => Scenario {
-  return createScenarioOverride({
-    seed: seed === undefined ? undefined : parseIntegerFlag('--seed', seed, 0),
-    node,
-    transport,
-    client,
-    mix,
-  });
-}
 
 /** Lets a command add to the progress line and the report of a run in this process. */
 export interface RunHooks {
@@ -73,33 +40,34 @@ export interface CompletedRun {
  * of the command that repeats the run.
  */
 export async function runAndReport(
-  scenario: Scenario,
-  hostChoice: HostChoice,
+  { scenario, hostChoice }: PlannedRun,
   again: readonly string[],
-  options: RunFlags,
-  console: CliConsole,
+  request: RunRequest,
+  context: AppContext,
   hooks: RunHooks = {},
 ): Promise<CompletedRun> {
-  const requirements = await parseRequirementFlags(options);
-  createOutputDirectory(options.out);
-  const progress = createProgressLine(console, undefined, hooks.logIntervalMs);
+  createOutputDirectory(request.out);
+  const progress = context.openProgress({ logIntervalMs: hooks.logIntervalMs });
   const onProgress = (text: string, figures?: RunProgress): void =>
     progress.show(scenario.name, (figures && hooks.describeProgress?.(figures)) ?? text);
   try {
-    return await console.interruptible(async (signal) => {
+    return await context.interruptible(async (signal) => {
       const startedAt = performance.now();
       const recorded = hooks.recorded?.();
       const result = await runScenario(scenario, {
         host: hostChoice,
-        out: options.out,
-        checkOverrides: requirements,
+        out: request.out,
+        checkOverrides: checkOverridesOf(request),
         onProgress,
-        onJoin: createJoinPrinter(console, progress),
+        onJoin(event) {
+          progress.clear();
+          context.onJoin(event);
+        },
         signal,
         recorded,
       });
       const seconds = (performance.now() - startedAt) / 1000 + (recorded?.seconds ?? 0);
-      const report = reportRun(result, { hostChoice, again, seconds }, options, console, hooks);
+      const report = reportRun(result, { hostChoice, again, seconds }, request, context, hooks);
       return { report, result, interrupted: signal.aborted };
     });
   } catch (error) {
@@ -114,17 +82,17 @@ export async function runAndReport(
 export function reportRun(
   result: RunResult,
   { hostChoice, again, seconds }: { hostChoice: HostChoice; again: readonly string[]; seconds: number },
-  options: RunFlags,
-  console: CliConsole,
+  request: RunRequest,
+  context: AppContext,
   hooks: RunHooks = {},
 ): Report {
   const { scenario } = result;
-  const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, console.program);
+  const baseReport = buildRunReport(result, describeHostChoice(hostChoice, scenario), again, context.program);
   const fullReport = {
     ...baseReport,
     file: scenario.file,
     seconds,
-    showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, options)],
+    showFlags: [...(baseReport.showFlags ?? []), ...showFlags(result, request)],
     hasUserPrograms: hasUserPrograms(scenario),
   };
   const report = hooks.amendReport?.(fullReport, result) ?? fullReport;
@@ -135,12 +103,11 @@ export function reportRun(
   return report;
 }
 
-/** Returns the arguments of the command that repeats a run. `source` holds those that name the scenario. */
+/** Returns the arguments of the command that repeats a run. `source` holds those that name the scenario, by default its file. */
 export function rerunArguments(
-  scenario: Scenario,
-  hostChoice: HostChoice,
-  source: readonly string[],
-  options: RunFlags,
+  { scenario, hostChoice }: PlannedRun,
+  request: RunRequest,
+  source: readonly string[] = [asPathArgument(scenario.file), ...formatOptions(request.flags, ['system'])],
 ): string[] {
   return [
     'run',
@@ -148,9 +115,8 @@ export function rerunArguments(
     '--seed',
     String(scenario.seed),
     ...hostChoiceFlags(hostChoice),
-    ...formatProgramFlags(options),
-    ...formatRequirementFlags(options),
-    ...checkerFlags(options.checker),
+    ...formatOptions(request.flags),
+    ...checkerFlags(namedCheckersOf(request)),
   ];
 }
 
@@ -158,12 +124,19 @@ export function rerunArguments(
  * Returns the flags that make `show` number the violations as the run's report does. By default `show` runs only the
  * scenario's checks. If a checker added with `--checker` failed, all failed checkers must be named, in the same order.
  */
-function showFlags({ checks, scenario }: RunResult, { checker = [] }: RunFlags): string[] {
+function showFlags({ checks, scenario }: RunResult, request: RunRequest): string[] {
   const failed = checks.filter(({ verdict }) => verdict === 'fail').map((check) => check.checker);
   const failedInScenario = failed.filter((name) => scenario.checks.some((check) => check.name === name));
-  return failedInScenario.length === failed.length ? [] : checkerFlags([...failedInScenario, ...checker]);
+  return failedInScenario.length === failed.length
+    ? []
+    : checkerFlags([...failedInScenario, ...namedCheckersOf(request)]);
 }
 
-function checkerFlags(names: readonly string[] = []): string[] {
+/** Returns the names and paths of the added checkers. A checker that the library got as an object has neither. */
+function namedCheckersOf({ flags }: RunRequest): readonly string[] {
+  return parseOptions(flags, ['checkers']).checkers ?? [];
+}
+
+function checkerFlags(names: readonly string[]): string[] {
   return [...new Set(names)].flatMap((name) => ['--checker', name]);
 }

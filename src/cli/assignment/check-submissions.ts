@@ -1,25 +1,24 @@
 import type { CheckSelection } from '../../app/check-selection.js';
-import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
+import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
-import { createHtmlWriter, type HtmlFlags } from '../../app/reports/html-file.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
-import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { importWarningsOf } from '../../history/import/warnings.js';
 import { toTableRow } from '../../report/ci/tables.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Report } from '../../report/report.js';
+import { numberViolations } from '../../report/violations.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { pluralize } from '../../support/pluralize.js';
 import { AssignmentInputError } from '../../system-api/assignment.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { type CheckFlags, startTimeBudget } from '../flags/check-flags.js';
-import type { RequirementFlags } from '../flags/requirement-flags.js';
-import { type ReportFlags, writeReports } from '../output/report-files.js';
+import { openReports, type ReportFlags } from '../output/report-files.js';
 import { findSubmissions, type OutputProbe, type Submission } from './find-submissions.js';
 import { type AssignmentFlags, assignmentOutputArgs, readAssignmentOutput } from './read-output.js';
+import { UnreadableArgumentError } from './read-text.js';
 
-type Options = CheckFlags & AssignmentFlags & ReportFlags & RequirementFlags & HtmlFlags;
+type Options = CheckFlags & AssignmentFlags & ReportFlags;
 
 /** Whether the positional arguments are submissions, that is, the outputs of many programs for one assignment input. */
 export function areSubmissions(files: readonly string[], { system, input, output }: AssignmentFlags): boolean {
@@ -36,28 +35,24 @@ export function checkSubmissions(
   options: Options,
   console: CliConsole,
 ): number {
+  const collector = openReports(options, console);
+  const { print, reports } = collector;
   const { submissions, ignored } = findSubmissions(paths, createOutputProbe(options));
-  const print = options.json === true ? console.err : console.out;
   const width = Math.min(40, Math.max(...submissions.map(({ name }) => name.length)));
   const progress = createProgressLine(console);
-  const reports: Report[] = [];
-  const codes: number[] = [];
   const warnings: (readonly string[])[] = [];
-  const htmlWriter = createHtmlWriter(options, submissions.length);
   for (const [i, submission] of submissions.entries()) {
     progress.show('submissions', `${i + 1} of ${submissions.length}, ${submission.name}`);
     const { report, history } = checkSubmission(submission, selection, options, console);
-    htmlWriter.add(report, history);
+    collector.add(report, history, report.isUnreadable === true ? EXIT.notAsExpected : exitCodeOf(report));
     if (history !== undefined) warnings.push(importWarningsOf(history));
     const { name, verdict, sentence, line } = toTableRow(report);
-    const lineSuffix = line === '' || sentence.includes(' of the output.') ? '' : ` (line ${line})`;
+    const lineSuffix = line === '' || firstViolationCitesLines(report) ? '' : ` (line ${line})`;
     const compared = report.verdict === 'pass' ? `${pluralize(report.valuesCompared ?? 0, 'value')} compared` : '';
     progress.clear();
     print(
       `${escapeTerminal(`${name.padEnd(width)}  ${verdict.padEnd(10)}  ${sentence || compared}${lineSuffix}`).trimEnd()}\n`,
     );
-    reports.push(report);
-    codes.push(report.isUnreadable === true ? EXIT.notAsExpected : exitCodeOf(report));
   }
   const passed = reports.filter(({ verdict }) => verdict === 'pass').length;
   const unknown = reports.filter(({ verdict, isUnreadable }) => verdict === 'unknown' && !isUnreadable).length;
@@ -69,9 +64,7 @@ export function checkSubmissions(
   for (const warning of common) console.err(escapeTerminal(`All submissions: ${warning}.`).concat('\n'));
   if (ignored.length > 0)
     console.err(escapeTerminal(`Not counted as submissions: ${ignored.join(', ')}.`).concat('\n'));
-  writeReports(reports, options, console);
-  htmlWriter.write({ noun: 'submission' });
-  return worstExitCode(codes);
+  return collector.finish({ html: { noun: 'submission' } });
 }
 
 /** Creates a probe that classifies files by trying to parse them, alone or together. */
@@ -107,10 +100,12 @@ function hasParsedEvents(history: History): boolean {
 
 /** Whether an error is about the submission rather than the assignment input. */
 function isOutputError(error: unknown, { input }: Options): boolean {
-  const isParseError = error instanceof AssignmentInputError && !error.message.startsWith(`${input}:`);
+  const isParseError = error instanceof AssignmentInputError && error.file !== input;
   // A RangeError is a stack overflow or an overlong string, which an absurd output can cause in any parser.
   return (
-    isParseError || error instanceof RangeError || (error instanceof UsageError && error.message.startsWith('--output'))
+    isParseError ||
+    error instanceof RangeError ||
+    (error instanceof UnreadableArgumentError && error.flag === '--output')
   );
 }
 
@@ -135,16 +130,21 @@ function checkSubmission(
     };
   } catch (error) {
     if (!isOutputError(error, options)) throw error;
-    const [, lineNumber, why] = /^[^\n]*?:(\d+): (.*)$/s.exec((error as Error).message) ?? [];
-    const report = buildUnreadableReport(files[0]!, why ?? (error as Error).message.replace(/^--output /, ''), {
+    const hasReason = error instanceof AssignmentInputError || error instanceof UnreadableArgumentError;
+    const report = buildUnreadableReport(files[0]!, hasReason ? error.reason : (error as Error).message, {
       scenario: name,
       system: options.system!,
-      ...(lineNumber !== undefined && { line: Number(lineNumber) }),
+      ...(error instanceof AssignmentInputError && { line: error.line }),
       program: console.program,
       again: ['check', ...assignmentOutputArgs(submissionFlags)],
     });
     return { report };
   }
+}
+
+/** The linearizability checker names the lines of the output in its summaries, so the table need not repeat them. */
+function firstViolationCitesLines({ checks }: Report): boolean {
+  return numberViolations(checks)[0]?.checker === 'linearizability';
 }
 
 /** Returns the line of the output that contains the last event of the first violation. */

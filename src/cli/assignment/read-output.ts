@@ -1,3 +1,4 @@
+import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import {
   applyOutputPatterns,
@@ -12,7 +13,7 @@ import { HistoryError } from '../../history/io/errors.js';
 import { parseHistory } from '../../history/io/read.js';
 import { stripLogPrefixes } from '../../support/plain-text.js';
 import { AssignmentInputError } from '../../system-api/assignment.js';
-import { formatConfigFlags, parseInputSettings } from './input-settings.js';
+import { parseInputSettings } from './input-settings.js';
 import { readTextArgument } from './read-text.js';
 
 export interface AssignmentFlags {
@@ -106,5 +107,14 @@ function readPatterns(file: string, system: string): OutputPattern[] {
 /** Returns the arguments that check the same output again. */
 export function assignmentOutputArgs({ system, input, output, patterns, ...flags }: AssignmentFlags): string[] {
   const patternArgs = patterns === undefined ? [] : ['--patterns', patterns];
-  return ['--system', system!, '--input', input!, ...formatConfigFlags(flags), ...patternArgs, '--output', ...output!];
+  return [
+    '--system',
+    system!,
+    '--input',
+    input!,
+    ...formatOptions(flags, ['config']),
+    ...patternArgs,
+    '--output',
+    ...output!,
+  ];
 }

@@ -11,6 +11,16 @@ export const MAX_TEXT_BYTES = 64 * 2 ** 20;
 /** The name of `-` in messages. */
 export const STANDARD_INPUT = 'standard input';
 
+/** The file that a flag names cannot be read. */
+export class UnreadableArgumentError extends UsageError {
+  constructor(
+    readonly flag: string,
+    readonly reason: string,
+  ) {
+    super(`${flag} ${reason}`);
+  }
+}
+
 /**
  * Reads the text file named by a flag, or standard input for `-`. Throws UsageError if it cannot be read, and
  * AssignmentInputError if it is too large or not text.
@@ -26,7 +36,7 @@ export function readTextArgument(
     if (file !== '-') fd = openSync(file, 'r');
     chunks = readBounded(fd, MAX_TEXT_BYTES);
   } catch (error) {
-    throw new UsageError(`${flag} cannot read ${file}: ${(error as Error).message}. Expected ${expected}.`);
+    throw new UnreadableArgumentError(flag, `cannot read ${file}: ${(error as Error).message}. Expected ${expected}.`);
   } finally {
     if (fd !== 0) closeSync(fd);
   }

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { runCli } from '../../../test/support/cli/run-cli.js';
-import type { RunFlags } from '../../app/run/run-one.js';
+import { type OptionFlags, parseRunRequest } from '../../app/options/run-request.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import type { CliConsole } from '../console.js';
+import { openReports } from '../output/report-files.js';
 import type { GrowingText } from './growing-text.js';
 import { streamAssignmentInput } from './stream-input.js';
 
@@ -14,7 +15,7 @@ const out = mkdtempSync(join(tmpdir(), 'stream-input-'));
 afterAll(() => rmSync(out, { recursive: true }));
 
 /** Supplies the next line only when the run waits for it. `before[i]` is the output that preceded line `i`. */
-async function typeLines(system: string, lines: readonly string[], flags: Partial<RunFlags> = {}) {
+async function typeLines(system: string, lines: readonly string[], flags: OptionFlags = {}) {
   const printed = { out: '', err: '' };
   const before: string[] = [];
   const input: GrowingText = {
@@ -37,9 +38,14 @@ async function typeLines(system: string, lines: readonly string[], flags: Partia
     interruptible: (work) => work(new AbortController().signal),
     program: ['touchstone'],
   };
-  const code = await streamAssignmentInput(SYSTEMS[system]!, input, { out, sim: true, ...flags }, console).catch(
-    (error: Error) => error.message,
-  );
+  const request = await parseRunRequest({ out, sim: true, ...flags });
+  const code = await streamAssignmentInput(
+    SYSTEMS[system]!,
+    input,
+    request,
+    openReports(flags, console),
+    console,
+  ).catch((error: Error) => error.message);
   return { code, before, ...printed };
 }
 

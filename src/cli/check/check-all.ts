@@ -1,7 +1,5 @@
 import type { CheckSelection } from '../../app/check-selection.js';
-import { exitCodeOf, worstExitCode } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
-import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { ensureFileWritable } from '../../app/reports/output-paths.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
@@ -11,12 +9,12 @@ import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
-import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
+import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
 import { misappliedBankFlags, printImportWarnings, startTimeBudget, warnIgnoredFlags } from '../flags/check-flags.js';
 import { type CheckCommandFlags, type CheckInput, resolveCheckInputs } from '../flags/check-inputs.js';
 import { writeCertificate } from '../output/certificate-file.js';
-import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
+import { openReports } from '../output/report-files.js';
 
 /** Checks every input, prints the results and writes the requested files. Returns the exit code. */
 export function checkAllInputs(
@@ -27,38 +25,28 @@ export function checkAllInputs(
 ): number {
   if (areSubmissions(files, options)) {
     warnIgnoredFlags({ '--certificate': options.certificate }, 'with submissions, because it writes one file', console);
-    ensureReportFilesWritable(options);
     return checkSubmissions(files, selection, options, console);
   }
   const inputs = resolveCheckInputs(files, options);
-  ensureReportFilesWritable(options);
+  const reports = openReports(options, console);
   ensureFileWritable('--certificate', options.certificate);
-  const stream = options.json === true ? 'err' : 'out';
-  const reports: Report[] = [];
-  const codes: number[] = [];
-  const htmlWriter = createHtmlWriter(options, inputs.length);
   for (const [index, input] of inputs.entries()) {
     const { name, again } = input;
     try {
       const { report, history } = checkInput(input, selection, options, console, { rejectsMisappliedFlags: true });
-      console[stream](`${index > 0 ? '\n' : ''}${renderTerminalReport(report, history, layoutFor(console, stream))}`);
+      reports.print(`${index > 0 ? '\n' : ''}${renderTerminalReport(report, history, reports.layout)}`);
       if (options.certificate !== undefined)
         writeCertificate(options.certificate, report.checks, { history, name, flags: options }, console);
-      htmlWriter.add(report, history);
-      reports.push(report);
-      codes.push(exitCodeOf(report));
+      reports.add(report, history);
     } catch (error) {
-      codes.push(handleCliError(error, console));
+      const code = handleCliError(error, console);
       // Without a row for this input, the report files would show only the inputs that could be read.
       const why = userErrorMessage(error) ?? `internal error: ${String(error)}`;
       const report = buildUnreadableReport(name, why, { program: console.program, again });
-      htmlWriter.add(report, undefined);
-      reports.push(report);
+      reports.add(report, undefined, code);
     }
   }
-  writeReports(reports, options, console);
-  htmlWriter.write();
-  return worstExitCode(codes);
+  return reports.finish();
 }
 
 /**

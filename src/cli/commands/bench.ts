@@ -1,11 +1,9 @@
-import type { BenchFlags } from '../../app/bench/bench-flags.js';
-import { NATS_OPTION } from '../../app/run/run-one.js';
+import { Option } from 'commander';
+import { BENCHMARK_OPTIONS, EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { BENCH_PRESETS } from '../bench/build-workload.js';
 import type { AddCommand } from '../command.js';
-import { addExternalFlags } from '../flags/external-flags.js';
-import { CLIENT_OPTION, MIX_OPTION, NODE_OPTION, TRANSPORT_OPTION } from '../flags/program-flags.js';
-import { collectFlagValues } from '../flags/repeatable.js';
-import { addExtraCheckerFlag, addRequirementFlags } from '../flags/requirement-flags.js';
+import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
+import type { BenchCommandFlags } from '../output/benchmark-results.js';
 import { addReportFlags } from '../output/report-files.js';
 
 /** `touchstone bench`. */
@@ -13,68 +11,38 @@ export const addBenchCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('bench')
     .description('measure throughput and latency under load, and check the history')
-    .argument('<system>', 'the system to measure, such as paxos-bank, or the path of a system file')
-    .option('--preset <name>', 'default, high-throughput (ht), cross-shard (cs) or stress; other flags override it')
-    .option('--transactions <N>', 'the number of operations to measure')
-    .option(
-      '--duration <time>',
-      'measure for this long, such as 30s, instead of a number of operations (default unit: s)',
-    )
-    .option('--clients <N>', 'the number of clients, each with one operation at a time')
-    .option('--tps <N>', 'the target number of operations per second over all clients, or 0 for no limit')
-    .option(
-      '--cross-shard <percent>',
-      'the percentage of all operations that are transfers between clusters, such as 20%',
-    )
-    .option('--read-only <percent>', 'the percentage of all operations that are reads, such as 10%')
-    .option('--distribution <name>', 'how accounts are chosen: uniform (the default), zipf, hotspot or clustered')
-    .option('--zipf-exponent <S>', 'the skew of the Zipf distribution (default: 1); implies --distribution zipf')
-    .option(
-      '--reshard',
-      'move accounts halfway through, and compare before and after (defaults: --distribution clustered --tps 0)',
-    )
-    .option('--imbalance <share>', 'with --reshard: how far a cluster may exceed the average size (default: 0.05)')
-    .option('--max-moves <N>', 'with --reshard: move at most this many accounts')
-    .option('--min-gain <N>', 'with --reshard: the number of cross-shard transfers that a move must save (default: 0)')
-    .option('--warmup <time>', 'apply load for this long before measuring, such as 5s or 0 (default unit: s)')
-    .option('--nodes <N>', 'the number of nodes (default: 9 for a sharded system, otherwise 3)')
-    .option(
-      '--config <key=value>',
-      "set a key of the system's configuration, such as items=1000 (repeatable)",
-      collectFlagValues,
-    )
-    .option(
-      '--fault <fault>',
-      'inject a fault, in scenario syntax; its "at" includes the warm-up (repeatable)',
-      collectFlagValues,
-    )
-    .option('--min-tps <N>', 'exit with 1 if fewer operations per second succeed')
-    .option(
-      '--max-p99 <time>',
-      'exit with 1 if the 99th percentile of latency is higher, such as 50ms (default unit: ms)',
-    )
-    .option(...NODE_OPTION)
-    .option(...TRANSPORT_OPTION)
-    .option(...MIX_OPTION)
-    .option(...CLIENT_OPTION)
-    .option('--mutant <name>', 'run this mutant instead of the reference implementation')
-    .option(...NATS_OPTION)
-    .option('--sim', 'run in the deterministic simulator, where all times are virtual and computation takes none')
-    .option('--seed <N>', 'the seed for all random choices (default: 1)')
-    .option('--print-scenario', 'print the scenario that the flags describe, and do not run it')
-    .option('--save-scenario <file>', 'also write that scenario to a file')
-    .option(
-      '--out <dir>',
-      'the directory in which the run gets a subdirectory for its history, verdict and node logs',
-      'runs',
-    )
-    .option('--html <file>', 'also write an HTML report, with throughput and latency over time');
-  addReportFlags(addExtraCheckerFlag(addRequirementFlags(addExternalFlags(command))))
+    .argument('<system>', 'the system to measure, such as paxos-bank, or the path of a system file');
+  addOptions(command, [
+    ...(['preset', 'transactions', 'duration', 'clients', 'tps', 'crossShard', 'readOnly', 'distribution'] as const),
+    ...([
+      'zipfExponent',
+      'reshard',
+      'imbalance',
+      'maxMoves',
+      'minGain',
+      'warmup',
+      'nodes',
+      'config',
+      'faults',
+    ] as const),
+    ...(['minTps', 'maxP99'] as const),
+    ...PROGRAM_OPTIONS,
+    ...BENCHMARK_OPTIONS,
+    'nats',
+    declareOption('sim', 'run in the deterministic simulator, where all times are virtual and computation takes none'),
+    'seed',
+    new Option('--print-scenario', 'print the scenario that the flags describe, and do not run it'),
+    new Option('--save-scenario <file>', 'also write that scenario to a file'),
+    declareOption('out', 'the directory in which the run gets a subdirectory for its history, verdict and node logs'),
+    new Option('--html <file>', 'also write an HTML report, with throughput and latency over time'),
+    ...EXTERNAL_OPTIONS,
+  ]);
+  addReportFlags(addRequirementFlags(command))
     .addHelpText('after', HELP)
-    .action(async (system: string, flags: BenchFlags) => {
+    .action(async (system: string, flags: BenchCommandFlags) => {
       // Help and completion load every command, and should not load the histogram library.
-      const { runBenchmark } = await import('../../app/bench/run-benchmark.js');
-      finish(await runBenchmark(system, flags, console));
+      const results = await import('../output/benchmark-results.js');
+      finish(await results.printBenchmark(system, flags, console));
     });
 };
 

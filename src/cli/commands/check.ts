@@ -1,11 +1,11 @@
 import { Option } from 'commander';
 import { SELECTABLE_LEVELS } from '../../../checkers/serializability/levels.js';
 import { MODEL_NAMES } from '../../app/model-names.js';
-import { HTML_OPTION } from '../../app/reports/html-file.js';
 import { LOG_FORMATS } from '../../history/import/formats.js';
 import { checkAllInputs } from '../check/check-all.js';
 import type { AddCommand } from '../command.js';
 import { addCheckCommandFlags, type CheckCommandFlags, parseCheckCommandFlags } from '../flags/check-inputs.js';
+import { HTML_OPTION } from '../output/report-files.js';
 
 /**
  * `touchstone check`. The exit code reflects the history's own verdict, even if its scenario expected a violation. The

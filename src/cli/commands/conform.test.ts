@@ -41,7 +41,7 @@ test('the rerun command of a mixed run also replaces only the first node', async
 
 test('accepts a baseline that commit ad43b4b wrote, and --fail-fast does not stop at its failures', async () => {
   // Written by that version with: conform mutex-ledger --node false --baseline FILE
-  const old = join(PACKAGE_ROOT, 'src/cli/baseline/testdata/mutex-ledger-ad43b4b.txt');
+  const old = join(PACKAGE_ROOT, 'src/app/conform/baseline/testdata/mutex-ledger-ad43b4b.txt');
   const { code, out } = await conform(['--baseline', old, '--fail-fast']);
   expect([code, out]).toEqual([0, expect.stringContaining('The baseline excuses 3 known failures.')]);
 });

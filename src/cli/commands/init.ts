@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
+import { traitsOf } from '../../history/traits.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
@@ -152,7 +153,7 @@ function generateFiles(options: Options): Record<string, string> {
   if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
   if (!Object.hasOwn(LANGUAGES, name)) throw unknownValueError('language', name, Object.keys(LANGUAGES));
   const examples = join(PACKAGE_ROOT, 'examples');
-  if (SYSTEMS[system]!.spec.maelstrom)
+  if (traitsOf(SYSTEMS[system]!.spec).defaultTransport === 'stdio')
     throw new UsageError(
       `${system} is a Maelstrom workload, so it needs no starter files. Run "touchstone maelstrom test -w ${system} --bin NODE". Example nodes are in ${join(examples, 'maelstrom')}.`,
     );

@@ -1,27 +1,24 @@
-import { createHash } from 'node:crypto';
-import { join } from 'node:path';
 import { EXIT } from '../../app/exit-code.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
-import { HTML_OPTION } from '../../app/reports/html-file.js';
-import { createOutputDirectory, writeOutputFile } from '../../app/reports/output-paths.js';
-import { type FinishedRun, MAX_PLANNED_RUNS } from '../../app/run/execute-runs.js';
-import { chooseHost } from '../../app/run/host-choice.js';
-import type { RunFlags } from '../../app/run/run-one.js';
+import { parseRunRequest, pickFlags } from '../../app/options/run-request.js';
+import type { FinishedRun } from '../../app/run/execute-runs.js';
+import { MAX_PLANNED_RUNS, planRuns, planSeeds } from '../../app/run/plan-runs.js';
+import { saveGeneratedScenario } from '../../app/scenario-files.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
-import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
+import { declareOption } from '../flags/option-flags.js';
 import { parseBinFlag } from '../maelstrom/node-flags.js';
 import { printRequestedLogs } from '../maelstrom/print-logs.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../maelstrom/test-flags.js';
 import { buildMaelstromScenario } from '../maelstrom/test-scenario.js';
-import { addReportFlags, ensureReportFilesWritable } from '../output/report-files.js';
+import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { runScenarios } from '../output/run-results.js';
 
-type Flags = MaelstromFlags & Omit<RunFlags, 'node'> & { printScenario?: boolean };
+type Flags = MaelstromFlags & ReportFlags & { printScenario?: boolean };
 
 /** `touchstone maelstrom test`. The program translates its exit codes to Maelstrom's. */
 export const addMaelstromCommand: AddCommand = (program, console, finish) => {
@@ -33,9 +30,11 @@ export const addMaelstromCommand: AddCommand = (program, console, finish) => {
     .argument('[args...]', 'arguments for the node; put -- before them if one begins with a hyphen');
   addMaelstromFlags(command)
     .option('--print-scenario', 'print the scenario that the flags describe, and run nothing')
-    .option('--sim', 'run in the deterministic simulator, where the same seed always gives the same history')
-    .option('--seed <N>', 'the seed for operations, latencies and faults (default: 1)')
-    .option('--out <dir>', "the directory for the scenario, and for each test's history, verdict and node logs", 'runs')
+    .addOption(declareOption('sim'))
+    .addOption(declareOption('seed', 'the seed for operations, latencies and faults (default: 1)'))
+    .addOption(
+      declareOption('out', "the directory for the scenario, and for each test's history, verdict and node logs"),
+    )
     .option(...HTML_OPTION);
   addReportFlags(command)
     .addHelpText('after', HELP)
@@ -64,7 +63,9 @@ function unsupportedCommandError(name: string): UsageError {
 }
 
 async function runMaelstromTest(args: readonly string[], flags: Flags, console: CliConsole): Promise<number> {
-  const seed = flags.seed === undefined ? undefined : parseIntegerFlag('--seed', flags.seed, 0);
+  // Other flags of Maelstrom share their names with options, as --node does, but mean something else.
+  const request = await parseRunRequest(pickFlags(flags, ['sim', 'seed', 'out']));
+  const { seed } = request;
   const testCount = parseIntegerFlag('--test-count', flags.testCount, 1);
   if (testCount > MAX_PLANNED_RUNS)
     throw new UsageError(`--test-count must be at most ${MAX_PLANNED_RUNS}, but got ${testCount}.`);
@@ -76,27 +77,16 @@ async function runMaelstromTest(args: readonly string[], flags: Flags, console: 
     return EXIT.asExpected;
   }
 
-  // Here --node names a node, whereas the runner would take it for a command.
-  const { node: _ids, ...options } = flags;
-  const hostChoice = chooseHost(parsed, options, console.env);
-  ensureReportFilesWritable(options);
-  const scenario = { ...parsed, file: saveScenario(text, flags) };
-  const planned = Array.from({ length: testCount }, (_, i) => ({
-    scenario: withSeed(scenario, (scenario.seed + i) % 2 ** 53),
-    hostChoice,
-  }));
+  const reports = openReports(flags, console);
+  const file = saveGeneratedScenario(request.out, flags.workload, text);
+  const [planned] = planRuns([{ ...parsed, file }], request, console);
   const review = (run: FinishedRun): FinishedRun => {
     printRequestedLogs(run, flags, console);
     // A node that does not start also violates the protocol, but Maelstrom counts that as a test that did not complete.
     return run.report.broken === undefined ? run : { ...run, code: EXIT.broken };
   };
-  return runScenarios(planned, 1, options, console, { review, shouldStop: ({ code }) => code !== EXIT.asExpected });
-}
-
-/** Saves the scenario for `run` and `explore`. Its name depends on its text, so other tests do not replace it. */
-function saveScenario(text: string, { out, workload }: Flags): string {
-  createOutputDirectory(out);
-  const file = join(out, `${workload}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.yaml`);
-  writeOutputFile('--out', file, text);
-  return file;
+  return runScenarios(planSeeds(planned, testCount), request, reports, console, {
+    review,
+    shouldStop: ({ code }) => code !== EXIT.asExpected,
+  });
 }

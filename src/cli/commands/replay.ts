@@ -1,13 +1,14 @@
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { excerptDifference } from '../../app/explore/early-stop.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
+import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import { formatOptions, type OptionFlags, parseRunRequest, requirementsOf } from '../../app/options/run-request.js';
 import {
   describeMissingPrograms,
   type RecordedRun,
   replayWithPrograms,
   runsSystemCommand,
 } from '../../app/run/replay-with-programs.js';
-import type { RunFlags } from '../../app/run/run-one.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { type ReplayResult, replayRecordedRun } from '../../explore/replay/replay.js';
@@ -19,32 +20,37 @@ import { escapeTerminal } from '../../report/escape.js';
 import { wrapText } from '../../report/terminal/layout.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { AddCommand } from '../command.js';
-import { type CliConsole, layoutFor } from '../console.js';
-import { TRANSPORT_OPTION } from '../flags/program-flags.js';
-import { addRequirementFlags, formatRequirementFlags, parseRequirementFlags } from '../flags/requirement-flags.js';
-import { addReportFlags, ensureReportFilesWritable, writeReports } from '../output/report-files.js';
+import { type CliConsole, contextOf } from '../console.js';
+import { addOptions, declareOption } from '../flags/option-flags.js';
+import { addReportFlags, openReports, type ReportFlags } from '../output/report-files.js';
 import { runScenarioFiles } from './run.js';
+
+type ReplayFlags = ReportFlags & OptionFlags;
 
 /** `touchstone replay`. */
 export const addReplayCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('replay')
     .description('replay a recorded history and report the first difference, or rerun a scenario with a given seed')
-    .argument('<history-or-scenario>', "a run's history.jsonl, or a scenario file together with --seed")
-    .option('--seed <N>', 'the seed with which to rerun a scenario')
-    .option('--node <command>', 'the command that starts your node; a command in a history is never run')
-    .option(...TRANSPORT_OPTION)
-    .option(
-      '--system <file>',
+    .argument('<history-or-scenario>', "a run's history.jsonl, or a scenario file together with --seed");
+  addOptions(command, [
+    declareOption('seed', 'the seed with which to rerun a scenario'),
+    declareOption('node', 'the command that starts your node; a command in a history is never run'),
+    'transport',
+    declareOption(
+      'system',
       "the file that defines the history's system; a file that a history names is never loaded",
-    )
-    .option('--client <command>', 'the command that starts your client')
-    .option('--sim', 'rerun in the simulator (the default, except for a history from a broker)')
-    .option('--nats <broker>', 'rerun on this broker: embedded, server or a URL')
-    .option('--out <dir>', 'the directory in which the new run gets a subdirectory', 'runs');
-  addReportFlags(addRequirementFlags(command))
+      '--system <file>',
+    ),
+    declareOption('client', 'the command that starts your client'),
+    declareOption('sim', 'rerun in the simulator (the default, except for a history from a broker)'),
+    declareOption('nats', 'rerun on this broker: embedded, server or a URL'),
+    declareOption('out', 'the directory in which the new run gets a subdirectory'),
+    ...VERDICT_OPTIONS,
+  ]);
+  addReportFlags(command)
     .addHelpText('after', HELP)
-    .action(async (file: string, options: RunFlags) =>
+    .action(async (file: string, options: ReplayFlags) =>
       finish(await (isScenario(file) ? rerunScenario : replayHistory)(file, options, console)),
     );
 };
@@ -68,23 +74,23 @@ function isScenario(file: string): boolean {
   return /\.ya?ml$/.test(file);
 }
 
-function rerunScenario(file: string, options: RunFlags, console: CliConsole): Promise<number> {
+function rerunScenario(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
   if (options.system !== undefined)
     throw new UsageError(`--system applies only to a history, but ${file} is a scenario.`);
   if (options.seed === undefined) throw new UsageError('replaying a scenario requires a seed. Add --seed N.');
   return runScenarioFiles([file], { ...options, ...(options.nats === undefined && { sim: true }) }, console);
 }
 
-async function replayHistory(file: string, options: RunFlags, console: CliConsole): Promise<number> {
+async function replayHistory(file: string, options: ReplayFlags, console: CliConsole): Promise<number> {
   if (options.seed !== undefined) throw new UsageError(`--seed applies only to a scenario, but ${file} is a history.`);
-  const system = resolveSystemFlag(options.system);
+  const request = await parseRunRequest(options);
+  const system = resolveSystemFlag(request.system);
   const hasNamedPrograms = options.node !== undefined || options.client !== undefined;
   for (const flag of ['sim', 'nats'] as const) {
     if (options[flag] !== undefined && !hasNamedPrograms && system?.node === undefined)
       throw new UsageError(`--${flag} applies only to a scenario or with --node, but ${file} is a history.`);
   }
-  const { blackBox, minOk } = await parseRequirementFlags(options);
-  ensureReportFilesWritable(options);
+  const reports = openReports(options, console);
   const bytes = readHistoryBytes(file);
   const history = parseHistory(bytes, file);
   if (history.header.scenario === null)
@@ -93,38 +99,37 @@ async function replayHistory(file: string, options: RunFlags, console: CliConsol
     throw new UsageError(
       `${file} is a history of the user-defined system ${history.header.system}, and replay never loads a file that a history names. Pass --system with the path of the system's file.`,
     );
-  const selection = { blackBox, minOk, ...(system && { system }) };
+  const selection = { ...requirementsOf(request), ...(system && { system }) };
   const checked = buildHistoryReport(history, file, runSelectedChecks(history, selection), selection, console.program);
   const recorded: RecordedRun = { file, bytes, history, checks: checked.checks, system };
   const hasPrograms = hasNamedPrograms || runsSystemCommand(recorded);
-  const stream = options.json === true ? 'err' : 'out';
-  const [print, layout] = [console[stream], layoutFor(console, stream)];
+  const { print, layout } = reports;
   const printSentences = (sentences: readonly string[]): void => {
     if (sentences.length > 0) print(`${sentences.flatMap((text) => wrapText('', 0, text, layout)).join('\n')}\n\n`);
   };
 
-  const missing = describeMissingPrograms(recorded, options);
+  const missing = describeMissingPrograms(recorded, request);
   // Without the user's programs, only a history from a broker can be replayed, and only in part.
   if (hasPrograms || (missing !== undefined && history.header.host === 'sim')) {
-    const replay = await replayWithPrograms(recorded, options, console);
+    const replay = await replayWithPrograms(recorded, request, contextOf(console));
     if (replay.comparison !== undefined) printReplayResult(replay.comparison, print);
     printSentences(replay.conclusion);
     print(renderTerminalReport(replay.report, replay.history, layout));
-    writeReports([replay.report], options, console);
-    return replay.code;
+    reports.add(replay.report, replay.history, replay.code);
+    return reports.finish();
   }
   const result = replayRecordedRun(history, bytes, file, system);
   printReplayResult(result, print);
   printSentences(missing === undefined ? [] : [missing]);
-  const systemFlags = options.system === undefined ? [] : ['--system', options.system];
+  const systemFlags = formatOptions(options, ['system']);
   const report = {
     ...checked,
-    again: ['replay', file, ...systemFlags, ...formatRequirementFlags(options)],
+    again: ['replay', file, ...systemFlags, ...formatOptions(options, VERDICT_OPTIONS)],
     showFlags: systemFlags,
   };
   print(renderTerminalReport(report, history, layout));
-  writeReports([report], options, console);
-  return result.difference === undefined ? exitCodeOf(report) : EXIT.notAsExpected;
+  reports.add(report, history, result.difference === undefined ? exitCodeOf(report) : EXIT.notAsExpected);
+  return reports.finish();
 }
 
 function printReplayResult(

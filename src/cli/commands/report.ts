@@ -4,8 +4,10 @@ import { Option } from 'commander';
 import type { CheckSelection } from '../../app/check-selection.js';
 import { EXIT } from '../../app/exit-code.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { flagOfOption, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { writeHtmlReport } from '../../app/reports/html-file.js';
 import { ensureFileReplaceable, ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
+import { ensureReportFilesWritable } from '../../app/reports/report-collector.js';
 import { UsageError } from '../../app/usage-error.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { findFirstDifference } from '../../report/first-difference.js';
@@ -27,7 +29,7 @@ import {
   resolveCheckInputs,
 } from '../flags/check-inputs.js';
 import { writeCertificate } from '../output/certificate-file.js';
-import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
+import { openReports } from '../output/report-files.js';
 
 interface Options extends CheckCommandFlags {
   o?: string;
@@ -109,6 +111,8 @@ function reportOneInput(
   const violationNumber =
     options.violation === undefined ? undefined : parseIntegerFlag('--violation', options.violation, 1);
   ensureReportFilesWritable(options);
+  // This command writes its own page, which may show a single violation.
+  const reports = openReports({ ...options, html: undefined }, console);
   ensureFileWritable('--certificate', options.certificate);
   const { report, history } = checkInput(input, selection, options, console);
   const listed = numberViolations(report.checks).length;
@@ -119,7 +123,8 @@ function reportOneInput(
   writeHtmlReport('--output', options.html, report, history, violationNumber);
   if (options.certificate !== undefined)
     writeCertificate(options.certificate, report.checks, { history, name: input.name, flags: options }, console);
-  writeReports([report], options, console);
+  reports.add(report, history);
+  reports.finish();
 }
 
 function compareHistories(file: string, other: string, options: Options, console: CliConsole): number {
@@ -132,8 +137,7 @@ function compareHistories(file: string, other: string, options: Options, console
       '--model': model,
       '--budget': options.budget,
       '--certificate': options.certificate,
-      '--black-box': options.blackBox,
-      '--min-ok': options.minOk,
+      ...Object.fromEntries(VERDICT_OPTIONS.map((name) => [flagOfOption(name), options[name]])),
       '--json': options.json,
       '--junit': options.junit,
       '--csv': options.csv,

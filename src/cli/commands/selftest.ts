@@ -4,6 +4,9 @@ import { type CheckSelection, selectChecks } from '../../app/check-selection.js'
 import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import type { Requirements } from '../../app/options/run-request.js';
+import { formatOptions } from '../../app/options/run-request.js';
 import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
@@ -20,7 +23,6 @@ import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
 import { type CheckFlags, formatCheckFlags, parseCheckFlags, validateCheckFlags } from '../flags/check-flags.js';
-import { formatRequirementFlags, type RequirementFlags } from '../flags/requirement-flags.js';
 import { JSON_OPTION } from '../output/report-files.js';
 import {
   formatMutantCatalog,
@@ -30,7 +32,7 @@ import {
   mutationTestJson,
 } from '../output/selftest-report.js';
 
-interface Options extends Pick<CheckFlags, 'checker' | 'level'>, Pick<RequirementFlags, 'blackBox'> {
+interface Options extends Pick<CheckFlags, 'checker' | 'level'>, Pick<Requirements, 'blackBox'> {
   seed: string;
   seeds: string;
   max: string;
@@ -116,7 +118,7 @@ function testHistory(
     if (results.tried.length === 0)
       throw new UsageError(`no mutation applies to ${file}: it has no events that its checks examine.`);
     const seconds = (performance.now() - startedAt) / 1000;
-    const flags = [...formatCheckFlags(options), ...formatRequirementFlags(options)];
+    const flags = [...formatCheckFlags(options), ...formatOptions(options, VERDICT_OPTIONS)];
     const again = ['selftest', file, '--max', String(max), '--seed', String(seed), ...flags];
     const savedHistories = options.out === undefined ? new Map() : saveSurvivors(results, options.out);
     const report: MutationTestReport = {
@@ -153,7 +155,7 @@ function requirePassing(
 ): void {
   if (asExpected) return;
   const why = verdict === 'pass' ? unmet[0]!.summary : because;
-  const check = ['check', file, ...formatCheckFlags(options), ...formatRequirementFlags(options)]
+  const check = ['check', file, ...formatCheckFlags(options), ...formatOptions(options, VERDICT_OPTIONS)]
     .map(quoteShellWord)
     .join(' ');
   throw new UsageError(

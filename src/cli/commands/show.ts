@@ -20,6 +20,7 @@ import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, layoutFor } from '../console.js';
 import {
+  addLogFlags,
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
@@ -40,7 +41,7 @@ interface ShowFlags extends CheckFlags {
 
 /** `touchstone show`. */
 export const addShowCommand: AddCommand = (program, console, finish) => {
-  program
+  const command = program
     .command('show')
     .description("print a history's summary, a selection of its events, a violation, or counters per node")
     .argument('<history>', "a run's history.jsonl, a handwritten history, or another tool's log")
@@ -51,16 +52,8 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
     .option('--counters', 'print the performance counters of every node, or of the one given with --node')
     .option('--json', 'with --counters, print JSON instead of a table')
     .option(...CHECK_OPTIONS.checker)
-    .option(...CHECK_OPTIONS.system)
-    .option(...CHECK_OPTIONS.level)
-    .option(...CHECK_OPTIONS.model)
-    .option(...CHECK_OPTIONS.format)
-    .option(...CHECK_OPTIONS.total)
-    .option(...CHECK_OPTIONS.negativeBalances)
-    .option(...CHECK_OPTIONS.preloaded)
-    .option(...CHECK_OPTIONS.noPreloaded)
-    .option(...CHECK_OPTIONS.initial)
-    .option(...CHECK_OPTIONS.nilReads)
+    .option(...CHECK_OPTIONS.system);
+  addLogFlags(command)
     .addHelpText('after', HELP)
     .action(async (file: string, options: ShowFlags) => {
       const number =

@@ -3,26 +3,36 @@ import { availableParallelism, hostname } from 'node:os';
 import { EXIT } from '../../app/exit-code.js';
 import { parseJobsFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
+import { admitRuns } from '../../distributed/conformance/admit-runs.js';
 import { checkWorkerPrograms, type WorkerPrograms } from '../../distributed/job/admit-job.js';
 import { connectToQueue, type QueueConnection } from '../../distributed/queue/connection.js';
+import type { AdmittedWork } from '../../distributed/queue/job-session.js';
 import { removeAbandonedJobs } from '../../distributed/queue/job-streams.js';
 import { JOB_EXPIRY_DAYS } from '../../distributed/queue/limits.js';
 import { MAX_WORKER_NAME_LENGTH } from '../../distributed/queue/messages.js';
 import { shortJobId } from '../../distributed/queue/names.js';
 import { runQueueWorker } from '../../distributed/queue/queue-worker.js';
+import { admitSeedRanges } from '../../distributed/seeds/admit-seeds.js';
 import { pluralize } from '../../support/pluralize.js';
 import type { AddCommand } from '../command.js';
-import { type CliConsole, createProgressLine } from '../console.js';
+import { type CliConsole, createNotifier, createProgressLine } from '../console.js';
+import { collectFlagValues } from '../flags/option-flags.js';
 import { addQueueLoginFlags, type QueueLoginFlags, takeQueueAddress } from '../flags/queue-flags.js';
-import { collectFlagValues } from '../flags/repeatable.js';
-import { JOB_KINDS } from '../workers/job-kinds.js';
-import { createNotifier } from '../workers/notices.js';
 
 interface WorkerFlags extends WorkerPrograms, QueueLoginFlags {
   jobs?: string;
   name?: string;
   removeAbandoned?: boolean;
 }
+
+/** Decides whether a worker may run a job. `description` and `plan` come from the queue, and must be validated. */
+type JobKind = (description: unknown, plan: unknown, programs: WorkerPrograms) => AdmittedWork | { refusal: string };
+
+/** The commands whose work a worker can take on. */
+const JOB_KINDS: Readonly<Record<string, JobKind>> = {
+  conform: admitRuns,
+  explore: admitSeedRanges,
+};
 
 /** `touchstone worker`. */
 export const addWorkerCommand: AddCommand = (program, console, finish) => {

@@ -1,9 +1,12 @@
+import type { Command } from 'commander';
 import type { TimeBudget } from '../../../checkers/core/checker.js';
 import { type CheckSelection, isJepsenBankLog, validateCheckSelection } from '../../app/check-selection.js';
 import { importUserModule, isModulePath, loadCheckers } from '../../app/checker-files.js';
 import { adaptCustomModel } from '../../app/custom-model.js';
 import { formatStartFlags, importOptionsOf, validateLogSettings } from '../../app/import-options.js';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
+import { VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import { parseOptions } from '../../app/options/run-request.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
@@ -13,7 +16,6 @@ import { escapeTerminal } from '../../report/escape.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
 import type { CliConsole } from '../console.js';
-import { parseRequirementFlags, type RequirementFlags } from './requirement-flags.js';
 
 /** The flags that select checks and describe an imported log. */
 export interface CheckFlags {
@@ -31,32 +33,38 @@ export interface CheckFlags {
   system?: string | undefined;
 }
 
-/** The definitions of those flags, shared by the commands that read a history. */
+/** The definitions of the flags that commands add one by one. */
 export const CHECK_OPTIONS = {
   checker: [
     '--checker <name...>',
     'run only these checkers, each of which must pass or fail (not unknown): built-in names (see touchstone list checkers) or paths of custom checkers',
   ],
   system: ['--system <file>', "the file that defines the history's system, to run its own checkers"],
-  level: ['--level <level>', 'check transactions at this isolation level (default: serializable)'],
-  model: [
-    '--model <model>',
-    'check the log against this model, such as cas-register or kv, or your own in ./model.js (default: detected from the log)',
-  ],
   format: ['--format <format>', 'the format of the log (default: detected from its first lines)'],
-  total: ['--total <amount>', 'the sum of all balances in a Jepsen bank test (default: the sum in the first read)'],
-  negativeBalances: ['--negative-balances', 'allow negative balances in a Jepsen bank test'],
-  preloaded: ['--preloaded', 'assume that a value that is read but never written existed before the log began'],
-  noPreloaded: [
-    '--no-preloaded',
-    'assume an empty initial state, so that reading a value that was never written is a violation',
-  ],
-  initial: ['--initial <value>', 'the value of every register or map key before the log began, such as 0'],
-  nilReads: [
-    '--nil-reads <meaning>',
-    'what a register read of nil means: "absent" (it had no value) or "ignore" (the result is unknown, as in Knossos)',
-  ],
 } as const;
+
+/** Adds the flags that select a model and describe an imported log. */
+export function addLogFlags(command: Command): Command {
+  return command
+    .option('--level <level>', 'check transactions at this isolation level (default: serializable)')
+    .option(
+      '--model <model>',
+      'check the log against this model, such as cas-register or kv, or your own in ./model.js (default: detected from the log)',
+    )
+    .option(...CHECK_OPTIONS.format)
+    .option('--total <amount>', 'the sum of all balances in a Jepsen bank test (default: the sum in the first read)')
+    .option('--negative-balances', 'allow negative balances in a Jepsen bank test')
+    .option('--preloaded', 'assume that a value that is read but never written existed before the log began')
+    .option(
+      '--no-preloaded',
+      'assume an empty initial state, so that reading a value that was never written is a violation',
+    )
+    .option('--initial <value>', 'the value of every register or map key before the log began, such as 0')
+    .option(
+      '--nil-reads <meaning>',
+      'what a register read of nil means: "absent" (it had no value) or "ignore" (the result is unknown, as in Knossos)',
+    );
+}
 
 /** Throws UsageError if a flag has an invalid value. */
 export function validateCheckFlags(flags: CheckFlags): void {
@@ -69,16 +77,12 @@ export function validateCheckFlags(flags: CheckFlags): void {
 }
 
 /** Converts the flags to a check selection, loading custom checkers from their files. Throws UsageError. */
-export async function parseCheckFlags(
-  options: CheckFlags & RequirementFlags,
-): Promise<CheckSelection & CheckOverrides> {
+export async function parseCheckFlags(options: CheckFlags): Promise<CheckSelection & CheckOverrides> {
   const { checker, level, model } = options;
   const system = resolveSystemFlag(options.system);
   const checkers = checker && (await loadCheckers(checker, ' Put histories before --checker.', system));
-  const { blackBox, minOk } = await parseRequirementFlags({ ...options, checker: [] });
   return {
-    blackBox,
-    minOk,
+    ...parseOptions(options, VERDICT_OPTIONS),
     ...(system !== undefined && { system }),
     ...(checkers !== undefined && { checkers }),
     ...(level !== undefined && { level }),

@@ -1,6 +1,7 @@
 import type { Command, Option } from 'commander';
 import type { CheckSelection } from '../../app/check-selection.js';
-import type { HtmlFlags } from '../../app/reports/html-file.js';
+import { type OptionsAffecting, VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import { formatOptions } from '../../app/options/run-request.js';
 import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import { findLogs } from '../../history/import/store.js';
@@ -8,7 +9,7 @@ import { HistoryError } from '../../history/io/errors.js';
 import type { Report } from '../../report/report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
 import { isSystemPath } from '../../scenario/system-file/load.js';
-import { INPUT_CONFIG_OPTION } from '../assignment/input-settings.js';
+import { INPUT_CONFIG_HELP } from '../assignment/input-settings.js';
 import {
   type AssignmentFlags,
   assignmentOutputArgs,
@@ -18,6 +19,7 @@ import {
 import type { CliConsole } from '../console.js';
 import { addReportFlags, type ReportFlags } from '../output/report-files.js';
 import {
+  addLogFlags,
   CHECK_OPTIONS,
   type CheckFlags,
   formatCheckFlags,
@@ -27,31 +29,20 @@ import {
   validateCheckFlags,
   warnIgnoredFlags,
 } from './check-flags.js';
-import { addRequirementFlags, formatRequirementFlags, type RequirementFlags } from './requirement-flags.js';
+import { addOptions, declareOption } from './option-flags.js';
 
 /** The flags that `check` and `report` share. */
 export interface CheckCommandFlags
   extends Omit<CheckFlags, 'system'>,
     AssignmentFlags,
     ReportFlags,
-    RequirementFlags,
-    HtmlFlags {
+    Partial<Record<OptionsAffecting<'verdict'>, unknown>> {
   certificate?: string;
 }
 
 /** Adds those flags. Each command defines `--output` and `--html` itself, because their meanings differ. */
 export function addCheckCommandFlags(command: Command, { output, html }: Record<'output' | 'html', Option>): Command {
-  command
-    .option(...CHECK_OPTIONS.checker)
-    .option(...CHECK_OPTIONS.level)
-    .option(...CHECK_OPTIONS.model)
-    .option(...CHECK_OPTIONS.format)
-    .option(...CHECK_OPTIONS.total)
-    .option(...CHECK_OPTIONS.negativeBalances)
-    .option(...CHECK_OPTIONS.preloaded)
-    .option(...CHECK_OPTIONS.noPreloaded)
-    .option(...CHECK_OPTIONS.initial)
-    .option(...CHECK_OPTIONS.nilReads)
+  addLogFlags(command.option(...CHECK_OPTIONS.checker))
     .option('--budget <time>', 'give up with the verdict unknown after this time, such as 60s or 5m')
     .option('--certificate <file>', 'write a proof of the verdict, which touchstone verify can check')
     .addOption(html)
@@ -61,9 +52,9 @@ export function addCheckCommandFlags(command: Command, { output, html }: Record<
     )
     .option('--input <file>', 'the assignment input that the program was given; requires --system')
     .addOption(output)
-    .option(...INPUT_CONFIG_OPTION)
+    .addOption(declareOption('config', INPUT_CONFIG_HELP))
     .option('--patterns <file>', 'describes the lines of an assignment output that are not in a usual format');
-  return addReportFlags(addRequirementFlags(command));
+  return addReportFlags(addOptions(command, VERDICT_OPTIONS));
 }
 
 /** Validates the flags and converts them to a check selection. Throws UsageError. */
@@ -118,7 +109,7 @@ export function resolveCheckInputs(files: readonly string[], options: CheckComma
     'check',
     ...args,
     ...formatCheckFlags(options),
-    ...formatRequirementFlags(options),
+    ...formatOptions(options, VERDICT_OPTIONS),
   ];
   if (!hasSystemFile(options) && wantsAssignmentOutput(options)) {
     if (files.length > 0) throw new UsageError('--output cannot be combined with history files.');

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { UsageError } from '../../app/usage-error.js';
+import type { WorkersOptions } from '../../distributed/executors/coordinate.js';
 import type { QueueAddress } from '../../distributed/queue/connection.js';
 import { type BrokerAddress, parseBrokerAddress } from '../../nats/address.js';
 import { parseDuration } from '../../node-api/duration.js';
@@ -19,12 +20,6 @@ export interface WorkersFlags extends QueueLoginFlags {
   /** True if the flag was given without a URL. */
   workers?: string | true;
   waitForWorkers?: string;
-}
-
-export interface WorkersOptions {
-  address: QueueAddress;
-  /** How long the coordinator waits without a worker, or without a server. */
-  waitMs: number;
 }
 
 const FILE_FLAGS: Readonly<Record<keyof QueueLoginFlags, { variable: string; content: string }>> = {

@@ -1,23 +1,28 @@
 import { appendFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { ensureFileWritable, writeOutputFile } from '../../app/reports/output-paths.js';
-import { UsageError } from '../../app/usage-error.js';
+import { worstExitCode } from '../../app/exit-code.js';
+import {
+  createReportCollector,
+  type ReportCollector,
+  type ReportExtras,
+  type ReportFiles,
+} from '../../app/reports/report-collector.js';
 import { renderGithubAnnotations } from '../../report/ci/github.js';
-import { renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
-import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
 import { renderJsonReport } from '../../report/json.js';
 import type { Report } from '../../report/report.js';
+import type { TextLayout } from '../../report/terminal/layout.js';
 import { VERSION } from '../../support/package-root.js';
-import type { CliConsole } from '../console.js';
+import { type CliConsole, layoutFor } from '../console.js';
 
 /** The output flags of every command that produces reports. */
-export interface ReportFlags {
+export interface ReportFlags extends ReportFiles {
   json?: boolean;
-  junit?: string;
-  csv?: string;
-  markdown?: string;
 }
+
+export const HTML_OPTION = [
+  '--html <file>',
+  'also write an HTML report: with a timeline for one history, or for several an overview that links to a page for each failure',
+] as const;
 
 export const JSON_OPTION = ['--json', 'print one JSON document on stdout, and all other output on stderr'] as const;
 
@@ -29,44 +34,43 @@ export function addReportFlags(command: Command): Command {
     .option('--markdown <file>', 'also write the results as a Markdown table');
 }
 
-const FILE_FORMATS = { junit: renderJunit, csv: renderCsv, markdown: renderMarkdown };
-
-/** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
-export function ensureReportFilesWritable(options: ReportFlags & { html?: unknown }): void {
-  const formatByPath = new Map<string, string>();
-  for (const format of ['junit', 'csv', 'markdown', 'html'] as const) {
-    const file = options[format];
-    // A device such as /dev/stdout can take several reports.
-    if (typeof file !== 'string' || file.startsWith('/dev/')) continue;
-    const other = formatByPath.get(resolve(file));
-    if (other !== undefined)
-      throw new UsageError(`--${other} and --${format} both name ${file}. Give each report its own file.`);
-    formatByPath.set(resolve(file), format);
-  }
-  for (const format of Object.keys(FILE_FORMATS) as (keyof typeof FILE_FORMATS)[])
-    ensureFileWritable(`--${format}`, options[format]);
+/** Where a command prints for people. With `--json`, standard output is reserved for the JSON document. */
+export function textOutputOf(
+  { json }: Pick<ReportFlags, 'json'>,
+  console: CliConsole,
+): { print(text: string): void; layout: TextLayout } {
+  const stream = json === true ? 'err' : 'out';
+  return { print: (text) => console[stream](text), layout: layoutFor(console, stream) };
 }
 
-/**
- * Writes the reports in every requested format, after all runs. `markdownSummary` goes below the Markdown table, and
- * `jsonKeys` are added to the JSON document. `skipped` goes into the JUnit file.
- */
-export function writeReports(
-  reports: readonly Report[],
-  options: ReportFlags,
-  console: CliConsole,
-  markdownSummary?: string,
-  jsonKeys?: object,
-  skipped?: readonly SkippedSuite[],
-): void {
-  if (options.json === true) console.out(renderJsonReport(VERSION, reports, jsonKeys));
-  const markdown = () => renderMarkdown(reports) + (markdownSummary === undefined ? '' : `\n${markdownSummary}`);
-  const junit = () => renderJunit(reports, skipped);
-  for (const [format, render] of Object.entries({ ...FILE_FORMATS, markdown, junit })) {
-    const file = options[format as keyof typeof FILE_FORMATS];
-    if (file !== undefined) writeOutputFile(`--${format}`, file, render(reports));
-  }
-  reportToGithub(reports, markdown, console);
+/** The report collector of a command, with the streams that it prints to. */
+export interface CommandReports extends ReportCollector, ReturnType<typeof textOutputOf> {
+  /** Prints the document of `--json`, if it was requested. `keys` are added to it. */
+  printJson(keys?: object): void;
+  /** Prints that document, writes the files and returns the exit code. */
+  finish(extras?: ReportExtras & { json?: object | undefined }): number;
+}
+
+/** Throws UsageError if a requested report file cannot be written. Call it before anything runs. */
+export function openReports(flags: ReportFlags, console: CliConsole): CommandReports {
+  const collector = createReportCollector(flags);
+  const reports: CommandReports = {
+    ...collector,
+    ...textOutputOf(flags, console),
+    printJson(keys) {
+      if (flags.json === true) console.out(renderJsonReport(VERSION, collector.reports, keys));
+    },
+    write(extras) {
+      collector.write(extras);
+      reportToGithub(collector.reports, () => collector.renderMarkdown(extras), console);
+    },
+    finish(extras) {
+      reports.printJson(extras?.json);
+      reports.write(extras);
+      return worstExitCode(collector.codes);
+    },
+  };
+  return reports;
 }
 
 /** On GitHub Actions, emits annotations and appends a table to the step summary. */

@@ -1,51 +1,47 @@
-import { EXIT, worstExitCode } from '../../app/exit-code.js';
+import { EXIT } from '../../app/exit-code.js';
 import { finalAssignmentOutput } from '../../app/live/input-scenario.js';
-import { createHtmlWriter } from '../../app/reports/html-file.js';
-import { executeRuns, type FinishedRun, type PlannedRun, type RunObserver } from '../../app/run/execute-runs.js';
-import type { RunFlags } from '../../app/run/run-one.js';
-import type { Report } from '../../report/report.js';
+import type { RunRequest } from '../../app/options/run-request.js';
+import { executeRuns, type FinishedRun, type RunObserver } from '../../app/run/execute-runs.js';
+import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import { pluralize } from '../../support/pluralize.js';
-import { type CliConsole, layoutFor } from '../console.js';
-import { writeReports } from './report-files.js';
+import { type CliConsole, contextOf } from '../console.js';
+import type { CommandReports } from './report-files.js';
 
 /**
- * Runs scenarios, up to `jobs` at a time, prints their results in the given order, writes the requested report files
+ * Runs scenarios, up to `--jobs` at a time, prints their results in the given order, writes the requested report files
  * and returns the exit code. A single run gets a full report. Among several runs, only the unexpected ones do.
  */
 export async function runScenarios(
   planned: readonly PlannedRun[],
-  jobs: number,
-  options: RunFlags,
+  request: RunRequest,
+  reports: CommandReports,
   console: CliConsole,
   observer: Omit<RunObserver, 'onRun'> = {},
 ): Promise<number> {
-  const stream = options.json === true ? 'err' : 'out';
-  const layout = layoutFor(console, stream);
-  const htmlWriter = createHtmlWriter(options, planned.length);
-  const reports: Report[] = [];
-  const codes: number[] = [];
+  const { print, layout, codes } = reports;
+  const isSeveral = planned.length > 1;
 
   function onRun({ index, report, code, errorText, loadHistory }: FinishedRun): void {
-    const isBrief = planned.length > 1 && code === EXIT.asExpected;
-    const history = !isBrief || options.html !== undefined ? loadHistory() : undefined;
+    const isBrief = isSeveral && code === EXIT.asExpected;
+    const history = !isBrief || reports.needsHistories ? loadHistory() : undefined;
     if (errorText !== undefined) console.err(errorText);
-    else if (isBrief) console[stream](formatBriefResult(report, layout));
+    else if (isBrief) print(formatBriefResult(report, layout));
     else {
       const assignmentOutput = history === undefined ? [] : finalAssignmentOutput(planned[index]!.scenario, history);
-      const [before, after] = [reports.length > 0 ? '\n' : '', planned.length > reports.length + 1 ? '\n' : ''];
-      console[stream](`${before}${renderTerminalReport({ ...report, assignmentOutput }, history, layout)}${after}`);
+      const [before, after] = [codes.length > 0 ? '\n' : '', planned.length > codes.length + 1 ? '\n' : ''];
+      print(`${before}${renderTerminalReport({ ...report, assignmentOutput }, history, layout)}${after}`);
     }
-    htmlWriter.add(report, history);
-    reports.push(report);
-    codes.push(code);
+    reports.add(report, history, code);
   }
 
-  const { interrupted } = await executeRuns(planned, jobs, options, console, { ...observer, onRun });
-  writeReports(reports, options, console);
-  htmlWriter.write();
-  if (planned.length > 1) console[stream](`\n${formatSummary(codes, planned.length)}\n`);
-  return interrupted ? EXIT.interrupted : worstExitCode(codes);
+  const { interrupted } = await executeRuns(planned, request.jobs ?? 1, request, contextOf(console), {
+    ...observer,
+    onRun,
+  });
+  const code = reports.finish({ html: { isOverview: isSeveral } });
+  if (isSeveral) print(`\n${formatSummary(codes, planned.length)}\n`);
+  return interrupted ? EXIT.interrupted : code;
 }
 
 /** The labels under which the summary counts unexpected runs, with their exit codes. */

@@ -1,35 +1,32 @@
-import { applyClusterFlags, type ClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
-import { chooseHost, externalNodesOf, type HostChoice } from '../../app/run/host-choice.js';
-import { ensureProgramsRunnable } from '../../app/run/node-programs.js';
-import { parseOverrideFlags, type RunFlags } from '../../app/run/run-one.js';
+import type { AppContext } from '../../app/context.js';
+import { applyClusterFlags, flagProblemError } from '../../app/options/cluster-settings.js';
+import type { RunRequest } from '../../app/options/run-request.js';
+import { type PlannedRun, planRuns } from '../../app/run/plan-runs.js';
 import { parseLiveScenario } from '../../run/live/live-scenario.js';
 import { systemReference } from '../../run/open-system.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import type { ClusterSetup } from '../../system-api/assignment.js';
 import type { Prompt } from '../../system-api/prompt.js';
 import type { System } from '../../system-api/system.js';
-import type { CliConsole } from '../console.js';
+import type { ReportFlags } from '../output/report-files.js';
 
-export type ShellFlags = RunFlags & ClusterFlags;
+export type ShellFlags = ReportFlags & { input?: string };
 
 /** A system with its own prompt or the generic one. `definition` is the system as it was found. */
 export type SystemWithPrompt = System & { prompt: Prompt; definition: System };
 
 /** A cluster that has been validated and can be started. */
-export interface ClusterPlan {
+export interface ClusterPlan extends PlannedRun {
   setup: ClusterSetup;
-  scenario: Scenario;
-  hostChoice: HostChoice;
 }
 
 /** Returns the system's default cluster, changed by `--nodes` and `--config`. Throws UsageError. */
 export function initialSetup(
   { prompt: { defaultCluster, countNodes } }: SystemWithPrompt,
-  flags: ShellFlags,
+  request: RunRequest,
 ): ClusterSetup {
-  const { nodes, config } = applyClusterFlags(defaultCluster.nodes.length, defaultCluster.config, flags);
-  const sized = flags.nodes === undefined && 'clusterSize' in config ? countNodes?.(config) : undefined;
+  const { nodes, config } = applyClusterFlags(defaultCluster.nodes.length, defaultCluster.config, request);
+  const sized = request.nodes === undefined && 'clusterSize' in config ? countNodes?.(config) : undefined;
   const first = defaultCluster.nodes[0] === 'n0' ? 0 : 1;
   return { nodes: Array.from({ length: sized ?? nodes.count }, (_, i) => `n${first + i}`), config };
 }
@@ -41,10 +38,10 @@ export function initialSetup(
 export function planCluster(
   { definition: system }: SystemWithPrompt,
   setup: ClusterSetup,
-  flags: ShellFlags,
-  { env }: CliConsole,
+  request: RunRequest,
+  context: Pick<AppContext, 'env'>,
 ): ClusterPlan {
-  const fromFlags = applyClusterFlags(setup.nodes.length, {}, flags);
+  const fromFlags = applyClusterFlags(setup.nodes.length, {}, request);
   const config = { ...fromFlags.config, ...setup.config };
   const document = {
     scenario: `${system.name} shell session`,
@@ -53,10 +50,8 @@ export function planCluster(
     config,
   };
   try {
-    const scenario = parseOverrideFlags(flags)(parseLiveScenario(document, 'the shell', system));
-    const hostChoice = chooseHost(scenario, flags, env);
-    ensureProgramsRunnable([scenario], externalNodesOf(hostChoice));
-    return { setup: { nodes: setup.nodes, config }, scenario, hostChoice };
+    const [planned] = planRuns([parseLiveScenario(document, 'the shell', system)], request, context);
+    return { ...planned, setup: { nodes: setup.nodes, config } };
   } catch (error) {
     throw error instanceof ScenarioError ? flagProblemError('cannot start the cluster', error.problems[0]!) : error;
   }

@@ -1,30 +1,21 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createCommandOutput } from '../../app/live/command-output.js';
-import { assignmentStep } from '../../app/live/input-scenario.js';
+import type { AppContext } from '../../app/context.js';
+import { type CheckedCluster, openLiveCluster } from '../../app/live/live-cluster.js';
+import type { RunRequest } from '../../app/options/run-request.js';
 import { writeOutputFile } from '../../app/reports/output-paths.js';
-import { describeHostChoice } from '../../app/run/host-choice.js';
-import { reportRun, rerunArguments } from '../../app/run/run-one.js';
-import { buildRunReport } from '../../app/run/run-report.js';
+import { rerunArguments } from '../../app/run/run-one.js';
 import type { EventLine } from '../../history/event.js';
 import { rolesOf } from '../../history/groups.js';
 import type { Group } from '../../history/header.js';
-import type { History } from '../../history/history.js';
-import type { Report } from '../../report/report.js';
-import { type LiveRun, openLiveRun } from '../../run/live/live-run.js';
+import type { LiveRun } from '../../run/live/live-run.js';
 import type { StepDocument } from '../../run/live/live-scenario.js';
 import { systemReference } from '../../run/open-system.js';
 import type { ScenarioRunOptions } from '../../run/run.js';
 import type { AssignmentCommand } from '../../system-api/assignment.js';
-import type { CliConsole } from '../console.js';
-import type { ClusterPlan, ShellFlags, SystemWithPrompt } from './cluster-plan.js';
+import type { ClusterPlan, SystemWithPrompt } from './cluster-plan.js';
 import { type ClusterState, createClusterState } from './cluster-state.js';
 import { formatSavedScenario, type ObservedStep } from './saved-scenario.js';
-
-export interface CheckedCluster {
-  report: Report;
-  history: History | undefined;
-}
 
 /** A fault that a step has started. */
 export interface StartedFault {
@@ -62,11 +53,10 @@ export interface ShellCluster {
   discard(): void;
 }
 
-export interface ClusterOptions
-  extends Pick<ScenarioRunOptions, 'checkOverrides' | 'onProgress' | 'onJoin' | 'signal'> {
+export interface ClusterOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
   system: SystemWithPrompt;
-  flags: ShellFlags;
-  console: CliConsole;
+  request: RunRequest;
+  context: AppContext;
   onEvent(event: EventLine, time: number): void;
 }
 
@@ -75,25 +65,22 @@ const WAITS_MS = [20, 230, 750, 2000];
 
 /** Starts a cluster and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
 export async function openShellCluster(plan: ClusterPlan, options: ClusterOptions): Promise<ShellCluster> {
-  const { system, flags, console, onEvent, ...runOptions } = options;
-  const { scenario, hostChoice, setup } = plan;
+  const { system, request, context, onEvent, ...runOptions } = options;
+  const { scenario, setup } = plan;
   const groups = system.groups?.(scenario.config, setup.nodes);
   const state = createClusterState(rolesOf({ spec: system.spec, ...(groups && { groups }) }));
-  const printer = system.createPrinter!(scenario.config, setup.nodes, hostChoice.kind);
-  const output = createCommandOutput(setup.nodes, printer);
   const observed: ObservedStep[] = [];
   const faults = new Map<string, StartedFault['fault']>();
-  const startedAt = performance.now();
-  const run = await openLiveRun(scenario, {
+  const cluster = await openLiveCluster(plan, request, context, {
     ...runOptions,
-    host: hostChoice,
-    out: flags.out,
+    system,
+    nodes: setup.nodes,
     onEvent(event, time) {
       state.onEvent(event);
-      output.onEvent(event, time);
       onEvent(event, time);
     },
   });
+  const { run } = cluster;
 
   async function execute(step: StepDocument): Promise<boolean> {
     const outcome = await run.execute(step);
@@ -109,13 +96,13 @@ export async function openShellCluster(plan: ClusterPlan, options: ClusterOption
   function save(file: string): string[] {
     const document = { ...(scenario.source as object), system: systemReference(system, dirname(file)) };
     writeOutputFile('save', file, formatSavedScenario(document, run.steps(), observed));
-    return rerunArguments(scenario, hostChoice, [file], flags);
+    return rerunArguments(plan, request, [file]);
   }
 
   /** A report ends with the command that repeats the run, so the steps are saved beside the history. */
   function saveForReport(): string[] {
     if (run.path !== undefined) return save(join(dirname(run.path), 'scenario.yaml'));
-    const [, ...sameFlags] = rerunArguments(scenario, hostChoice, [systemReference(system)], flags);
+    const [, ...sameFlags] = rerunArguments(plan, request, [systemReference(system)]);
     return ['shell', ...sameFlags];
   }
 
@@ -127,34 +114,15 @@ export async function openShellCluster(plan: ClusterPlan, options: ClusterOption
     isUsed: () => run.steps().length > 0,
     isExercised: () => run.steps().some((step) => !('wait' in step || 'until' in step)),
     execute,
-    async runCommand(command) {
-      const step = assignmentStep(setup.nodes, command);
-      if (step !== undefined) await execute(step);
-      const history = 'needsHistory' in command ? await run.history() : undefined;
-      return output.linesAfter(command, history && { history, length: history.length });
-    },
+    runCommand: (command) => cluster.runCommand(command, execute),
     activeFaults: () => run.activeFaults().map((name) => ({ name, fault: faults.get(name) ?? {} })),
     waitWhile,
     awaitLeaders: () => waitWhile(() => state.roles.some((role) => role.startsWith('leader') && !state.holderOf(role))),
     save,
-    async check() {
-      const result = await run.check();
-      const report = buildRunReport(
-        result,
-        describeHostChoice(hostChoice, result.scenario),
-        saveForReport(),
-        console.program,
-      );
-      return { report, history: result.log };
-    },
+    check: () => cluster.check(saveForReport),
     discard() {
       if (run.path !== undefined) rmSync(dirname(run.path), { recursive: true, force: true });
     },
-    async close() {
-      const result = await run.close();
-      const seconds = (performance.now() - startedAt) / 1000;
-      const report = reportRun(result, { hostChoice, again: saveForReport(), seconds }, flags, console);
-      return { report, history: result.log };
-    },
+    close: () => cluster.close(saveForReport),
   };
 }

@@ -1,15 +1,13 @@
-import { EXIT, exitCodeOf, worstExitCode } from '../../app/exit-code.js';
-import { createHtmlWriter } from '../../app/reports/html-file.js';
-import { createOutputDirectory, ensureFileWritable } from '../../app/reports/output-paths.js';
+import { EXIT } from '../../app/exit-code.js';
+import type { CheckedCluster } from '../../app/live/live-cluster.js';
+import { parseRunRequest } from '../../app/options/run-request.js';
 import { resolveSystemArgument } from '../../app/system-argument.js';
 import { UsageError } from '../../app/usage-error.js';
 import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { readTextArgument } from '../assignment/read-text.js';
 import type { CliConsole } from '../console.js';
-import { parseRequirementFlags } from '../flags/requirement-flags.js';
-import { ensureReportFilesWritable, writeReports } from '../output/report-files.js';
-import type { CheckedCluster } from './cluster.js';
+import { openReports } from '../output/report-files.js';
 import { type ClusterPlan, initialSetup, planCluster, type ShellFlags } from './cluster-plan.js';
 import { loadInputSets } from './commands/input-sets.js';
 import { formatClusterHeading } from './commands/inspection.js';
@@ -25,7 +23,9 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
   const definition = resolveSystemArgument(name);
   const { prompt = createOperationPrompt(definition), createPrinter = createOperationPrinter } = definition;
   const system = { ...definition, prompt, createPrinter, definition };
-  const plan = planCluster(system, initialSetup(system, flags), flags, console);
+  const request = await parseRunRequest(flags);
+  const reports = openReports(flags, console);
+  const plan = planCluster(system, initialSetup(system, request), request, console);
   if (flags.input !== undefined) {
     if (flags.input === '-')
       throw new UsageError('--input needs a file, because the shell reads its commands from standard input.');
@@ -33,20 +33,13 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
     const { text, file } = readTextArgument('--input', flags.input, 'a file');
     prompt.open(plan.setup).load(text, file);
   }
-  const checkOverrides = await parseRequirementFlags(flags);
-  ensureReportFilesWritable(flags);
-  ensureFileWritable('--html', flags.html);
-  createOutputDirectory(flags.out);
 
   const { results, isInterrupted } = await console.interruptible((signal) =>
-    runSession(plan, { system, flags, console, checkOverrides }, signal),
+    runSession(plan, { system, flags, request, console }, signal),
   );
-  const reports = results.map(({ report }) => report);
-  const htmlWriter = createHtmlWriter(flags, results.length);
-  for (const { report, history } of results) htmlWriter.add(report, history);
-  writeReports(reports, flags, console);
-  htmlWriter.write();
-  return isInterrupted ? EXIT.interrupted : worstExitCode(reports.map(exitCodeOf));
+  for (const { report, history } of results) reports.add(report, history);
+  const code = reports.finish();
+  return isInterrupted ? EXIT.interrupted : code;
 }
 
 /** Starts the cluster, runs lines until the session ends, and stops the cluster whatever happens. */

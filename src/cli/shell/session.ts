@@ -1,11 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import type { CheckedCluster } from '../../app/live/live-cluster.js';
 import { formatBriefResult, renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { ClusterSetup } from '../../system-api/assignment.js';
 import type { InputSet, PromptAction, PromptReader } from '../../system-api/prompt.js';
-import { createJoinPrinter } from '../output/join-printer.js';
-import { type CheckedCluster, type ClusterOptions, openShellCluster, type ShellCluster } from './cluster.js';
-import { type ClusterPlan, planCluster, type SystemWithPrompt } from './cluster-plan.js';
+import { type CliConsole, contextOf } from '../console.js';
+import { type ClusterOptions, openShellCluster, type ShellCluster } from './cluster.js';
+import { type ClusterPlan, planCluster, type ShellFlags, type SystemWithPrompt } from './cluster-plan.js';
 import type { Screen } from './screen.js';
 import { createTraceFormatter, type TraceLevel } from './trace.js';
 
@@ -30,14 +31,18 @@ export interface ShellSession {
   close(): Promise<CheckedCluster[]>;
 }
 
-export type SessionOptions = Omit<ClusterOptions, 'onEvent' | 'onProgress' | 'onJoin'>;
+export interface SessionOptions extends Pick<ClusterOptions, 'system' | 'request' | 'signal'> {
+  flags: ShellFlags;
+  console: CliConsole;
+}
 
 export async function openShellSession(
   firstPlan: ClusterPlan,
   screen: Screen,
   options: SessionOptions,
 ): Promise<ShellSession> {
-  const { system, flags, console, signal } = options;
+  const { flags, console, ...clusterOptions } = options;
+  const { system, request, signal } = options;
   const results: CheckedCluster[] = [];
   const reader = system.prompt.open(firstPlan.setup);
   /** The cluster that takes commands. Undefined while one starts or stops. */
@@ -46,9 +51,9 @@ export async function openShellSession(
   async function startCluster(plan: ClusterPlan): Promise<ShellCluster> {
     const formatTrace = createTraceFormatter(system.spec.background);
     const cluster = await openShellCluster(plan, {
-      ...options,
+      ...clusterOptions,
       onProgress: screen.showProgress,
-      onJoin: createJoinPrinter({ ...console, err: screen.writeError }),
+      context: contextOf({ ...console, err: screen.writeError }),
       onEvent(event, time) {
         const line = formatTrace(event, time, running === undefined ? 'off' : session.trace);
         if (line !== undefined) screen.write(`${line}\n`);
@@ -82,7 +87,7 @@ export async function openShellSession(
   }
 
   async function replaceCluster(setup: ClusterSetup): Promise<void> {
-    const plan = planCluster(system, setup, flags, console);
+    const plan = planCluster(system, setup, request, console);
     const isFresh = running !== undefined && !running.isUsed() && running.run.endReason() === undefined;
     if (isFresh && isDeepStrictEqual(plan.scenario.source, running!.plan.scenario.source)) return;
     await stopCluster(false);

@@ -1,5 +1,6 @@
 import { type MaelstromStatistics, reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
 import { UNCHECKED_CODES, UNKNOWN_REASONS } from '../../../checkers/core/verdict.js';
+import type { Requirements } from '../../app/options/run-request.js';
 import { parseHistory } from '../../history/io/read.js';
 import { measureCoverage, type RunCoverage } from '../../report/conformance/conformance-run.js';
 import { checkRun } from '../../run/check-run.js';
@@ -7,7 +8,6 @@ import type { RecordedSimulation } from '../../run/run.js';
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { closedRecord } from '../../support/closed-record.js';
-import type { JobRequirements } from '../job/job-description.js';
 
 /**
  * What a report needs from the history of a run that passed. Checking costs almost as much as simulating, so a
@@ -23,7 +23,7 @@ export interface PassedRun {
 export function checkForPass(
   scenario: Scenario,
   { history, outcome }: Pick<RecordedSimulation, 'history' | 'outcome'>,
-  requirements: JobRequirements,
+  requirements: Requirements,
 ): PassedRun | undefined {
   if ((outcome.broken ?? outcome.silent) !== undefined) return undefined;
   const log = parseHistory(history, scenario.name);

@@ -1,3 +1,4 @@
+import type { Requirements } from '../../app/options/run-request.js';
 import { userErrorMessage } from '../../app/user-errors.js';
 import { fileSystemErrorMessage } from '../../app/write-errors.js';
 import { serveTasks } from '../../explore/worker-pool.js';
@@ -5,14 +6,13 @@ import { memorySink } from '../../history/io/recorder/sinks.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { fromPortableScenario, type PortableScenario } from '../../run/open-system.js';
 import { simulate } from '../../run/simulate.js';
-import type { JobRequirements } from '../job/job-description.js';
 import { checkForPass } from './passed-run.js';
 import { encodeRunRecording, type RunRecording } from './run-recording.js';
 
 export interface RecordTask {
   scenario: PortableScenario;
   /** Absent if the coordinator checks every run itself. */
-  requirements: JobRequirements | undefined;
+  requirements: Requirements | undefined;
 }
 
 export interface RecordTaskResult {

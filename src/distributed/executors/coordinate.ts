@@ -1,10 +1,8 @@
 import { setMaxListeners } from 'node:events';
-import type { CliConsole } from '../../cli/console.js';
-import type { WorkersOptions } from '../../cli/flags/queue-flags.js';
-import { createNotifier } from '../../cli/workers/notices.js';
+import type { AppContext } from '../../app/context.js';
 import { pluralize } from '../../support/pluralize.js';
 import { type ClaimedJob, claimJob, type JobRequest } from '../queue/claim-job.js';
-import { connectToQueue, type QueueConnection } from '../queue/connection.js';
+import { connectToQueue, type QueueAddress, type QueueConnection } from '../queue/connection.js';
 import { type JobEnding, runCoordinator } from '../queue/coordinator.js';
 import { removeAbandonedJobs, removeJobStreams } from '../queue/job-streams.js';
 import { JOB_EXPIRY_DAYS, JOB_EXPIRY_MS } from '../queue/limits.js';
@@ -12,6 +10,12 @@ import { objectOfFile, shortJobId } from '../queue/names.js';
 import { QueueError } from '../queue/queue-error.js';
 import type { QueuedJob } from '../queue/queued-job.js';
 import type { WorkerCount } from '../queue/worker-roster.js';
+
+export interface WorkersOptions {
+  address: QueueAddress;
+  /** How long the coordinator waits without a worker, or without a server. */
+  waitMs: number;
+}
 
 /** A leader election takes up to 9 seconds, and may need a second round. */
 const MIN_SERVER_WAIT_MS = 30_000;
@@ -24,11 +28,11 @@ const INTERRUPTED_CLEANUP_MS = 2000;
 export async function coordinateJob<T>(
   { address, waitMs }: WorkersOptions,
   request: JobRequest,
-  console: CliConsole,
+  context: AppContext,
   signal: AbortSignal,
   use: (job: QueuedJob) => Promise<T>,
 ): Promise<T> {
-  const notify = createNotifier(console);
+  const notify = context.onNotice;
   // Every request in flight listens to the signal.
   setMaxListeners(0, signal);
   const limits = { signal, timeoutMs: Math.max(waitMs, MIN_SERVER_WAIT_MS) };

@@ -1,57 +1,78 @@
-import { exploreOnBrokers, type SavedRuns } from '../../app/explore/explore-on-brokers.js';
-import { formatExploreProgress } from '../../app/explore/explore-report.js';
-import {
-  type ExploreFlags,
-  parseSeedSelection,
-  toRunFlags,
-  validateMergeFlags,
-  validateWorkersFlag,
-} from '../../app/explore/seed-selection.js';
-import type { PlannedRun } from '../../app/run/execute-runs.js';
-import { type CliConsole, createProgressLine } from '../../cli/console.js';
-import { parseWorkersFlags, type WorkersOptions } from '../../cli/flags/queue-flags.js';
-import { parseRequirementFlags } from '../../cli/flags/requirement-flags.js';
+import type { AppContext } from '../../app/context.js';
+import { type SearchResult, type SeedSearch, withSearchProgress } from '../../app/explore/search-seeds.js';
+import { selectSeeds } from '../../app/explore/seed-selection.js';
+import type { RunRequest } from '../../app/options/run-request.js';
+import { UsageError } from '../../app/usage-error.js';
 import { createExplorationCollector } from '../../explore/collector.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
-import { explore } from '../../explore/explore.js';
-import type { ExplorationShard } from '../../explore/seed-range.js';
+import { type ExplorationShard, MAX_SHARDS } from '../../explore/seed-range.js';
 import { NAMED_FILE_HINT } from '../job/compare-jobs.js';
 import { describeJob } from '../job/describe-job.js';
 import { type FileWatch, watchJobFiles } from '../job/file-changes.js';
 import { mergeShardFiles } from '../shards/merge-shards.js';
 import { prepareShardFile } from '../shards/shard-file.js';
+import type { WorkersOptions } from './coordinate.js';
 
-export interface ObtainedExploration {
-  exploration: Exploration;
-  /** The workers' histories of the failing seeds, if those cannot be repeated on this machine. */
-  workerHistories?: Map<number, Uint8Array>;
-  /** Set with `--shard`. `write` creates the file. */
-  shard?: ExplorationShard & { file: string; write(): void };
+/** The ways in which `explore` uses other machines. */
+export interface Distribution {
+  /** The part of the seeds to run, as `I/N`. */
+  shard: string | undefined;
+  /** The shard files whose results replace a search. */
+  merge: readonly string[] | undefined;
+  workers: WorkersOptions | undefined;
 }
 
-/** Runs the seeds that the flags select, or with `--merge` reads their results. */
-export async function obtainExploration(
-  planned: PlannedRun,
-  saved: SavedRuns,
-  flags: ExploreFlags,
-  console: CliConsole,
-): Promise<ObtainedExploration> {
-  validateWorkersFlag(flags);
-  const workers = parseWorkersFlags(flags, console);
-  const requirements = await parseRequirementFlags(flags);
-  const describeRuns = () => ({ job: describeJob(planned.scenario, requirements), host: planned.hostChoice.kind });
-  if (flags.merge !== undefined) {
-    validateMergeFlags(flags);
-    return { exploration: mergeShardFiles(flags.merge, describeRuns(), console.err) };
-  }
-  const { whole, shard, options } = parseSeedSelection(flags, planned.hostChoice);
-  // The programs are described before they run, because their files may change during a long search.
-  const findChangedFile = shard && watchJobFiles([planned.scenario]);
-  const output = shard && prepareShardFile(flags.out, { shard, whole, ...describeRuns() });
-  const obtained = await exploreWithProgress(planned, { ...options, requirements, workers }, saved, flags, console);
-  if (shard === undefined || output === undefined) return obtained;
-  const exploration = discardIfChanged(obtained.exploration, options, findChangedFile!);
-  return { ...obtained, exploration, shard: { ...shard, file: output.file, write: () => output.write(exploration) } };
+/** Returns the search of an exploration that may be a shard, run on workers, or merge shards. It throws UsageError. */
+export function createDistributedSearch(
+  distribution: Distribution,
+  request: RunRequest,
+  context: AppContext,
+): SeedSearch {
+  const { merge, workers } = distribution;
+  return async ({ scenario, hostChoice }, searchHere) => {
+    const describeRuns = () => ({ job: describeJob(scenario, request), host: hostChoice.kind });
+    if (merge !== undefined) {
+      validateMerge(distribution, request);
+      return { exploration: mergeShardFiles(merge, describeRuns(), context.onNotice) };
+    }
+    const shard = distribution.shard === undefined ? undefined : parseShardFlag(distribution.shard);
+    const { whole, options } = selectSeeds(request, hostChoice, shard);
+    // The programs are described before they run, because their files may change during a long search.
+    const findChangedFile = shard && watchJobFiles([scenario]);
+    const output = shard && prepareShardFile(request.out, { shard, whole, ...describeRuns() });
+    const isFirstSeedRandom = request.firstSeed === undefined && shard === undefined;
+    const result: SearchResult =
+      workers === undefined
+        ? { exploration: await searchHere(options) }
+        : await withSearchProgress(scenario, context, async (signal, showProgress) => {
+            const { exploreOnWorkers } = await import('./explore-on-workers.js');
+            const { out } = request;
+            return exploreOnWorkers(
+              scenario,
+              { ...options, signal, workers, isFirstSeedRandom, showProgress, out },
+              context,
+            );
+          });
+    if (shard === undefined || output === undefined) return result;
+    const exploration = discardIfChanged(result.exploration, options, findChangedFile!);
+    return { ...result, exploration, shard: { ...shard, file: output.file, write: () => output.write(exploration) } };
+  };
+}
+
+function parseShardFlag(text: string): ExplorationShard {
+  const [, index = 0, count = 0] = /^(\d{1,9})\/(\d{1,9})$/.exec(text)?.map(Number) ?? [];
+  if (index >= 1 && index <= count && count <= MAX_SHARDS) return { index, count };
+  throw new UsageError(
+    `--shard must be I/N, such as 1/4, with I from 1 to N and N at most ${MAX_SHARDS}, but got "${text}".`,
+  );
+}
+
+/** Throws UsageError if `--merge` comes with a flag that selects seeds. */
+function validateMerge({ shard }: Distribution, request: RunRequest): void {
+  const given = { '--seeds': request.seeds, '--first-seed': request.firstSeed, '--for': request.for, '--shard': shard };
+  const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined)
+    throw new UsageError(`${flag} cannot be combined with --merge, which reports the seeds that the shards have run.`);
 }
 
 /** A shard's file names one version of the programs, so it must not hold results that may be of another. */
@@ -62,32 +83,4 @@ function discardIfChanged(exploration: Exploration, options: ExploreOptions, fin
   const reason = `${file} was written while the shard ran, so its results were discarded (${NAMED_FILE_HINT})`;
   collector.skip({ first: options.firstSeed, count: options.seeds }, reason);
   return { ...collector.finish(), seconds: exploration.seconds, interrupted: exploration.interrupted };
-}
-
-async function exploreWithProgress(
-  planned: PlannedRun,
-  { workers, ...baseOptions }: ExploreOptions & { workers: WorkersOptions | undefined },
-  saved: SavedRuns,
-  flags: ExploreFlags,
-  console: CliConsole,
-): Promise<ObtainedExploration> {
-  const progress = createProgressLine(console);
-  const showProgress = (text: string): void => progress.show(planned.scenario.name, text);
-  const onProgress = (soFar: Exploration): void => showProgress(formatExploreProgress(soFar));
-  return console
-    .interruptible(async (signal) => {
-      const options = { ...baseOptions, signal, onProgress };
-      if (workers !== undefined) {
-        const { exploreOnWorkers } = await import('./explore-on-workers.js');
-        const isFirstSeedRandom = flags.firstSeed === undefined && flags.shard === undefined;
-        return exploreOnWorkers(
-          planned.scenario,
-          { ...options, workers, isFirstSeedRandom, showProgress, out: flags.out },
-          console,
-        );
-      }
-      if (planned.hostChoice.kind === 'sim') return { exploration: await explore(planned.scenario, options) };
-      return { exploration: await exploreOnBrokers(planned, options, saved, toRunFlags(flags), console) };
-    })
-    .finally(progress.clear);
 }

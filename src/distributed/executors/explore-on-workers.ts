@@ -1,9 +1,8 @@
 import { gunzipSync } from 'node:zlib';
+import type { AppContext } from '../../app/context.js';
 import { formatExploreProgress } from '../../app/explore/explore-report.js';
+import type { SearchResult } from '../../app/explore/search-seeds.js';
 import { UsageError } from '../../app/usage-error.js';
-import type { CliConsole } from '../../cli/console.js';
-import type { WorkersOptions } from '../../cli/flags/queue-flags.js';
-import { createNotifier } from '../../cli/workers/notices.js';
 import { createExplorationCollector } from '../../explore/collector.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { listNewFailingSeeds } from '../../explore/tally.js';
@@ -21,7 +20,7 @@ import { collectSeeds } from '../seeds/collect-seeds.js';
 import type { UnrepeatedFailure } from '../seeds/confirm-failures.js';
 import { digestSeedResult } from '../seeds/first-seed-digest.js';
 import { historyFileOf, parseRangePlan, planRanges } from '../seeds/range-plan.js';
-import { coordinateJob, formatWorkerCount } from './coordinate.js';
+import { coordinateJob, formatWorkerCount, type WorkersOptions } from './coordinate.js';
 import { describeChangedFile, describeUnrepeatedFailure, MACHINE_HINT, saveWorkerHistory } from './worker-failures.js';
 
 export interface WorkerExploreOptions extends ExploreOptions {
@@ -34,22 +33,16 @@ export interface WorkerExploreOptions extends ExploreOptions {
   out: string;
 }
 
-export interface WorkerExploration {
-  exploration: Exploration;
-  /** The workers' histories of the failing seeds. Set only if a changed file keeps this machine from repeating them. */
-  workerHistories?: Map<number, Uint8Array>;
-}
-
 /** Runs `explore --workers`. */
 export async function exploreOnWorkers(
   scenario: Scenario,
   options: WorkerExploreOptions,
-  console: CliConsole,
-): Promise<WorkerExploration> {
+  context: AppContext,
+): Promise<SearchResult> {
   const { firstSeed, seeds, durationMs, requirements, signal, isFirstSeedRandom } = options;
   const obstacle = whyNotDistributable(scenario);
   if (obstacle !== undefined) throw new UsageError(`${scenario.file} cannot run on workers: ${obstacle}`);
-  const notify = createNotifier(console);
+  const notify = context.onNotice;
   const findChangedFile = watchJobFiles([scenario]);
   const description = describeJob(scenario, requirements);
   const startedAt = performance.now();
@@ -81,7 +74,7 @@ export async function exploreOnWorkers(
     }
     return reasons.get(worker);
   }
-  async function run(job: QueuedJob): Promise<WorkerExploration> {
+  async function run(job: QueuedJob): Promise<SearchResult> {
     const plan = parseRangePlan(job.plan);
     if (plan?.seeds !== seeds || (!isFirstSeedRandom && plan.firstSeed !== firstSeed))
       throw new QueueError('unavailable', 'the job on the server does not match this command. Run the command again.');
@@ -104,10 +97,13 @@ export async function exploreOnWorkers(
     notify(
       `Warning: ${describeChangedFile(changedFile)}. The results are those of the earlier version, and failures are neither confirmed nor shrunk here.`,
     );
-    return { exploration, workerHistories: await fetchHistories(job, exploration) };
+    const histories = [...(await fetchHistories(job, exploration))];
+    const saveRemoteHistories = () =>
+      new Map(histories.map(([seed, history]) => [seed, saveWorkerHistory(options.out, seed, history)]));
+    return { exploration, saveRemoteHistories };
   }
   try {
-    return await coordinateJob(options.workers, request, console, signal, run);
+    return await coordinateJob(options.workers, request, context, signal, run);
   } catch (error) {
     if (!signal.aborted || error !== signal.reason) throw error;
     return { exploration: createExplorationCollector(options).finish() };

@@ -1,19 +1,13 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { shortenCause, type UnrepeatedFailure } from '../seeds/confirm-failures.js';
-
-const HISTORY_NAME = 'worker-history.jsonl';
 
 /** Saves a worker's history in a new folder, so that no file of a local run lies beside it. Returns its path. */
 export function saveWorkerHistory(out: string, seed: number, history: Uint8Array): string {
   mkdirSync(out, { recursive: true });
-  const path = join(mkdtempSync(join(out, `worker-seed-${seed}-`)), HISTORY_NAME);
+  const path = join(mkdtempSync(join(out, `worker-seed-${seed}-`)), 'worker-history.jsonl');
   writeFileSync(path, history);
   return path;
-}
-
-export function isWorkerHistory(path: string): boolean {
-  return basename(path) === HISTORY_NAME;
 }
 
 export const MACHINE_HINT =

@@ -1,3 +1,4 @@
+import type { Requirements } from '../../app/options/run-request.js';
 import { ensureNodeCommandRunnable } from '../../app/run/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
@@ -12,13 +13,7 @@ import type { System } from '../../system-api/system.js';
 import { findBuildDifference, findProgramDifference, findSystemDifference, type SideNames } from './compare-jobs.js';
 import { whyDocumentRefused, whyNotDistributable } from './describe-job.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
-import {
-  type FileDigests,
-  type JobDescription,
-  type JobRequirements,
-  type ProgramDigest,
-  parseJobDescription,
-} from './job-description.js';
+import { type FileDigests, type JobDescription, type ProgramDigest, parseJobDescription } from './job-description.js';
 import { digestScenario, locatedPartsOf, scenarioDataOf } from './scenario-data.js';
 
 /** The flags of a worker that name code. Apart from the shipped programs, the worker runs nothing else. */
@@ -30,7 +25,7 @@ export interface WorkerPrograms {
 }
 
 /** A scenario that is safe to simulate, or the reason for refusing the job and what to do about it. */
-export type JobAdmission = { scenario: Scenario; requirements: JobRequirements } | { refusal: string };
+export type JobAdmission = { scenario: Scenario; requirements: Requirements } | { refusal: string };
 
 class JobRefusal extends Error {}
 

@@ -1,4 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { flagOfOption, optionSpecOf, VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import { OPTION_VALUES } from '../../app/options/option-values.js';
+import { requirementsOf } from '../../app/options/run-request.js';
 import { sha256Of } from './digests.js';
 import type { FileDigests, JobDescription, ProgramDigest } from './job-description.js';
 
@@ -20,8 +23,8 @@ export function jobDigest({
   requirements,
 }: JobDescription): string {
   const code = programs.map(({ words, files, nodes, transport = 'nats' }) => [words, files, nodes, transport]);
-  const { blackBox = false, minOk } = requirements;
-  return sha256Of(JSON.stringify([version, build, system, scenario.digest, code, client, blackBox, minOk]));
+  const required = VERDICT_OPTIONS.map((name) => requirementsOf(requirements)[name]);
+  return sha256Of(JSON.stringify([version, build, system, scenario.digest, code, client, required]));
 }
 
 /** Names the first difference that could change a result, in a sentence without a full stop. Paths do not count. */
@@ -35,10 +38,22 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
   if (code !== undefined) return code;
   if (a.scenario.digest !== b.scenario.digest)
     return `the scenario of ${first} (${a.scenario.file}) differs from that of ${second} (${b.scenario.file})`;
-  if ((a.requirements.blackBox ?? false) !== (b.requirements.blackBox ?? false))
-    return `only one of ${first} and ${second} has --black-box`;
-  if (a.requirements.minOk !== b.requirements.minOk) return `${first} and ${second} differ in --min-ok`;
-  return undefined;
+  const option = VERDICT_OPTIONS.find(
+    (name) => requirementsOf(a.requirements)[name] !== requirementsOf(b.requirements)[name],
+  );
+  if (option === undefined) return undefined;
+  return optionSpecOf(option).value === OPTION_VALUES.switch
+    ? `only one of ${first} and ${second} has ${flagOfOption(option)}`
+    : `${first} and ${second} differ in ${flagOfOption(option)}`;
+}
+
+/** Whether two jobs have the same commands, but the files that those commands name differ. */
+export function haveDifferentProgramFiles(a: JobDescription, b: JobDescription): boolean {
+  const areEqual = (key: keyof ProgramDigest): boolean => {
+    const valuesOf = ({ programs, client }: JobDescription) => [...programs, client].map((program) => program?.[key]);
+    return isDeepStrictEqual(valuesOf(a), valuesOf(b));
+  };
+  return areEqual('words') && !areEqual('files');
 }
 
 type Build = Pick<JobDescription, 'version' | 'build'>;

@@ -1,12 +1,13 @@
+import { type Requirements, requirementsOf } from '../../app/options/run-request.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
 import { digestProgram, digestSystemFile, ownBuildDigest } from './digests.js';
-import type { JobDescription, JobRequirements } from './job-description.js';
+import type { JobDescription } from './job-description.js';
 import { digestScenario, findRefusedKey, locatedPartsOf } from './scenario-data.js';
 
 /** Describes a scenario and the code that runs it, as plain JSON. Reads the files of its programs and its system. */
-export function describeJob(scenario: Scenario, { blackBox, minOk }: JobRequirements = {}): JobDescription {
+export function describeJob(scenario: Scenario, options: Requirements = {}): JobDescription {
   const { definition, client } = scenario;
   return {
     version: VERSION,
@@ -23,7 +24,7 @@ export function describeJob(scenario: Scenario, { blackBox, minOk }: JobRequirem
     },
     programs: describePrograms(scenario),
     ...(client && { client: digestProgram(client.command) }),
-    requirements: { ...(blackBox === true && { blackBox }), ...(minOk !== undefined && { minOk }) },
+    requirements: requirementsOf(options),
   };
 }
 

@@ -1,3 +1,5 @@
+import { RUN_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
+import type { Requirements } from '../../app/options/run-request.js';
 import { TRANSPORTS, type Transport } from '../../node-api/transport.js';
 import { closedRecord } from '../../support/closed-record.js';
 import { isCertainlyValid } from '../../support/schema-fast-path.js';
@@ -25,13 +27,7 @@ export interface JobDescription {
   /** The user's programs that nodes run. */
   programs: (ProgramDigest & { nodes: string[]; transport?: Transport })[];
   client?: ProgramDigest;
-  requirements: JobRequirements;
-}
-
-/** What a run must show in order to pass, regardless of the scenario. */
-export interface JobRequirements {
-  blackBox?: boolean | undefined;
-  minOk?: number | undefined;
+  requirements: Requirements;
 }
 
 /** The SHA-256 of each file, by a name that does not depend on where the program is installed. */
@@ -60,7 +56,7 @@ const DESCRIPTION_SCHEMA = closedRecord(
     },
     requirements: closedRecord(
       {},
-      { blackBox: { type: 'boolean' }, minOk: { type: 'number', minimum: 0, maximum: 1 } },
+      Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema])),
     ),
   },
   { client: closedRecord({ words: TEXTS, files: FILES }) },

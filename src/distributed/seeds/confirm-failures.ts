@@ -1,9 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
+import type { Requirements } from '../../app/options/run-request.js';
 import { listNewFailingSeeds, type SeedTally } from '../../explore/tally.js';
 import { type SeedBatchResult, trySeeds } from '../../explore/try-seeds.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import type { JobRequirements } from '../job/job-description.js';
 
 /** A failure that a worker reported, and that the same seed does not cause on this machine. */
 export interface UnrepeatedFailure {
@@ -22,7 +22,7 @@ export async function findUnrepeatedFailure(
   scenario: Scenario,
   { tally, stop }: SeedBatchResult,
   earlier: SeedTally,
-  requirements: JobRequirements | undefined,
+  requirements: Requirements | undefined,
 ): Promise<UnrepeatedFailure | undefined> {
   const repeat = (seed: number) => trySeeds(() => withSeed(scenario, seed), seed, 1, earlier, requirements);
   // A seed that hangs would wait for its timeout again.

@@ -7,8 +7,7 @@ import type { Exploration } from '../../explore/exploration.js';
 import { type ExplorationShard, formatSeedRange, seedRangeOfShard } from '../../explore/seed-range.js';
 import { listFindingSeeds } from '../../explore/tally.js';
 import { countBatchSeeds } from '../../explore/try-seeds.js';
-import { escapeTerminal } from '../../report/escape.js';
-import { findJobDifference, NAMED_FILE_HINT } from '../job/compare-jobs.js';
+import { findJobDifference, haveDifferentProgramFiles, NAMED_FILE_HINT } from '../job/compare-jobs.js';
 import { readShardFile, SHARD_FILE_NAME, type ShardFile } from './shard-file.js';
 
 /** A shard's file without its result, which can be large and is read again when its turn comes. */
@@ -38,7 +37,7 @@ export function mergeShardFiles(
     const file = byIndex.get(index);
     if (file === undefined) collector.skip(seedRangeOfShard(whole, shard), `${nameOf(shard)} is missing`);
     else if (collector.isComplete())
-      warn(`Note: ${escapeTerminal(file.path)} is not counted, because an earlier shard stopped the exploration.\n`);
+      warn(`Note: ${file.path} is not counted, because an earlier shard stopped the exploration.`);
     else addShard(collector, readShardFile(file.path));
   }
   // Shards run side by side, so the slowest one gives the elapsed time.
@@ -71,7 +70,7 @@ function listShard(path: string, own: Pick<ShardFile, 'job' | 'host'>): ListedSh
       ? findJobDifference(job, own.job, [path, 'this command'])
       : `only one of ${path} and this command has --nats`;
   if (difference === undefined) return { ...header, path, runs: result.tally.runs };
-  const hint = /the (node|client)'s file /.test(difference) ? ` Note that ${NAMED_FILE_HINT}.` : '';
+  const hint = haveDifferentProgramFiles(job, own.job) ? ` Note that ${NAMED_FILE_HINT}.` : '';
   throw new UsageError(
     `cannot merge: ${difference}. Give the shards and the merge the same scenario, programs and flags.${hint}`,
   );

@@ -1,4 +1,4 @@
-import { buildRunReport } from '../../../src/app/run-report.js';
+import { buildRunReport } from '../../../src/app/run/run-report.js';
 import { listViolatedRules, tallyRun } from '../../../src/explore/tally.js';
 import { renderJunit } from '../../../src/report/ci/junit.js';
 import { renderCsv } from '../../../src/report/ci/tables.js';

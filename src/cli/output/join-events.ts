@@ -1,18 +1,10 @@
 import { formatCommandLine } from '../../app/options/command-line.js';
 import type { JoinEvent } from '../../hosts/process/join/external-nodes.js';
-import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
+import { quoteShellWord } from '../../report/escape.js';
 import { redactUrls } from '../../support/redact.js';
-import type { CliConsole, ProgressLine } from '../console.js';
 
-/** Returns the `onJoin` callback of a run. It writes to standard error, and is the only place that shows tickets. */
-export function createJoinPrinter(console: CliConsole, progress?: ProgressLine): (event: JoinEvent) => void {
-  return (event) => {
-    progress?.clear();
-    console.err(`${formatJoinEvent(event, console.program).map(escapeTerminal).join('\n')}\n`);
-  };
-}
-
-function formatJoinEvent(event: JoinEvent, program: readonly string[]): string[] {
+/** Returns the lines about external nodes. They are the only place that shows tickets. */
+export function formatJoinEvent(event: JoinEvent, program: readonly string[]): string[] {
   if (event.kind === 'refused') return [`Refused a join as ${event.node}: ${event.why}.`];
   if (event.kind === 'joined') {
     const { node, machine, hasOwnProgram, missing } = event;

@@ -1,0 +1,74 @@
+import { rulesInReportOrder } from '../../checkers/core/violation-order.js';
+import { formatConformanceResults } from '../app/conform/conclusion.js';
+import { testConformance } from '../app/conform/test-conformance.js';
+import type { ConformanceRun } from '../report/conformance/conformance-run.js';
+import type { ConformanceSummary } from '../report/conformance/summary.js';
+import { deriveReportOutcome } from '../report/outcome.js';
+import { reportTitle } from '../report/report.js';
+import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
+import { ensureSystemName, ensureTimersAdvance, performCall, summarizeSearch } from './call.js';
+import type { ConformOptions } from './option-types.js';
+import type { SearchSummary } from './search-result.js';
+
+/** The result of `conform`. */
+export interface ConformResult extends SearchSummary {
+  /** What was and was not tested, as in the key `conformance` of `touchstone conform --json`. */
+  summary: ConformanceSummary;
+  /** The runs that ended, easiest scenario first. */
+  runs: ConformRun[];
+}
+
+/** One seed of one reference scenario. */
+export interface ConformRun {
+  /** The scenario's title. */
+  scenario: string;
+  seed: number;
+  asExpected: boolean;
+  /** The reason for the result. */
+  because: string;
+  /** The violated rules as `checker/rule`, most important first. */
+  violated: string[];
+  /** The path of the history, which `check` accepts. Undefined if no node could start. */
+  history: string | undefined;
+}
+
+/**
+ * Tests a node against a system's reference scenarios, easiest first.
+ *
+ * @param system The name of a built-in system, or the path of a system file.
+ * @throws If the system or an option is invalid. A violation is returned, not thrown.
+ * @example
+ * const result = await conform('mutex-ledger', { node: 'python3 my_node.py', sim: true });
+ * if (!result.asExpected) throw new Error(result.explain());
+ */
+export async function conform(system: string, options: ConformOptions = {}): Promise<ConformResult> {
+  const names = [
+    'sim',
+    'checkers',
+    'first',
+    'seeds',
+    'failFast',
+    'jobs',
+    'shrink',
+    'shrinkTimeout',
+    'baseline',
+  ] as const;
+  return await performCall(
+    { apiFunction: conform, name: 'conform', subject: system, options, names },
+    async (request, context) => {
+      ensureSystemName(system, 'conform');
+      if (request.sim !== true) await ensureTimersAdvance();
+      // A custom checker is an object of this process.
+      const jobs = request.checkers.some((checker) => typeof checker !== 'string') ? 1 : request.jobs;
+      const { runs, summary, conclusion, shrunk, code } = await testConformance(system, { ...request, jobs }, context);
+      const formatResults = () => `${formatConformanceResults(runs, summary, PLAIN_LAYOUT)}\n${conclusion}\n`;
+      return { ...summarizeSearch(code, shrunk, request, formatResults), summary, runs: runs.map(toConformRun) };
+    },
+  );
+}
+
+function toConformRun({ report }: ConformanceRun): ConformRun {
+  const { seed, asExpected, history, checks } = report;
+  const because = deriveReportOutcome(report).summary;
+  return { scenario: reportTitle(report), seed, asExpected, because, violated: rulesInReportOrder(checks), history };
+}

@@ -1,0 +1,136 @@
+import type { CustomChecker } from '../../checkers/core/custom-checker.js';
+import type { SystemOption } from './system-option.js';
+
+/** The global `AbortSignal`. Naming it directly would require the types of Node.js or of the DOM. */
+export type Signal = typeof globalThis extends { AbortSignal: { prototype: infer Instance } } ? Instance : never;
+
+/** The options that replace built-in nodes and clients with your programs. */
+export interface UserProgramOptions {
+  /** The command that starts each node, such as `python3 my_node.py`. */
+  node?: string;
+  /** How `node` exchanges messages. With `stdio`, it reads and writes JSON lines and needs no NATS client. */
+  transport?: 'nats' | 'stdio';
+  /** Run `node` as the first node only, and keep the scenario's other nodes. */
+  mix?: boolean;
+  /** The command that starts each client, instead of the built-in client. */
+  client?: string;
+}
+
+/** The options that say what a history must show in order to pass. */
+export interface VerdictOptions {
+  /** Do not return unknown for guarantees that cannot be checked without the nodes' local events. */
+  blackBox?: boolean;
+  /** The minimum fraction of operations that must succeed, from 0 to 1. */
+  minOk?: number;
+}
+
+/** The state of a long task, as the command line shows it in its progress line. */
+export interface Progress {
+  /** The name of a scenario, or `scenarios` or `shrinking`. */
+  task: string;
+  /** A description for people, such as `40 of 100 seeds`. Its wording may change. */
+  text: string;
+}
+
+/** The options of every function that runs scenarios. */
+export interface CommonOptions extends UserProgramOptions, VerdictOptions {
+  /** `embedded`, `server`, or the URL of a broker. */
+  nats?: string;
+  /** The directory for histories, verdicts, node logs and shrunk scenarios. The default is `runs`. */
+  out?: string;
+  /** Stops the work cleanly. The function then returns what it has found so far, which is never a pass. */
+  signal?: Signal;
+  /** Receives status updates. */
+  onProgress?(progress: Progress): void;
+}
+
+/** The options of `run`. They correspond to the flags of `touchstone run`. */
+export interface RunOptions extends CommonOptions {
+  /** Replaces the scenario's system. A system object's `program` and `mutants` run only in the simulator. */
+  system?: SystemOption;
+  /** Overrides the scenario's seed. */
+  seed?: number;
+  /** Run in the deterministic simulator, where the same seed always gives the same history. Works with `node`. */
+  sim?: boolean;
+  /** Checkers to run in addition to the scenario's checks. */
+  checkers?: readonly (string | CustomChecker)[];
+}
+
+/** The options of `explore`. They correspond to the flags of `touchstone explore`. Without `nats`, it simulates. */
+export interface ExploreScenarioOptions extends CommonOptions {
+  /** The number of seeds. The default is 1000, or 50 with `nats`. */
+  seeds?: number;
+  /** The first of the consecutive seeds. The default is random. */
+  firstSeed?: number;
+  /** Start seeds until this time has passed, such as `10m`. `seeds` is then an upper limit. */
+  for?: string;
+  /** The number of worker processes. The default is one per core. */
+  jobs?: number;
+  /** Shrink the first failure, and write a minimal scenario that fails in the same way. */
+  shrink?: boolean;
+  /** With `shrink`: shrink the first failure of each of these rules, given as `checker/rule`. */
+  rules?: readonly string[];
+  /** With `shrink`: how long to shrink one failure. The default is `60s`. */
+  shrinkTimeout?: string;
+}
+
+/** The options of `conform`. They correspond to the flags of `touchstone conform`. */
+export interface ConformOptions extends CommonOptions, Pick<RunOptions, 'sim' | 'checkers'> {
+  /** Run only this many of the easiest scenarios. */
+  first?: number;
+  /** The number of seeds for each scenario. The default is 1, or 5 with `sim`. */
+  seeds?: number;
+  /** Start no more runs after the first one that fails or cannot complete. */
+  failFast?: boolean;
+  /** The number of parallel runs. The default is 1, or one per core with `sim`. It is 1 with a custom checker. */
+  jobs?: number;
+  /** With `sim`, the first failure is shrunk unless this is false. */
+  shrink?: boolean;
+  /** How long to shrink it. The default is `60s`. */
+  shrinkTimeout?: string;
+  /** A file of known failures to ignore. If it does not exist, the current failures are written to it. */
+  baseline?: string;
+}
+
+/** The options of `bench`. They correspond to the flags of `touchstone bench`, and override those of the preset. */
+export interface BenchOptions extends CommonOptions, Pick<RunOptions, 'sim' | 'seed' | 'checkers'> {
+  preset?: 'default' | 'high-throughput' | 'cross-shard' | 'stress';
+  /** The number of operations to measure. */
+  transactions?: number;
+  /** Measure for this long instead, such as `30s`. A number means seconds. */
+  duration?: number | string;
+  /** Apply load for this long before measuring. A number means seconds. */
+  warmup?: number | string;
+  /** The number of clients, each with one operation at a time. */
+  clients?: number;
+  /** The target number of operations per second over all clients, or 0 for no limit. */
+  tps?: number;
+  /** The percentage of all operations that are transfers between clusters, from 0 to 100. */
+  crossShard?: number;
+  /** The percentage of all operations that are reads, from 0 to 100. */
+  readOnly?: number;
+  /** How accounts are chosen. */
+  distribution?: 'uniform' | 'zipf' | 'hotspot' | 'clustered';
+  /** The skew of the Zipf distribution. */
+  zipfExponent?: number;
+  /** Move accounts halfway through, and compare before and after. */
+  reshard?: boolean;
+  /** With `reshard`: the fraction by which a cluster may exceed the average size. */
+  imbalance?: number;
+  /** With `reshard`: move at most this many accounts. */
+  maxMoves?: number;
+  /** With `reshard`: the number of cross-shard transfers that a move must save. */
+  minGain?: number;
+  /** The number of nodes. */
+  nodes?: number;
+  /** Run this mutant instead of the reference implementation. */
+  mutant?: string;
+  /** Keys of the system's configuration, such as `['items=1000']`. */
+  config?: readonly string[];
+  /** Faults in scenario syntax, such as `['at: 8s, for: 2s, crash: n1']`. */
+  faults?: readonly string[];
+  /** Fail if fewer operations per second succeed. */
+  minTps?: number;
+  /** Fail if the 99th percentile of latency is higher, such as `50ms`. A number means milliseconds. */
+  maxP99?: number | string;
+}

@@ -1,0 +1,31 @@
+/** What `explore` and `conform` return in common. */
+export interface SearchSummary {
+  /**
+   * Whether everything went as expected: the command would exit with 0. A scenario may expect a violation, and a baseline
+   * may excuse one.
+   */
+  asExpected: boolean;
+  /** `undecided` and `broken` mean that no failure was found, but some runs had no verdict or did not complete. */
+  outcome: 'as expected' | 'not as expected' | 'undecided' | 'broken' | 'interrupted';
+  /** The minimal scenarios that were written. */
+  shrunk: ShrunkFailure[];
+  /** The failures that could not be shrunk, and why. */
+  notShrunk: { rule: string; problem: string }[];
+  /** Returns the report that the command prints. */
+  explain(): string;
+}
+
+/** A minimal scenario that violates a rule. */
+export interface ShrunkFailure {
+  /** As `checker/rule`. */
+  rule: string;
+  /** The scenario file, which `run` accepts. */
+  path: string;
+  /** The numbers of operations and faults that are left. */
+  operations: number;
+  faults: number;
+  /** Describes the violation in the shrunk scenario. */
+  summary: string;
+  /** Whether `shrinkTimeout` ended the search for a smaller one. */
+  timedOut: boolean;
+}

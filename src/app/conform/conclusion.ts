@@ -1,0 +1,64 @@
+import { type ConformanceRun, isInconclusive } from '../../report/conformance/conformance-run.js';
+import { formatSummaryText } from '../../report/conformance/render-summary.js';
+import type { ConformanceSummary } from '../../report/conformance/summary.js';
+import { formatConformanceTable } from '../../report/conformance/table.js';
+import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
+import { rerunCommandOf } from '../../report/report.js';
+import type { TextLayout } from '../../report/terminal/layout.js';
+import { findNewGaps } from './baseline/apply-baseline.js';
+import type { Baseline } from './baseline/parse-baseline.js';
+
+/** Formats the table of failures, if there are any, and what was and was not tested. */
+export function formatConformanceResults(
+  runs: readonly ConformanceRun[],
+  summary: ConformanceSummary,
+  layout: TextLayout,
+): string {
+  const table = formatConformanceTable(runs, layout);
+  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}`;
+}
+
+/** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */
+export function failsConformance(run: ConformanceRun, baseline: Baseline | undefined): boolean {
+  if (isInconclusive(run)) return true;
+  if (baseline !== undefined) return findNewGaps([run], baseline).length > 0;
+  return !run.report.asExpected && deriveReportOutcome(run.report).kind !== 'unknown';
+}
+
+/**
+ * Suggests one thing to fix: the easiest scenario that makes the test fail, or else the easiest one that did not pass.
+ * If there is none, claims success only for what ran.
+ */
+export function formatConformanceConclusion(
+  runs: readonly ConformanceRun[],
+  { scenarios, notRun, notSupported, host }: ConformanceSummary,
+  baseline: Baseline | undefined,
+  program: readonly string[],
+): string {
+  const gaps = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
+  const first =
+    gaps.find((run) => failsConformance(run, baseline)) ??
+    gaps.find((run) => failsConformance(run, undefined)) ??
+    gaps[0];
+  if (first === undefined) {
+    if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
+      return 'Interrupted before all scenarios had run.';
+    if (notSupported !== undefined && notRun.every(({ reason }) => reason === 'unsupported-feature'))
+      return `All required scenarios passed. Not supported: ${notSupported.join(', ')}.`;
+    return notRun.length === 0
+      ? 'All scenarios passed.'
+      : `All scenarios that ran passed (${scenarios.passed} of ${scenarios.total}).`;
+  }
+  const { history, checks, showFlags = [] } = first.report;
+  const hasViolation = checks.some(({ violations }) => violations.length > 0);
+  const showCommand = [...program, 'show', history ?? '', ...(hasViolation ? ['--violation', '1', ...showFlags] : [])]
+    .map(quoteShellWord)
+    .join(' ');
+  const { summary } = deriveReportOutcome(first.report);
+  const commands = [
+    ...(history === undefined ? [] : [showCommand]),
+    ...(host === 'sim' ? [rerunCommandOf(first.report)] : []),
+  ];
+  return [escapeTerminal(`Fix next: ${summary}`), ...commands].join('\n');
+}

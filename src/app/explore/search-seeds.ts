@@ -1,0 +1,55 @@
+import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
+import { explore } from '../../explore/explore.js';
+import type { ExplorationShard } from '../../explore/seed-range.js';
+import type { History } from '../../history/history.js';
+import type { Report } from '../../report/report.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
+import type { PlannedRun } from '../run/plan-runs.js';
+import { exploreOnBrokers } from './explore-on-brokers.js';
+import { formatExploreProgress } from './explore-report.js';
+
+export interface SearchResult {
+  exploration: Exploration;
+  /** Set if the failing seeds cannot be repeated on this machine. Saves their histories, and returns the paths by seed. */
+  saveRemoteHistories?: (() => Map<number, string>) | undefined;
+  /** Set if these seeds are one part of an exploration. `write` creates the file with their result. */
+  shard?: ExplorationShard & { file: string; write(): void };
+}
+
+/** Obtains the results of an exploration in another way than by running all seeds here, which `searchHere` does. */
+export type SeedSearch = (
+  planned: PlannedRun,
+  searchHere: (seeds: ExploreOptions) => Promise<Exploration>,
+) => Promise<SearchResult>;
+
+/** Runs seeds on this machine. `onSaved` receives the failing runs on a broker, which a seed would not reproduce. */
+export function searchSeeds(
+  planned: PlannedRun,
+  seeds: ExploreOptions,
+  request: RunRequest,
+  context: AppContext,
+  onSaved: (report: Report, history: History | undefined) => void,
+): Promise<Exploration> {
+  return withSearchProgress(planned.scenario, context, (signal, showProgress) => {
+    const options = {
+      ...seeds,
+      signal,
+      onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(soFar)),
+    };
+    return planned.hostChoice.kind === 'sim'
+      ? explore(planned.scenario, options)
+      : exploreOnBrokers(planned, options, request, context, onSaved);
+  });
+}
+
+/** Runs a search that can be interrupted and has a progress line. */
+export function withSearchProgress<T>(
+  { name }: Scenario,
+  context: AppContext,
+  search: (signal: AbortSignal, showProgress: (text: string) => void) => Promise<T>,
+): Promise<T> {
+  const progress = context.openProgress();
+  return context.interruptible((signal) => search(signal, (text) => progress.show(name, text))).finally(progress.clear);
+}

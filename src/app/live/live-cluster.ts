@@ -1,0 +1,89 @@
+import type { EventLine } from '../../history/event.js';
+import type { History } from '../../history/history.js';
+import type { Report } from '../../report/report.js';
+import { type LiveRun, openLiveRun } from '../../run/live/live-run.js';
+import type { StepDocument } from '../../run/live/live-scenario.js';
+import type { ScenarioRunOptions } from '../../run/run.js';
+import type { AssignmentCommand, ClusterSetup } from '../../system-api/assignment.js';
+import type { System } from '../../system-api/system.js';
+import type { AppContext } from '../context.js';
+import { checkOverridesOf, type RunRequest } from '../options/run-request.js';
+import { describeHostChoice } from '../run/host-choice.js';
+import type { PlannedRun } from '../run/plan-runs.js';
+import { reportRun } from '../run/run-one.js';
+import { buildRunReport } from '../run/run-report.js';
+import { createCommandOutput } from './command-output.js';
+import { assignmentStep } from './input-scenario.js';
+
+/** A running cluster that takes the commands of an assignment one at a time. */
+export interface LiveCluster {
+  run: LiveRun;
+  /** The lines that the assignment's program prints before the first command. */
+  greeting: readonly string[];
+  /** Runs a command, and returns its output unescaped. `execute` replaces the function that runs its step. */
+  runCommand(command: AssignmentCommand, execute?: (step: StepDocument) => Promise<unknown>): Promise<string[]>;
+  /** Checks the history so far. The cluster keeps running. `again` returns the arguments that repeat the run. */
+  check(again: () => readonly string[]): Promise<CheckedCluster>;
+  /** Stops the cluster, seals its history, checks it and writes verdict.json. */
+  close(again: () => readonly string[]): Promise<CheckedCluster>;
+}
+
+export interface CheckedCluster {
+  report: Report;
+  history: History | undefined;
+}
+
+export interface LiveClusterOptions extends Pick<ScenarioRunOptions, 'onProgress' | 'signal'> {
+  /** It must have `createPrinter`. */
+  system: System;
+  /** The IDs of the nodes, in the order in which commands number them. */
+  nodes: ClusterSetup['nodes'];
+  onEvent?(event: EventLine, time: number): void;
+}
+
+/** Starts a cluster and waits until its nodes are ready. If they cannot start, `run.endReason()` says why. */
+export async function openLiveCluster(
+  { scenario, hostChoice }: PlannedRun,
+  request: RunRequest,
+  context: AppContext,
+  { system, nodes, onEvent, ...runOptions }: LiveClusterOptions,
+): Promise<LiveCluster> {
+  const printer = system.createPrinter!(scenario.config, nodes, hostChoice.kind);
+  const output = createCommandOutput(nodes, printer);
+  const startedAt = performance.now();
+  const greeting = printer.onStart();
+  const run = await openLiveRun(scenario, {
+    ...runOptions,
+    host: hostChoice,
+    out: request.out,
+    checkOverrides: checkOverridesOf(request),
+    onJoin: context.onJoin,
+    onEvent(event, time) {
+      output.onEvent(event, time);
+      onEvent?.(event, time);
+    },
+  });
+  return {
+    run,
+    greeting,
+    async runCommand(command, execute = (step) => run.execute(step)) {
+      const step = assignmentStep(nodes, command);
+      if (step !== undefined) await execute(step);
+      const history = 'needsHistory' in command ? await run.history() : undefined;
+      return output.linesAfter(command, history && { history, length: history.length });
+    },
+    async check(again) {
+      const result = await run.check();
+      const where = describeHostChoice(hostChoice, result.scenario);
+      return { report: buildRunReport(result, where, again(), context.program), history: result.log };
+    },
+    async close(again) {
+      const result = await run.close();
+      const seconds = (performance.now() - startedAt) / 1000;
+      return {
+        report: reportRun(result, { hostChoice, again: again(), seconds }, request, context),
+        history: result.log,
+      };
+    },
+  };
+}

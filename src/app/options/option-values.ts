@@ -1,0 +1,52 @@
+import { TRANSPORTS, type Transport } from '../../node-api/transport.js';
+import { UsageError } from '../usage-error.js';
+import { parseFractionFlag, parseIntegerFlag, parseJobsFlag, parseTimeLimitFlag, parseTimeoutFlag } from './numbers.js';
+
+/** How the value of an option is written and parsed. */
+export interface OptionValue<T> {
+  /** What the library accepts: a result of `typeof`, or `list`, or several joined by `or`. */
+  type: string;
+  /** Parses the value as the command line gives it. Throws UsageError. */
+  parse(flag: string, given: never): T;
+  /** The JSON Schema of a parsed value, which a worker applies to a job. */
+  schema?: object;
+  /** Whether the value may contain the login of a URL, which a printed command must not show. */
+  mayHoldLogin?: boolean;
+}
+
+const TEXT: OptionValue<string> = { type: 'string', parse: (_, text: string) => text, schema: { type: 'string' } };
+
+/** The kinds of values that options take. */
+export const OPTION_VALUES = {
+  switch: { type: 'boolean', parse: (_: string, isOn: boolean) => isOn, schema: { type: 'boolean' } },
+  text: TEXT,
+  command: { ...TEXT, mayHoldLogin: true },
+  list: { type: 'list', parse: (_: string, items: readonly string[]) => items },
+  /** A number with an optional unit, which is parsed together with the options that limit it. */
+  quantity: { ...TEXT, type: 'number or string' },
+  natural: integerFrom(0),
+  positive: integerFrom(1),
+  jobs: { type: 'number', parse: (_: string, text: string) => parseJobsFlag(text) },
+  fraction: { type: 'number or string', parse: parseFractionFlag, schema: { type: 'number', minimum: 0, maximum: 1 } },
+  /** In milliseconds. */
+  timeout: { type: 'string', parse: parseTimeoutFlag, schema: { type: 'number', minimum: 0 } },
+  /** In milliseconds. */
+  timeLimit: { type: 'string', parse: parseTimeLimitFlag },
+  transport: { type: 'string', parse: parseTransport },
+} satisfies Record<string, OptionValue<unknown>>;
+
+function integerFrom(minimum: number): OptionValue<number> {
+  return {
+    type: 'number',
+    parse: (flag, text: string) => parseIntegerFlag(flag, text, minimum),
+    schema: { type: 'integer', minimum },
+  };
+}
+
+function parseTransport(flag: string, text: string): Transport {
+  const known = TRANSPORTS.find((name) => name === text);
+  if (known !== undefined) return known;
+  throw new UsageError(
+    (nameOf) => `unknown transport "${text}" in ${nameOf(flag)}. Expected ${TRANSPORTS.join(' or ')}.`,
+  );
+}

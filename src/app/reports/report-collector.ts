@@ -1,0 +1,77 @@
+import { resolve } from 'node:path';
+import type { History } from '../../history/history.js';
+import { renderJunit, type SkippedSuite } from '../../report/ci/junit.js';
+import { renderCsv, renderMarkdown } from '../../report/ci/tables.js';
+import type { Report } from '../../report/report.js';
+import { exitCodeOf } from '../exit-code.js';
+import { UsageError } from '../usage-error.js';
+import { createHtmlWriter, type HtmlWriteOptions } from './html-file.js';
+import { ensureFileWritable, writeOutputFile } from './output-paths.js';
+
+/** The paths of the requested report files. */
+export type ReportFiles = Partial<Record<(typeof FORMATS)[number], string | undefined>>;
+
+const FORMATS = ['junit', 'csv', 'markdown', 'html'] as const;
+
+/** What a command adds to the files. */
+export interface ReportExtras {
+  /** Goes below the Markdown table. */
+  markdown?: string | undefined;
+  /** Goes into the JUnit file. */
+  skipped?: readonly SkippedSuite[];
+  html?: HtmlWriteOptions;
+}
+
+/** Collects the reports of a command, and writes them in every requested format. It keeps no history but the first. */
+export interface ReportCollector {
+  reports: readonly Report[];
+  /** The exit code of each report. */
+  codes: readonly number[];
+  /** Whether `add` uses its history, as only the HTML report does. */
+  needsHistories: boolean;
+  add(report: Report, history: History | undefined, code?: number): void;
+  renderMarkdown(extras?: ReportExtras): string;
+  write(extras?: ReportExtras): void;
+}
+
+/** Throws UsageError at once if a file cannot be written. */
+export function createReportCollector(files: ReportFiles): ReportCollector {
+  ensureReportFilesWritable(files);
+  const htmlWriter = createHtmlWriter(files.html);
+  const reports: Report[] = [];
+  const codes: number[] = [];
+  const toMarkdown = ({ markdown }: ReportExtras = {}): string =>
+    renderMarkdown(reports) + (markdown === undefined ? '' : `\n${markdown}`);
+  return {
+    reports,
+    codes,
+    needsHistories: files.html !== undefined,
+    add(report, history, code = exitCodeOf(report)) {
+      htmlWriter.add(report, history);
+      reports.push(report);
+      codes.push(code);
+    },
+    renderMarkdown: toMarkdown,
+    write(extras = {}) {
+      if (files.junit !== undefined) writeOutputFile('--junit', files.junit, renderJunit(reports, extras.skipped));
+      if (files.csv !== undefined) writeOutputFile('--csv', files.csv, renderCsv(reports));
+      if (files.markdown !== undefined) writeOutputFile('--markdown', files.markdown, toMarkdown(extras));
+      htmlWriter.write(extras.html);
+    },
+  };
+}
+
+/** Throws UsageError if a file cannot be written, or if two formats name the same one. */
+export function ensureReportFilesWritable(files: ReportFiles): void {
+  const formatByPath = new Map<string, string>();
+  for (const format of FORMATS) {
+    const file = files[format];
+    // A device such as /dev/stdout can take several reports.
+    if (file === undefined || file.startsWith('/dev/')) continue;
+    const other = formatByPath.get(resolve(file));
+    if (other !== undefined)
+      throw new UsageError(`--${other} and --${format} both name ${file}. Give each report its own file.`);
+    formatByPath.set(resolve(file), format);
+  }
+  for (const format of FORMATS) ensureFileWritable(`--${format}`, files[format]);
+}

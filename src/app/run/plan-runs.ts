@@ -1,0 +1,88 @@
+import { resolve } from 'node:path';
+import { openScenario } from '../../run/open-scenario.js';
+import { withSeed } from '../../scenario/overrides.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError } from '../../scenario/scenario-error.js';
+import type { System } from '../../system-api/system.js';
+import type { AppContext } from '../context.js';
+import type { RunRequest } from '../options/run-request.js';
+import { createOutputDirectory, ensureDirectoryWritable } from '../reports/output-paths.js';
+import { UsageError } from '../usage-error.js';
+import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
+import { ensureProgramsRunnable } from './node-programs.js';
+import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
+
+/** A scenario and the host chosen for it. */
+export interface PlannedRun {
+  scenario: Scenario;
+  hostChoice: HostChoice;
+}
+
+/** All runs are planned in advance, and their reports may stay in memory. */
+export const MAX_PLANNED_RUNS = 100_000;
+
+interface PlanOptions {
+  /** If set, one of several scenarios that cannot run on the requested host is passed to this function and left out. */
+  onSkipped?(why: string): void;
+  /** True if the command may write nothing, so that the output directory is only tested. */
+  mayWriteNothing?: boolean;
+}
+
+/**
+ * Applies a request's overrides to scenarios, chooses their hosts, checks that their programs can be started, and creates
+ * the output directory. Throws UsageError or ScenarioError.
+ */
+export function planRuns(
+  scenarios: readonly Scenario[],
+  request: RunOverrides & HostFlags & Pick<RunRequest, 'out'>,
+  { env }: Pick<AppContext, 'env'>,
+  { onSkipped, mayWriteNothing = false }: PlanOptions = {},
+): [PlannedRun, ...PlannedRun[]] {
+  const [first, ...others] = scenarios.map(createScenarioOverride(request)).flatMap((scenario) => {
+    try {
+      return [{ scenario, hostChoice: chooseHost(scenario, request, env) }];
+    } catch (error) {
+      if (!(error instanceof UnsupportedHostError) || onSkipped === undefined || scenarios.length === 1) throw error;
+      onSkipped(error.message);
+      return [];
+    }
+  });
+  if (first === undefined) throw new UsageError('none of these scenarios can run on the requested host.');
+  ensureProgramsRunnable(
+    [first, ...others].map(({ scenario }) => scenario),
+    externalNodesOf(first.hostChoice),
+  );
+  (mayWriteNothing ? ensureDirectoryWritable : createOutputDirectory)(request.out);
+  return [first, ...others];
+}
+
+/** Returns the runs of a scenario on consecutive seeds, starting with `firstSeed`. */
+export function planSeeds(
+  { scenario, hostChoice }: PlannedRun,
+  count: number,
+  firstSeed = scenario.seed,
+): PlannedRun[] {
+  return Array.from({ length: count }, (_, n) => ({
+    scenario: withSeed(scenario, (firstSeed + n) % 2 ** 53),
+    hostChoice,
+  }));
+}
+
+/** Loads every scenario, and throws one ScenarioError with the problems of all of them. */
+export function openScenarios(files: readonly string[], system: System | undefined): Scenario[] {
+  const problems = [];
+  const scenarios: Scenario[] = [];
+  for (const file of files) {
+    try {
+      scenarios.push(openScenario(file, system));
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error;
+      problems.push(...error.problems);
+    }
+  }
+  // A folder may hold a system file beside its scenarios.
+  const systemFiles = new Set(scenarios.map(({ definition }) => definition.file));
+  const errors = problems.filter(({ file }) => !systemFiles.has(resolve(file)));
+  if (errors.length > 0) throw new ScenarioError(errors);
+  return scenarios;
+}
