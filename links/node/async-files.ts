@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
-import { completeLater } from './event-loop.js';
+import { bindContext, completeLater } from './event-loop.js';
 import { runWithoutBlocking, toBytes } from './files.js';
 import { incarnation } from './incarnation.js';
 import { nodeError, realRequire, replaceProperties, requireFunction, type Untyped } from './real.js';
@@ -16,7 +16,8 @@ const untypedFs: Untyped = fs;
 /** The synchronous functions by their asynchronous names, as they were before the program could wrap them. */
 const operations: Record<string, (...args: Untyped[]) => Untyped> = {};
 
-function startOperation(name: string, args: unknown[], done: (error: Untyped, result?: Untyped) => void): void {
+function startOperation(name: string, args: unknown[], callback: (error: Untyped, result?: Untyped) => void): void {
+  const done = bindContext(callback);
   if ((name === 'read' || name === 'readv') && isStdin(args[0]))
     return whenStdinReadable(() => done(null, operations[name](...args)));
   try {

@@ -7,6 +7,8 @@ export interface Task {
   referenced: boolean;
   /** When a timer is due, on the monotonic clock. */
   dueNs: number;
+  /** `run`, in the asynchronous context in which the task was first added. */
+  runInContext?: () => void;
 }
 
 /**
@@ -26,7 +28,16 @@ const loop = perIncarnation(() => ({
   lastRoundStep: -1,
 }));
 
+/** Returns a function that calls `callback` with the current stores of every AsyncLocalStorage. */
+export let bindContext = <Callback extends (...args: never[]) => void>(callback: Callback): Callback => callback;
+
+/** Binding is slow, so it begins only when the program imports node:async_hooks. */
+export function trackAsyncContexts({ AsyncResource }: typeof import('node:async_hooks')): void {
+  bindContext = (callback) => AsyncResource.bind(callback as () => void) as typeof callback;
+}
+
 export function addTimer(task: Task): void {
+  task.runInContext ??= bindContext(() => task.run());
   const { timers } = loop();
   let [low, high] = [0, timers.length];
   while (low < high) {
@@ -44,6 +55,7 @@ export function removeTimer(task: Task): void {
 }
 
 export function addImmediate(task: Task): void {
+  task.runInContext ??= bindContext(() => task.run());
   loop().immediates.add(task);
 }
 
@@ -78,10 +90,10 @@ export function runNextTask(deliver: () => boolean): void {
     if (state.round.size > 0) {
       const [immediate] = state.round;
       state.round.delete(immediate);
-      return immediate.run();
+      return immediate.runInContext!();
     }
     const dueNs = state.timers.at(-1)?.dueNs;
-    if (dueNs !== undefined && dueNs <= incarnation.nowNs) return state.timers.pop()!.run();
+    if (dueNs !== undefined && dueNs <= incarnation.nowNs) return state.timers.pop()!.runInContext!();
     if (incarnation.completions.length > 0) return incarnation.completions.shift()!();
     if (incarnation.deliveries.length > 0 && deliver()) return;
 

@@ -22,7 +22,8 @@ function createOutputStream(fd: number): Writable {
       done();
     },
   });
-  return Object.assign(stream, { fd });
+  // Programs call this private method so that no output is lost at exit. Simulated writes always block.
+  return Object.assign(stream, { fd, _handle: { setBlocking: () => 0 } });
 }
 
 const stdout = perIncarnation(() => createOutputStream(1));

@@ -2,7 +2,7 @@
  * Handles the APIs that would finish outside the virtual event loop. Pure computations run inline, and the rest are
  * refused. Importing them is fine; using them is not.
  */
-import { completeLater } from './event-loop.js';
+import { completeLater, trackAsyncContexts } from './event-loop.js';
 import { refuse } from './incarnation.js';
 import { withOptionalCallback } from './randomness.js';
 import { realRequire, replaceProperties, type Untyped } from './real.js';
@@ -69,6 +69,7 @@ function restrictCrypto(crypto: Untyped): void {
 /** What to change in each built-in module. This is done on first use, since loading them all would slow the start. */
 const RESTRICTIONS = new Map<string, (module: Untyped) => void>(
   Object.entries({
+    async_hooks: trackAsyncContexts,
     child_process: (module) =>
       refuseMethods(module, 'spawn spawnSync exec execSync execFile execFileSync fork', SPAWNS),
     cluster: (module) => refuseMethods(module, 'fork', SPAWNS),
