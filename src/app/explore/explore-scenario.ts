@@ -83,7 +83,10 @@ export async function exploreScenario(
       report.shrunk.push(await shrinkFailure(failures, rule, request, context, hooks));
     }
   });
-  if (stop?.reason === 'not-simulable') error ??= new UsageError(stop.message);
+  if (stop?.reason === 'not-simulable')
+    error ??= new UsageError(
+      (nameOf) => `${stop.message}\nAn exploration runs in real time only with ${nameOf('--nats')}.`,
+    );
   return { report, code: exitCodeOfExploration(exploration, outcome), error };
 }
 
