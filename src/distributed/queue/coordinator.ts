@@ -102,8 +102,8 @@ export async function runCoordinator(
       else if (count.workers > 0 && ledger.settled > 0) ledger.withdraw((await log.readDeliveries()).delivered);
       if (ledger.settled === ledger.issued) return { isResumable: false };
       if (givenUp >= MAX_GIVEN_UP) return { unfinished: 'too many ranges were given up', isResumable: false };
-      const missing = checkWorkers(count, reports);
-      if (missing !== undefined) return { unfinished: missing, isResumable: true };
+      const obstacle = presence.describeFullStore() ?? checkWorkers(count, reports);
+      if (obstacle !== undefined) return { unfinished: obstacle, isResumable: true };
       await Promise.all(
         ledger.listUnqueued().map(async (index) => ledger.markQueued(index, await log.publishTask(index))),
       );

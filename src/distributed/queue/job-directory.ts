@@ -8,6 +8,8 @@ export interface AnnouncedJob {
   /** When the worker last served or examined the job. */
   visitedAt: number;
   refusal?: string | undefined;
+  /** See WorkerStatus. */
+  isStoreFull?: boolean;
   trial?: TrialOutcome | undefined;
   state: JobAnnouncement['state'];
 }

@@ -8,6 +8,8 @@ export interface JobPresence {
   countWorkers(): WorkerCount;
   /** Returns true if a later coordinator has resumed the job, because this one did not respond in time. */
   isSuperseded(): boolean;
+  /** Returns a clause with the server's reason if a worker has found the store full. */
+  describeFullStore(): string | undefined;
   /** Tells the workers to leave the job. */
   stop(state: 'paused' | 'over'): void;
 }
@@ -18,6 +20,7 @@ export function announceJob(connection: QueueConnection, id: string, notify: (no
   // The fraction breaks a tie.
   const since = Date.now() + Math.random();
   let isSuperseded = false;
+  let fullStore: string | undefined;
   const announce = (state: JobAnnouncement['state'] = 'running'): void =>
     connection.broadcast(ANNOUNCEMENT_SUBJECT, { id, since, state } satisfies JobAnnouncement);
   const listen = (subject: string, onData: (data: Uint8Array) => void) =>
@@ -30,8 +33,9 @@ export function announceJob(connection: QueueConnection, id: string, notify: (no
     }),
     listen(namesOfJob(id).statusSubject, (data) => {
       const status = decodeQueueMessage('status', data);
-      if (status !== undefined && roster.record(status, performance.now()))
-        notify(`Worker ${status.name} refuses the job: ${status.refusal ?? 'it gave no reason'}`);
+      if (status === undefined || !roster.record(status, performance.now())) return;
+      if (status.isStoreFull) fullStore ??= `worker ${status.name} ${status.refusal}`;
+      else notify(`Worker ${status.name} refuses the job: ${status.refusal ?? 'it gave no reason'}`);
     }),
   ];
   const timer = setInterval(announce, HEARTBEAT_MS);
@@ -39,6 +43,7 @@ export function announceJob(connection: QueueConnection, id: string, notify: (no
   return {
     countWorkers: () => roster.count(performance.now()),
     isSuperseded: () => isSuperseded,
+    describeFullStore: () => fullStore,
     stop(state) {
       clearInterval(timer);
       for (const subscription of subscriptions) subscription.unsubscribe();

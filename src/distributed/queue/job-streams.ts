@@ -1,4 +1,4 @@
-import { AckPolicy, ErrorCode, type NatsError, nanos, RetentionPolicy, type StreamConfig } from 'nats';
+import { AckPolicy, DiscardPolicy, ErrorCode, type NatsError, nanos, RetentionPolicy, type StreamConfig } from 'nats';
 import { type QueueConnection, REQUEST_TIMEOUT_MS } from './connection.js';
 import { ACK_WAIT_MS } from './limits.js';
 import { jobIdOfStream, namesOfJob, TASK_CONSUMER } from './names.js';
@@ -14,27 +14,50 @@ export async function createJobStreams(connection: QueueConnection, id: string, 
   const names = namesOfJob(id);
   const startedAt = performance.now();
   let replicas = nats.info?.cluster === undefined ? 1 : CLUSTER_REPLICAS;
-  const addStream = async (config: Partial<StreamConfig>): Promise<void> => {
+  let needsMaxBytes = false;
+  const addStream = async (config: Partial<StreamConfig>, share: number): Promise<void> => {
+    const requested = replicas;
     try {
-      await jsm.streams.add({ ...config, num_replicas: replicas });
+      // By default, a full stream would drop its oldest results.
+      const size = needsMaxBytes && {
+        max_bytes: await chooseMaxBytes(connection, requested, share),
+        discard: DiscardPolicy.New,
+      };
+      await jsm.streams.add({ ...config, ...size, num_replicas: requested });
     } catch (error) {
       if (isJetStreamError(error, 'streamExists')) return;
-      const lacksServers = isJetStreamError(error, 'noSuitablePeers', 'insufficientResources');
+      needsMaxBytes ||= isJetStreamError(error, 'maxBytesRequired');
+      const lacksServers = requested > 1 && isJetStreamError(error, 'noSuitablePeers', 'insufficientResources');
       const hasWaited = performance.now() - startedAt > REPLICA_WAIT_MS;
       if (isJetStreamError(error, 'notClustered') || (lacksServers && hasWaited)) replicas = 1;
-      throw error;
+      // Without its code, the error is retried instead of being taken for a full store.
+      throw lacksServers ? new Error((error as NatsError).api_error!.description) : error;
     }
   };
-  const create = (config: Partial<StreamConfig>) => retryRequest('create the job', () => addStream(config), limits);
+  const create = (share: number, config: Partial<StreamConfig>) =>
+    retryRequest('create the job', () => addStream(config, share), limits);
   await Promise.all([
-    create({ name: names.taskStream, subjects: [names.taskSubject], retention: RetentionPolicy.Workqueue }).then(() =>
-      retryRequest('create the job', () => addTaskConsumer(connection, id), limits),
+    create(0.02, { name: names.taskStream, subjects: [names.taskSubject], retention: RetentionPolicy.Workqueue }).then(
+      () => retryRequest('create the job', () => addTaskConsumer(connection, id), limits),
     ),
-    create({ name: names.reportStream, subjects: [names.reportSubject] }),
+    create(0.49, { name: names.reportStream, subjects: [names.reportSubject] }),
     // This is the layout of an object store. The package's own way to create one hides errors.
-    create({ name: names.bucketStream, subjects: bucketSubjects(names.bucket), allow_rollup_hdrs: true }),
+    create(0.49, { name: names.bucketStream, subjects: bucketSubjects(names.bucket), allow_rollup_hdrs: true }),
   ]);
   return replicas;
+}
+
+/** The server reserves a stream's `max_bytes`, so a job takes only a part of the account's storage. */
+const JOBS_PER_ACCOUNT = 4;
+const MAX_JOB_BYTES = 2 ** 30;
+
+/** Returns the size of a stream that gets `share` of its job's storage. */
+async function chooseMaxBytes({ jsm }: QueueConnection, replicas: number, share: number): Promise<number> {
+  const account = await jsm.getAccountInfo();
+  const { limits } = account.tiers?.[replicas === 1 ? 'R1' : 'R3'] ?? account;
+  const orUnlimited = (limit: number) => (limit > 0 ? limit : Infinity);
+  const jobBytes = Math.min(MAX_JOB_BYTES, orUnlimited(limits.max_storage) / replicas / JOBS_PER_ACCOUNT);
+  return Math.ceil(Math.min(share * jobBytes, orUnlimited(limits.storage_max_stream_bytes)));
 }
 
 function bucketSubjects(bucket: string): string[] {

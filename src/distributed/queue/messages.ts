@@ -25,6 +25,8 @@ export interface WorkerStatus {
   /** `waiting` means that the worker has not started on this job, usually because it serves another. */
   state: 'serving' | 'waiting' | 'refused' | 'left';
   refusal?: string | undefined;
+  /** True if the refusal is that the worker cannot store its results. Another worker could not either. */
+  isStoreFull?: boolean | undefined;
 }
 
 /** A message in the work queue. A worker derives the work from the job's record and the index. */
@@ -88,7 +90,7 @@ const SCHEMAS = {
       cores: { type: 'integer', minimum: 1, maximum: 4096 },
       state: { enum: ['serving', 'waiting', 'refused', 'left'] },
     },
-    { refusal: REASON },
+    { refusal: REASON, isStoreFull: { type: 'boolean' } },
   ),
   task: messageSchema({ index: COUNT }),
   report: messageSchema(

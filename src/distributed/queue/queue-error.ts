@@ -1,5 +1,8 @@
-/** `setup` needs a change by the user, `unavailable` may pass by itself, and `lost` means that a job's stream is gone. */
-type QueueErrorKind = 'setup' | 'unavailable' | 'lost';
+/**
+ * `setup` needs a change by the user, `unavailable` may pass by itself, `lost` means that a job's stream is gone, and
+ * `full` that the server, the account or a stream has reached its storage limit.
+ */
+type QueueErrorKind = 'setup' | 'unavailable' | 'lost' | 'full';
 
 /** A problem with the NATS server. */
 export class QueueError extends Error {

@@ -60,7 +60,8 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
     const { name, cores } = options;
     const isServing = current?.job === job && current.label !== undefined;
     const state = given ?? (job.refusal !== undefined ? 'refused' : isServing ? 'serving' : 'waiting');
-    const status: WorkerStatus = { id, name, cores, state, refusal: job.refusal?.slice(0, MAX_REASON_LENGTH) };
+    const refusal = job.refusal?.slice(0, MAX_REASON_LENGTH);
+    const status: WorkerStatus = { id, name, cores, state, refusal, isStoreFull: job.isStoreFull };
     connection.broadcast(namesOfJob(job.id).statusSubject, status);
   }
 
@@ -70,7 +71,7 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
     try {
       await serve(current, signal);
     } catch (error) {
-      if (error instanceof QueueError) refuse(job, error.message);
+      if (error instanceof QueueError) refuse(job, error.message, error.kind === 'full');
       else if (!signal.aborted) throw error;
     } finally {
       job.visitedAt = performance.now();
@@ -120,9 +121,10 @@ export async function runQueueWorker(connection: QueueConnection, options: Queue
     notify(`Left ${served.label}. Ranges done: ${served.done}.`);
   }
 
-  function refuse(job: AnnouncedJob, refusal: string): void {
+  function refuse(job: AnnouncedJob, refusal: string, isStoreFull = false): void {
     if (job.refusal !== refusal) options.notify(`Refusing job ${shortJobId(job.id)}: ${refusal}`);
     job.refusal = refusal;
+    job.isStoreFull = isStoreFull;
     publishStatus(job);
   }
 

@@ -4,6 +4,7 @@ import { QueueError } from './queue-error.js';
 
 /** The `err_code` values of the JetStream API that need special handling. */
 export const JETSTREAM_ERROR = {
+  accountResourcesExceeded: 10002,
   noSuitablePeers: 10005,
   consumerNotFound: 10014,
   insufficientResources: 10023,
@@ -15,7 +16,9 @@ export const JETSTREAM_ERROR = {
   streamExists: 10058,
   streamNotFound: 10059,
   notClustered: 10074,
+  storeFailed: 10077,
   maxBytesRequired: 10113,
+  maxBytesTooLarge: 10122,
 } as const;
 
 export function isJetStreamError(error: unknown, ...names: (keyof typeof JETSTREAM_ERROR)[]): boolean {
@@ -43,6 +46,8 @@ export async function retryRequest<T>(what: string, request: () => Promise<T>, l
     } catch (error) {
       if (signal.aborted || error instanceof QueueError) throw error;
       const failure = `${what} on the NATS server: ${describeRequestError(error as NatsError)}`;
+      if (isStoreFull(error as NatsError))
+        throw new QueueError('full', `cannot ${failure}. ${FULL_STORE_HINT}`, `${failure}. ${FULL_STORE_HINT}`);
       if (isFinal(error as NatsError)) throw new QueueError('setup', `cannot ${failure}`, failure);
       if (performance.now() > deadline)
         throw new QueueError(
@@ -55,18 +60,31 @@ export async function retryRequest<T>(what: string, request: () => Promise<T>, l
   }
 }
 
+const FULL_STORE_HINT =
+  'A JetStream storage limit is reached: raise max_file_store of the server or max_file of the account, or free space with "touchstone worker URL --remove-abandoned"';
+
+/** The server has one code for all failures of a store, so only its description shows that `max_bytes` was the cause. */
+function isStoreFull(error: NatsError): boolean {
+  return (
+    isJetStreamError(error, 'accountResourcesExceeded', 'insufficientResources') ||
+    (isJetStreamError(error, 'storeFailed') && /maximum bytes|no space/.test(error.api_error!.description))
+  );
+}
+
 function isFinal(error: NatsError): boolean {
   const codes: string[] = [ErrorCode.PermissionsViolation, ErrorCode.MaxPayloadExceeded, ErrorCode.ConnectionClosed];
   return (
     codes.includes(error.code) ||
-    isJetStreamError(error, 'tooManyConsumers', 'tooManyStreams', 'insufficientStorage', 'maxBytesRequired')
+    isJetStreamError(error, 'tooManyConsumers', 'tooManyStreams', 'insufficientStorage', 'maxBytesTooLarge')
   );
 }
 
-function describeRequestError({ code, message }: NatsError): string {
+function describeRequestError({ code, message, api_error }: NatsError): string {
+  // The package replaces the description of a status 503 with the number.
+  if (api_error?.description) return api_error.description;
   if (code === ErrorCode.Timeout) return 'the server does not respond';
   if (message === ErrorCode.NoResponders)
-    return 'JetStream does not respond (in a cluster, a majority of the servers must run)';
+    return 'JetStream does not respond (a server turns it off when its store is full, and in a cluster, a majority of the servers must run)';
   if (code === ErrorCode.PermissionsViolation)
     return `${message}. The user needs the subjects touchstone.>, $JS.>, $O.> and _INBOX.>`;
   return code === ErrorCode.ConnectionClosed ? 'the server closed the connection' : message;

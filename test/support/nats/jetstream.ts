@@ -23,6 +23,8 @@ export interface JetStreamOptions {
   servers?: 1 | 3;
   /** If set, the servers require this user and password. */
   credentials?: { user: string; password: string };
+  /** Further settings of JetStream, such as `{ max_file_store: 30_000 }`. */
+  jetstream?: Record<string, unknown>;
   /** Further top-level settings of each server, such as `{ max_payload: 4096 }` or `{ jetstream: false }`. */
   config?: Record<string, unknown>;
 }
@@ -67,7 +69,7 @@ export async function startJetStream(options: JetStreamOptions = {}): Promise<Je
       host: HOST,
       port: ports[index],
       ports_file_dir: startFolder,
-      jetstream: { store_dir: join(folder, `s${index}`) },
+      jetstream: { store_dir: join(folder, `s${index}`), ...options.jetstream },
       ...(credentials && { authorization: { ...credentials, timeout: 30 } }),
       ...(count > 1 && { cluster: { name: 'test', host: HOST, port: routePorts[index], routes } }),
       ...options.config,
@@ -119,7 +121,7 @@ export async function startJetStream(options: JetStreamOptions = {}): Promise<Je
     await Promise.all(ports.map((_, index) => startServer(index)));
     if (options.config?.jetstream !== false) {
       await manage(async ({ streams }) => {
-        await streams.add({ name: PROBE_STREAM, num_replicas: count });
+        await streams.add({ name: PROBE_STREAM, num_replicas: count, max_bytes: 1024 });
         await streams.delete(PROBE_STREAM);
       });
     }
