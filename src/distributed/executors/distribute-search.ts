@@ -6,8 +6,10 @@ import { UsageError } from '../../app/usage-error.js';
 import { createExplorationCollector } from '../../explore/collector.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { type ExplorationShard, MAX_SHARDS } from '../../explore/seed-range.js';
+import { userCommandsOf } from '../../explore/user-programs.js';
 import { NAMED_FILE_HINT } from '../job/compare-jobs.js';
 import { describeJob } from '../job/describe-job.js';
+import { describeUncomparedPrograms } from '../job/digests.js';
 import { type FileWatch, watchJobFiles } from '../job/file-changes.js';
 import { mergeShardFiles } from '../shards/merge-shards.js';
 import { prepareShardFile } from '../shards/shard-file.js';
@@ -31,6 +33,8 @@ export function createDistributedSearch(
   const { merge, workers } = distribution;
   return async ({ scenario, hostChoice }, searchHere) => {
     const describeRuns = () => ({ job: describeJob(scenario, request), host: hostChoice.kind });
+    if (merge !== undefined || workers !== undefined)
+      for (const warning of describeUncomparedPrograms(userCommandsOf(scenario))) context.onNotice(warning);
     if (merge !== undefined) {
       validateMerge(distribution, request);
       return { exploration: mergeShardFiles(merge, describeRuns(), context.onNotice) };

@@ -7,6 +7,7 @@ import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { performRunTask } from '../../app/run/run-task.js';
 import { UsageError } from '../../app/usage-error.js';
 import { tryFirstSeed } from '../../explore/try-seeds.js';
+import { userCommandsOf } from '../../explore/user-programs.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import type { RecordedSimulation } from '../../run/run.js';
@@ -14,6 +15,7 @@ import { fetchRecording, type RunPlan } from '../conformance/admit-runs.js';
 import { decodeRunRecording, type RunRecording } from '../conformance/run-recording.js';
 import { jobDigest } from '../job/compare-jobs.js';
 import { describeJob, whyNotDistributable } from '../job/describe-job.js';
+import { describeUncomparedPrograms } from '../job/digests.js';
 import { watchJobFiles } from '../job/file-changes.js';
 import type { QueuedJob } from '../queue/queued-job.js';
 import { coordinateJob, formatWorkerCount, type WorkersOptions } from './coordinate.js';
@@ -63,6 +65,8 @@ function createWorkerExecutor(
     if (obstacle !== undefined) throw new UsageError(`${scenario.file} cannot run on workers: ${obstacle}`);
     return describeJob(scenario, request);
   });
+  const commands = selected.flatMap(({ scenario }) => userCommandsOf(scenario));
+  for (const warning of describeUncomparedPrograms(commands)) context.onNotice(warning);
   // The HTML report of a single run shows its history, so this process must read it.
   const checkOnWorkers = request.checkers.length === 0 && selected.length * seeds > 1;
   const plan: RunPlan = { seeds, checkOnWorkers };

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { digestBuild, digestProgram, digestSystemFile } from './digests.js';
+import { describeUncomparedPrograms, digestBuild, digestProgram, digestSystemFile } from './digests.js';
 
 const root = mkdtempSync(join(tmpdir(), 'touchstone-digests-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -123,4 +123,46 @@ test('the digest of a build depends on its code, but not on its path or on files
     digest,
   );
   for (const name of Object.keys(build)) expect(digestBuild(createFolder({ ...build, [name]: 'x' }))).not.toBe(digest);
+});
+
+function inFolder<Result>(files: Record<string, string>, action: () => Result): Result {
+  const previous = process.cwd();
+  process.chdir(createFolder(files));
+  try {
+    return action();
+  } finally {
+    process.chdir(previous);
+  }
+}
+
+test.each([
+  ['npm start --silent', { start: 'node node.mjs' }],
+  ['yarn serve', { serve: 'npm run inner', inner: 'MODE=fast node "./node.mjs"' }],
+])('%s consists of the files that its script names', (command, scripts) => {
+  const files = { 'package.json': JSON.stringify({ scripts }), 'node.mjs': "import './log.mjs'", 'log.mjs': '' };
+  inFolder(files, () => {
+    expect(filesOf(...command.split(' '))).toEqual(['log.mjs', 'node.mjs', 'package.json']);
+    expect(describeUncomparedPrograms([command.split(' ')])).toEqual([]);
+  });
+});
+
+test.each<[string[], boolean]>([
+  [['make', '-f', 'rules.mk', 'run'], true],
+  [['npm', 'start'], true],
+  [['./build-and-run'], true],
+  [['sh', '-c', 'cd app && exec node .'], true],
+  [['./start.sh'], false],
+  [['./compiled'], false],
+  [['python3', 'node.py'], false],
+])('%j causes a warning that its files are not compared: %s', (command, isWarned) => {
+  const files = {
+    'rules.mk': 'run:',
+    'package.json': '{"scripts": {"start": "make run"}}',
+    'build-and-run': '#!/bin/sh\ncargo run',
+    'start.sh': '#!/bin/sh\npython3 node.py',
+    compiled: 'ELF',
+    'node.py': '',
+  };
+  const warnings = inFolder(files, () => describeUncomparedPrograms([command, command]));
+  expect(warnings).toEqual(isWarned ? [expect.stringContaining('were not compared')] : []);
 });

@@ -10,6 +10,7 @@ import {
   findFolderSources,
   findPythonModuleSources,
   findSources,
+  isCodeFile,
   kindOfPath,
   type SourceFiles,
 } from './source-files.js';
@@ -50,7 +51,8 @@ export function digestSystemFile(file: string): FileDigests {
 }
 
 /** These are installed per machine, so only their name is compared, without the version. */
-const INTERPRETER = /^(python|pypy|node|deno|bun|ruby|perl|php|lua|java|dotnet|go|uv|npx|bash|sh|env)[\d.]*$/;
+const INTERPRETER =
+  /^(python|pypy|node|deno|bun|ruby|perl|php|lua|java|dotnet|go|uv|npx|npm|yarn|pnpm|bash|sh|env)[\d.]*$/;
 
 /** Identifies the program that a command starts from the current directory, by the files that its words name. */
 export function digestProgram(command: readonly string[]): ProgramDigest {
@@ -62,16 +64,22 @@ export function digestProgram(command: readonly string[]): ProgramDigest {
 export function findProgramSources([program = '', ...args]: readonly string[]): {
   words: string[];
   sources: SourceFiles;
+  /** False if the files only start the program, as `make` or a shell script may, so that its code is unknown. */
+  hasCode: boolean;
 } {
   const sources: SourceFiles = new Map();
-  const add = (found: SourceFiles): void => {
+  let hasCode = false;
+  const add = (found: SourceFiles, isLauncher = false): void => {
+    hasCode ||= !isLauncher && [...found.values()].some(isCodeFile);
     // Two arguments may name different files with the same base name.
     for (const [name, path] of found)
       sources.set((sources.get(name) ?? path) === path ? name : `${name} (${sources.size})`, path);
   };
   const interpreter = INTERPRETER.exec(basename(program))?.[1];
   const executable = interpreter === undefined ? locateExecutable(program) : undefined;
-  if (executable !== undefined) add(findSources(executable));
+  // A program on the PATH is more often a build tool than the node.
+  if (executable !== undefined) add(findSources(executable), !program.includes('/'));
+  if (/^(npm|yarn|pnpm)$/.test(interpreter ?? '')) add(findPackageScriptSources(args));
   const words = args.map((word, i) => {
     if (args[i - 1] === '-m' && /^(python|pypy|uv|env)$/.test(interpreter ?? '')) {
       add(findPythonModuleSources(word));
@@ -86,7 +94,40 @@ export function findProgramSources([program = '', ...args]: readonly string[]): 
   });
   // Users copy the command from messages, and many machines have no "python".
   const name = interpreter === 'python' ? 'python3' : (interpreter ?? basename(program));
-  return { words: [name, ...words], sources };
+  return { words: [name, ...words], sources, hasCode };
+}
+
+/** Returns the files that the package.json scripts among `args` name, and the scripts that those run in turn. */
+function findPackageScriptSources(args: readonly string[]): SourceFiles {
+  const scripts = readPackageScripts();
+  const words = new Set(args);
+  for (const word of words)
+    for (const name of [`pre${word}`, word])
+      for (const part of scripts.get(name)?.split(/[\s"';&|]+/) ?? []) words.add(part);
+  if (words.size === new Set(args).size) return new Map();
+  return findProgramSources(['env', 'package.json', ...words]).sources;
+}
+
+function readPackageScripts(): Map<string, string> {
+  try {
+    const scripts = Object.entries(JSON.parse(readFileSync('package.json', 'utf8')).scripts);
+    return new Map(scripts.map(([name, text]) => [name, String(text)]));
+  } catch {
+    // The package manager reports a missing or invalid file when the node starts.
+    return new Map();
+  }
+}
+
+/** Returns a warning for each command of which no code is compared between machines. */
+export function describeUncomparedPrograms(commands: readonly (readonly string[])[]): string[] {
+  return [...new Map(commands.map((command) => [command.join('\0'), command])).values()]
+    .map(findProgramSources)
+    .filter(({ hasCode }) => !hasCode)
+    .map(
+      ({ words }) =>
+        `Warning: the files that "${words.join(' ')}" runs were not compared between the machines, because the command does not name them. ` +
+        'Another machine may be testing another version. Name the program\'s file, as in "node node.mjs" or "./my-node".',
+    );
 }
 
 function locateExecutable(program: string): string | undefined {

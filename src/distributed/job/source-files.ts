@@ -79,6 +79,13 @@ function readScript(path: string): string {
   return SCRIPT_EXTENSION.test(path) || text.startsWith('#!') ? text : '';
 }
 
+/** Whether a file holds a program, as opposed to data or to a shell script, which only starts one. */
+export function isCodeFile(path: string): boolean {
+  if (/\.(pyz?|[cm]?[jt]s|go|rb|pl|php|lua|java|class|jar|dll|wasm)$/.test(path)) return true;
+  const isShellScript = extname(path) === '.sh' || /^#!.*\b(ba|da|k|z)?sh\b/.test(readScript(path));
+  return !isShellScript && (statSync(path).mode & 0o111) !== 0 && extname(path) === '';
+}
+
 const PYTHON_IMPORT = /(?:^|[;:])[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]*(\([^)]*\)|(?:\\\r?\n|[^\n#;])+)/gm;
 
 function findPythonImports(text: string, [name, path]: NamedFile, folders: readonly string[]): NamedFile[] {
