@@ -14,7 +14,7 @@ export const SLOW_TESTS = [
   'src/cli/main',
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
-  'src/distributed/{job/admit-job,queue/storage-limits}',
+  'src/distributed/job/admit-job',
   'src/explore/{explore,shrink/shrink}',
   'src/history/io/read',
   'src/hosts/{process/process-host,sim/lockstep/node}',

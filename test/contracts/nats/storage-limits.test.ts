@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCli } from '../../../test/support/cli/run-cli.js';
-import { testUnlessMissing } from '../../../test/support/external-programs.js';
-import { type JetStreamOptions, MISSING_NATS_SERVER, startJetStream } from '../../../test/support/nats/jetstream.js';
+import { runCli } from '../../support/cli/run-cli.js';
+import { testUnlessMissing } from '../../support/external-programs.js';
+import { type JetStreamOptions, MISSING_NATS_SERVER, startJetStream } from '../../support/nats/jetstream.js';
 
 const testWithServer = testUnlessMissing(MISSING_NATS_SERVER);
 const out = mkdtempSync(join(tmpdir(), 'touchstone-storage-test-'));
