@@ -38,6 +38,8 @@ export interface SeedFinding {
   position?: number;
   /** For a violated rule: true if its violation in that run only restates the effect of another one. */
   isConsequence?: boolean;
+  /** For a broken run: true if a node died before the first operation, which the tally also lists as a violation. */
+  diedAtStart?: boolean;
 }
 
 export const MAX_SEEDS_PER_FINDING = 3;
@@ -84,11 +86,13 @@ export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
-  if (broken !== undefined) setFinding(tally.broken, broken, finding(broken));
   for (const remark of verdict.remarks)
     for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
       setFinding(tally.warnings, key, finding(summary));
   if (log !== undefined) tally.covered = measureRunCoverage(log);
+  const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
+  if (broken !== undefined)
+    setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });
   return tally;
 }
 

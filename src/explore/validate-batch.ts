@@ -12,7 +12,7 @@ const TEXT = { type: 'string' };
 
 const FINDING = closedRecord(
   { runs: COUNT, seeds: { type: 'array', items: COUNT, minItems: 1 }, summary: TEXT },
-  { position: COUNT, isConsequence: { type: 'boolean' } },
+  { position: COUNT, isConsequence: { type: 'boolean' }, diedAtStart: { type: 'boolean' } },
 );
 
 const TALLY = closedRecord(

@@ -21,7 +21,7 @@ export const SCENARIO_INTERPRETERS =
  * events, which is part of the history's file format.
  */
 const WRITES_OWN_MESSAGES =
-  /^(?!checkers\/protocol\/(relay-errors|exit-summary)\.|src\/report\/benchmark\/statistics\.)(checkers|src\/(report|explore|app|run))\//;
+  /^(?!checkers\/protocol\/(relay-errors|exit-summary)\.|src\/report\/benchmark\/statistics\.|src\/cli\/maelstrom\/)(checkers|src\/(report|explore|app|api|cli|run))\//;
 
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
@@ -43,7 +43,7 @@ export const BANS: readonly Ban[] = [
   },
   {
     // The exceptions define a system, or offer Maelstrom's workloads by name.
-    files: /^(?!src\/(history\/traits\.|scenario\/system-file\/|cli\/(maelstrom\/|commands\/init\.)))(src|checkers)\//,
+    files: /^(?!src\/(history\/traits\.|scenario\/system-file\/|cli\/maelstrom\/))(src|checkers)\//,
     words: /\bspec\s*\??\.\s*(maelstrom|open)\b/,
     instead: 'a named trait from traitsOf(spec)',
   },

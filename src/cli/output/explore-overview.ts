@@ -61,9 +61,7 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
   }
 
   // A node that dies at its start both violates a rule and breaks the run. Such seeds are listed once, under the rule.
-  const startDeaths = Object.values(tally.broken).filter(({ summary }) =>
-    summary.includes('exited before replying to init'),
-  );
+  const startDeaths = Object.values(tally.broken).filter(({ diedAtStart }) => diedAtStart === true);
   const startDeathRuns = startDeaths.reduce((total, { runs }) => total + runs, 0);
   const listedAsDeaths = new Set(tally.rules[DIED_RULE]?.runs === startDeathRuns ? startDeaths : []);
   const groups = [

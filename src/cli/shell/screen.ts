@@ -1,5 +1,6 @@
 import { escapeTerminal } from '../../report/escape.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
+import { splitMessageLines } from '../../support/plain-text.js';
 import { type CliConsole, createProgressLine, layoutFor } from '../console.js';
 import type { LineReader } from './line-reader.js';
 
@@ -39,7 +40,7 @@ export function createScreen(console: CliConsole, stream: 'out' | 'err', input: 
     print: (...lines) => writeTo(stream, format(lines)),
     write: (text) => writeTo(stream, text),
     writeError: (text) => writeTo('err', text),
-    warn: (message) => writeTo('err', format(message.split('\n'))),
+    warn: (message) => writeTo('err', format(splitMessageLines(message))),
     showProgress(text) {
       if (task !== undefined && performance.now() - task.startedAt >= PROGRESS_DELAY_MS)
         progress.show(task.label, text);
