@@ -4,7 +4,6 @@ import { EXIT } from '../app/exit-code.js';
 import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { detectInvocation } from './invocation.js';
-import { refuseUnsupportedPlatform } from './platform.js';
 import { runCommandLine } from './program.js';
 
 // This module is the entry point of the CLI. It connects the commands to the process's streams, signals and exit code.
@@ -40,7 +39,7 @@ process.on('exit', reportEarlyExit);
 process.on('uncaughtException', (error) => exit(reportError(error)));
 process.on('unhandledRejection', (error) => exit(reportError(error)));
 
-const code = refuseUnsupportedPlatform(process.platform, console) ?? (await runCommandLine(args, console));
+const code = refuseUnsupportedPlatform() ?? (await runCommandLine(args, console));
 process.exitCode = code;
 // Writes to a pipe are asynchronous, and `process.exit` would discard them.
 for (const stream of [process.stdout, process.stderr]) await flush(stream);
@@ -96,4 +95,17 @@ function createWriter(stream: NodeJS.WriteStream, name: string): (text: string) 
   return (text) => {
     if (!closed) stream.write(text);
   };
+}
+
+/**
+ * Prints an error and returns an exit code on native Windows, and returns undefined elsewhere. The harness needs POSIX
+ * process groups and signals to pause, crash and clean up nodes. WSL reports its platform as `linux`.
+ */
+function refuseUnsupportedPlatform(): number | undefined {
+  if (process.platform !== 'win32') return undefined;
+  console.err(
+    'Touchstone does not run on native Windows, because it needs POSIX signals and process groups.\n' +
+      'Use WSL instead: run "wsl --install", then install Node.js and Touchstone inside it. Linux and macOS are also supported.\n',
+  );
+  return EXIT.badInput;
 }

@@ -1,14 +1,19 @@
+import { existsSync, statSync } from 'node:fs';
 import { EXIT } from '../../app/exit-code.js';
 import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
+import { isPipe, openLogSource, readLogHead } from '../../history/import/source.js';
+import { parseHistory, readHistoryFile } from '../../history/io/read.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { formatReshardPlan } from '../../reshard/format.js';
 import { planResharding } from '../../reshard/plan.js';
 import { DEFAULT_IMBALANCE, DEFAULT_RESHARD_WINDOW, maxClusterSize } from '../../reshard/problem.js';
 import { formatThousands } from '../../support/pluralize.js';
+import { readTextArgument } from '../assignment/read-text.js';
 import type { AddCommand } from '../command.js';
-import { DEFAULT_INPUT_ITEMS } from '../reshard/input-problem.js';
-import { readReshardProblem } from '../reshard/read-problem.js';
+import { problemOfHistory } from '../reshard/history-problem.js';
+import { DEFAULT_INPUT_ITEMS, problemOfInput } from '../reshard/input-problem.js';
+import type { LayoutFlags, ProblemOfFile } from '../reshard/problem-of-file.js';
 
 interface Flags {
   clusters?: string;
@@ -97,3 +102,21 @@ Examples:
 Each move is printed as (ACCOUNT, FROM, TO), where c1 is the first cluster. The command only plans: it moves nothing.
 Exit codes: 0 a plan was printed, even an empty one, 2 bad usage or input.
 `;
+
+/** A pipe is read into memory, and may be decoded as one string. */
+const MAX_PIPED_BYTES = 2 ** 28;
+
+/** Reads a history or an assignment input, depending on how the file starts. `-` is standard input. */
+function readReshardProblem(file: string, flags: LayoutFlags): ProblemOfFile {
+  if (file !== '-' && (!existsSync(file) || statSync(file).isDirectory()))
+    throw new UsageError(
+      `${file}: ${existsSync(file) ? 'this is a directory' : 'no such file'}. Pass the history.jsonl of a run, or an assignment input.`,
+    );
+  // A pipe can be read only once.
+  const piped = isPipe(file) ? openLogSource(file, () => MAX_PIPED_BYTES) : undefined;
+  const { name, bytes, size } = piped ?? readLogHead(file);
+  if (/^\s*\{/.test(bytes.toString('utf8', 0, Math.min(size, 256))))
+    return problemOfHistory(piped ? parseHistory(bytes.subarray(0, size), name) : readHistoryFile(file), name, flags);
+  const input = piped ? { file: name, text: bytes.toString('utf8', 0, size) } : readTextArgument('reshard', file);
+  return problemOfInput(input, flags);
+}
