@@ -1,4 +1,5 @@
 import type { CustomChecker } from '../../checkers/core/custom-checker.js';
+import type { OptionsAffecting } from '../app/options/option-table.js';
 import type { SystemOption } from './system-option.js';
 
 /** The global `AbortSignal`. Naming it directly would require the types of Node.js or of the DOM. */
@@ -17,7 +18,7 @@ export interface UserProgramOptions {
 }
 
 /** The options that say what a history must show in order to pass. */
-export interface VerdictOptions {
+export interface VerdictOptions extends Partial<Record<OptionsAffecting<'verdict'>, boolean | number | string>> {
   /** Do not return unknown for guarantees that cannot be checked without the nodes' local events. */
   blackBox?: boolean;
   /** The minimum fraction of operations that must succeed, from 0 to 1. */
@@ -38,7 +39,7 @@ export interface CommonOptions extends UserProgramOptions, VerdictOptions {
   nats?: string;
   /** The directory for histories, verdicts, node logs and shrunk scenarios. The default is `runs`. */
   out?: string;
-  /** Stops the work cleanly. The function then returns what it has found so far, which is never a pass. */
+  /** Stops the work cleanly. The function then returns what it has found so far, with `asExpected` false. */
   signal?: Signal;
   /** Receives status updates. */
   onProgress?(progress: Progress): void;

@@ -83,7 +83,7 @@ test('the Jest examples work in a plain project, and the failing one prints the 
   for (const name of names)
     renameSync(join(home, 'recorded', `${name}-seed-1`, 'history.jsonl'), join(home, 'histories', `${name}.jsonl`));
   const { code, err } = await shell(`node ${TOOLS}/jest/bin/jest.js --rootDir . --runInBand`);
-  expect([code, err]).toEqual([1, expect.stringContaining('Tests:       1 failed, 3 passed, 4 total')]);
+  expect([code, err]).toEqual([1, expect.stringContaining('Tests:       1 failed, 4 passed, 5 total')]);
   expect(err.replace(/^ {4}/gm, '')).toContain(page.find(({ info }) => info === 'text')!.text);
 });
 
@@ -115,6 +115,54 @@ test.each([{}, { legacyFakeTimers: true }, { doNotFake: ['setTimeout'] }])('brok
 }, 200_000);
 `;
 
+test('a Jest test explores and shrinks a buggy node, and runs conform and bench', async () => {
+  const source = readFileSync(join(home, 'node.mjs'), 'utf8');
+  const buggy = source.replace(' || !isFirstInQueue()', '');
+  expect(buggy).not.toBe(source);
+  writeFileSync(join(home, 'buggy.mjs'), buggy);
+  writeFileSync(join(home, 'explore.check.js'), EXPLORING);
+  const { code, err } = await shell(
+    `node ${TOOLS}/jest/bin/jest.js --rootDir . --runInBand --testMatch '**/explore.check.js'`,
+  );
+  expect([code, err]).toEqual([0, expect.stringContaining('Tests:       4 passed, 4 total')]);
+});
+
+const EXPLORING = `
+const { bench, conform, explore, run } = require('touchstone');
+const name = 'mutex-ledger/reference-contention';
+test('explore', async () => {
+  const { asExpected, violations, shrunk } = await explore(name, { node: 'node buggy.mjs', seeds: 3, firstSeed: 1, jobs: 1, shrink: true });
+  expect([asExpected, violations[0].rule]).toEqual([false, expect.stringMatching(/^mutual-exclusion/)]);
+  expect(shrunk).toMatchObject([{ rule: violations[0].rule, operations: 2 }]);
+  expect((await run(shrunk[0].path)).verdict).toBe('fail');
+  expect((await run(shrunk[0].path, { node: 'node node.mjs' })).verdict).toBe('pass');
+}, 200_000);
+test('conform', async () => {
+  const { asExpected, runs } = await conform('mutex-ledger', { node: 'node node.mjs', sim: true, first: 2, seeds: 1, jobs: 2 });
+  expect([asExpected, runs.length]).toEqual([true, 2]);
+}, 200_000);
+test('bench', async () => {
+  const { verdict, figures } = await bench('mutex-ledger', { sim: true, transactions: 20, warmup: 0 });
+  expect([verdict, figures.transactions]).toEqual(['pass', 20]);
+}, 200_000);
+test('a missing example', () =>
+  expect(run(name, { node: 'node examples/mutex-ledger/javascript/node.mjs' })).rejects.toThrow('node_modules/touchstone/examples/'));
+`;
+
+test.each([
+  [
+    'run mutex-ledger/reference-contention --node "python3 examples/mutex-ledger/python/node.py"',
+    'examples/mutex-ledger/python/node.py',
+  ],
+  ['check ./examples/maelstrom', 'examples/maelstrom'],
+])('%s points to the installed example', async (args, path) => {
+  const { code, err } = await shell(`npx touchstone ${args}`);
+  expect([code, err]).toEqual([
+    2,
+    expect.stringMatching(new RegExp(`^Hint: .*/node_modules/touchstone/${path}$`, 'm')),
+  ]);
+});
+
 test('the types work in ES modules and CommonJS, without the Node.js types', async () => {
   for (const file of ['use.mts', 'use.cts']) writeFileSync(join(home, file), USE);
   const flags = '--noEmit --strict --module nodenext --target es2022 --lib es2022 --skipLibCheck false';
@@ -128,6 +176,13 @@ const USE = `
 import { type Checker, check, historyOf, type Operation, type Result, run, testChecker, writeReport } from 'touchstone';
 import { type ClientOperation, createReplyParser, defineSystem, type NodeProgram, paxosBank, type System } from 'touchstone';
 import { toSatisfy } from 'touchstone/jest';
+import { bench, type ConformResult, conform, type ExploreOptions, explore } from 'touchstone';
+const search: ExploreOptions = { seeds: 10, shrink: true, onProgress: ({ text }) => text.length };
+void explore('scenario.yaml', search).then(({ shrunk }) => shrunk[0]?.path);
+const conforming: Promise<ConformResult> = conform('bank', { sim: true, failFast: true });
+void bench('bank', { duration: '5s' }).then(({ figures }) => figures?.latencyMs.p99);
+// @ts-expect-error explore always simulates, unless it gets a broker.
+explore('scenario.yaml', { sim: true });
 const ping: ClientOperation = {
   says: 'ping a node',
   arguments: { type: 'object' },

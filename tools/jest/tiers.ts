@@ -11,6 +11,7 @@ export const SLOW_TESTS = [
   'checkers/linearizability/{bank/open-bank,bank/partitions,registers/search}',
   'checkers/serializability/{known-order/check,unknown-order/strong/check,simulated-databases}',
   'src/**/{checker-files,execute-runs,merge-shards,overview,run-on-workers,stream-input}',
+  'src/api/call',
   'src/cli/main',
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
