@@ -14,7 +14,10 @@ export interface OptionValue<T> {
   mayHoldLogin?: boolean;
 }
 
-const TEXT: OptionValue<string> = { type: 'string', parse: (_, text: string) => text, schema: { type: 'string' } };
+/** A value that a job can carry. */
+type ValueWithSchema<T> = OptionValue<T> & { schema: object };
+
+const TEXT: ValueWithSchema<string> = { type: 'string', parse: (_, text: string) => text, schema: { type: 'string' } };
 
 /** The kinds of values that options take. */
 export const OPTION_VALUES = {
@@ -35,7 +38,7 @@ export const OPTION_VALUES = {
   transport: { type: 'string', parse: parseTransport },
 } satisfies Record<string, OptionValue<unknown>>;
 
-function integerFrom(minimum: number): OptionValue<number> {
+function integerFrom(minimum: number): ValueWithSchema<number> {
   return {
     type: 'number',
     parse: (flag, text: string) => parseIntegerFlag(flag, text, minimum),
