@@ -53,7 +53,8 @@ test('runs the remaining scenarios even if every worker exits, and with code 0',
     ...files,
     ...flags,
     '--checker',
-    writeFatalChecker('quitter', 'process.exit(0)'),
+    // In a checker, process.exit only throws.
+    writeFatalChecker('quitter', 'process.reallyExit(0)'),
   ]);
   expect([code, readVerdicts(csv)]).toEqual([4, ['fatal-1,broken', 'fatal-2,broken', 'c,pass']]);
 }, 60_000);
