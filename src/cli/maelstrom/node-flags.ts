@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { ID_PATTERN } from '../../history/event.js';
-import { findMissingScript, whyNotRunnable } from '../../hosts/process/executable-check.js';
+import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../hosts/process/executable-check.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import type { MaelstromFlags } from './test-flags.js';
 
@@ -52,7 +52,7 @@ export function parseBinFlag(bin: string | undefined, args: readonly string[]): 
   const why = whyNotRunnable(program);
   if (why !== undefined) {
     const hint = /\s/.test(bin) && !existsSync(bin) ? ' Pass the arguments of a program outside the quotes.' : '';
-    const isMissing = why.includes('not found on PATH');
+    const isMissing = why === NOT_ON_PATH;
     throw new UsageError(`--bin ${bin} ${isMissing ? 'is neither in this directory nor on PATH' : why}.${hint}`);
   }
   const script = findMissingScript([program, ...args]);

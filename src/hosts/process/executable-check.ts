@@ -9,7 +9,7 @@ export function whyNotRunnable(program: string, environment: NodeJS.ProcessEnv =
   if (program.includes('/')) return checkFile(program, environment);
   const problems = searchPathFolders(environment).map((folder) => checkFile(join(folder, program), environment));
   if (problems.includes(undefined)) return undefined;
-  return problems.find((why) => why !== MISSING) ?? 'was not found on PATH';
+  return problems.find((why) => why !== MISSING) ?? NOT_ON_PATH;
 }
 
 /** Returns the script argument of an interpreter command if that file does not exist: `nod.py` in `python3 nod.py`. */
@@ -23,6 +23,7 @@ export function searchPathFolders({ PATH = '/usr/bin:/bin' }: NodeJS.ProcessEnv)
   return PATH.split(delimiter).map((folder) => (folder === '' ? '.' : folder));
 }
 
+export const NOT_ON_PATH = 'was not found on PATH';
 const MISSING = 'does not exist';
 
 function checkFile(path: string, environment: NodeJS.ProcessEnv): string | undefined {
