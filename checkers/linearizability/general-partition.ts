@@ -2,6 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { type Diagnosis, type Explanation, failingStep, step } from '../core/findings.js';
+import { BudgetExhaustedError } from '../core/search-budget.js';
 import type { ViolationStep } from '../core/verdict.js';
 import { searchAnyModel } from './general/search.js';
 import { minimizeCounterexample } from './minimize.js';
@@ -32,7 +33,7 @@ function explainFailure<State, Op>(
   { model, tasks, explain, format, findSources }: ObjectPartition<State, Op>,
   failure: LinearizationFailure<State, Op>,
 ): Diagnosis {
-  const minimal = minimizeCounterexample(model, tasks, failure)
+  const minimal = minimizeInTime(model, tasks, failure)
     .filter((task) => task.operation !== failure.task.operation)
     .slice(-MAX_RELATED_OPERATIONS);
   // The counterexample fails from every state, so it need not contain the source of a state that the summary names.
@@ -42,6 +43,16 @@ function explainFailure<State, Op>(
   const [summary, ...own] = explain(failure);
   const isNew = ({ events }: ViolationStep) => !own.some((one) => one.events[0] === events[0]);
   return [summary, ...[...own, ...related.filter(isNew)].sort((a, b) => a.events.at(-1)! - b.events.at(-1)!)];
+}
+
+/** A slow model may run out of time, which must not cost the violation. */
+function minimizeInTime<State, Op>(...problem: Parameters<typeof minimizeCounterexample<State, Op>>): TimedOp<Op>[] {
+  try {
+    return minimizeCounterexample(...problem);
+  } catch (error) {
+    if (error instanceof BudgetExhaustedError) return [];
+    throw error;
+  }
 }
 
 const MAX_STATES_SHOWN = 4;

@@ -1,3 +1,4 @@
+import { BudgetExhaustedError } from '../core/search-budget.js';
 import type { PartitionResult, PartitionSearch, SearchPartition, SearchProgress } from './partition.js';
 import { findWitnessError } from './witness.js';
 
@@ -45,7 +46,7 @@ export function* searchInTurns(
     const unfinished: Contender[] = [];
     for (const contender of round) {
       suspendedBytes -= contender.bytes;
-      const outcome = takeTurn(contender, turnSteps);
+      const outcome = takeInterruptibleTurn(contender, turnSteps);
       if (outcome === undefined) {
         suspend(contender);
         unfinished.push(contender);
@@ -60,6 +61,17 @@ export function* searchInTurns(
     }
     if (unfinished.length === 0) return;
     round = unfinished;
+  }
+
+  /** A slow model checks the time limit itself, and throws. The violations that were already found must survive that. */
+  function takeInterruptibleTurn(contender: Contender, turnSteps: number): PartitionOutcome | undefined {
+    try {
+      return takeTurn(contender, turnSteps);
+    } catch (error) {
+      if (!(error instanceof BudgetExhaustedError)) throw error;
+      const why = `the search gave up on ${contender.partition.subject}: ${error.message}`;
+      return hasViolation ? { is: 'skipped' } : { is: 'undecided', reason: 'budget', why };
+    }
   }
 
   /** Returns undefined if the search needs another turn. */

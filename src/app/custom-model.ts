@@ -1,5 +1,6 @@
 import type { Checker, Findings, TimeBudget } from '../../checkers/core/checker.js';
 import { createFindings, uncheckedFindings, unsupportedFindings } from '../../checkers/core/findings.js';
+import { BudgetExhaustedError } from '../../checkers/core/search-budget.js';
 import { linearizability } from '../../checkers/linearizability/checker.js';
 import { explainWithStates, withGeneralSearch } from '../../checkers/linearizability/general-partition.js';
 import { checkPartitions } from '../../checkers/linearizability/report-partitions.js';
@@ -33,6 +34,8 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
       try {
         return withoutProcessExit(() => checkCustomModel(history, candidate as CustomModel, timeLimit));
       } catch (error) {
+        if (error instanceof BudgetExhaustedError)
+          return { ...uncheckedFindings(checker, 'budget', error.message), needs: {} };
         if (!(error instanceof BrokenModelError)) throw error;
         return uncheckedFindings(checker, 'broken-checker', `${label}: ${error.message}`);
       }
@@ -47,7 +50,11 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
       linearizability,
       'a custom model needs the path of a Jepsen-style log, or a list of operations',
     );
-  const { sequential, partitionOf } = guardModel(model);
+  // The search reads the clock only after many steps, and it cannot know how long a user's function takes.
+  const { sequential, partitionOf } = guardModel(model, () => {
+    if (timeLimit?.isOver())
+      throw new BudgetExhaustedError("the budget ran out during the calls of the model's functions");
+  });
   const tasksByKey = new Map<string, TimedOp<ModelCall>[]>();
   for (const task of log.calls.filter(({ outcome }) => outcome !== 'fail').map(toTask))
     getOrCreate(tasksByKey, partitionOf(task.op), () => []).push(task);

@@ -48,15 +48,20 @@ export class BrokenModelError extends Error {}
 /**
  * Adapts a user's model to the search. The search shares states between its branches, so a model that modified one
  * would silently get wrong verdicts. Every call is therefore checked. The functions throw BrokenModelError.
+ * `beforeCall` runs before each call that concerns an operation, and may throw to end the search.
  */
-export function guardModel(model: CustomModel) {
+export function guardModel(model: CustomModel, beforeCall: () => void = () => {}) {
   const initial = callModel('init()', () => model.init());
   if (initial === undefined) throw new BrokenModelError('init() returned undefined. Return a state, such as null');
   fingerprintResult('init()', initial);
-  const isRead = ({ input }: ModelCall) =>
-    callModel(`isRead(${fingerprintOf(input)})`, () => model.isRead?.(input) === true);
+
+  function isRead({ input }: ModelCall): boolean {
+    beforeCall();
+    return callModel(`isRead(${fingerprintOf(input)})`, () => model.isRead?.(input) === true);
+  }
 
   function step(state: unknown, call: ModelCall): unknown[] {
+    beforeCall();
     const { input, output } = call;
     const [before, argumentsBefore] = [fingerprintOf(state), JSON.stringify(call)];
     const name = () => `step(${abbreviateValue(before)}, ${fingerprintOf(input)}, ${fingerprintOf(output)})`;
@@ -82,6 +87,7 @@ export function guardModel(model: CustomModel) {
   /** Returns the key of the call's partition as text, or '' if the model has no partitions. */
   function partitionOf({ input }: ModelCall): string {
     if (model.partition === undefined) return '';
+    beforeCall();
     const name = () => `partition(${fingerprintOf(input)})`;
     const key = callModel(name, () => model.partition!(input));
     if (key === undefined) throw new BrokenModelError(`${name()} returned undefined. Return the key of the operation`);
