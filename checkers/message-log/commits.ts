@@ -1,7 +1,7 @@
 import { addIfAbsent } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../core/findings.js';
-import { firstEntryFrom, formatLogMessage, logCallStep, type ObservedLog, observationStep } from './logs.js';
-import type { LogOperations } from './operations.js';
+import { firstEntryAfter, formatLogMessage, logCallStep, type ObservedLog, observationStep } from './logs.js';
+import { type LogOffset, type LogOperations, maxLogOffset } from './operations.js';
 
 /**
  * Checks the listed committed offsets. The protocol leaves much open: they may be stale or go back, they may name the
@@ -13,15 +13,15 @@ export function checkCommittedOffsets(
   logs: ReadonlyMap<string, ObservedLog>,
   findings: FindingsBuilder,
 ): void {
-  const highestCommits = new Map<string, number>();
+  const highestCommits = new Map<string, LogOffset>();
   let next = 0;
   for (const listing of listings.toSorted((a, b) => a.end - b.end)) {
     for (; next < commits.length && commits[next].invoke < listing.end; next++)
       for (const [key, offset] of commits[next].offsets)
-        highestCommits.set(key, Math.max(offset, highestCommits.get(key) ?? offset));
+        highestCommits.set(key, maxLogOffset(offset, highestCommits.get(key)));
     for (const [key, listed] of listing.offsets) {
       const highest = highestCommits.get(key);
-      const missed = firstEntryFrom(logs.get(key), (highest ?? -Infinity) + 1);
+      const missed = firstEntryAfter(logs.get(key), highest ?? -Infinity);
       if (missed === undefined || missed.offset >= listed) continue;
       if (!addIfAbsent(findings.reportedKeys, `commit ${missed.offset} ${key}`)) continue;
       const committed = highest === undefined ? 'any offset' : `more than offset ${highest}`;

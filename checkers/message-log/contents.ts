@@ -10,7 +10,7 @@ import {
   observationStep,
   observationsOf,
 } from './logs.js';
-import type { LogOperations, LogSend } from './operations.js';
+import type { LogOffset, LogOperations, LogSend } from './operations.js';
 
 /** Checks that all replies describe one log per key, and that it holds only what was sent. */
 export function checkLogContents(
@@ -22,7 +22,7 @@ export function checkLogContents(
   const idOf = ({ key, message }: { key: string; message: ValueToken }) => `${message} ${key}`;
   const sendsByMessage = groupByKey(operations.sends, idOf);
   /** For each message: the first observation of each of its offsets. */
-  const places = new Map<string, Map<number, Observation>>();
+  const places = new Map<string, Map<LogOffset, Observation>>();
 
   for (const observation of observationsOf(operations)) {
     const { key, offset, message, call } = observation;
@@ -36,7 +36,7 @@ export function checkLogContents(
         observationStep(tokens, observation),
       ]);
 
-    const offsets = getOrCreate(places, id, () => new Map<number, Observation>());
+    const offsets = getOrCreate(places, id, () => new Map<LogOffset, Observation>());
     if (offsets.has(offset)) continue;
     offsets.set(offset, observation);
     const first = firstEntryFrom(logs.get(key), offset)!;

@@ -1,6 +1,8 @@
 import { harnessOf } from '../../src/history/event.js';
 import type { Header } from '../../src/history/header.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
+import { sum } from '../../src/support/numbers.js';
+import { pluralize } from '../../src/support/pluralize.js';
 import type { FindingsBuilder } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import {
@@ -11,7 +13,7 @@ import {
   type ObservedLog,
   observationStep,
 } from './logs.js';
-import type { LogCall, LogOperations } from './operations.js';
+import { type LogCall, type LogOffset, type LogOperations, maxLogOffset } from './operations.js';
 
 /**
  * Checks that every message can be polled in the end. A poll may be stale and may leave keys out, so only a final poll
@@ -44,7 +46,18 @@ export function checkFinalPolls(
       ]);
     }
   }
-  const gap = isViolated ? undefined : (findUnpolledMessage(logs) ?? findUnreadNode(operations, history.header));
+  if (isViolated) return;
+  const [unlogged] = operations.unloggedFinalPolls;
+  // The log lacks the results by its format, so that no run of the test could show more.
+  if (unlogged !== undefined && polls.every(({ invoke }) => invoke < unlogged.invoke)) {
+    const count = sum([...logs.values()].map(({ entries, polledOffsets }) => entries.length - polledOffsets.size));
+    if (count > 0)
+      findings.warn(
+        `${pluralize(count, 'acknowledged message was', 'acknowledged messages were')} never polled, but the log omits the results of the final polls`,
+      );
+    return;
+  }
+  const gap = findUnpolledMessage(logs) ?? findUnreadNode(operations, history.header);
   if (gap !== undefined) findings.unjudged('unseen', 'ambiguous', gap);
 }
 
@@ -65,11 +78,11 @@ function findUnreadNode(
   const polledNodes = (calls: readonly LogCall[]) =>
     new Set(calls.filter(({ client }) => client === harness).map(({ node }) => node));
   const [refusing, others] = [polledNodes(failedPolls), polledNodes([...polls, ...indefinitePolls])];
-  const reached = new Map<string | undefined, Map<string, number>>();
+  const reached = new Map<string | undefined, Map<string, LogOffset>>();
   for (const { client, node, entries } of polls) {
     if (client !== harness) continue;
-    const ofNode = getOrCreate(reached, node, () => new Map<string, number>());
-    for (const [key, pairs] of entries) ofNode.set(key, Math.max(pairs.at(-1)![0], ofNode.get(key) ?? -Infinity));
+    const ofNode = getOrCreate(reached, node, () => new Map<string, LogOffset>());
+    for (const [key, pairs] of entries) ofNode.set(key, maxLogOffset(pairs.at(-1)![0], ofNode.get(key)));
   }
   for (const node of header.nodes) {
     // In some designs only the leader serves polls.

@@ -2,12 +2,12 @@ import { formatToken, type TokenTable, type ValueToken } from '../../src/history
 import { getOrCreate } from '../../src/support/collections.js';
 import { step } from '../core/findings.js';
 import type { ViolationStep } from '../core/verdict.js';
-import type { LogCall, LogOperations } from './operations.js';
+import type { LogCall, LogOffset, LogOperations } from './operations.js';
 
 /** One reply's statement that a log has a message at an offset. */
 export interface Observation {
   key: string;
-  offset: number;
+  offset: LogOffset;
   message: ValueToken;
   by: 'send' | 'poll';
   call: LogCall;
@@ -17,7 +17,7 @@ export interface Observation {
 export interface ObservedLog {
   /** The first observation of each offset that is known to hold a message, in the order of the offsets. */
   entries: Observation[];
-  polledOffsets: Set<number>;
+  polledOffsets: Set<LogOffset>;
 }
 
 /** Yields the observations of all acknowledged sends, and then those of all polls. */
@@ -32,26 +32,38 @@ export function* observationsOf({ sends, polls }: LogOperations): Generator<Obse
 
 export function collectLogs(operations: LogOperations): Map<string, ObservedLog> {
   const logs = new Map<string, ObservedLog>();
-  const knownOffsets = new Map<string, Set<number>>();
+  const knownOffsets = new Map<string, Set<LogOffset>>();
   for (const observation of observationsOf(operations)) {
     const { key, offset, by } = observation;
-    const log = getOrCreate(logs, key, () => ({ entries: [], polledOffsets: new Set<number>() }));
-    const known = getOrCreate(knownOffsets, key, () => new Set<number>());
+    const log = getOrCreate(logs, key, () => ({ entries: [], polledOffsets: new Set<LogOffset>() }));
+    const known = getOrCreate(knownOffsets, key, () => new Set<LogOffset>());
     if (!known.has(offset)) log.entries.push(observation);
     known.add(offset);
     if (by === 'poll') log.polledOffsets.add(offset);
   }
-  for (const { entries } of logs.values()) entries.sort((a, b) => a.offset - b.offset);
+  for (const { entries } of logs.values()) entries.sort((a, b) => (a.offset < b.offset ? -1 : 1));
   return logs;
 }
 
-/** Returns the entry with the lowest offset that is at least `from`. Offsets are sparse, so this is a binary search. */
-export function firstEntryFrom(log: ObservedLog | undefined, from: number): Observation | undefined {
+/** Returns the entry with the lowest offset that is at least `from`. */
+export function firstEntryFrom(log: ObservedLog | undefined, from: LogOffset): Observation | undefined {
+  return findFirstEntry(log, (offset) => offset >= from);
+}
+
+export function firstEntryAfter(log: ObservedLog | undefined, previous: LogOffset): Observation | undefined {
+  return findFirstEntry(log, (offset) => offset > previous);
+}
+
+/** Offsets are sparse, so this is a binary search. */
+function findFirstEntry(
+  log: ObservedLog | undefined,
+  isReached: (offset: LogOffset) => boolean,
+): Observation | undefined {
   const entries = log?.entries ?? [];
   let [low, high] = [0, entries.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (entries[middle].offset < from) low = middle + 1;
+    if (!isReached(entries[middle].offset)) low = middle + 1;
     else high = middle;
   }
   return entries[low];

@@ -1,8 +1,16 @@
 import type { History } from '../../src/history/history.js';
+import { parseExactInteger } from '../../src/history/json/exact-json.js';
 import { createTokenTable, type TokenTable, type ValueToken } from '../../src/history/transactions/tokens.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from '../analysis/operations.js';
 import { tokenOfJson } from '../analysis/workloads/recorded.js';
+
+/** An offset is a bigint only if it is beyond 2^53, so that equal offsets are identical. */
+export type LogOffset = number | bigint;
+
+export function maxLogOffset(a: LogOffset, b: LogOffset = a): LogOffset {
+  return a > b ? a : b;
+}
 
 /** The client of an operation, the node that it contacted if that is known, and its events. `end` may be -1. */
 export interface LogCall {
@@ -18,21 +26,21 @@ export interface LogSend extends LogCall {
   message: ValueToken;
   hasFailed: boolean;
   /** Present if the send was acknowledged. */
-  offset: number | undefined;
+  offset: LogOffset | undefined;
 }
 
 /** A successful poll. */
 export interface LogPoll extends LogCall {
   /** The requested offset of each key. A key is absent if it was not requested, or if the offset is unknown. */
-  from: ReadonlyMap<string, number>;
-  entries: ReadonlyMap<string, readonly (readonly [offset: number, message: ValueToken])[]>;
+  from: ReadonlyMap<string, LogOffset>;
+  entries: ReadonlyMap<string, readonly (readonly [offset: LogOffset, message: ValueToken])[]>;
   /** Whether the test had waited for the node to catch up before it made this poll. */
   isFinal: boolean;
 }
 
 /** A request that may have committed offsets, or a reply that listed them. */
 export interface OffsetsCall extends LogCall {
-  offsets: ReadonlyMap<string, number>;
+  offsets: ReadonlyMap<string, LogOffset>;
 }
 
 /** The operations of a message log. Each list is in the order of the invokes. */
@@ -43,6 +51,8 @@ export interface LogOperations {
   /** The polls that got a definite error, and those whose outcome is unknown. */
   failedPolls: LogCall[];
   indefinitePolls: LogCall[];
+  /** The successful final polls whose results an imported log does not contain. */
+  unloggedFinalPolls: LogCall[];
   commits: OffsetsCall[];
   listings: OffsetsCall[];
   /** Describes the first operation that could not be read. */
@@ -69,6 +79,7 @@ export function readLogOperations(history: History): LogOperations {
     polls: [],
     failedPolls: [],
     indefinitePolls: [],
+    unloggedFinalPolls: [],
     commits: [],
     listings: [],
   };
@@ -81,7 +92,7 @@ export function readLogOperations(history: History): LogOperations {
     const isOk = operations.ending[index] === ENDED_OK;
     const hasFailed = operations.ending[index] === ENDED_FAIL;
     if (request.do === 'send') {
-      const offset = isOffset(result.offset) ? result.offset : undefined;
+      const offset = parseExactInteger(result.offset);
       const message = tokenOfJson(tokens, request.msg);
       log.sends.push({ ...call, session, key: String(request.key), message, hasFailed, offset });
       return !isOk || offset !== undefined;
@@ -98,6 +109,10 @@ export function readLogOperations(history: History): LogOperations {
       // The consumer may have received messages and committed them.
       const keys = hasFailed || 'offsets' in request ? [] : (assignedKeys.get(session) ?? []);
       log.commits.push({ ...call, offsets: new Map(keys.map((key) => [key, Infinity])) });
+      return true;
+    }
+    if (result.unlogged === true && history.header.host === 'import') {
+      if (request.final === true) log.unloggedFinalPolls.push(call);
       return true;
     }
     const from = parseOffsets(request.offsets ?? result.offsets);
@@ -124,7 +139,7 @@ function addOffsets(calls: OffsetsCall[], call: LogCall, value: unknown): boolea
   return offsets !== undefined;
 }
 
-const isOffset = (value: unknown): value is number => Number.isSafeInteger(value);
+const isOffset = (value: unknown): boolean => parseExactInteger(value) !== undefined;
 
 /** Returns the fields of an object that are not null. Nodes write null, `[]` or `{}` for nothing. */
 function fieldsOf(value: unknown): [string, unknown][] | undefined {
@@ -133,20 +148,24 @@ function fieldsOf(value: unknown): [string, unknown][] | undefined {
   return Object.entries(value).filter(([, field]) => field !== null);
 }
 
-function parseOffsets(value: unknown): Map<string, number> | undefined {
+function parseOffsets(value: unknown): Map<string, LogOffset> | undefined {
   const fields = fieldsOf(value);
-  return fields?.every(([, offset]) => isOffset(offset)) ? new Map(fields as [string, number][]) : undefined;
+  if (!fields?.every(([, offset]) => isOffset(offset))) return undefined;
+  return new Map(fields.map(([key, offset]) => [key, parseExactInteger(offset)!]));
 }
 
 /** Leaves out the keys without entries. */
 function parseEntries(tokens: TokenTable, value: unknown): LogPoll['entries'] | undefined {
   const fields = fieldsOf(value);
   if (fields === undefined) return undefined;
-  const entries = new Map<string, [number, ValueToken][]>();
+  const entries = new Map<string, [LogOffset, ValueToken][]>();
   for (const [key, pairs] of fields) {
     if (!Array.isArray(pairs) || !pairs.every((pair) => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0])))
       return undefined;
-    const parsed = pairs.map(([offset, message]): [number, ValueToken] => [offset, tokenOfJson(tokens, message)]);
+    const parsed = pairs.map(([offset, message]): [LogOffset, ValueToken] => [
+      parseExactInteger(offset)!,
+      tokenOfJson(tokens, message),
+    ]);
     if (parsed.length > 0) entries.set(key, parsed);
   }
   return entries;

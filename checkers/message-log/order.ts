@@ -1,7 +1,14 @@
 import { addIfAbsent } from '../../src/support/collections.js';
 import type { FindingsBuilder } from '../core/findings.js';
-import { firstEntryFrom, formatLogMessage, logCallStep, type ObservedLog, observationStep } from './logs.js';
-import type { LogOperations, LogSend } from './operations.js';
+import {
+  firstEntryAfter,
+  firstEntryFrom,
+  formatLogMessage,
+  logCallStep,
+  type ObservedLog,
+  observationStep,
+} from './logs.js';
+import type { LogOffset, LogOperations, LogSend } from './operations.js';
 
 /** Checks that each session's sends to a key get increasing offsets. Equal ones are `inconsistent-offsets`. */
 export function checkSendOrder({ sends, tokens }: LogOperations, findings: FindingsBuilder): void {
@@ -48,7 +55,7 @@ export function checkPollOrder(
         continue;
       }
       for (const [index, offset] of offsets.entries()) {
-        const expected = firstEntryFrom(log, index === 0 ? (from ?? offset) : offsets[index - 1] + 1)!;
+        const expected = index === 0 ? firstEntryFrom(log, from ?? offset)! : firstEntryAfter(log, offsets[index - 1])!;
         if (expected.offset === offset || !addIfAbsent(findings.reportedKeys, `skip ${expected.offset} ${key}`))
           continue;
         const isLost = !log.polledOffsets.has(expected.offset);
@@ -68,6 +75,6 @@ export function checkPollOrder(
   }
 }
 
-function formatOffsetAt(offsets: readonly number[], index: number): string {
+function formatOffsetAt(offsets: readonly LogOffset[], index: number): string {
   return `offset ${offsets[index]} ${index === 0 ? 'first' : `right after offset ${offsets[index - 1]}`}`;
 }

@@ -18,6 +18,14 @@ function wrapLargeInteger(token: string): string {
   return LONG_INTEGER.test(token) && !Number.isSafeInteger(Number(token)) ? `{"$integer":"${token}"}` : token;
 }
 
+/** Returns the integer that a parsed value stands for, as a bigint only if it is beyond 2^53. */
+export function parseExactInteger(value: unknown): number | bigint | undefined {
+  if (Number.isSafeInteger(value)) return value as number;
+  const digits = (value as { $integer?: unknown } | null | undefined)?.$integer;
+  if (typeof digits !== 'string' || !LONG_INTEGER.test(digits)) return undefined;
+  return Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
+}
+
 /** Restores the large integers in a serialized value, so that a message shows what the node sent. */
 export function unwrapLargeIntegers(text: string): string {
   return text.replace(/\{"\$integer":"(-?\d+)"\}/g, '$1');

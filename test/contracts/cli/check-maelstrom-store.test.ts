@@ -158,7 +158,7 @@ const READ_ALL = [rewind(5), poll('[0 1] [1 2] [2 3]', 5)];
 
 test.each<[string, Entry[], string]>([
   ['a skip between two polls', [assign(), poll('[0 1]'), poll('[2 3]'), ...READ_ALL], 'fail poll-skip'],
-  ['a skip across an assignment', [assign(), poll('[0 1]'), assign(), poll('[2 3]'), ...READ_ALL], 'pass'],
+  ['a skip across an assignment', [assign(), poll('[0 1]'), assign(), poll('[2 3]'), ...READ_ALL], 'fail poll-skip'],
   ['a repeated message', [assign(), poll('[0 1]'), poll('[0 1]'), ...READ_ALL], 'fail nonmonotonic-poll'],
   ['a repeat after a crash', [assign(), poll('[0 1]'), crash(1), poll('[0 1]'), ...READ_ALL], 'pass'],
   [

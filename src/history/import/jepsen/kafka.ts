@@ -1,4 +1,5 @@
 import type { History } from '../../history.js';
+import { parseExactInteger, parseExactJson } from '../../json/exact-json.js';
 import { LogFormatError } from '../log-format-error.js';
 import type { LogSource } from '../source.js';
 import { type PlainOperation, readTranslatedLog } from './translated.js';
@@ -9,7 +10,7 @@ type Fields = Record<string, unknown>;
 /** What the log shows of a client's state. It does not record which offsets a poll requested. */
 interface Consumer {
   /** The next offset to request, for the keys for which it is known. */
-  positions: Map<string, number>;
+  positions: Map<string, bigint>;
   /** Whether the client was told to read all keys from the beginning, which starts the final polls. */
   isRewound: boolean;
   /** The `:time` at which it was last assigned keys or received a message. */
@@ -35,13 +36,19 @@ export function readJepsenKafka(source: LogSource, isJson: boolean): History {
     if (invoke.f === 'send') {
       const [, key, msg] = onlyStepOf(invoke, 'send', at);
       const placed = ok && onlyStepOf(ok, 'send', at)[2];
-      return { request: { do: 'send', key, msg }, result: { offset: Array.isArray(placed) ? placed[0] : null } };
+      return {
+        request: { do: 'send', key, msg },
+        result: { offset: Array.isArray(placed) ? exactInteger(placed[0]) : null },
+      };
     }
     if (invoke.f === 'assign') {
       const keys = Array.isArray(invoke.value) ? invoke.value.map(String) : [];
       const isRewound = ok !== undefined && invoke['seek-to-beginning?'] === true;
-      // After any other assignment, the client may go on at a committed offset, which the log does not record.
-      const positions = new Map(isRewound ? keys.map((key) => [key, 0]) : []);
+      // Maelstrom's client keeps its position in a key that stays assigned. In a new key it starts at the committed
+      // offset, which the log does not record.
+      const kept = [...(consumers.get(session)?.positions ?? [])].filter(([key]) => keys.includes(key));
+      const mayHaveRewound = invoke['seek-to-beginning?'] === true;
+      const positions = new Map(isRewound ? keys.map((key) => [key, 0n]) : mayHaveRewound ? [] : kept);
       consumers.set(session, { positions, isRewound, lastProgress: invoke.time });
       return { request: { do: 'assign', keys } };
     }
@@ -66,12 +73,19 @@ function translatePoll(consumer: Consumer, { at, invoke, ok }: PlainOperation): 
     positions.clear();
     return { request };
   }
-  const msgs = onlyStepOf(ok, 'poll', at)[1] ?? null;
-  const offsets = Object.fromEntries(positions);
-  for (const [key, pairs] of Object.entries(typeof msgs === 'object' ? (msgs ?? {}) : {})) {
+  const [, result] = onlyStepOf(ok, 'poll', at);
+  if (result === undefined) {
+    // The completion only repeats the request, so the log does not show what the client received.
+    positions.clear();
+    return { request: { ...request, ...(consumer.isRewound && { final: true }) }, result: { unlogged: true } };
+  }
+  const offsets = Object.fromEntries([...positions].map(([key, offset]) => [key, parseExactJson(String(offset))]));
+  const msgs = withExactOffsets(result);
+  for (const [key, pairs] of Object.entries(typeof result === 'object' ? (result ?? {}) : {})) {
     for (const pair of Array.isArray(pairs) ? pairs : []) {
-      if (!Number.isSafeInteger(pair?.[0])) continue;
-      positions.set(key, Math.max(pair[0] + 1, positions.get(key) ?? 0));
+      const offset = parseExactInteger(exactInteger(pair?.[0]));
+      if (offset === undefined) continue;
+      if (offset >= (positions.get(key) ?? 0)) positions.set(key, BigInt(offset) + 1n);
       consumer.lastProgress = ok.time;
     }
   }
@@ -82,6 +96,21 @@ function translatePoll(consumer: Consumer, { at, invoke, ok }: PlainOperation): 
   if (isFinal) request.final = true;
   consumer.finalPoll = isFinal ? request : undefined;
   return { request, result: { offsets, msgs } };
+}
+
+/** EDN values keep an integer beyond 2^53 as text. Returns it in the form that a recorded run has. */
+function exactInteger(value: unknown): unknown {
+  const digits = typeof value === 'string' ? /^(-?[1-9]\d{15,})N?$/.exec(value)?.[1] : undefined;
+  return digits === undefined ? value : parseExactJson(digits);
+}
+
+/** Anything that is not a map of [offset message] pairs is left as it is, for the checker to report. */
+function withExactOffsets(msgs: unknown): unknown {
+  if (typeof msgs !== 'object' || msgs === null || Array.isArray(msgs)) return msgs;
+  const convert = (pair: unknown) => (Array.isArray(pair) ? [exactInteger(pair[0]), ...pair.slice(1)] : pair);
+  return Object.fromEntries(
+    Object.entries(msgs).map(([key, pairs]) => [key, Array.isArray(pairs) ? pairs.map(convert) : pairs]),
+  );
 }
 
 /** Returns the one micro-operation in the value of an operation map. Throws LogFormatError. */
