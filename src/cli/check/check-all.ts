@@ -1,10 +1,13 @@
 import type { CheckSelection } from '../../app/check-selection.js';
+import { EXIT } from '../../app/exit-code.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { ensureFileWritable } from '../../app/reports/output-paths.js';
 import { buildUnreadableReport } from '../../app/reports/unreadable-report.js';
 import { UsageError } from '../../app/usage-error.js';
 import { userErrorMessage } from '../../app/user-errors.js';
 import type { History } from '../../history/history.js';
+import { AbortedRunError } from '../../history/import/store.js';
+import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
@@ -30,6 +33,7 @@ export function checkAllInputs(
   const inputs = resolveCheckInputs(files, options);
   const reports = openReports(options, console);
   ensureFileWritable('--certificate', options.certificate);
+  let hasAbortedRun = false;
   for (const [index, input] of inputs.entries()) {
     const { name, again } = input;
     try {
@@ -43,10 +47,21 @@ export function checkAllInputs(
       // Without a row for this input, the report files would show only the inputs that could be read.
       const why = userErrorMessage(error) ?? `internal error: ${String(error)}`;
       const report = buildUnreadableReport(name, why, { program: console.program, again });
-      reports.add(report, undefined, code);
+      hasAbortedRun ||= error instanceof AbortedRunError;
+      reports.add(report, undefined, error instanceof AbortedRunError ? EXIT.undecided : code);
     }
   }
-  return reports.finish();
+  if (inputs.length > 1) reports.print(`\n${formatTotal(reports.reports)}\n`);
+  const code = reports.finish();
+  // Old stores often hold an aborted run. It is an error, but it must not hide a violation in another run.
+  return hasAbortedRun && code === EXIT.undecided ? EXIT.badInput : code;
+}
+
+function formatTotal(reports: readonly Report[]): string {
+  const count = (...kinds: string[]) => reports.filter((one) => kinds.includes(deriveReportOutcome(one).kind)).length;
+  const others = Object.entries({ unknown: count('unknown', 'broken'), unreadable: count('unreadable') });
+  const rest = others.map(([name, n]) => (n === 0 ? '' : `, ${n} ${name}`)).join('');
+  return `${reports.length} logs: ${count('pass')} passed, ${count('fail', 'missed')} failed${rest}`;
 }
 
 /**

@@ -192,7 +192,7 @@ describe('store folders', () => {
     writeLog('crashed/1/history.edn', write('1') + read('1'));
     writeLog('crashed/2/jepsen.log', '2024-01-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test\n');
     const { code, err } = await runCli(['check', join(folder, 'crashed')]);
-    expect(err).toContain("2/jepsen.log: unsupported format: Jepsen's full log");
+    expect(err).toContain('2: this run has no history');
     expect(code).toBe(REFUSED);
   });
 
