@@ -107,7 +107,10 @@ function checkObjectLog(history: History, log: ObjectLog, timeLimit?: TimeBudget
   const witnesses = checkPartitions(partition(history, log), findings, timeLimit);
   const operations = log.end.reduce((count, end) => count + Number(end >= 0), 0);
   // An object that the zone test has decided has no partition, and so no witness.
-  const certificate = witnesses?.length === log.keys.length ? certifyLinearization(log.kind, witnesses) : undefined;
+  const isComplete = witnesses?.length === log.keys.length;
+  // A certificate names operations by their invocations, which the dequeues of a drain share.
+  const hasDrains = log.kind === 'queue' && log.invoke.some((event, index) => event === log.invoke[index - 1]);
+  const certificate = isComplete && !hasDrains ? certifyLinearization(log.kind, witnesses) : undefined;
   return findings.done({ operations, objects: log.keys.length }, certificate);
 }
 

@@ -6,8 +6,7 @@ import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
 import { recordedCheckersOf } from '../run/recorded-system.js';
 import type { System } from '../system-api/system.js';
-import { eventualSetCheckOf } from './eventual-consistency.js';
-import { findNamedModel, MODEL_NAMES, UNSUPPORTED_MODELS } from './model-names.js';
+import { findNamedModel, MODEL_NAMES, type NamedModel, UNSUPPORTED_MODELS } from './model-names.js';
 import { ensureSystemOfHistory } from './system-argument.js';
 import { UsageError, unknownValueError } from './usage-error.js';
 
@@ -63,17 +62,20 @@ function selectRequests(
     const selected = new Set([
       ...(checkers ?? []),
       ...(level === undefined ? [] : [LEVEL_CHECKER]),
-      ...(named === undefined ? [] : [named.checker]),
+      ...(named === undefined ? [] : checkersOfModel(named, history)),
     ]);
     return [...selected].map((checker) =>
       createCheckerRequest(checker, typeof checker === 'string' ? optionsOf(checker) : {}),
     );
   }
-  const eventualSet = eventualSetCheckOf(history);
-  if (eventualSet !== undefined) return [eventualSet];
   if (header.checks.length > 0) return header.host === 'import' ? header.checks.map(withDefaultLevel) : header.checks;
   const byDefault = header.spec.checks.length > 0 ? header.spec.checks : Object.keys(CHECKERS);
   return byDefault.map((name) => ({ name, options: optionsOf(name), named: false }));
+}
+
+/** A bank's model includes its totals, as it does when no model is named. */
+function checkersOfModel({ checker, workload }: NamedModel, history: History): string[] {
+  return workload === 'bank' && isJepsenBankLog(history) ? history.header.checks.map(({ name }) => name) : [checker];
 }
 
 /** Throws UsageError if the level or model is unknown, or if the model takes no level. */

@@ -12,7 +12,6 @@ import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
-import { adviseOnStaleReads } from './eventual-consistency.js';
 import { checkRecordedExpectations, completedScenarioOf, earlyStopReason } from './recorded-expectations.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
@@ -65,7 +64,7 @@ export function buildHistoryReport(
   const { verdict, because, notExercised, remarks, onTrust } = downgradeIfStopped(incomplete, overall, history);
   const completed = minOk === undefined ? undefined : completedScenarioOf(history, file, system);
   const unmet = [...recorded.unmet, ...checkMinOk(history, minOk, completed)];
-  const advice = isFullCheck ? adviseOnStaleReads(history, checks) : [];
+  const advice = isFullCheck ? adviseOnStaleCounter(checks) : [];
   const statistics = reportedStatisticsOf(history);
   const ruledOut = describeRuledOutLevels(checks);
   return {
@@ -91,6 +90,13 @@ export function buildHistoryReport(
     program,
     again: ['check', file],
   };
+}
+
+/** Returns advice if the default check fails a counter only because of stale reads. */
+function adviseOnStaleCounter(checks: readonly Verdict[]): string[] {
+  const failed = checks.find(({ verdict }) => verdict === 'fail');
+  const isStale = failed?.checker === 'counter' && failed.violations.every(({ rule }) => rule === 'stale-read');
+  return isStale ? ['if the counter is only eventually consistent, pass --model pn-counter to allow stale reads'] : [];
 }
 
 /** Adds the warnings from importing a log to every verdict. */

@@ -5,29 +5,37 @@ import type { CheckRequest } from '../history/header.js';
 export interface NamedModel {
   checker: string;
   options: CheckRequest['options'];
-  /** The key in `JEPSEN_WORKLOADS` of the importer to use. By default it is detected from the log. */
-  workload?: string;
+  /** The key in `JEPSEN_WORKLOADS` of the logs that the model is for. It decides if a log fits several workloads. */
+  workload: string;
 }
 
-const linearizable = (model: string): NamedModel => ({ checker: 'linearizability', options: { model } });
-const isolated = (level: string): NamedModel => ({ checker: 'serializability', options: { level } });
+const linearizable = (model: string): NamedModel => ({
+  checker: 'linearizability',
+  options: { model },
+  workload: model,
+});
+const isolated = (workload: string, level: string): NamedModel => ({
+  checker: 'serializability',
+  options: { level },
+  workload,
+});
 const checkedBy = (checker: string, consistency?: string): NamedModel => ({
   checker,
   options: consistency === undefined ? {} : { consistency },
+  workload: checker,
 });
 
 /** Every accepted model name: Touchstone's own, then those of other tools. */
 export const MODEL_NAMES: Readonly<Record<string, NamedModel>> = {
   ...Object.fromEntries(Object.keys(OBJECT_MODELS).map((model) => [model, linearizable(model)])),
-  'multi-register': { ...linearizable('multi-register'), workload: 'multi-register' },
   // Knossos and Porcupine
   'cas-register': linearizable('register'),
   'fifo-queue': linearizable('queue'),
   kv: linearizable('map'),
   // elle-cli, whose default level is strict-serializable
-  'list-append': isolated('strict-serializable'),
-  'rw-register': isolated('strict-serializable'),
-  'long-fork': isolated('snapshot-isolation'),
+  'list-append': isolated('list-append', 'strict-serializable'),
+  'rw-register': isolated('rw-register', 'strict-serializable'),
+  'long-fork': isolated('rw-register', 'snapshot-isolation'),
   set: checkedBy('set'),
   'set-full': checkedBy('set'),
   'set-full-linearizable': checkedBy('set', 'strong'),
@@ -39,10 +47,10 @@ export const MODEL_NAMES: Readonly<Record<string, NamedModel>> = {
   'pn-counter': checkedBy('counter', 'eventual'),
   'unique-ids': checkedBy('unique-ids'),
   echo: checkedBy('echo'),
-  kafka: checkedBy('message-log'),
+  kafka: { ...checkedBy('message-log'), workload: 'kafka' },
   'lin-kv': linearizable('register'),
-  'txn-list-append': isolated('strict-serializable'),
-  'txn-rw-register': isolated('strict-serializable'),
+  'txn-list-append': isolated('list-append', 'strict-serializable'),
+  'txn-rw-register': isolated('rw-register', 'strict-serializable'),
 };
 
 /** Models of other tools that Touchstone has no checker for. */

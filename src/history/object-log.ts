@@ -58,7 +58,7 @@ export interface ObjectLog extends Interpretation<ObjectLog> {
   operation: Uint8Array;
   /** The value that was read, written or expected. NaN means absent, so a delete is a write of NaN. */
   value: Float64Array;
-  /** The value that a `cas` writes. */
+  /** The value that a `cas` writes. For a dequeue that is part of a drain: its position in the result, if that is ordered. */
   newValue: Float64Array;
   /** The event indexes of the invoke and the completion. `end` is -1 if the outcome is unknown. */
   invoke: Int32Array;

@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../src/support/collections.js';
 import { firstAbove } from '../../../src/support/numbers.js';
 import type { TimedOp } from '../search.js';
 import type { QueueOp } from './model.js';
@@ -23,7 +24,7 @@ export function decideDistinctQueue(
   const { stays, empties } = paired;
   const acknowledged = stays.filter(({ enqueue }) => enqueue.end < Infinity);
   acknowledged.sort((a, b) => a.enqueue.end - b.enqueue.end);
-  const overtaking = findOvertaking(stays, acknowledged);
+  const overtaking = findOvertaking(stays, acknowledged) ?? findOvertakingInDrain(stays, tasks);
   if (overtaking !== undefined) return overtaking;
 
   const periods = findOccupiedPeriods(acknowledged);
@@ -55,6 +56,23 @@ function findOvertaking(stays: readonly Stay[], acknowledged: readonly Stay[]): 
     for (; next < acknowledged.length && acknowledged[next].enqueue.end < behind.enqueue.invoke; next++)
       if (ahead === undefined || acknowledged[next].dequeue.invoke > ahead.dequeue.invoke) ahead = acknowledged[next];
     if (ahead !== undefined && behind.dequeue.end < ahead.dequeue.invoke) return { is: 'overtaken', ahead, behind };
+  }
+  return undefined;
+}
+
+/** Finds two values that one drain lists in the opposite order of their enqueues. */
+function findOvertakingInDrain(stays: readonly Stay[], tasks: readonly TimedOp<QueueOp>[]): QueueViolation | undefined {
+  const positionOf = ({ dequeue }: Stay) => (tasks[dequeue.task]?.op as { position?: number } | undefined)?.position;
+  const drained = stays
+    .filter((stay) => positionOf(stay) !== undefined)
+    .sort((a, b) => positionOf(a)! - positionOf(b)!);
+  for (const drain of groupByKey(drained, ({ dequeue }) => dequeue.invoke).values()) {
+    /** Of the values listed so far, the last to enter. */
+    let [behind] = drain;
+    for (const ahead of drain) {
+      if (ahead.enqueue.end < behind.enqueue.invoke) return { is: 'overtaken', ahead, behind };
+      if (ahead.enqueue.invoke > behind.enqueue.invoke) behind = ahead;
+    }
   }
   return undefined;
 }

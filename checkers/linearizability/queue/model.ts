@@ -2,8 +2,8 @@ import type { SequentialModel } from '../search.js';
 
 export type QueueOp =
   | { is: 'enqueue'; value: string }
-  /** `value` is undefined if the queue was empty. */
-  | { is: 'dequeue'; value: string | undefined }
+  /** `value` is undefined if the queue was empty. The dequeues of a drain share its events, and may have positions. */
+  | { is: 'dequeue'; value: string | undefined; position?: number }
   /** A dequeue with an unknown result. */
   | { is: 'take' };
 

@@ -45,5 +45,6 @@ function createQueuePartition(
 function queueOpAt(log: ObjectLog, index: number): QueueOp {
   const value = Number.isNaN(log.value[index]) ? undefined : tokenText(log.tokens, log.value[index]);
   if (log.operation[index] === OBJECT_OP.enqueue) return { is: 'enqueue', value: value! };
-  return log.end[index] < 0 ? { is: 'take' } : { is: 'dequeue', value };
+  if (log.end[index] < 0) return { is: 'take' };
+  return { is: 'dequeue', value, ...(!Number.isNaN(log.newValue[index]) && { position: log.newValue[index] }) };
 }

@@ -84,8 +84,8 @@ export function readLog(path: string, format?: string, options: ImportOptions = 
 }
 
 function warnIfStartIgnored(history: History, { initial, nilReads, workload }: ImportOptions): void {
-  const kind = objectLogOf(history)?.kind ?? workload;
-  if (kind === 'register' || kind === 'map' || kind === 'multi-register') return;
+  const kind = objectLogOf(history)?.kind;
+  if (kind === 'register' || kind === 'map' || workload === 'multi-register') return;
   if (initial !== undefined)
     addImportWarning(history, '--initial has no effect, because the log has no single registers or maps');
   if (nilReads !== undefined)

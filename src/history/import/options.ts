@@ -14,7 +14,7 @@ export interface ImportOptions extends JepsenBankOptions {
   initial?: string;
   /** The meaning of a register read that returns nil. If absent, the format decides, or it is unknown. */
   nilReads?: NilReads;
-  /** The key in `JEPSEN_WORKLOADS` of the importer that the selected model needs. By default it is detected. */
+  /** The key in `JEPSEN_WORKLOADS` that the selected model is for. It decides if the log fits several workloads. */
   workload?: string;
 }
 

@@ -39,12 +39,12 @@ const CASES: [name: string, calls: string[][], expected: string, ...flags: strin
   ],
   ['a key that is never read', [add('[1 10]'), add('[2 11]'), readKey('1', '[10]')], 'set unknown'],
   ['a key only in the result of a read', [add('[1 10]'), read('[1 #{10}]')], 'set pass'],
-  ['a set of pairs', [add('[1 10]'), add('[2 11]'), read('[[1 10] [2 11]]')], 'serializability pass'],
+  ['a set of pairs', [add('[1 10]'), add('[2 11]'), read('[[1 10] [2 11]]')], 'set pass'],
   ['a set without reads', [add('1')], 'set unknown'],
   ['a set with a repeated add', [add('1'), add('1'), read('#{1}')], 'set pass'],
-  ['a plain set with a lost element', [add('1'), add('2'), finalRead('[2]')], 'serializability fail G-single-realtime'],
+  ['a plain set with a lost element', [add('1'), add('2'), finalRead('[2]')], 'set fail lost'],
   ['the same as set-full', [add('1'), add('2'), finalRead('[2]')], 'set fail lost', '--model', 'set-full'],
-  ['a stale set', STALE_SET, 'serializability fail G-single-realtime'],
+  ['a stale set', STALE_SET, 'set pass'],
   ['a stale set as set-full', STALE_SET, 'set pass', '--model', 'set-full'],
   ['a stale set as linearizable', STALE_SET, 'set fail stale-read', '--model', 'set-full-linearizable'],
   ['a stale set with a marked final read', [add('1'), read('[]'), finalRead('[1]')], 'set pass'],
@@ -105,7 +105,7 @@ test.each(CASES)('%s', async (_, calls, expected, ...flags) => {
   expect([checker, verdict, ...violations.map(({ rule }) => rule)].join(' ')).toBe(expected);
 });
 
-test('a failure that eventual consistency would allow names the model for it', async () => {
-  expect(await check(STALE_SET)).toContain('--model set-full');
+test('a verdict that depends on stale reads names the other model', async () => {
+  expect(await check(STALE_SET)).toContain('set-full-linearizable');
   expect(await check(STALE_COUNTER)).toContain('--model pn-counter');
 });

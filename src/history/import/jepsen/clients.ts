@@ -1,5 +1,5 @@
 import { TX_OUTCOME } from '../../transactions/model.js';
-import { formatToken, type TokenTable } from '../../transactions/tokens.js';
+import { createTokenTable, formatToken, type TokenTable } from '../../transactions/tokens.js';
 import { createEdnLexer } from '../edn/lexer.js';
 import {
   addImportedEvent,
@@ -73,7 +73,8 @@ export function readClientOperations(
   const clients = new Map<number, JepsenClient>();
   const op = createOperationMap();
   let lastIndex = -Infinity;
-  const orphan = invokePresence === undefined ? undefined : findLeadingCompletion(source, isJson, tokens);
+  const orphan = findLeadingCompletion(source, isJson, tokens);
+  if (orphan !== undefined && invokePresence === undefined) throw realTimeError(source, isJson, orphan);
   if (orphan !== undefined) invokePresence!.hasInvokes = false;
   while (readNextOperation(lexer, op)) {
     let client = clients.get(op.process);
@@ -195,8 +196,17 @@ interface OrphanCompletion {
 }
 
 function missingInvokeError({ name, at }: OrphanCompletion): LogFormatError {
-  const hint = 'either every completion must follow its :invoke, or the log must have no :invoke at all';
+  const hint = 'every completion must follow its :invoke, unless a log of transactions has no :invoke at all';
   return new LogFormatError(at, `${formatProcess({ name })} completes an operation that it never invoked`, hint);
+}
+
+/** The error for a log that starts with a completion, in a workload that cannot be checked without real time. */
+function realTimeError(source: LogSource, isJson: boolean, orphan: OrphanCompletion): LogFormatError {
+  const lexer = createEdnLexer(source.bytes, source.size, isJson, createTokenTable());
+  const op = createOperationMap();
+  while (readNextOperation(lexer, op)) if (op.type === IMPORTED_KIND.invoke) return missingInvokeError(orphan);
+  const hint = 'only transactions can be checked without real-time order, so log an :invoke before each operation';
+  return new LogFormatError(orphan.at, 'the log has no :invoke operations', hint);
 }
 
 /** Returns the first client operation in the log if it is a completion. */

@@ -5,7 +5,7 @@ import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog, setObjectLog 
 import { setTransactions } from '../../transactions/from-history.js';
 import { TX_OUTCOME } from '../../transactions/model.js';
 import { createTokenTable, type TokenTable, tokenText, type ValueToken } from '../../transactions/tokens.js';
-import { createEdnLexer, EDN_FORM, type EdnLexer, enterList, readEdnScalar, tryLeaveList } from '../edn/lexer.js';
+import { createEdnLexer, type EdnLexer, enterList } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
@@ -14,10 +14,12 @@ import { type LogSource, lineNumberAt } from '../source.js';
 import { quoteStartValue, readStartToken } from '../start-value.js';
 import { setSkippedWrite } from '../warnings.js';
 import { type JepsenClient, type OnOperationEnd, readClientOperations } from './clients.js';
+import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-keys.js';
 import { interpretLog } from './interpret.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, reportSkippedObjectOperations, type SkippedOperations } from './skipped-operations.js';
 import { namedWorkloadError } from './unsupported.js';
+import { isCollectionAt, isNilAt, readElementsAt } from './value-shapes.js';
 
 /** Returns the kind of object that has this `:f`. Returns undefined for names that several workloads have. */
 export function objectKindOf(tokens: TokenTable, f: ValueToken): ObjectKind | undefined {
@@ -26,9 +28,17 @@ export function objectKindOf(tokens: TokenTable, f: ValueToken): ObjectKind | un
   return (Object.keys(OBJECT_KINDS) as ObjectKind[]).find((kind) => Object.hasOwn(OBJECT_KINDS[kind], name));
 }
 
+/** The operations that are invoked with an argument. */
+const ARGUMENTS = new Map<number, Argument>([
+  [OBJECT_OP.write, 'value'],
+  [OBJECT_OP.append, 'value'],
+  [OBJECT_OP.enqueue, 'value'],
+  [OBJECT_OP.cas, 'pair'],
+]);
+
 /**
  * Reads a log of registers, string maps, locks or queues. Its operations look like `:write 5`, `:cas [5 6]`,
- * `:acquire`, `:enqueue 5`, or `:put` with a `:key`. With `jepsen.independent`, each value is a [key value] pair.
+ * `:acquire`, `:enqueue 5`, `:drain`, or `:put` with a `:key`. With `jepsen.independent`, each value is a [key value] pair.
  * Throws LogFormatError.
  */
 export function readJepsenObjects(
@@ -41,59 +51,75 @@ export function readJepsenObjects(
   const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
   const skipped: SkippedOperations = new Map();
   const functions = new Map<string, number>(Object.entries(OBJECT_KINDS[kind]));
+  if (kind === 'queue') functions.set('drain', OBJECT_OP.dequeue);
   const names = new Map<ValueToken, string>();
   const nameOf = (f: ValueToken): string => names.get(f) ?? names.set(f, functionNameOf(tokens, f)).get(f)!;
   const draft = createObjectDraft(kind, tokens);
-  const canHavePairs = kind === 'register' || kind === 'map';
-  let hasPairs: boolean | undefined;
-  /** The byte offset of the first `:delete` that names no key. */
-  let keylessDelete: number | undefined;
+  // A `:delete` without a key occurs in logs with keys too, so it shows nothing.
+  const hasPairs = hasIndependentKeys(
+    source,
+    isJson,
+    (name) => (functions.has(name) && name !== 'delete' ? (ARGUMENTS.get(functions.get(name)!) ?? 'none') : undefined),
+    { readsNoPairs: kind === 'map' },
+  );
+  /** The first operation that may have changed an object but names no key, and the first drain that timed out. */
+  let keyless: string | undefined;
+  let crashedDrain: string | undefined;
+  const locate = ({ f, at }: JepsenClient, detail: string) =>
+    `:${nameOf(f)} ${detail} on line ${lineNumberAt(source, at)}`;
 
   function isIncluded(op: OperationMap): boolean {
     const name = nameOf(op.f);
-    if (functions.has(name) && (name !== 'delete' || isPlainDelete(op))) return true;
+    // Any other argument of a delete could be a key, a range or a condition, so its effect is not known.
+    if (functions.has(name) && (name !== 'delete' || op.value < 0 || (hasPairs && isKeyOnlyAt(lexer, op.value))))
+      return true;
     countSkippedOperation(skipped, op);
     return false;
   }
 
-  /** Any other argument could be a key, a range or a condition, so its effect is not known. */
-  function isPlainDelete({ value }: OperationMap): boolean {
-    if (value < 0) return true;
-    lexer.at = value;
-    if (!isKeyedValue(lexer, false)) return false;
-    return Number.isNaN(readPair(lexer, false).value);
-  }
-
-  /** Reads the key and the values from the `:value` at byte offset `at`. */
-  function readArguments(client: JepsenClient, at: number, isCas: boolean): ObjectArguments {
-    const key = client.key === NO_TOKEN ? Number.NaN : client.key;
-    if (at < 0) return { key, value: Number.NaN, newValue: Number.NaN };
+  /** Returns the key of an operation, and the byte offset of the value in the `:value` at `at`, or -1 for nil. */
+  function splitKey(client: JepsenClient, at: number): { key: ValueToken; at: number } {
+    if (!hasPairs || at < 0) return { key: client.key === NO_TOKEN ? Number.NaN : client.key, at };
     lexer.at = at;
-    hasPairs ??= canHavePairs && client.key === NO_TOKEN && isKeyedValue(lexer, isCas);
-    return hasPairs ? readPair(lexer, isCas) : readValues(lexer, key, isCas);
+    enterList(lexer, 'a [key value] pair');
+    return { key: readEdnValue(lexer, 'a key'), at: lexer.at };
   }
 
-  function readResult(client: JepsenClient, at: number): ObjectArguments {
-    if (at >= 0) return readArguments(client, at, false);
+  function addResult(client: JepsenClient, operation: number, resultOffset: number, end: number): ValueToken {
     // A result of plain nil does not repeat the key.
-    return { ...readArguments(client, client.value, false), value: Number.NaN };
+    const { key, at } =
+      resultOffset >= 0 ? splitKey(client, resultOffset) : { ...splitKey(client, client.value), at: -1 };
+    if (nameOf(client.f) !== 'drain')
+      draft.add(key, operation, readValueAt(lexer, at), Number.NaN, client.openInvoke, end);
+    else if (end < 0) crashedDrain ??= locate(client, 'with an unknown outcome');
+    else {
+      for (const [element, position] of readDrain(lexer, at))
+        draft.add(key, operation, element, position, client.openInvoke, end);
+    }
+    return key;
+  }
+
+  function addUpdate(client: JepsenClient, operation: number, end: number): ValueToken {
+    const { key, at } = splitKey(client, client.value);
+    const isCas = at >= 0 && (operation === OBJECT_OP.cas || operation === OBJECT_OP['failed-cas']);
+    lexer.at = at;
+    if (isCas) enterList(lexer, 'an [old new] pair for :cas');
+    const value = readValueAt(lexer, lexer.at);
+    draft.add(key, operation, value, isCas ? readEdnValue(lexer, 'a value') : Number.NaN, client.openInvoke, end);
+    return key;
   }
 
   const onEnd: OnOperationEnd = (client, outcome, completion, resultOffset) => {
-    const name = nameOf(client.f);
-    const operation = functions.get(name)!;
-    const isCas = operation === OBJECT_OP.cas;
+    const operation = functions.get(nameOf(client.f))!;
     // An unsuccessful read has no effect, but a dequeue with an unknown outcome may have removed an element.
     if (operation === OBJECT_OP.read && outcome !== TX_OUTCOME.ok) return;
-    if (outcome === TX_OUTCOME.fail && !(isCas && options.isConsoleOutput)) return;
-    const { key, value, newValue } =
-      operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue
-        ? readResult(client, resultOffset)
-        : readArguments(client, client.value, isCas);
-    if (name === 'delete' && Number.isNaN(key)) keylessDelete ??= client.at;
-    const recordedOperation = outcome === TX_OUTCOME.fail ? OBJECT_OP['failed-cas'] : operation;
+    if (outcome === TX_OUTCOME.fail && !(operation === OBJECT_OP.cas && options.isConsoleOutput)) return;
     const end = outcome === TX_OUTCOME.info ? -1 : completion;
-    draft.add(key, recordedOperation, value, newValue, client.openInvoke, end);
+    const key =
+      operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue
+        ? addResult(client, operation, end < 0 ? -1 : resultOffset, end)
+        : addUpdate(client, outcome === TX_OUTCOME.fail ? OBJECT_OP['failed-cas'] : operation, end);
+    if (operation !== OBJECT_OP.read && Number.isNaN(key)) keyless ??= locate(client, 'without a key');
   };
   const events = readClientOperations(source, isJson, tokens, isIncluded, onEnd);
   const checks: CheckRequest[] = [{ name: 'linearizability', options: { model: kind }, named: true }];
@@ -105,11 +131,11 @@ export function readJepsenObjects(
   setTransactions(history, { unsupported: `operations on a ${kind} are not transactions` });
   const recorded = draft.done();
   if (kind === 'register') rejectCollectionReads(recorded, events);
-  const log = canHavePairs ? interpretObjectLog(history, recorded, options) : recorded;
+  const log = kind === 'register' || kind === 'map' ? interpretObjectLog(history, recorded, options) : recorded;
   const skippedRead = reportSkippedObjectOperations(history, skipped, source, tokens, `${kind} operations`);
   setObjectLog(history, skippedRead === undefined ? log : { ...log, inconclusive: skippedRead });
-  if (keylessDelete !== undefined && log.keys.length > 1)
-    setSkippedWrite(history, `:delete without a key on line ${lineNumberAt(source, keylessDelete)}`);
+  const unknownEffect = crashedDrain ?? (log.keys.length > 1 ? keyless : undefined);
+  if (unknownEffect !== undefined) setSkippedWrite(history, unknownEffect);
   return history;
 }
 
@@ -162,39 +188,20 @@ function interpretObjectLog(history: History, log: ObjectLog, options: JepsenOpt
   );
 }
 
-interface ObjectArguments {
-  key: ValueToken;
-  value: ValueToken;
-  newValue: ValueToken;
-}
-
-function readPair(lexer: EdnLexer, isCas: boolean): ObjectArguments {
-  enterList(lexer, 'a [key value] pair');
-  return readValues(lexer, readEdnValue(lexer, 'a key'), isCas);
-}
-
-function readValues(lexer: EdnLexer, key: ValueToken, isCas: boolean): ObjectArguments {
-  if (isCas) enterList(lexer, 'an [old new] pair for :cas');
-  const value = readEdnValue(lexer, 'a value');
-  return { key, value, newValue: isCas ? readEdnValue(lexer, 'a value') : Number.NaN };
+function readValueAt(lexer: EdnLexer, at: number): ValueToken {
+  if (at < 0) return Number.NaN;
+  lexer.at = at;
+  return readEdnValue(lexer, 'a value');
 }
 
 /**
- * Whether the value at the cursor includes a key: `[key value]` for a read or write, or `[key [old new]]` for a `cas`.
+ * Returns the dequeues that a `:drain` stands for, as in Jepsen's `expand-queue-drain-ops`: one for each element, with its
+ * position unless the result is a set. A last one finds the queue empty, because Jepsen's `total-queue` takes an element
+ * that is left for lost.
  */
-function isKeyedValue(lexer: EdnLexer, isCas: boolean): boolean {
-  const { at } = lexer;
-  try {
-    if (readEdnScalar(lexer) !== EDN_FORM.list) return false;
-    lexer.at = at;
-    enterList(lexer, 'a list');
-    if (tryLeaveList(lexer)) return false;
-    readEdnValue(lexer, 'a value');
-    if (tryLeaveList(lexer)) return false;
-    if (isCas) return readEdnScalar(lexer) === EDN_FORM.list;
-    readEdnValue(lexer, 'a value');
-    return tryLeaveList(lexer);
-  } finally {
-    lexer.at = at;
-  }
+function readDrain(lexer: EdnLexer, at: number): [element: ValueToken, position: number][] {
+  const isNil = at < 0 || isNilAt(lexer, at);
+  const isOrdered = !isNil && isCollectionAt(lexer, at) && lexer.bytes[lexer.at] !== 35;
+  const elements = isNil ? [] : readElementsAt(lexer, at, 'the drained queue');
+  return [...elements, Number.NaN].map((element, i) => [element, isOrdered ? i : Number.NaN]);
 }

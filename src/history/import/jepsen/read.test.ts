@@ -158,12 +158,12 @@ test.each([
   [
     'a leading completion in a log that has invokes',
     [ok('[[:w 1 1]]', 7), invoke('[[:w 1 2]]')],
-    '1:1: process 7 completes an operation that it never invoked; either every completion must follow its :invoke',
+    '1:1: process 7 completes an operation that it never invoked; every completion must follow its :invoke',
   ],
   [
     'a completion without an invoke',
     [invoke('[[:w 1 1]]'), ok('[[:w 1 1]]', 7)],
-    '2:1: process 7 completes an operation that it never invoked; either every completion must follow its :invoke',
+    '2:1: process 7 completes an operation that it never invoked; every completion must follow its :invoke',
   ],
   [
     'a completion with a different :f',

@@ -1,7 +1,7 @@
 import type { History } from '../../history.js';
 import type { JepsenOptions } from '../options.js';
 import { type LogSource, toHistoryError } from '../source.js';
-import { detectWorkload } from './detect-workload.js';
+import { chooseWorkload } from './detect-workload.js';
 import { JEPSEN_WORKLOADS } from './workloads.js';
 
 /**
@@ -13,7 +13,7 @@ import { JEPSEN_WORKLOADS } from './workloads.js';
  */
 export function readJepsen(source: LogSource, isJson: boolean, options: JepsenOptions = {}): History {
   try {
-    return JEPSEN_WORKLOADS[options.workload ?? detectWorkload(source, isJson)]!(source, isJson, options);
+    return JEPSEN_WORKLOADS[chooseWorkload(source, isJson, options.workload)]!(source, isJson, options);
   } catch (error) {
     throw toHistoryError(error, source);
   }

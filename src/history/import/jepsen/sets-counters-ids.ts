@@ -1,4 +1,3 @@
-import type { CheckRequest } from '../../header.js';
 import type { History } from '../../history.js';
 import { createTransactionsDraft } from '../../transactions/draft.js';
 import { setTransactions } from '../../transactions/from-history.js';
@@ -11,6 +10,7 @@ import { assembleImportedHistory } from '../imported-events.js';
 import type { ImportOptions } from '../options.js';
 import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
+import { type Argument, hasIndependentKeys } from './independent-keys.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
 import { convertSetToTransactions, whySetIsNotTransactions } from './sets.js';
 import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
@@ -35,8 +35,8 @@ interface UnparsedOperation {
 
 /**
  * Reads a log of `:add` or `:broadcast` with `:read`, or of `:generate`. With `jepsen.independent`, each value is a
- * [key value] pair. Values are parsed last, because only the reads show whether `:add [7 2]` has a key, and whether it
- * adds to a set or to a counter. Throws LogFormatError.
+ * [key value] pair. Values are parsed last, because only the reads show whether an `:add` adds to
+ * a set or to a counter. Throws LogFormatError.
  */
 export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, options: ImportOptions): History {
   const draft = createTransactionsDraft('register');
@@ -73,7 +73,8 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     };
     unparsed.push({ operation, argument: client.value, result: operation.outcome === 'ok' ? result : -1 });
   });
-  if (hasIndependentKeys(lexer, unparsed)) for (const one of unparsed) takeKey(lexer, one);
+  if (hasIndependentKeys(source, isJson, argumentOf, { readsNoPairs: true }))
+    for (const one of unparsed) takeKey(lexer, one);
   const kind = detectKind(lexer, unparsed, names);
   const operations = unparsed.map((one) => parseValue(lexer, one, kind));
 
@@ -81,13 +82,12 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     kind === 'set' && !names.has('broadcast')
       ? whySetIsNotTransactions(operations)
       : 'the operations of this workload are not transactions';
-  // Detecting a lost element requires real-time order: it must be present once its add is acknowledged.
-  const check: CheckRequest =
-    obstacle === undefined
-      ? { name: 'serializability', options: { level: 'strict-serializable' }, named: true }
-      : { name: kind, options: {}, named: true };
   const history = assembleImportedHistory(events, {
-    header: { run: source.name, system: `jepsen ${names.has('broadcast') ? 'broadcast' : kind}`, checks: [check] },
+    header: {
+      run: source.name,
+      system: `jepsen ${names.has('broadcast') ? 'broadcast' : kind}`,
+      checks: [{ name: kind, options: {}, named: true }],
+    },
     bytes: source.bytes,
     body: (_, text) => displayedFields(ednMapToObject(text, isJson)),
   });
@@ -106,20 +106,9 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
   return history;
 }
 
-/**
- * Whether the values are [key value] pairs. Pairs in adds do not prove it, because elements may be pairs. But a request
- * for a result is then `[key nil]`, and a result is `[key value]` where a set of pairs would start with a pair.
- */
-function hasIndependentKeys(lexer: EdnLexer, unparsed: readonly UnparsedOperation[]): boolean {
-  const adds = unparsed.filter(({ operation }) => operation.f === 'add');
-  if (adds.some(({ argument }) => splitPairAt(lexer, argument) === undefined)) return false;
-  return unparsed.some(({ operation, argument, result }) => {
-    if (operation.f === 'add') return false;
-    const request = splitPairAt(lexer, argument);
-    if (request !== undefined && isNilAt(lexer, request.second)) return true;
-    const response = splitPairAt(lexer, result);
-    return adds.length > 0 && response !== undefined && !isCollectionAt(lexer, response.first);
-  });
+function argumentOf(name: string): Argument | undefined {
+  if (!FUNCTIONS.has(name)) return undefined;
+  return FUNCTIONS.get(name) === 'add' ? 'value' : 'none';
 }
 
 /** Sets the operation's key, and moves its offsets from the pairs to the values in them. */

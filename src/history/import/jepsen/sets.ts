@@ -16,6 +16,8 @@ export function whySetIsNotTransactions(operations: readonly WorkloadOperation[]
   const advice = 'to forbid stale reads, use the model set-full-linearizable';
   if (operations.some(({ key }) => !Number.isNaN(key))) return `sets with keys are not transactions; ${advice}`;
   if (operations.every(({ elements }) => elements === undefined)) return 'no read returned the elements of the set';
+  if (operations.some(({ elements = [] }) => new Set(elements).size < elements.length))
+    return `a read returned an element twice; ${advice}`;
   const added = operations.filter(({ f }) => f === 'add').map(({ value }) => value);
   return new Set(added).size < added.length ? `an element is added twice; ${advice}` : undefined;
 }

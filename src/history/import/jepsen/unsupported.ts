@@ -7,7 +7,6 @@ import { formatOperationFunction } from './skipped-operations.js';
 const UNSUPPORTED_WORKLOADS = new Map([
   ['inc', 'a counter with :inc instead of :add'],
   ['increment', 'a counter with :increment instead of :add'],
-  ['drain', 'a queue with :drain'],
   ['send', 'a message log whose :send has no value such as [[:send "3" 7]]'],
   ['poll', 'a message log whose :poll has no value such as [[:poll]]'],
   ['assign', 'a message log without :send or :poll'],

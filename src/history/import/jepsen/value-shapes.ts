@@ -35,11 +35,11 @@ export function splitPairAt(lexer: EdnLexer, at: number): { first: number; secon
 }
 
 /** Reads the elements of a set, vector or list, with any repetitions. Throws LogFormatError. */
-export function readElementsAt(lexer: EdnLexer, at: number): ValueToken[] {
-  if (!isCollectionAt(lexer, at)) throw unexpectedFormError(lexer, 'the elements of the set, such as [1 2]');
+export function readElementsAt(lexer: EdnLexer, at: number, container = 'the set'): ValueToken[] {
+  if (!isCollectionAt(lexer, at)) throw unexpectedFormError(lexer, `the elements of ${container}, such as [1 2]`);
   lexer.at += lexer.bytes[lexer.at] === 35 ? 2 : 1;
   const elements: ValueToken[] = [];
   for (let c = peekKeepingTag(lexer); c !== 93 && c !== 41 && c !== 125; c = peekKeepingTag(lexer))
-    elements.push(readEdnValue(lexer, 'an element of the set'));
+    elements.push(readEdnValue(lexer, `an element of ${container}`));
   return elements;
 }

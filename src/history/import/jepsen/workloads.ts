@@ -3,7 +3,6 @@ import type { JepsenOptions } from '../options.js';
 import type { LogSource } from '../source.js';
 import { readJepsenBank } from './bank.js';
 import { readJepsenCalls } from './calls.js';
-import { detectWorkload } from './detect-workload.js';
 import { readJepsenEcho } from './echo.js';
 import { readJepsenKafka } from './kafka.js';
 import { readJepsenMultiRegister } from './multi-register.js';
@@ -14,23 +13,20 @@ import { readJepsenTransactions } from './transactions.js';
 /** Throws LogFormatError. */
 type WorkloadImporter = (source: LogSource, isJson: boolean, options: JepsenOptions) => History;
 
-/** The importer of each workload. `detectWorkload` chooses one, unless the selected model names it. */
+/** The importer of each workload. `chooseWorkload` chooses one. */
 export const JEPSEN_WORKLOADS: Readonly<Record<string, WorkloadImporter>> = {
   'list-append': (source, isJson, options) => readJepsenTransactions(source, isJson, 'append', options),
   'rw-register': (source, isJson, options) => readJepsenTransactions(source, isJson, 'register', options),
   bank: readJepsenBank,
-  'set-counter-ids': readJepsenSetCounterOrIds,
+  set: readJepsenSetCounterOrIds,
+  counter: readJepsenSetCounterOrIds,
+  'unique-ids': readJepsenSetCounterOrIds,
   echo: readJepsenEcho,
   kafka: readJepsenKafka,
   register: (source, isJson, options) => readJepsenObjects(source, isJson, 'register', options),
   map: (source, isJson, options) => readJepsenObjects(source, isJson, 'map', options),
   mutex: (source, isJson, options) => readJepsenObjects(source, isJson, 'mutex', options),
   queue: (source, isJson, options) => readJepsenObjects(source, isJson, 'queue', options),
-  'multi-register': (source, isJson, options) => {
-    // Any other log is read as what it is, so that the verdict can say why the model does not apply.
-    const detected = detectWorkload(source, isJson);
-    const read = detected === 'rw-register' ? readJepsenMultiRegister : JEPSEN_WORKLOADS[detected]!;
-    return read(source, isJson, options);
-  },
+  'multi-register': readJepsenMultiRegister,
   custom: readJepsenCalls,
 };
