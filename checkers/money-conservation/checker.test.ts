@@ -110,6 +110,8 @@ test('names the transfer that explains a wrong balance, with its events', () => 
       rule: 'balance',
       summary:
         'the final read of n2 returned balance 18 for account n2 at version 1. Expected 14, based on the reported transfers. Likely cause: transfer c1-1 (amount 4, account n1 → n2) was credited twice.',
+      accounts: ['n2'],
+      cause: { text: 'transfer c1-1 (amount 4, account n1 → n2) was credited twice', isLikely: true, offset: 116 },
       vantage: 'node',
       events: [4, 9],
       steps: [

@@ -99,6 +99,8 @@ test('a replica overdrawn by concurrent withdrawals gives a warning, or a violat
   expect(moneyConservation.check(history, { strict: true }).violations).toEqual([
     {
       rule: 'overdrawn-replica',
+      accounts: ['bank'],
+      cause: { text: cause, isLikely: false, offset: `${message}. `.length },
       summary: `${message}. Cause: ${cause}.`,
       vantage: 'client',
       events: [5],
