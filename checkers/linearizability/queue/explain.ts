@@ -10,6 +10,7 @@ import { NEVER_DEQUEUED, type QueueCall, type QueueViolation, type Stay } from '
 const MAX_SHOWN = 4;
 
 export function formatQueueOp(op: QueueOp): string {
+  if (op.is === 'dequeue' && op.value === undefined && op.position !== undefined) return 'finishes a drain';
   return op.is === 'take' ? 'dequeues an unknown value' : `${op.is}s ${op.value ?? 'nothing'}`;
 }
 

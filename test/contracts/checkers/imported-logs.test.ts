@@ -7,18 +7,23 @@ const call = (process: number, f: string, value: unknown) => [
 ];
 const txn = (process: number, ...ops: unknown[]) => call(process, 'txn', ops);
 
-function explain(log: Operation[]): string {
-  const [{ summary, steps }] = check(log).checks.find(({ verdict }) => verdict === 'fail')!.violations;
+const STRICT = { level: 'strict-serializable' } as const;
+
+function explain(log: Operation[], options: { level?: 'strict-serializable' } = {}): string {
+  const [{ summary, steps }] = check(log, options).checks.find(({ verdict }) => verdict === 'fail')!.violations;
   return [summary, ...steps.map(({ why }) => why)].join('\n');
 }
 
 test('a read of a set lists the acknowledged elements that it lacks', () => {
   const adds = [1, 2, 3].flatMap((element) => call(0, 'add', element));
-  expect(explain([...adds, ...call(1, 'read', [2])])).toContain("p1's read lacks elements 1, 3. The add of");
+  expect(explain([...adds, ...call(1, 'read', [2])], STRICT)).toContain("p1's read lacks elements 1, 3. The add of");
 });
 
 test('an earlier read of a lost element is a step', () => {
-  const text = explain([...call(0, 'add', 1), ...call(1, 'read', [1]), ...call(0, 'add', 2), ...call(2, 'read', [2])]);
+  const text = explain(
+    [...call(0, 'add', 1), ...call(1, 'read', [1]), ...call(0, 'add', 2), ...call(2, 'read', [2])],
+    STRICT,
+  );
   expect(text).toContain('An earlier read returned 1.');
   expect(text).toContain('p1 reads a set that contains 1');
 });

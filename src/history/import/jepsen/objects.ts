@@ -203,5 +203,6 @@ function readDrain(lexer: EdnLexer, at: number): [element: ValueToken, position:
   const isNil = at < 0 || isNilAt(lexer, at);
   const isOrdered = !isNil && isCollectionAt(lexer, at) && lexer.bytes[lexer.at] !== 35;
   const elements = isNil ? [] : readElementsAt(lexer, at, 'the drained queue');
-  return [...elements, Number.NaN].map((element, i) => [element, isOrdered ? i : Number.NaN]);
+  const dequeues = elements.map((element, i): [ValueToken, number] => [element, isOrdered ? i : Number.NaN]);
+  return [...dequeues, [Number.NaN, elements.length]];
 }
