@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { nodeAt } from '../analysis/incarnations.js';
 
 /**
@@ -13,7 +14,7 @@ export function formatGaveUp(history: History, invoke: number, end: number): str
     if (kind[row] === send && process[row] === process[invoke]) requests.push(`${type[row]} ${to[row]}`);
   const hasRetried = new Set(requests).size < requests.length;
   const why = history.why(end);
-  if (requests.length === 0 || why === '' || why === 'crash' || !(hasRetried || why === 'timeout')) return undefined;
+  if (requests.length === 0 || why === '' || why === 'crash' || !(hasRetried || why === WHY_TIMEOUT)) return undefined;
   const count = hasRetried ? ` and ${requests.length} requests` : '';
   return `${nodeAt(history, invoke)} gave up after ${formatWait(time[end] - time[invoke])}${count}`;
 }

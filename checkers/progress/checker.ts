@@ -1,4 +1,5 @@
 import type { History } from '../../src/history/history.js';
+import { WHY_TIMEOUT } from '../../src/history/recorded-why.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
@@ -112,7 +113,7 @@ function reportUnanswered({ history, lazyViolation }: FindingsBuilder, operation
   const what = `${client}'s "${name ?? '?'}" operation`;
   const why = end < 0 ? 'the run ended' : history.why(end) || 'no reason recorded';
   const waited = (row: number) => formatWait(history.time[row] - history.time[invoke]);
-  const isScenarioTimeout = history.header.scenario !== null && why === 'timeout';
+  const isScenarioTimeout = history.header.scenario !== null && why === WHY_TIMEOUT;
   const hint = isScenarioTimeout ? " The scenario's limits.timeout sets this timeout." : '';
   lazyViolation('unanswered', () =>
     withCause(

@@ -1,3 +1,4 @@
+import { splitExitWhy } from '../../src/history/recorded-why.js';
 import { truncateText } from '../../src/support/format-text.js';
 
 const ERROR_WORDS = /error|exception|panic|fatal/i;
@@ -6,11 +7,11 @@ const ERROR_WORDS = /error|exception|panic|fatal/i;
  * Summarizes an exit as its status plus the last output line that mentions an error, or else the last non-empty line.
  * The first line of output follows the status. It is left out if it is unrelated to a later error.
  */
-export function summarizeExit(why: string): string {
-  const [status, ...output] = why.split('\n').map((line) => line.trim());
+export function summarizeExit(recorded: string): string {
+  const [status, ...output] = recorded.split('\n').map((line) => line.trim());
   const errors = output.filter((line) => ERROR_WORDS.test(line));
   const last = (errors.length > 0 ? errors : output.filter((line) => line !== '')).at(-1);
-  const [, code, first] = /^(code \d+|SIG\w+): (.*)$/.exec(status) ?? [];
+  const [code, first] = splitExitWhy(status);
   if (errors.length > 0 && first !== undefined && !ERROR_WORDS.test(first) && !first.startsWith('Traceback'))
     return truncateNodeText(`${code}: ${last}`);
   return truncateNodeText(last === undefined ? status : `${status.replace(/ \.{3}$/, '')} ... ${last}`);

@@ -104,15 +104,12 @@ export function importOperations(operations: Iterable<Operation>, settings: LogS
     );
   const lines = Array.from(operations, (operation, i) => JSON.stringify(operation, rejectNonJson(i + 1)) ?? 'null');
   try {
-    return readJepsen(createLogSource(Buffer.from(lines.join('\n')), 'operations'), true, importOptionsOf(settings));
+    const source = createLogSource(Buffer.from(lines.join('\n')), 'operations');
+    return readJepsen({ ...source, isOperationList: true }, true, importOptionsOf(settings));
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const { line, problem, hint } = error;
-    // The importer refers to lines, and each line is one of the caller's operations.
-    const message = problem
-      .replace(/operation on line (?=\d)/g, 'operation ')
-      .replace(/on line (?=\d)/g, 'in operation ');
-    throw new UsageError(`historyOf: operation ${line}: ${message}; ${hint}.`);
+    throw new UsageError(`historyOf: operation ${line}: ${problem}; ${hint}.`);
   }
 }
 

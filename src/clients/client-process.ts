@@ -1,6 +1,7 @@
 import { isDefiniteError } from '../history/error-codes.js';
 import type { NewEvent } from '../history/event.js';
 import { createLazyJson } from '../history/json/lazy-json.js';
+import { formatErrorCodeWhy, WHY_TIMEOUT } from '../history/recorded-why.js';
 import type { Body } from '../node-api/message.js';
 import type { Timer } from '../node-api/program.js';
 import { type ClientContext, stringifyAccounts } from './operation.js';
@@ -90,7 +91,7 @@ export function createClientProcess(client: string, timeout: number, ports: Clie
       const { requests, lastActivity } = open!;
       // A process that was active recently may just be about to retry.
       if (requests.size === 0 && ports.now() - lastActivity > operationTimeout / 2) ports.onSilent(lastActivity);
-      end('info', {}, 'timeout', true);
+      end('info', {}, WHY_TIMEOUT, true);
     });
     open = {
       op,
@@ -219,5 +220,5 @@ interface OpenOperation {
 }
 
 function errorReason({ text, code }: Record<string, unknown>): string {
-  return String(text ?? `error ${code}`).slice(0, 200);
+  return String(text ?? formatErrorCodeWhy(code)).slice(0, 200);
 }

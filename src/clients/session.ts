@@ -1,6 +1,7 @@
 import { isDefiniteError } from '../history/error-codes.js';
 import type { NewEvent } from '../history/event.js';
 import { createLazyJson, type LazyJson } from '../history/json/lazy-json.js';
+import { formatErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../history/recorded-why.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { Body, Message } from '../node-api/message.js';
 import type { Timer } from '../node-api/program.js';
@@ -118,7 +119,7 @@ export function createSession(client: string, timeout: number, ports: SessionPor
     const timer = ports.schedule(ports.now() + (request.timeout ?? timeout), () => {
       // A single request has no further steps, so a late reply simply goes to the current incarnation.
       if ('program' in operation) orphaned.set(running, incarnation);
-      end({ kind: 'info', result: {}, why: 'timeout', timedOut: true })();
+      end({ kind: 'info', result: {}, why: WHY_TIMEOUT, timedOut: true })();
     });
     const running = createRunningProgram(coroutine, {
       acceptsAnyReplier: ports.acceptsAnyReplier,
@@ -324,7 +325,7 @@ export function firstTransactionId({ ask = [] }: CoroutineStep): string | undefi
 
 /** Explains from the last reply why an operation has no result. */
 function failureReason(lastReply: Body | undefined): string {
-  if (lastReply === undefined) return 'no reply';
+  if (lastReply === undefined) return WHY_NO_REPLY;
   if (lastReply.type !== 'error') return `unexpected reply of type ${lastReply.type}`;
-  return String(lastReply.text ?? `error ${lastReply.code}`).slice(0, 200);
+  return String(lastReply.text ?? formatErrorCodeWhy(lastReply.code)).slice(0, 200);
 }

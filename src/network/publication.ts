@@ -1,4 +1,5 @@
 import type { NewEvent } from '../history/event.js';
+import { formatEnvelopeWhy } from '../history/recorded-why.js';
 import type { PayloadInfo } from './payload.js';
 
 /** The optional `Ts-Seq` and `Ts-Seen` headers of a publication. NaN means that the header is present but invalid. */
@@ -18,20 +19,18 @@ export function seenOf({ seen }: OrderClaims): number | undefined {
   return seen === undefined || Number.isNaN(seen) ? undefined : seen;
 }
 
-/**
- * Describes a defect that does not prevent a publication from being used, if there is one. Defects of the envelope and
- * headers must start with "its ", because the protocol checker uses that to distinguish them from defects of the body.
- */
+/** Describes a defect that does not prevent a publication from being used, if there is one. */
 export function findPublicationProblem(
   info: PayloadInfo,
   order: OrderClaims,
   from?: string,
   to?: string,
 ): string | undefined {
-  if (info.src !== undefined && info.src !== from) return `its src field is ${JSON.stringify(info.src)}`;
-  if (info.dest !== undefined && info.dest !== to) return `its dest field is ${JSON.stringify(info.dest)}`;
-  if (Number.isNaN(order.seq)) return 'its Ts-Seq header is not an integer from 0 to 2^31 - 1';
-  if (Number.isNaN(order.seen)) return 'its Ts-Seen header is not an integer from 0 to 2^31 - 1';
+  if (info.src !== undefined && info.src !== from) return formatEnvelopeWhy(`src field is ${JSON.stringify(info.src)}`);
+  if (info.dest !== undefined && info.dest !== to)
+    return formatEnvelopeWhy(`dest field is ${JSON.stringify(info.dest)}`);
+  if (Number.isNaN(order.seq)) return formatEnvelopeWhy('Ts-Seq header is not an integer from 0 to 2^31 - 1');
+  if (Number.isNaN(order.seen)) return formatEnvelopeWhy('Ts-Seen header is not an integer from 0 to 2^31 - 1');
   return info.problem;
 }
 

@@ -17,11 +17,10 @@ export const SCENARIO_INTERPRETERS =
   /^(?!src\/(scenario\/(system-file\/|source-file\.)|systems\/(mutant|spec-file)\.))(checkers|src\/(scenario|system-api|systems|assignments|catalog|clients|reshard|node-api|faults|network|run\/(drivers|runner|resharding)))\//;
 
 /**
- * Code that handles Touchstone's own messages, and may not inspect their text. The exceptions read the `why` of recorded
- * events, which is part of the history's file format.
+ * Code that handles Touchstone's own messages, and may not inspect their text. The facts that a history records only as
+ * text are read in src/history/recorded-why.ts.
  */
-const WRITES_OWN_MESSAGES =
-  /^(?!checkers\/protocol\/(relay-errors|exit-summary)\.|src\/report\/benchmark\/statistics\.|src\/cli\/maelstrom\/)(checkers|src\/(report|explore|app|api|cli|run))\//;
+const WRITES_OWN_MESSAGES = /^(checkers|src\/(report|explore|app|api|cli|run|hosts\/sim))\//;
 
 export const BANS: readonly Ban[] = [
   { files: DETERMINISTIC, words: /\bDate\b|\bperformance\b|\bhrtime\b/, instead: "the context's now()" },
@@ -50,7 +49,7 @@ export const BANS: readonly Ban[] = [
   {
     files: WRITES_OWN_MESSAGES,
     words:
-      /\b(summary|because|why|warning|remark|remedy|sentence|reason|message)[!?]?\.(includes|startsWith|endsWith|match|search|split)\(|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message)\b/,
+      /\b(summary|because|why|warning|remark|remedy|sentence|reason|message|problem)[!?]?\.(includes|startsWith|endsWith|match|search|split)\(|\.(test|exec)\([\w.]*\b(summary|because|why|warning|remark|remedy|sentence|reason|message|problem)\b/,
     instead: 'a field or a code that carries the fact',
   },
   { files: /\.ts$/, words: /\bconsole\s*\.\s*(debug|trace)\b|\bdebugger\b/, instead: 'nothing' },

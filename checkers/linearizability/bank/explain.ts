@@ -33,7 +33,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
   if (observation === undefined) {
     const last = tasks.filter(({ op, end }) => op.is === 'transfer' && end !== undefined).slice(-MAX_TRANSFERS_SHOWN);
     const summary = 'every order of the acknowledged transfers that explains the reads overdraws an account.';
-    return [summary, ...last.map(stepOf)];
+    return [summary + citeLines(last.at(-1)), ...last.map(stepOf)];
   }
   const task = tasks[observation.task];
   const { op } = task;
@@ -42,7 +42,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
   const baseSteps = base === undefined ? [] : [stepOf(base)];
   if (refutation.is === 'total') {
     const summary = `a read returned a total of ${refutation.observed}, but the total was ${refutation.expected}. Transfers do not change the total.`;
-    return [summary, ...baseSteps, stepOf(task)];
+    return [summary + citeLines(task), ...baseSteps, stepOf(task)];
   }
   if (refutation.is === 'joint-total') {
     const summary = `the balances of ${accounts.length} accounts that pay only each other add up to ${refutation.observed}, but their total was ${refutation.expected}. Transfers do not change the total.`;

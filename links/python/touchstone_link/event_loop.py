@@ -169,7 +169,7 @@ class VirtualEventLoop(asyncio.BaseEventLoop):
 
     def add_reader(self, fd: Any, callback: Callable[..., object], *args: object) -> None:
         if not stdin.is_stdin(fd):
-            steps.refuse('waits for a file descriptor')
+            steps.refuse('waits for a file descriptor', may_want_stdin=True)
         self.remove_reader(fd)
         self._stdin_reader = asyncio.Handle(callback, args, self)
 
@@ -182,13 +182,13 @@ class VirtualEventLoop(asyncio.BaseEventLoop):
 
     async def connect_read_pipe(self, protocol_factory: Callable[[], Any], pipe: Any) -> tuple[Any, Any]:
         if not stdin.is_stdin(pipe):
-            steps.refuse('waits for a file descriptor')
+            steps.refuse('waits for a file descriptor', may_want_stdin=True)
         protocol = protocol_factory()
         return pipes.ReadPipe(self, pipe, protocol), protocol
 
     async def connect_write_pipe(self, protocol_factory: Callable[[], Any], pipe: Any) -> tuple[Any, Any]:
         if not polling.is_output(pipe):
-            steps.refuse('waits for a file descriptor')
+            steps.refuse('waits for a file descriptor', may_want_stdin=True)
         protocol = protocol_factory()
         return pipes.WritePipe(self, pipe, protocol), protocol
 

@@ -27,7 +27,7 @@ def _select(readers: Any, writers: Any, errors: Any, timeout: float | None = Non
         and all(stdin.is_stdin(file) or is_output(file) for file in errors)
     )
     if not is_simulated or (timeout is None and not readers and not writers):
-        steps.refuse(_ACTION)
+        steps.refuse(_ACTION, may_want_stdin=True)
     if timeout is not None and timeout < 0:
         raise ValueError('timeout must be non-negative')
     if writers:

@@ -97,6 +97,7 @@ def _run_incarnation(node: program.Program) -> NoReturn:
         steps.refuse(
             'ends without reading stdin' if stdin.IS_SIMULATED else 'ends without subscribing to TOUCHSTONE_IN',
             'the first Python program in the command must be the node',
+            may_want_stdin=True,
         )
     steps.report_exit(code, text)
 

@@ -63,9 +63,10 @@ def report_exit(code: int, text: str = '') -> NoReturn:
     _end_incarnation(b'exit %d' % code, text)
 
 
-def refuse(action: str, advice: str = '') -> NoReturn:
+def refuse(action: str, advice: str = '', *, may_want_stdin: bool = False) -> NoReturn:
     """Reports that the program cannot be simulated. This raises no exception, because the program could catch it."""
-    _end_incarnation(b'unsupported', f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
+    line = b'unsupported stdin' if may_want_stdin else b'unsupported'
+    _end_incarnation(line, f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
 
 
 def report_link_error(text: str) -> NoReturn:

@@ -11,6 +11,8 @@ export interface LogSource {
   name: string;
   bytes: Buffer;
   size: number;
+  /** True if the lines are operations that a caller passed in memory, so that errors cite operations. */
+  isOperationList?: boolean;
 }
 
 /** Byte offsets into a log are stored as 32-bit integers. */

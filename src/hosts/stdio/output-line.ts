@@ -1,4 +1,5 @@
 import { ID_PATTERN } from '../../history/event.js';
+import { formatOutputLineWhy } from '../../history/recorded-why.js';
 import { scanPayload } from '../../network/payload.js';
 import { type OrderClaims, readdress } from '../../network/publication.js';
 
@@ -36,7 +37,7 @@ export function parseOutputLine(node: string, line: Buffer): OutputLine {
 
 /** `problem` completes a sentence whose subject is the line. */
 export function malformedLine(line: Buffer, problem: string): OutputLine {
-  return { payload: line, order: { malformed: `the line ${quoteLine(line)} on stdout ${problem}` } };
+  return { payload: line, order: { malformed: formatOutputLineWhy(`${quoteLine(line)} on stdout ${problem}`) } };
 }
 
 /** Quotes the beginning of a line. */

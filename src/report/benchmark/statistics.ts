@@ -1,4 +1,5 @@
 import type { History } from '../../history/history.js';
+import { isErrorCodeWhy, WHY_NO_REPLY, WHY_TIMEOUT } from '../../history/recorded-why.js';
 import type { BenchmarkFigures, BenchmarkInterval, OperationKind } from './figures.js';
 import {
   countNeverStarted,
@@ -68,13 +69,13 @@ export function computeBenchmarkFigures(history: History): BenchmarkFigures {
 /** Nodes choose the text of their errors, so further reasons are counted together. */
 const MAX_REASONS = 20;
 const STILL_OPEN = 'still open at the end';
-const UNANSWERED_REASONS = ['timeout', 'no reply', STILL_OPEN];
+const UNANSWERED_REASONS = [WHY_TIMEOUT, WHY_NO_REPLY, STILL_OPEN];
 
 /** Numbers are masked, so that errors which differ only in an account or a transaction count as one reason. */
 function failureReasonOf(history: History, { outcome, row }: MeasuredOperation): string {
   if (outcome === 'open') return STILL_OPEN;
   const why = history.why(row) || 'no reason given';
-  return /^error \d+$/.test(why) ? why : why.replace(/\d+/g, '*');
+  return isErrorCodeWhy(why) ? why : why.replace(/\d+/g, '*');
 }
 
 function countMessages(history: History, { firstRow, start, end }: MeasuredPeriod): number {

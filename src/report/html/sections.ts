@@ -71,7 +71,7 @@ function renderEvidence(entry: FeaturedViolation, hasTimeline: boolean): string 
   const linkTo = (row: number) => (hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`);
   const steps = stepsInTimeOrder(violation).map(({ why, events }) => {
     const links = events.length === 0 ? '' : ` <small>${events.map(linkTo).join(', ')}</small>`;
-    return `<li>${escapeXml(why.replace(/\b([0-9a-f]{12})[0-9a-f]{52}\b/g, '$1…'))}${links}</li>`;
+    return `<li>${escapeXml(why)}${links}</li>`;
   });
   const count = `${pluralize(more, 'more violation')} of this rule`;
   const items = repeats

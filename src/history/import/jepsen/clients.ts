@@ -163,8 +163,8 @@ function newClient(events: ImportedEvents, tokens: TokenTable, op: OperationMap)
 
 function beginOperation(source: LogSource, events: ImportedEvents, client: JepsenClient, op: OperationMap): void {
   if (client.openInvoke !== IDLE) {
-    const line = lineNumberAt(source, client.at);
-    const problem = `${formatProcess(client)} invokes an operation while its operation on line ${line} is still open`;
+    const which = `${source.isOperationList ? '' : 'on line '}${lineNumberAt(source, client.at)}`;
+    const problem = `${formatProcess(client)} invokes an operation while its operation ${which} is still open`;
     throw new LogFormatError(op.start, problem, 'a process can have only one open operation');
   }
   if (client.endedByInfo) {

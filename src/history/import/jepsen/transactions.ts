@@ -151,7 +151,8 @@ export function duplicateWriteError(
     number,
     number,
   ];
-  const problem = `value ${value} is written to key ${key} twice (first on line ${lineNumberAt(source, earlier)})`;
+  const place = `${source.isOperationList ? 'in operation' : 'on line'} ${lineNumberAt(source, earlier)}`;
+  const problem = `value ${value} is written to key ${key} twice (first ${place})`;
   const alternative = model === 'register' ? '; to check repeated values, pass --model multi-register' : '';
   const hint = `values must be unique per key, so that each read identifies one write${alternative}`;
   return new LogFormatError(later, problem, hint);

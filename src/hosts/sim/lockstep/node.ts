@@ -13,7 +13,7 @@ import { type Frame, integerArgument, LinkError, malformedFrame, parseDecimal, p
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { acquireProcess, releaseProcess } from './pool.js';
-import { refuseProgram, refuseUnlinkedProgram, refuseWrapper } from './refusal.js';
+import { refuseProgram, refuseUnlinkedProgram, refuseUnsupported, refuseWrapper } from './refusal.js';
 import { createStampedLog } from './stamped-log.js';
 
 /** What wall clocks show at the start of a run, as Unix time in seconds: 2024-01-01T00:00:00Z. */
@@ -73,7 +73,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       const result = link.awaitReady();
       const unexpected = [...result.frames, result.last].find((frame) => frame && frame.words[0] !== 'log');
       if (unexpected?.words[0] === 'ready') return;
-      if (unexpected?.words[0] === 'unsupported') throw refuseProgram(command, decode(unexpected));
+      if (unexpected?.words[0] === 'unsupported') throw refusalOf(unexpected);
       if (unexpected !== undefined) throw new LinkError(`sent "${unexpected.words[0]}" instead of "ready"`);
       if (result.last === undefined && !link.hasLink()) throw refuseUnlinkedProgram(command, result.end, outputTail());
       // A link that cannot reset its process exits after each incarnation.
@@ -85,7 +85,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     state = 'stepping';
     const result = link.step(line, payload);
     // These two outcomes invalidate the run even if a crash would have cut the step short.
-    if (result.last?.words[0] === 'unsupported') throw refuseProgram(command, decode(result.last));
+    if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
     if (result.last === undefined && result.end.hang !== undefined) return reportHang(line, result.frames, result.end);
     for (const frame of result.frames) if (!hasEnded) apply(frame);
     if (hasEnded) return;
@@ -226,6 +226,10 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (path === undefined) return;
     const why = `${node} changed ${JSON.stringify(path)} in its data folder in a way that the simulator cannot intercept`;
     context.fail(refuseProgram(command, why, 'Native libraries, such as database engines, and memory maps do that.'));
+  }
+
+  function refusalOf(frame: Frame): Error {
+    return refuseUnsupported(command, decode(frame), frame.words[1] === 'stdin');
   }
 
   context.after(bootDelay, begin);

@@ -9,14 +9,24 @@ const INTERPRETER = /^(python[\d.]*|node)$/;
 /** Explains that the user's program cannot be simulated. `why` is a sentence, and `details` are further lines. */
 export function refuseProgram(link: LinkCommand, why: string, ...details: string[]): NotSimulableError {
   const { command, transport } = link;
-  const hint = hintAtTransport(link, why);
   const lines = [
     `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`,
     ...details,
-    ...(hint === undefined ? [] : [`${hint}.`]),
     `To test this program as it is, run it ${transport === 'stdio' ? 'in real time: omit --sim' : 'on a broker: omit --sim, or pass --nats embedded'}.`,
   ];
   return new NotSimulableError(lines.join('\n'));
+}
+
+/** Explains a link's `unsupported` frame. `mayWantStdin` is true if the frame has the argument `stdin`. */
+export function refuseUnsupported(link: LinkCommand, text: string, mayWantStdin: boolean): NotSimulableError {
+  // The text names the place in the user's program, which may be a NATS client.
+  const hint = link.transport === 'stdio' ? hintAtNats(text) : undefined;
+  return refuseProgram(
+    link,
+    text,
+    ...(hint === undefined ? [] : [`${hint}.`]),
+    ...(mayWantStdin ? adviseOnStdin(link) : []),
+  );
 }
 
 /** Explains that a process ended, or was killed, before any link had announced itself. */
@@ -46,14 +56,12 @@ export function refuseWrapper(link: LinkCommand): NotSimulableError | undefined 
     link,
     'the first program that connected to the simulator exited with code 0 and published nothing',
     "If the command runs a build step or another script before the node, run that separately and give the node's own command.",
+    ...adviseOnStdin(link),
   );
 }
 
-function hintAtTransport({ transport }: LinkCommand, why: string): string | undefined {
-  if (transport === 'stdio') return hintAtNats(why);
-  // These are the ways in which the links refuse a program that uses stdin.
-  const mayUseStdin = /without subscribing|waits for a file descriptor|published nothing/.test(why);
-  return mayUseStdin ? hintAtStdio(false, '') : undefined;
+function adviseOnStdin({ transport }: LinkCommand): string[] {
+  return transport === 'stdio' ? [] : [`${hintAtStdio(false, '')}.`];
 }
 
 function adviseOnLink([program, ...args]: readonly string[]): string {

@@ -1,0 +1,42 @@
+/**
+ * The facts that a history records only in the text of an event's `why`. These words are therefore part of the file
+ * format: stored histories have them, so they must not be reworded. Writers and readers take them from this file.
+ */
+
+/** The client's own timeout ended the operation. */
+export const WHY_TIMEOUT = 'timeout';
+/** The client gave up, and none of its requests had a reply. */
+export const WHY_NO_REPLY = 'no reply';
+
+/** The `why` of an error reply that has no text. */
+export function formatErrorCodeWhy(code: unknown): string {
+  return `error ${code}`;
+}
+
+export function isErrorCodeWhy(why: string): boolean {
+  return /^error \d+$/.test(why);
+}
+
+/** The `why` of a publication with a defect in its envelope or headers, rather than in its body. */
+export function formatEnvelopeWhy(defect: string): string {
+  return `its ${defect}`;
+}
+
+export function isEnvelopeWhy(why: string): boolean {
+  return why.startsWith(formatEnvelopeWhy(''));
+}
+
+/** The `why` of a line on stdout that is neither a message nor a local event. */
+export function formatOutputLineWhy(defect: string): string {
+  return `the line ${defect}`;
+}
+
+export function isOutputLineWhy(why: string): boolean {
+  return why.startsWith(formatOutputLineWhy(''));
+}
+
+/** Splits the first line of an exit's `why` into the status and the first line of the node's output, if it has both. */
+export function splitExitWhy(line: string): [status?: string, output?: string] {
+  const [, status, output] = /^(code \d+|SIG\w+): (.*)$/.exec(line) ?? [];
+  return [status, output];
+}
