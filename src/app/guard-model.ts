@@ -50,7 +50,7 @@ export class BrokenModelError extends Error {}
  * would silently get wrong verdicts. Every call is therefore checked. The functions throw BrokenModelError.
  * `beforeCall` runs before each call that concerns an operation, and may throw to end the search.
  */
-export function guardModel(model: CustomModel, beforeCall: () => void = () => {}) {
+export function guardModel(model: CustomModel, beforeCall: () => void) {
   const initial = callModel('init()', () => model.init());
   if (initial === undefined) throw new BrokenModelError('init() returned undefined. Return a state, such as null');
   fingerprintResult('init()', initial);

@@ -77,7 +77,7 @@ function describeRepeats(tasks: readonly TimedOp<QueueOp>[]): string {
 
 /** Explains a violation that the general search has found. */
 export function explainQueueFailure(
-  { task, states }: LinearizationFailure<readonly string[], QueueOp>,
+  { task, states }: Pick<LinearizationFailure<readonly string[], QueueOp>, 'task' | 'states'>,
   subject: string,
   history: History,
 ): Explanation {

@@ -2,8 +2,8 @@ import type { SequentialModel } from '../search.js';
 
 export type QueueOp =
   | { is: 'enqueue'; value: string }
-  /** `value` is undefined if the queue was empty. The dequeues of a drain share its events, and may have positions. */
-  | { is: 'dequeue'; value: string | undefined; position?: number }
+  /** `value` is undefined if the queue was empty. A dequeue of an ordered drain has the drain's invoke, and its position. */
+  | { is: 'dequeue'; value: string | undefined; drain?: number; position?: number }
   /** A dequeue with an unknown result. */
   | { is: 'take' };
 
@@ -24,4 +24,25 @@ export const queueModel: SequentialModel<readonly string[], QueueOp> = {
     if (op.is === 'enqueue') return pending.is === 'enqueue';
     return op.is === 'take' ? pending.is === 'dequeue' : !isPossible;
   },
+};
+
+export interface DrainedQueue {
+  values: readonly string[];
+  /** For each drain that has begun: how many elements it has removed. */
+  removed: Readonly<Record<number, number>>;
+}
+
+/** The dequeues of a drain share its events, so real time does not order them. This queue orders them by position. */
+export const drainedQueueModel: SequentialModel<DrainedQueue, QueueOp> = {
+  initialStates: [{ values: [], removed: {} }],
+  isRead: queueModel.isRead!,
+  step(state, op) {
+    let { removed } = state;
+    if (op.is === 'dequeue' && op.drain !== undefined && op.value !== undefined) {
+      if (op.position !== (removed[op.drain] ?? 0)) return [];
+      removed = { ...removed, [op.drain]: op.position + 1 };
+    }
+    return queueModel.step(state.values, op).map((values) => ({ values, removed }));
+  },
+  precedes: ({ values }, ...rest) => queueModel.precedes!(values, ...rest),
 };

@@ -7,13 +7,16 @@ import type { SearchPartition } from '../partition.js';
 import type { TimedOp } from '../search.js';
 import { decideDistinctQueue, hasDistinctValues } from './distinct-values.js';
 import { explainQueueFailure, explainQueueViolation, formatQueueOp } from './explain.js';
-import { type QueueOp, queueModel } from './model.js';
+import { type DrainedQueue, drainedQueueModel, type QueueOp, queueModel } from './model.js';
 
 /** Returns one partition for each queue in the log. */
 export function* partitionQueueLog(history: History, log: ObjectLog): Generator<SearchPartition> {
   for (const [object, indexes] of groupOperationsByObject(log).entries()) {
     const tasks = createObjectTasks(log, indexes, queueOpAt);
-    yield createQueuePartition(history, formatObjectSubject(log, object), tasks);
+    const subject = formatObjectSubject(log, object);
+    const hasDrains = tasks.some(({ op }) => op.is === 'dequeue' && op.drain !== undefined);
+    if (hasDrains && !hasDistinctValues(tasks)) yield createDrainedQueuePartition(history, subject, tasks);
+    else yield createQueuePartition(history, subject, tasks);
   }
 }
 
@@ -42,9 +45,26 @@ function createQueuePartition(
   };
 }
 
+function createDrainedQueuePartition(
+  history: History,
+  subject: string,
+  tasks: TimedOp<QueueOp>[],
+): SearchPartition<DrainedQueue, QueueOp> {
+  const general = withGeneralSearch(history, {
+    subject,
+    model: drainedQueueModel,
+    tasks,
+    explain: ({ task, states }) =>
+      explainQueueFailure({ task, states: states.map(({ values }) => values) }, subject, history),
+    format: ({ op }) => formatQueueOp(op),
+  });
+  return { ...general, formatState: ({ values }) => `[${values.join(', ')}]` };
+}
+
 function queueOpAt(log: ObjectLog, index: number): QueueOp {
   const value = Number.isNaN(log.value[index]) ? undefined : tokenText(log.tokens, log.value[index]);
   if (log.operation[index] === OBJECT_OP.enqueue) return { is: 'enqueue', value: value! };
   if (log.end[index] < 0) return { is: 'take' };
-  return { is: 'dequeue', value, ...(!Number.isNaN(log.newValue[index]) && { position: log.newValue[index] }) };
+  const position = log.newValue[index];
+  return { is: 'dequeue', value, ...(!Number.isNaN(position) && { drain: log.invoke[index], position }) };
 }

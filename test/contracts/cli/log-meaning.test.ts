@@ -102,6 +102,15 @@ const KINDS: Record<string, [model: string, result: string, ...variations: [log:
     [each('enqueue', '1', '2') + call('drain', 'nil', '[2 1]'), 'fail no-order'],
     [each('enqueue', '1', '2') + call('drain', 'nil', '[1]'), 'fail no-order'],
     [each('enqueue', '1', '1') + call('drain', 'nil', '[1]'), 'fail no-order'],
+    [each('enqueue', '1', '2', '1') + call('drain', 'nil', '[1 2 1]'), 'pass'],
+    [each('enqueue', '1', '2', '1') + call('drain', 'nil', '[1 1 2]'), 'fail no-order'],
+    [
+      each('enqueue', '1', '1') +
+        call('drain', 'nil', '[1 1]') +
+        each('enqueue', '1', '2') +
+        call('drain', 'nil', '#{2 1}'),
+      'pass',
+    ],
     [each('enqueue', '1') + call('drain', 'nil', '[1 1]'), 'fail no-order'],
     [each('enqueue', '1') + call('drain', 'nil', 'nil', { type: 'fail' }) + call('drain', 'nil', '[1]'), 'pass'],
     [each('enqueue', '1') + call('drain', 'nil', 'nil', { type: 'info' }) + call('drain', 'nil', '[]'), 'unknown'],
