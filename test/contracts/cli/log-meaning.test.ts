@@ -92,6 +92,12 @@ const KINDS: Record<string, [model: string, result: string, ...variations: [log:
     'fail no-order',
     [each('write', '[1 2]') + each('cas', '[[1 2] [3 4]]') + call('read', 'nil', '[3 4]'), 'pass'],
     [each('write', '[1 2]', '[3 4]') + call('read', '[1 nil]', '[1 2]'), 'pass'],
+    [
+      call('write', 'nil', 'nil', { type: 'fail' }) +
+        each('write', '[1 2]', '[3 4]') +
+        call('read', '[1 nil]', '[1 2]'),
+      'pass',
+    ],
     [each('write', '[1 2]', '[3 4]') + each('cas', '[1 [2 5]]') + call('read', 'nil', '[3 4]'), 'pass'],
   ],
   'queue-drain': [
@@ -233,4 +239,11 @@ describe('a store with an aborted run', () => {
     expect(err).toContain('20260101T110000.000Z: this run has no history');
     expect([out.trimEnd().split('\n').at(-1), code]).toEqual([total, exitCode]);
   });
+});
+
+test('a lock log warns if its pairs need not be keys', async () => {
+  const warningsOf = async (...values: string[]) =>
+    (await runCli(['check', write('history.edn', each('acquire', ...values))])).err;
+  expect(await warningsOf('[:n1 1]', '[:n2 1]')).toContain('taken as the key of a lock');
+  expect(await warningsOf('[:n1 nil]', '[:n2 nil]')).toBe('');
 });

@@ -35,7 +35,7 @@ export function hasIndependentKeys(
     const pair = splitPairAt(values, op.value);
     const startsWithScalar = pair !== undefined && !isCollectionAt(values, pair.first);
     if (op.type !== IMPORTED_KIND.invoke) seen.keyedResults ||= argument === 'none' && startsWithScalar;
-    else if (argument === 'none' && op.value < 0) seen.bareRequests = true;
+    else if (op.value < 0) seen.bareRequests ||= argument === 'none';
     else if (pair === undefined) return false;
     else if (argument === 'none' && isNilAt(values, pair.second)) return true;
     else if (argument === 'pair' && (startsWithScalar || !isCollectionAt(values, pair.second)))

@@ -12,7 +12,7 @@ import { assembleImportedHistory, type ImportedEvents } from '../imported-events
 import type { ImportOptions, JepsenOptions } from '../options.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { quoteStartValue, readStartToken } from '../start-value.js';
-import { setSkippedWrite } from '../warnings.js';
+import { addImportWarning, setSkippedWrite } from '../warnings.js';
 import { type JepsenClient, type OnOperationEnd, readClientOperations } from './clients.js';
 import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-keys.js';
 import { interpretLog } from './interpret.js';
@@ -131,6 +131,12 @@ export function readJepsenObjects(
   setTransactions(history, { unsupported: `operations on a ${kind} are not transactions` });
   const recorded = draft.done();
   if (kind === 'register') rejectCollectionReads(recorded, events);
+  // A lock's operations have no results, so nothing tells [key owner] from an owner that is a pair.
+  if (kind === 'mutex' && hasPairs && recorded.keys.length > 1 && !recorded.value.some(Number.isNaN))
+    addImportWarning(
+      history,
+      'each value is a pair, and its first element is taken as the key of a lock. If there is only one lock, log nil instead',
+    );
   const log = kind === 'register' || kind === 'map' ? interpretObjectLog(history, recorded, options) : recorded;
   const skippedRead = reportSkippedObjectOperations(history, skipped, source, tokens, `${kind} operations`);
   setObjectLog(history, skippedRead === undefined ? log : { ...log, inconclusive: skippedRead });
