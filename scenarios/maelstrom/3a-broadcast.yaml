@@ -4,3 +4,4 @@ scenario: broadcast on one node
 system: broadcast
 nodes: {count: 1}
 workload: {rate: 10, duration: 20s}
+limits: {recovery: 10s}

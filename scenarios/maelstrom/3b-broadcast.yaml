@@ -4,3 +4,4 @@ scenario: broadcast on five nodes
 system: broadcast
 nodes: {count: 5}
 workload: {rate: 10, duration: 20s}
+limits: {recovery: 10s}

@@ -4,6 +4,7 @@ scenario: broadcast on 25 nodes under partitions
 system: broadcast
 nodes: {count: 25}
 workload: {rate: 100, duration: 20s}
+limits: {recovery: 10s}
 network: {delay: 100ms}
 faults:
   - {nemesis: partition, interval: 10s}

@@ -4,5 +4,6 @@ scenario: grow-only counter under partitions
 system: g-counter
 nodes: {count: 3}
 workload: {rate: 100, duration: 20s}
+limits: {recovery: 10s}
 faults:
   - {nemesis: partition, interval: 10s}

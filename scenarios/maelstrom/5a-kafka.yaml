@@ -4,3 +4,4 @@ scenario: log on one node
 system: kafka
 nodes: {count: 1}
 workload: {clients: 2, rate: 1000, duration: 20s}
+limits: {recovery: 10s}

@@ -4,3 +4,4 @@ scenario: log on two nodes with few messages
 system: kafka
 nodes: {count: 2}
 workload: {clients: 4, rate: 1000, duration: 20s}
+limits: {recovery: 10s}

@@ -5,4 +5,5 @@ system: txn-rw-register
 nodes: {count: 1}
 config: {consistencyModels: [read-uncommitted]}
 workload: {clients: 2, rate: 1000, duration: 20s}
+limits: {recovery: 10s}
 targets: {availability: 100%}

@@ -5,3 +5,4 @@ system: txn-rw-register
 nodes: {count: 2}
 config: {consistencyModels: [read-uncommitted]}
 workload: {clients: 4, rate: 1000, duration: 20s}
+limits: {recovery: 10s}

@@ -5,6 +5,14 @@ export const HISTORY_FORMAT = 1;
 /** The format of a history with `groups`. A release that does not support them rejects it instead of misreading it. */
 export const GROUPED_HISTORY_FORMAT = 2;
 
+/**
+ * The revision of the workloads. Raise it when a scenario starts to produce other operations for the same seed, and keep
+ * the old behavior for the replay of histories with a lower one.
+ *
+ * 2: random gaps between paced operations, final reads of every key, and lin-kv leaves a key after some operations.
+ */
+export const WORKLOAD_REVISION = 2;
+
 /** The first line of a history. It holds everything that checkers need and that the events do not contain. */
 export interface Header {
   touchstone: 'history';
@@ -45,6 +53,8 @@ export interface Header {
   conditions: Conditions;
   /** The fully resolved scenario, for `replay`. Null if the history did not come from a scenario. */
   scenario: unknown;
+  /** See WORKLOAD_REVISION. Absent means 1. */
+  workloadRevision?: number;
   /** `enforced` if the broker restricted each node to its own subjects. `trusted` on a user's own server. */
   identities: 'enforced' | 'trusted';
 }

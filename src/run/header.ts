@@ -1,5 +1,5 @@
 import { ADMIN_CLIENT } from '../history/event.js';
-import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT } from '../history/header.js';
+import { GROUPED_HISTORY_FORMAT, type Header, HISTORY_FORMAT, WORKLOAD_REVISION } from '../history/header.js';
 import { traitsOf } from '../history/traits.js';
 import { usesStdio } from '../node-api/transport.js';
 import { conditionsOf } from '../scenario/conditions.js';
@@ -39,6 +39,7 @@ export function createRunHeader(
     checks: scenario.checks,
     conditions: conditionsOf(scenario),
     scenario: scenario.live === undefined ? recordedScenarioSource(scenario) : null,
+    workloadRevision: scenario.workloadRevision ?? WORKLOAD_REVISION,
     identities: where.identities,
   };
 }

@@ -36,7 +36,9 @@ export function parseRecordedScenario(history: Pick<History, 'header'>, file: st
     RECORDED_SCENARIO_CONTEXT,
     system,
   );
-  return scenario.outside === undefined
-    ? scenario
-    : { ...scenario, outside: { ...scenario.outside, isRecorded: true } };
+  return {
+    ...scenario,
+    workloadRevision: history.header.workloadRevision ?? 1,
+    ...(scenario.outside && { outside: { ...scenario.outside, isRecorded: true } }),
+  };
 }

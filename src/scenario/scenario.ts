@@ -40,6 +40,8 @@ export interface Scenario {
   expect: ScenarioExpectation;
   targets?: ScenarioTarget[];
   limits: ScenarioLimits;
+  /** Set for the scenario of a history, which must generate the operations that it did then. See WORKLOAD_REVISION. */
+  workloadRevision?: number;
   /** The document as parsed, for the history's header. */
   source: unknown;
 }
@@ -64,6 +66,8 @@ export interface ScenarioWorkload {
   warmup?: number;
   /** Operations per second over all clients. If absent, the workload is a closed loop. */
   rate?: number;
+  /** With `rate`: whether the gaps between operations are drawn from the seed, which is the default, or equal. */
+  pace?: 'random' | 'even';
   /** The share of all operations that are transfers between clusters. If it is set, so is `keys`. */
   crossShard?: number;
   keys?: KeyDistribution;
@@ -171,4 +175,6 @@ export interface ScenarioLimits {
   timeout: number;
   /** The maximum time that a node may take to reply to `init`. */
   start: number;
+  /** How long the nodes keep running after all faults have healed, before the run may settle. */
+  recovery?: number;
 }

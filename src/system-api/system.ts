@@ -90,7 +90,10 @@ export interface SetupRequest {
 
 /** The operations that the harness performs on every node after all faults have ended, until the nodes agree. */
 export interface FinalRead {
-  /** They take no arguments. One that has a `feature` goes only to the nodes that support it. */
+  /**
+   * The operations that read the state. They get no arguments, unless a function below supplies them. One that has a
+   * `feature` goes only to the nodes that support it.
+   */
   operations: readonly string[];
   /** Returns the part of a result on which all nodes must agree. The default is all of it. */
   comparable?(result: Record<string, unknown>): unknown;
@@ -101,6 +104,8 @@ export interface FinalRead {
   isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
   /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
   createCatchUpReader?(ended: readonly EndedOperation[]): CatchUpReader;
+  /** For a state of independent keys: returns requests that read every key that was used. Nodes need not agree on them. */
+  requestsFor?(ended: readonly EndedOperation[]): SetupRequest[];
 }
 
 /** Reads one node until it has returned everything that the workload's clients know of. */

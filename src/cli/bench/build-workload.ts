@@ -59,7 +59,7 @@ export function buildBenchWorkload(flags: BenchFlags, unsharded: string | undefi
       flags.clients === undefined ? preset.clients : parseCountFlag('--clients', flags.clients, MAX_SCENARIO_CLIENTS),
     ...chooseLength(flags, preset),
     ...(warmup.ns > 0 && { warmup: warmup.text }),
-    ...(rate > 0 && { rate }),
+    ...(rate > 0 && { rate, pace: 'even' }),
     ...chooseShares(flags, preset, unsharded),
     ...chooseKeys(flags),
     ...chooseResharding(flags, unsharded),

@@ -165,10 +165,16 @@ test('a missed target is only reported, but a missed gate fails in every format'
 });
 
 test.each([
-  ['paxos-bank', { clients: 10, operations: 10_000, warmup: '5s', rate: 1000, reads: '10%', crossShard: '20%' }],
+  [
+    'paxos-bank',
+    { clients: 10, operations: 10_000, warmup: '5s', rate: 1000, pace: 'even', reads: '10%', crossShard: '20%' },
+  ],
   ['paxos-bank --preset ht', { clients: 50, operations: 50_000, warmup: '10s', reads: '0%', crossShard: '0%' }],
   ['paxos-bank --preset ht --cross-shard 0.2%', expect.objectContaining({ crossShard: '0.2%' })],
-  ['branch-bank --preset cs', { clients: 20, operations: 20_000, warmup: '10s', rate: 500, reads: '10%' }],
+  [
+    'branch-bank --preset cs',
+    { clients: 20, operations: 20_000, warmup: '10s', rate: 500, pace: 'even', reads: '10%' },
+  ],
   [
     'shard-bank --preset stress --duration 3 --tps 0 --warmup 0 --read-only 90 --zipf-exponent 1.2',
     { clients: 100, duration: '3s', reads: '90%', crossShard: '10%', keys: { zipf: 1.2 } },

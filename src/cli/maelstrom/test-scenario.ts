@@ -8,6 +8,11 @@ import { CONSISTENCY_MODELS } from '../../systems/maelstrom/consistency-models.j
 import { parseNodeFlags } from './node-flags.js';
 import type { MaelstromFlags } from './test-flags.js';
 
+export const NEMESIS_NAMES = ['kill', ...(FAULTS.nemesis!.schema as { enum: string[] }).enum].sort();
+
+/** How long Maelstrom waits before its final reads. */
+const RECOVERY = '10s';
+
 /** Converts the flags of `maelstrom test` to the document of a scenario. Throws UsageError. */
 export function buildMaelstromScenario(flags: MaelstromFlags, command: readonly string[]): ScenarioFields {
   const { workload } = flags;
@@ -18,6 +23,12 @@ export function buildMaelstromScenario(flags: MaelstromFlags, command: readonly 
   const latencyMs = parseNumber('--latency', flags.latency, 0);
   const config = buildConfig(flags);
   const faults = buildFaults(flags, nodeCount);
+  const limits = {
+    // Maelstrom's lin-kv clients give up sooner than its others.
+    ...(workload === 'lin-kv' && { timeout: formatMs(Math.max(1000, 10 * latencyMs)) }),
+    // Only a workload that reads a final state has something to wait for.
+    ...((SYSTEMS[workload]!.finalRead?.operations.length ?? 0) > 0 && { recovery: RECOVERY }),
+  };
   return {
     scenario: `maelstrom ${workload}`,
     system: workload,
@@ -27,8 +38,7 @@ export function buildMaelstromScenario(flags: MaelstromFlags, command: readonly 
     ...(latencyMs > 0 && { network: { delay: buildDelay(latencyMs, flags.latencyDist) } }),
     ...(faults.length > 0 && { faults }),
     ...(flags.availability !== undefined && { targets: { availability: parseAvailability(flags.availability) } }),
-    // Maelstrom's lin-kv clients give up sooner than its others.
-    ...(workload === 'lin-kv' && { limits: { timeout: formatMs(Math.max(1000, 10 * latencyMs)) } }),
+    ...(Object.keys(limits).length > 0 && { limits }),
   };
 }
 
@@ -77,9 +87,8 @@ function parseModels(text: string): string[] {
 
 function buildFaults({ nemesis = '', nemesisInterval }: MaelstromFlags, nodeCount: number): ScenarioFields[] {
   const interval = formatMs(1000 * parseNumber('--nemesis-interval', nemesisInterval, 0.001));
-  const known = ['kill', ...(FAULTS.nemesis!.schema as { enum: string[] }).enum].sort();
   const faults = splitList(nemesis).map((name) => {
-    if (!known.includes(name)) throw unknownValueError('nemesis', name, known);
+    if (!NEMESIS_NAMES.includes(name)) throw unknownValueError('nemesis', name, NEMESIS_NAMES);
     return name === 'kill' ? 'crash' : name;
   });
   // Maelstrom accepts partitions of a single node, which cut nothing.
@@ -107,7 +116,7 @@ function parseDecimal(text: string): number {
   return /^(\d+\.?\d*|\.\d+)(e-?\d+)?$/i.test(text) ? Number(text) : Number.NaN;
 }
 
-function splitList(text: string): string[] {
+export function splitList(text: string): string[] {
   return text.split(/[\s,]+/).filter((item) => item !== '');
 }
 

@@ -31,6 +31,7 @@ const FIELD_ORIGINS = {
   client: 'worker',
   outside: 'never',
   live: 'never',
+  workloadRevision: 'never',
 } as const satisfies Record<keyof Scenario, 'job' | 'label' | 'worker' | 'never'>;
 
 type DataField = {

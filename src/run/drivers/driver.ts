@@ -29,6 +29,8 @@ export interface ClientDriver {
 /** What a driver needs in order to generate and time operations. */
 export interface WorkloadContext {
   seed: number;
+  /** See WORKLOAD_REVISION. The default is the latest. */
+  workloadRevision?: number | undefined;
   nodes: readonly string[];
   accounts: readonly string[];
   placement: RunPlacement;

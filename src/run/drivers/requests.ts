@@ -16,7 +16,7 @@ export interface RequestGenerator {
 
 export function createRequestGenerator(workload: ScenarioWorkload, context: WorkloadContext): RequestGenerator {
   const { mix, amount, route, keys, crossShard } = workload;
-  const { seed, nodes, accounts, placement, operations, config } = context;
+  const { seed, nodes, accounts, placement, operations, config, workloadRevision } = context;
   const hasNodeAccounts = areNodeAccounts(accounts, nodes);
   const sampler =
     keys &&
@@ -56,6 +56,7 @@ export function createRequestGenerator(workload: ScenarioWorkload, context: Work
         placement: placement.latest,
         amount,
         config,
+        workloadRevision,
         state,
         ordinal: generated++,
       });

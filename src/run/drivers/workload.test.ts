@@ -18,6 +18,7 @@ const loop: ScenarioWorkload = {
   operations: 20,
   mix: { pay: 3, look: 1 },
   amount: [1, 6],
+  pace: 'even',
   think: { constant: 0 },
   route: 'own',
 };

@@ -3,6 +3,7 @@ import type { Timer } from '../../node-api/program.js';
 import { keyedRandom } from '../../node-api/random.js';
 import type { ScenarioWorkload } from '../../scenario/scenario.js';
 import type { DriverContext, WorkloadContext } from './driver.js';
+import { createRandomPace, evenPace } from './pace.js';
 import { createRequestGenerator } from './requests.js';
 
 export type WorkloadPorts = WorkloadContext &
@@ -37,8 +38,8 @@ export function isTimedWorkload({ rate, duration, warmup }: ScenarioWorkload): b
 /**
  * Runs a workload, and calls `done` when it is over and all operations have completed.
  *
- * In a closed loop, a client starts its next operation after its think time. With a `rate`, operation n is due n / rate
- * seconds after the warm-up, whose operations have negative numbers, and goes to the client that has been idle longest.
+ * In a closed loop, a client starts its next operation after its think time. With a `rate`, operation n is due about
+ * n / rate seconds after the warm-up, whose operations have negative numbers, and goes to the client that has been idle longest.
  * The backlog is the range from `next` to the last operation that is due, so it takes no memory.
  */
 export function runWorkload(workload: ScenarioWorkload, ports: WorkloadPorts, done: () => void): RunningWorkload {
@@ -48,11 +49,14 @@ export function runWorkload(workload: ScenarioWorkload, ports: WorkloadPorts, do
   const end = warmupEnd + duration;
   /** The number of operations after the warm-up. It is infinite for a closed loop with a duration. */
   const total = rate === undefined ? operations : Math.min(operations, Math.ceil((duration * rate) / 1e9));
-  const dueTime = (operation: number): number => Math.floor(warmupEnd + (operation * 1e9) / rate!);
+  const first = rate === undefined ? 0 : -Math.floor((warmup * rate) / 1e9);
+  const isEven = workload.pace === 'even' || ports.workloadRevision === 1;
+  const pace = isEven ? evenPace : createRandomPace(ports.seed, first, total - 1);
+  const dueTime = (operation: number): number => Math.floor(warmupEnd + (pace(operation) * 1e9) / rate!);
 
   let period: 'warm-up' | 'measured' | 'over' = warmup > 0 ? 'warm-up' : 'measured';
   /** The number of the next operation. A closed loop does not count those of the warm-up. */
-  let next = rate === undefined ? 0 : -Math.floor((warmup * rate) / 1e9);
+  let next = first;
   /** Measured operations that were given to a client that is permanently down. It gets no further ones. */
   let lost = 0;
   let downClients = 0;

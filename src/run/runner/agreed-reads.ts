@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FinalRead } from '../../system-api/system.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
+import { readEveryKey } from './key-reads.js';
 import type { RoundReader } from './read-in-rounds.js';
 import type { RunContext } from './run-context.js';
 
@@ -31,11 +32,15 @@ export function createRoundReader(
   finalRead: FinalRead,
   isSettled: boolean,
 ): RoundReader {
-  const { createCatchUpReader } = finalRead;
-  if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, isSettled);
+  const { createCatchUpReader, requestsFor } = finalRead;
+  const { nodes, workloadRevision } = run.header;
   const { limits } = run.scenario;
-  const readers = new Map(run.header.nodes.map((node) => [node, createCatchUpReader(components.clients.ended)]));
-  return readUntilCaughtUp(readers, limits, isSettled ? MAX_STANDSTILL * limits.quiet : 0);
+  const { ended } = components.clients;
+  const maxStandstill = isSettled ? MAX_STANDSTILL * limits.quiet : 0;
+  if (requestsFor !== undefined)
+    return readEveryKey(workloadRevision === 1 ? [] : requestsFor(ended), nodes, limits, maxStandstill);
+  if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, isSettled);
+  return readUntilCaughtUp(new Map(nodes.map((node) => [node, createCatchUpReader(ended)])), limits, maxStandstill);
 }
 
 /** Reads every node until they agree. Checkers use the last round as the final state. */

@@ -51,7 +51,8 @@ export function createRunClients(run: RunContext, options: RunClientsOptions): R
   const acknowledged = new Map<string, number>();
   const migrations = createMigrationTracker(run);
   const ended: EndedOperation[] = [];
-  const keepsEnded = (run.system.finalRead?.isComplete ?? run.system.finalRead?.createCatchUpReader) !== undefined;
+  const { isComplete, createCatchUpReader, requestsFor } = run.system.finalRead ?? {};
+  const keepsEnded = (isComplete ?? createCatchUpReader ?? requestsFor) !== undefined;
   let openCount = 0;
   let completedCount = 0;
   let harnessTarget: string | undefined;

@@ -98,11 +98,9 @@ const settling: PhaseHandler = {
     components.relay.whenSteady(() => {
       if (run.phase() !== 'settling') return;
       run.record({ v: 'run', k: 'healed' });
-      awaitRunSettled(active, (inTime) => {
-        if (run.phase() !== 'settling') return;
-        recordSettled(active, inTime);
-        run.advanceTo('final reads');
-      });
+      const { recovery } = run.scenario.limits;
+      if (recovery === undefined) settle(active);
+      else run.scheduleTimeout(run.host.now() + recovery, () => settle(active));
     });
   },
   isWaitingFor(components, id) {
@@ -110,6 +108,14 @@ const settling: PhaseHandler = {
     return isNodeUnresponsive(components, id) || (supervisor.isAlive(id) && supervisor.isUnavailable(id));
   },
 };
+
+function settle(active: ActiveRun): void {
+  awaitRunSettled(active, (inTime) => {
+    if (active.run.phase() !== 'settling') return;
+    recordSettled(active, inTime);
+    active.run.advanceTo('final reads');
+  });
+}
 
 function recordSettled(active: ActiveRun, inTime: boolean): void {
   const { run, components } = active;
@@ -248,6 +254,7 @@ function createDriverContext(active: ActiveRun): DriverContext {
   const hasAdmin = hasAdminClient(run.scenario);
   return {
     seed: run.header.seed,
+    workloadRevision: run.header.workloadRevision,
     nodes: run.header.nodes,
     accounts: Object.keys(run.header.accounts),
     placement: run.placement,

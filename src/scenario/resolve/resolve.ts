@@ -199,7 +199,7 @@ function resolveLimits(document: ScenarioDocument, maxIdleMs = 0): ScenarioLimit
     quiet: Math.max(DEFAULT_LIMITS.quiet, maxIdle),
     settle: Math.max(DEFAULT_LIMITS.settle, IDLE_PERIODS_TO_SETTLE * maxIdle),
   };
-  const limit = (name: keyof ScenarioLimits): number => {
+  const limit = (name: Exclude<keyof ScenarioLimits, 'recovery'>): number => {
     if (raw[name] === undefined) return defaults[name];
     return resolvePositiveDuration(document, ['limits', name], raw[name]);
   };
@@ -208,7 +208,8 @@ function resolveLimits(document: ScenarioDocument, maxIdleMs = 0): ScenarioLimit
     const message = `settle is too short: nodes of this system can stay idle for ${maxIdleMs} ms and then continue`;
     document.report({ path: ['limits', 'settle'], message, expected: 'a longer duration, or an explicit "quiet"' });
   }
-  return limits;
+  if (raw.recovery === undefined) return limits;
+  return { ...limits, recovery: resolveDuration(document, ['limits', 'recovery'], raw.recovery) };
 }
 
 /** Leaves time for several consecutive elections and retries. */

@@ -13,7 +13,7 @@ type Share = number | string;
 
 /** A `workload` that matches its schema. */
 interface WorkloadFields
-  extends Partial<Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'mix' | 'amount' | 'route'>> {
+  extends Partial<Pick<ScenarioWorkload, 'clients' | 'operations' | 'rate' | 'pace' | 'mix' | 'amount' | 'route'>> {
   duration?: string;
   warmup?: string;
   think?: unknown;
@@ -149,14 +149,22 @@ function checkUnshardedKeys(
 
 function resolveTiming(
   document: ScenarioDocument,
-  { operations = 100, duration, warmup, rate }: WorkloadFields,
-): Pick<ScenarioWorkload, 'operations' | 'duration' | 'warmup' | 'rate'> {
+  { operations = 100, duration, warmup, rate, pace }: WorkloadFields,
+): Pick<ScenarioWorkload, 'operations' | 'duration' | 'warmup' | 'rate' | 'pace'> {
+  if (pace !== undefined && rate === undefined)
+    document.report({
+      path: ['workload', 'pace'],
+      key: true,
+      message: 'the workload has a pace but no rate',
+      expected: 'a rate, or think for a closed loop',
+    });
   const timing = {
     ...(duration === undefined
       ? { operations }
       : { duration: resolvePositiveDuration(document, ['workload', 'duration'], duration) }),
     ...(warmup !== undefined && { warmup: resolveDuration(document, ['workload', 'warmup'], warmup) }),
     ...(rate !== undefined && { rate }),
+    ...(pace !== undefined && { pace }),
   };
   const seconds = 'duration' in timing ? timing.duration / 1e9 : operations / (rate ?? Infinity);
   if (seconds + (timing.warmup ?? 0) / 1e9 > MAX_SECONDS)

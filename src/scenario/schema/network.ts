@@ -42,6 +42,11 @@ export const LIMITS_SCHEMA: GrammarSchema = {
         description:
           'The maximum time that the run may take to settle, and that an "until" step waits. Default: 30s, or ten times the longest idle time if that is longer.',
       },
+      recovery: {
+        ...schemaRef('duration'),
+        description:
+          'How long the nodes keep running after the last operation and all faults have ended, before the run settles and reads the final state. Default: no wait.',
+      },
       timeout: {
         ...schemaRef('duration'),
         description: 'An operation without a reply after this long is indeterminate (info). Default: 5s.',

@@ -99,10 +99,16 @@ export function workloadSchema(operations: string[] | undefined): GrammarSchema 
         description: 'How long to run first. These operations are checked, but benchmarks do not measure them.',
       },
       rate: {
-        description: 'Operations per second over all clients, on a fixed schedule. Default: as fast as replies arrive.',
+        description: 'Operations per second over all clients. Default: as fast as replies arrive.',
         type: 'number',
         minimum: 0.001,
         maximum: 10_000_000,
+      },
+      pace: {
+        description:
+          'With `rate`. random: each gap between two operations is drawn from the seed, between 0 and 2 / rate seconds, so that some operations overlap. even: all gaps are equal.',
+        enum: ['random', 'even'],
+        default: 'random',
       },
       reads: { ...SHARE_SCHEMA, description: 'The share of operations that read a balance, instead of `mix`.' },
       crossShard: { ...SHARE_SCHEMA, description: 'The share of all operations that are transfers between clusters.' },

@@ -2,12 +2,17 @@ import type { ClientProgram, GenerationContext, OperationCoroutine } from '../..
 import { integerIn } from '../../node-api/random.js';
 import { defineMaelstromSystem, rpcOperation } from './define.js';
 import { generatorState, nextInSequence } from './generator-state.js';
+import { distinctKeys } from './key-pool.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 const MAX_VALUE = 4;
 const CLIENTS_PER_NODE = 2;
 /** Every client that times out leaves an operation open forever, so a key is left before its search gets too hard. */
 const MAX_SESSIONS_PER_KEY = 20;
+/** The next write to a key would hide that the store has lost it. A key that was left keeps the loss for the final reads. */
+const MAX_OPERATIONS_PER_KEY = 40;
+/** In a large group, a key stays long enough for each client to use it this often. */
+const MIN_OPERATIONS_PER_CLIENT = 4;
 
 const RPCS = {
   read: { says: 'return the value of a key, or error 20', request: { key: {} }, reply: { value: {} } },
@@ -31,6 +36,14 @@ export const linKvSystem = defineMaelstromSystem({
   defaultMix: { read: 3, write: 1, cas: 2 },
   standardMix: { read: 'read', others: { write: 1, cas: 2 } },
   defaultClients: (nodeCount) => CLIENTS_PER_NODE * nodeCount,
+  finalRead: {
+    operations: ['read'],
+    requestsFor: (ended) =>
+      distinctKeys(ended.map(({ arguments: { key } }) => key)).map((key) => ({
+        operation: 'read',
+        arguments: { key },
+      })),
+  },
   checkOptions: { linearizability: { model: 'register' } },
   property: {
     says: 'every key is linearizable',
@@ -60,13 +73,17 @@ function drawValue({ draw }: GenerationContext, purpose: string): number {
 
 /** Clients work in groups with two clients per node. Each group has one key at a time. */
 function keyOf(context: GenerationContext): number {
-  const { client, clientIndex = 0, indefinite = 0, nodes } = context;
+  const { client, clientIndex = 0, indefinite = 0, nodes, workloadRevision } = context;
   const groupSize = CLIENTS_PER_NODE * nodes.length;
-  const freshKey = () => ({ key: nextInSequence(context, 'keys'), sessions: new Set<string>() });
+  const freshKey = () => ({ key: nextInSequence(context, 'keys'), sessions: new Set<string>(), operations: 0 });
   const group = generatorState(context, `group ${Math.floor(clientIndex / groupSize)}`, freshKey);
   const session = `${client} ${indefinite}`;
   const isFull = group.sessions.size >= Math.max(MAX_SESSIONS_PER_KEY, groupSize);
-  if (isFull && !group.sessions.has(session)) Object.assign(group, freshKey());
+  const isUsedUp =
+    workloadRevision !== 1 &&
+    group.operations >= Math.max(MAX_OPERATIONS_PER_KEY, MIN_OPERATIONS_PER_CLIENT * groupSize);
+  if (isUsedUp || (isFull && !group.sessions.has(session))) Object.assign(group, freshKey());
+  group.operations++;
   group.sessions.add(session);
   return group.key;
 }

@@ -1,10 +1,10 @@
 import { ANOMALY_DESCRIPTIONS } from '../../../checkers/serializability/anomalies.js';
 import type { GenerationContext } from '../../clients/operation.js';
 import { integerIn } from '../../node-api/random.js';
-import type { System } from '../../system-api/system.js';
+import type { EndedOperation, SetupRequest, System } from '../../system-api/system.js';
 import { CONSISTENCY_MODELS, checkOptionsOfModels } from './consistency-models.js';
 import { closedObjectSchema, defineMaelstromSystem } from './define.js';
-import { countSchema, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';
+import { countSchema, distinctKeys, drawKey, drawWrite, KEY_POOL_DEFAULTS, KEY_POOL_FIELDS } from './key-pool.js';
 
 type TxnConfig = { keyCount: number; maxTxnLength: number; maxWritesPerKey: number; consistencyModels: string[] };
 
@@ -50,6 +50,7 @@ function defineTransactions(name: string, write: string, purpose: string): Syste
         outcome: ({ type, txn }) => (type === 'txn_ok' && Array.isArray(txn) ? { result: { ops: txn } } : undefined),
       },
     },
+    finalRead: { operations: ['txn'], requestsFor: readAllKeys },
     property: {
       says: 'transactions satisfy the requested consistency models',
       rules: Object.keys(ANOMALY_DESCRIPTIONS).map((rule) => `serializability/${rule}`),
@@ -57,6 +58,17 @@ function defineTransactions(name: string, write: string, purpose: string): Syste
       evidence: 'the replies showed the order of the writes',
     },
   });
+}
+
+/** No transaction is longer than the workload's longest, because a node may support only those. */
+function readAllKeys(ended: readonly EndedOperation[]): SetupRequest[] {
+  const transactions = ended.flatMap(({ arguments: { ops } }) => (Array.isArray(ops) ? [ops] : []));
+  const length = transactions.reduce((longest, ops) => Math.max(longest, ops.length), 1);
+  const reads = distinctKeys(transactions.flat().map((step) => step?.[1])).map((key) => ['r', key, null]);
+  return Array.from({ length: Math.ceil(reads.length / length) }, (_, i) => ({
+    operation: 'txn',
+    arguments: { ops: reads.slice(i * length, (i + 1) * length) },
+  }));
 }
 
 function drawTransaction(context: GenerationContext, write: string): unknown[] {

@@ -7,6 +7,8 @@ export const uniqueIdsSystem = defineMaelstromSystem({
   says: "Maelstrom's ID generator: no ID is issued twice",
   rpcs: { generate },
   operations: { generate: rpcOperation('generate', generate) },
+  // A node that has restarted shows what it forgot only when it issues another ID.
+  finalRead: { operations: [], requestsFor: () => [{ operation: 'generate', arguments: {} }] },
   property: {
     says: 'no ID is issued twice',
     rules: ['unique-ids/duplicate'],

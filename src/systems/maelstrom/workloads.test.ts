@@ -54,11 +54,12 @@ test('messages count from 0, and deltas cover their range', () => {
   ]);
 });
 
-test('lin-kv gives each group of clients a key, and leaves it after 20 sessions', () => {
+test('lin-kv gives each group of clients a key, and leaves it after 20 sessions or 40 operations', () => {
   const keysOf = (count: number, contextOf: (i: number) => Partial<GenerationContext>) =>
     generate('lin-kv', 'read', count, contextOf).map(({ key }) => key);
   expect(keysOf(6, (i) => ({ client: `c${i}`, clientIndex: i }))).toEqual([0, 0, 0, 0, 1, 1]);
   expect(keysOf(22, (i) => ({ indefinite: i })).slice(18)).toEqual([0, 0, 1, 1]);
+  expect(keysOf(42, () => ({})).slice(38)).toEqual([0, 0, 1, 1]);
 });
 
 test('transactions number the writes of a key from 1, and then replace the key', () => {

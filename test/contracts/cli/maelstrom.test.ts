@@ -25,7 +25,7 @@ test("has Maelstrom's defaults", async () => {
     system: 'lin-kv',
     nodes: { ids: ['n1', 'n2', 'n3', 'n4', 'n5'], run: { command: [NODE] } },
     workload: { rate: 5, duration: '60s' },
-    limits: { timeout: '1s' },
+    limits: { timeout: '1s', recovery: '10s' },
   });
 });
 
