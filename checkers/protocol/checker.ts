@@ -20,7 +20,7 @@ import { summarizeExit, truncateNodeText } from './exit-summary.js';
 import { createClientMessageCheck } from './maelstrom-messages.js';
 import { checkRecvEvents } from './recv-events.js';
 import { checkEnvelope, describeGarbled } from './relay-errors.js';
-import { findTermsProblem } from './request-terms.js';
+import { checkTransactionReplies, findTermsProblem } from './request-terms.js';
 
 /**
  * Checks that nodes follow the system's message contract: known types, well-formed bodies, permitted senders and
@@ -90,6 +90,7 @@ function scan(history: History): { findings: Findings } & Pick<State, 'defects' 
   warnOnReusedIds(state);
   if (traitsOf(history.header.spec).hasStrictEnvelopes) checkContradictoryReplies(state);
   checkRecvEvents(state);
+  checkTransactionReplies(state);
   return { findings: state.done(counts), defects: state.defects, incompleteReplies: state.incompleteReplies };
 }
 

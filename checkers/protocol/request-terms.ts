@@ -4,7 +4,9 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { reportedPostingsOf } from '../analysis/postings.js';
+import { mismatchedRepliesOf } from '../analysis/transaction-replies.js';
 import { balanceChangeOf, parseTransferTerms, type TransferTerms } from '../analysis/transfer-requests.js';
+import { type FindingsBuilder, step } from '../core/findings.js';
 import { truncateNodeText } from './exit-summary.js';
 
 type Body = Record<string, unknown>;
@@ -106,3 +108,14 @@ const wrongHoldsOf = oncePerHistory((history): ReadonlyMap<number, string> => {
     rowsOfKind(history, 'relay', 'send').some((row) => hasAmount(history.body(row)));
   return isAccurate ? new Map() : wrong;
 });
+
+/** Reports each transaction whose reply does not repeat the steps of its request. */
+export function checkTransactionReplies({ history, lazyViolation }: FindingsBuilder): void {
+  const { invoke, end, args, client } = clientOperationsOf(history);
+  for (const { operation, difference } of mismatchedRepliesOf(history))
+    lazyViolation('malformed', () => [
+      `${args(operation).at}'s reply to a transaction of ${client(operation)} does not match the request: ${truncateNodeText(difference)}.`,
+      step(`${client(operation)} requests the transaction`, invoke[operation]),
+      step(`${client(operation)} receives the reply`, end[operation]),
+    ]);
+}

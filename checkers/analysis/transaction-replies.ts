@@ -1,0 +1,47 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { History } from '../../src/history/history.js';
+import { pluralize } from '../../src/support/pluralize.js';
+import { oncePerHistory } from './once-per-history.js';
+import { clientOperationsOf } from './operations.js';
+
+/** A `txn` operation whose reply describes another transaction than the one that was requested. */
+export interface MismatchedReply {
+  operation: number;
+  /** The difference, as a clause that starts with "the reply" or "step". */
+  difference: string;
+}
+
+/**
+ * Compares the reply of each transaction in a recorded run with its request. The isolation checkers read only the reply,
+ * so they would overlook a step that it omits or alters.
+ */
+export const mismatchedRepliesOf = oncePerHistory((history: History): MismatchedReply[] => {
+  const { host, spec, custom } = history.header;
+  if (host === 'import' || (spec.messages.txn === undefined && !custom?.operations.includes('txn'))) return [];
+  const { count, args, result } = clientOperationsOf(history);
+  const mismatched: MismatchedReply[] = [];
+  for (let operation = 0; operation < count; operation++) {
+    const { do: name, ops: requested } = args(operation);
+    if (name !== 'txn' || !Array.isArray(requested)) continue;
+    const { ops: returned } = result(operation);
+    const difference = Array.isArray(returned) ? describeDifference(requested, returned) : undefined;
+    if (difference !== undefined) mismatched.push({ operation, difference });
+  }
+  return mismatched;
+});
+
+function describeDifference(requested: readonly unknown[], returned: readonly unknown[]): string | undefined {
+  if (returned.length !== requested.length)
+    return `the reply has ${pluralize(returned.length, 'step')}, but the request has ${requested.length}`;
+  const index = requested.findIndex((request, i) => !isSameStep(request, returned[i]));
+  if (index < 0) return undefined;
+  const [reply, request] = [returned[index], requested[index]].map((one) => JSON.stringify(one));
+  return `step ${index + 1} of the reply is ${reply}, but that of the request is ${request}`;
+}
+
+/** A read returns its value, and a write with four elements returns versions in place of its value. */
+function isSameStep(request: unknown, reply: unknown): boolean {
+  if (!Array.isArray(request) || !Array.isArray(reply)) return !Array.isArray(request);
+  const fixed = request[0] === 'r' || reply.length > 3 ? 2 : 3;
+  return isDeepStrictEqual(request.slice(0, fixed), reply.slice(0, fixed));
+}
