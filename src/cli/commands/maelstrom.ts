@@ -6,6 +6,7 @@ import { MAX_PLANNED_RUNS, planRuns, planSeeds } from '../../app/run/plan-runs.j
 import { saveGeneratedScenario } from '../../app/scenario-files.js';
 import { UsageError } from '../../app/usage-error.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
+import { escapeTerminal } from '../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { AddCommand } from '../command.js';
@@ -13,6 +14,7 @@ import type { CliConsole } from '../console.js';
 import { declareOption } from '../flags/option-flags.js';
 import { parseBinFlag } from '../maelstrom/node-flags.js';
 import { printRequestedLogs } from '../maelstrom/print-logs.js';
+import { checkNodeArguments } from '../maelstrom/stray-arguments.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../maelstrom/test-flags.js';
 import { buildMaelstromScenario } from '../maelstrom/test-scenario.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
@@ -40,6 +42,9 @@ export const addMaelstromCommand: AddCommand = (program, console, finish) => {
     .addHelpText('after', HELP)
     .action(async (name: string, args: string[], flags: Flags) => {
       if (name !== 'test') throw unsupportedCommandError(name);
+      const known = command.options.flatMap(({ long }) => long ?? []);
+      for (const warning of checkNodeArguments(args, known, flags))
+        console.err(`warning: ${escapeTerminal(warning)}\n`);
       finish(await runMaelstromTest(args, flags, console));
     });
 };
