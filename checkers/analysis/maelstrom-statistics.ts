@@ -4,6 +4,7 @@ import { getOrCreate } from '../../src/support/collections.js';
 import { stableLatencies } from '../set/stable-latency.js';
 import { rowsOfKind } from './event-index.js';
 import { oncePerHistory } from './once-per-history.js';
+import { DECLINED, operationEffectsOf } from './operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL, ENDED_OK } from './operations.js';
 
 /** The figures that Maelstrom reports for a test. A scenario's `targets` refer to them. */
@@ -11,7 +12,9 @@ export interface MaelstromStatistics {
   /** The operations of the clients, without the harness's setup and final reads. */
   operations: OutcomeCounts;
   byOperation: Record<string, OutcomeCounts>;
-  /** The share of the invoked operations that succeeded. Absent if there were none. */
+  /** The compare-and-sets among the failed operations that found another value. Absent if there are none. */
+  failedComparisons?: number;
+  /** The share of the invoked operations that succeeded, or are among those. Absent if there were none. */
   availability?: number;
   /** `clients` has a client at either end, and `servers` is the rest. Absent for an imported log, which has no messages. */
   messages?: Record<'all' | 'clients' | 'servers', MessageCounts>;
@@ -39,11 +42,13 @@ type Quantiles = Record<'min' | 'median' | 'p95' | 'p99' | 'max', number>;
 /** Computes the statistics of any history. O(events + total size of the reads). */
 export const maelstromStatisticsOf: (history: History) => MaelstromStatistics = oncePerHistory((history) => {
   const { operations, byOperation } = countOutcomes(history);
+  const failedComparisons = countFailedComparisons(history);
   const latencies = (stableLatencies(history) ?? []).toSorted((a, b) => a - b);
   return {
     operations,
     byOperation,
-    ...(operations.count > 0 && { availability: operations.ok / operations.count }),
+    ...(failedComparisons > 0 && { failedComparisons }),
+    ...(operations.count > 0 && { availability: (operations.ok + failedComparisons) / operations.count }),
     ...(history.header.host !== 'import' && { messages: countMessages(history, operations.count) }),
     ...(latencies.length > 0 && { stableLatencyMs: quantilesOf(latencies) }),
   };
@@ -70,6 +75,11 @@ function countOutcomes(history: History): Pick<MaelstromStatistics, 'operations'
     }
   }
   return { operations, byOperation: Object.fromEntries([...byName].sort(([a], [b]) => (a < b ? -1 : 1))) };
+}
+
+function countFailedComparisons(history: History): number {
+  const { ending } = clientOperationsOf(history);
+  return operationEffectsOf(history).filter((effect, i) => effect === DECLINED && ending[i] === ENDED_FAIL).length;
 }
 
 function countMessages(history: History, operations: number): NonNullable<MaelstromStatistics['messages']> {

@@ -1,5 +1,6 @@
 import type { CheckRequest, PromiseSpec } from '../../src/history/header.js';
 import { historyFromEvents } from '../../src/history/io/hand-written.js';
+import { measureExercise } from './exercise/exercise.js';
 import { computeRunVerdict } from './run-verdict.js';
 import type { Verdict } from './verdict.js';
 
@@ -26,7 +27,7 @@ function runOf(failed: number, ok = 1) {
 }
 
 const RUN = runOf(0);
-const NO_WARNINGS = { remarks: [], onTrust: [] };
+const NO_WARNINGS = { remarks: [], onTrust: [], exercise: measureExercise(RUN) };
 
 const request = (name: string, named: boolean): CheckRequest => ({ name, options: {}, named });
 

@@ -1,26 +1,16 @@
 import type { PromiseSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
-import { finalReadsOf, hasEndedUnsettled } from '../analysis/final-reads.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
-import { isOpenBank, openBankOf } from '../analysis/open-bank/calls.js';
-import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
+import { operationEffectsOf, TOOK_EFFECT } from '../analysis/operation-effects.js';
+import { clientOperationsOf } from '../analysis/operations.js';
 import { isBetweenGroups } from '../analysis/transfer-groups.js';
-import { formatGaveUp } from '../diagnosis/gave-up.js';
 import { FINAL_READ_RULES } from './bad-evidence.js';
 import type { Checker } from './checker.js';
+import { measureExercise, type RunExercise } from './exercise/exercise.js';
+import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
-import { endSentence, truncateMessage } from './findings.js';
-import { formatTimes } from './format-times.js';
+import { endSentence } from './findings.js';
 import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
-import {
-  countOperationOutcomes,
-  findNeverSucceeded,
-  isAlwaysCollectedEarly,
-  mostFrequentFailureReason,
-  runWarningsOf,
-  wasResultSent,
-} from './run-warnings.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
 import { isLikelyRootCause, violationsInReportOrder } from './violation-order.js';
 
@@ -39,6 +29,8 @@ export interface RunVerdict {
   remarkGroups?: Record<string, Record<string, string>>;
   /** In a black-box pass: the properties that were assumed, because only local events of nodes could confirm them. */
   onTrust: string[];
+  /** What the run exercised. Absent if it never started. */
+  exercise?: RunExercise;
 }
 
 export interface RunVerdictOptions {
@@ -46,6 +38,8 @@ export interface RunVerdictOptions {
   promises?: readonly PromiseSpec[] | undefined;
   /** If true, properties that can only be checked with local events of nodes are assumed to hold. */
   blackBox?: boolean | undefined;
+  /** The number of operations that the clients had to perform, if the scenario fixes it and ran to its end. */
+  planned?: number | undefined;
 }
 
 /**
@@ -53,10 +47,9 @@ export interface RunVerdictOptions {
  *
  * The run fails if any check failed. Otherwise it is unknown if
  * - a check that was requested by name is unknown,
- * - no operation succeeded,
+ * - it has a decisive gap in what it exercised (see exercise/gaps.ts),
  * - a property of the system was exercised but could not be checked,
- * - any check rests on bad evidence, such as a missing event,
- * - the system did not settle and its final balances were not read, or
+ * - any check rests on bad evidence, such as a missing event, or
  * - no safety check passed.
  *
  * Otherwise it passes, even if a default check is unknown. Those that had nothing to check are listed as not exercised.
@@ -65,7 +58,7 @@ export function computeRunVerdict(
   verdicts: readonly Verdict[],
   requests: readonly CheckerRequest[],
   history: History,
-  { promises = [], blackBox = false }: RunVerdictOptions = {},
+  { promises = [], blackBox = false, planned }: RunVerdictOptions = {},
 ): RunVerdict {
   const checks = verdicts.map((verdict, i) => ({
     ...verdict,
@@ -83,13 +76,16 @@ export function computeRunVerdict(
   );
   const undecided = unknown.filter(({ isNamed }) => isNamed);
   const { unchecked, warnings } = checkProperties(history, verdicts, promises);
-  const runWarnings = runWarningsOf(history);
+  const exercise = measureExercise(history, planned);
+  const gaps = findExerciseGaps(history, exercise);
+  const runWarnings = gaps.filter(({ isDecisive }) => !isDecisive);
   const grouped = runWarnings.flatMap(({ text, groups }) => (groups ? [[text, groups] as const] : []));
   const common = {
     notExercised,
     remarks: [...runWarnings.map(({ text }) => text), ...warnings],
     ...(grouped.length > 0 && { remarkGroups: Object.fromEntries(grouped) }),
     onTrust: [],
+    exercise,
   };
   if (failed.length > 0)
     return {
@@ -102,14 +98,16 @@ export function computeRunVerdict(
   const trusted = unchecked.filter(
     ({ reason, isExternal }) => blackBox && !isExternal && REMEDY_BY_REASON[reason] === undefined,
   );
+  // That transfers were refused for insufficient funds says more than that they had no effect.
+  const lacksFunds = unchecked.some((property) => property.lacksFunds);
   const reason =
     formatUndecided(
       undecided.filter(({ reason }) => !blackBox || (reason !== 'unsupported' && reason !== 'bad-evidence')),
     ) ??
-    whyNothingSucceeded(history) ??
+    formatDecisiveGap(gaps.filter(({ about }) => about === 'answers' || (about === 'effects' && !lacksFunds))) ??
     formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
     formatUndecided(unknown.filter(({ reason }) => reason === 'bad-evidence' && !blackBox)) ??
-    whyFinalBalancesUnread(history) ??
+    formatDecisiveGap(gaps) ??
     whyNoSafetyPass(history, passed);
   if (reason !== undefined) return { verdict: 'unknown', ...reason, ...common };
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
@@ -157,50 +155,13 @@ function formatUndecided([first, ...others]: readonly Verdict[]): RunReason | un
   return { because: `${groupKey}${why}${more}`, groupKey };
 }
 
-/** If no operation succeeded, returns a message that says so and gives the most frequent error. */
-function whyNothingSucceeded(history: History): RunReason | undefined {
-  const { operations, ok } = countOperationOutcomes(history);
-  const { host, scenario } = history.header;
-  if (ok > 0 || (operations === 0 && (host === 'import' || scenario === null))) return undefined;
-  if (operations === 0) return { because: 'nothing was tested, because no client started an operation' };
-  const [reason, times, first = -1] = mostFrequentFailureReason(history) ?? [];
-  const share = times === operations ? '' : ` (${times} of ${operations})`;
-  const { invoke, end } = clientOperationsOf(history);
-  const gaveUp = first < 0 ? undefined : formatGaveUp(history, invoke[first], end[first]);
-  const lead = gaveUp === undefined ? ':' : `: ${gaveUp}. Last error:`;
-  const detail = reason === undefined ? '' : `${lead} ${truncateMessage(reason)}${share}`;
-  const remedy = hasExpectations(history)
-    ? '. If that is intended, add a step that succeeds or set "expect: unknown"'
-    : '';
-  const groupKey = 'nothing was tested, because no operation succeeded';
-  return { because: `${groupKey}${detail}${remedy}`, groupKey };
-}
-
-/** Whichever checks ran, a system that neither settled nor returned its balances has not been seen to work. */
-function whyFinalBalancesUnread(history: History): RunReason | undefined {
-  if (isOpenBank(history.header)) {
-    const isUnread = runMilestonesOf(history).healed >= 0 && openBankOf(history).finalReads.length === 0;
-    return isUnread ? { because: 'no node returned its balances at the end of the run' } : undefined;
-  }
-  if (!hasEndedUnsettled(history)) return undefined;
-  const { dumps } = finalReadsOf(history);
-  const unread = Object.keys(history.header.accounts).find((name) => !dumps.some(({ accounts }) => accounts.has(name)));
-  if (unread === undefined) return undefined;
-  return { because: `the system did not settle, and no node returned the final balance of account ${unread}` };
-}
-
-/**
- * Returns true if a step of the scenario has an `expect`. Such a scenario may want its operations to fail. The results
- * in a `recorded` scenario do not count, because they show only what happened once.
- */
-function hasExpectations({ header: { scenario } }: History): boolean {
-  if ((scenario as { recorded?: unknown } | null)?.recorded === true) return false;
-  const steps = [(scenario as { steps?: unknown } | null)?.steps ?? []].flat() as { together?: []; expect?: unknown }[];
-  return steps.flatMap((step) => step?.together ?? [step]).some((step) => step?.expect !== undefined);
+function formatDecisiveGap(gaps: readonly ExerciseGap[]): RunReason | undefined {
+  const gap = gaps.find(({ isDecisive }) => isDecisive);
+  return gap && { because: gap.text, ...(gap.groups && { groupKey: Object.keys(gap.groups)[0] }) };
 }
 
 /** A property that the run exercised but that could not be checked, and the evidence that would be needed. */
-type UncheckedProperty = Pick<PromiseSpec, 'says' | 'evidence'> & MissingEvidence;
+type UncheckedProperty = Pick<PromiseSpec, 'says' | 'evidence'> & MissingEvidence & { lacksFunds?: boolean };
 
 interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
   /**
@@ -226,11 +187,10 @@ function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunR
  * imported history.
  */
 function checkProperties(history: History, verdicts: readonly Verdict[], promises: readonly PromiseSpec[]) {
-  const { host, scenario } = history.header;
   const unchecked: UncheckedProperty[] = [];
   const warnings: string[] = [];
-  const expectsSuccess = scenario !== null && !hasExpectations(history);
-  const attempts = host === 'import' ? [] : countAttempts(history, promises);
+  const expectsSuccess = asksForEffects(history);
+  const attempts = history.header.host === 'import' ? [] : countAttempts(history, promises);
   for (const { property, attempted, refused, isExercised } of attempts) {
     const { says, evidence, rules } = property;
     const checks = verdicts.filter(({ checker }) => rules.some((rule) => rule.startsWith(`${checker}/`)));
@@ -240,7 +200,8 @@ function checkProperties(history: History, verdicts: readonly Verdict[], promise
     const missing = isExercised ? findMissingEvidence(history, rules, checks) : undefined;
     const undecided = checks.find(({ verdict }) => verdict === 'unknown');
     if (!isExercised && attempted > 0 && expectsSuccess && !property.mayAllFail) {
-      unchecked.push({ says, reason: 'vacuous', isExternal: true, ...whyNotExercised(attempted, refused) });
+      const why = whyNotExercised(attempted, refused);
+      unchecked.push({ says, reason: 'vacuous', isExternal: true, lacksFunds: refused > 0, ...why });
     } else if (!isExercised && undecided === undefined) warnings.push(formatPartlyExercised(property));
     else if (!isExercised || missing?.reason === 'precondition') warnings.push(`not exercised: ${says}`);
     else if (missing !== undefined) unchecked.push({ says, evidence, ...missing });
@@ -248,19 +209,6 @@ function checkProperties(history: History, verdicts: readonly Verdict[], promise
       warnings.push(
         `it was checked that ${says}, but ${undecided.checker} could not check its stricter rules: ${undecided.why}`,
       );
-  }
-  for (const [kind, times] of expectsSuccess && host !== 'import' ? findNeverSucceeded(history) : []) {
-    const outcome = wasResultSent(history, kind) ? 'no result reached the client in time' : 'never succeeded';
-    const why = `${kind} was requested ${formatTimes(times)} and ${outcome}`;
-    if (times < MIN_FAILURES_FOR_UNKNOWN || isAlwaysCollectedEarly(history, kind)) warnings.push(why);
-    else
-      unchecked.push({
-        says: `${kind} works`,
-        evidence: 'one such request succeeded',
-        reason: 'vacuous',
-        why,
-        isExternal: true,
-      });
   }
   return { unchecked, warnings };
 }
@@ -301,9 +249,6 @@ function whyNotExercised(attempted: number, refused: number): Pick<UncheckedProp
     : { why: `${which} not applied`, evidence: 'such an operation succeeded' };
 }
 
-/** If a kind of operation never succeeds in this many attempts, the run is unknown. Fewer failures may be bad luck. */
-const MIN_FAILURES_FOR_UNKNOWN = 10;
-
 function findMissingEvidence(
   { header }: History,
   rules: readonly string[],
@@ -336,6 +281,7 @@ function findMissingEvidence(
  */
 function countAttempts(history: History, promises: readonly PromiseSpec[]) {
   const operations = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
   // `prepared` holds the sessions that have completed one of the property's `after` operations.
   const attempts = promises.map((property) => ({
     property,
@@ -349,7 +295,7 @@ function countAttempts(history: History, promises: readonly PromiseSpec[]) {
     const name = String(operations.args(i).do);
     const session = operations.session[i];
     const isRefused = operations.result(i).result === 'refused';
-    const succeeded = operations.ending[i] === ENDED_OK && !isRefused;
+    const succeeded = effects[i] === TOOK_EFFECT;
     for (const attempt of attempts) {
       const { by, after, betweenGroups } = attempt.property;
       if (betweenGroups && !isBetweenGroups(history, operations.args(i))) continue;

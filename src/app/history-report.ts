@@ -84,6 +84,7 @@ export function buildHistoryReport(
     notExercised,
     remarks: [...remarks, ...(recorded.warning === undefined ? [] : [recorded.warning]), ...advice],
     onTrust,
+    exercise: overall.exercise,
     ...(comparedValuesOf(history) !== undefined && { valuesCompared: comparedValuesOf(history) }),
     unmet,
     ...(statistics && { statistics }),

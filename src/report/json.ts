@@ -24,6 +24,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     unmet: report.unmet,
     remarks: report.remarks ?? [],
     onTrust: report.onTrust ?? [],
+    ...(report.exercise !== undefined && { exercise: report.exercise }),
     ...(report.valuesCompared !== undefined && { valuesCompared: report.valuesCompared }),
     ...(report.statistics !== undefined && { statistics: report.statistics }),
     ...(report.broken !== undefined && { broken: report.broken }),

@@ -1,4 +1,5 @@
 import type { MaelstromStatistics } from '../../checkers/analysis/maelstrom-statistics.js';
+import type { RunExercise } from '../../checkers/core/exercise/exercise.js';
 import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { pluralize } from '../support/pluralize.js';
@@ -42,6 +43,8 @@ export interface Report {
   remarks?: readonly string[];
   /** Properties that `--black-box` assumes, because only the nodes' local events could confirm them. */
   onTrust?: readonly string[];
+  /** What the run exercised. Absent if there is no history. */
+  exercise?: RunExercise | undefined;
   /** For an assignment output: how many of its balances, outcomes and other values were compared. */
   valuesCompared?: number;
   /** Set for Maelstrom's workloads and for scenarios with targets. */

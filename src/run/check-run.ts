@@ -1,9 +1,9 @@
 import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import type { Checker } from '../../checkers/core/checker.js';
+import { measureExercise } from '../../checkers/core/exercise/exercise.js';
 import { matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import { createCheckerRequest, runCheckers } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict, type RunVerdict } from '../../checkers/core/run-verdict.js';
-import { countOperationOutcomes } from '../../checkers/core/run-warnings.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';
 import { findReshardings } from '../history/reshardings.js';
@@ -44,12 +44,12 @@ export function checkRun(
     ...checkMinOk(history, minOk, stopped === undefined ? scenario : undefined),
   ];
   const { promises } = scenario.definition.spec;
+  const planned = stopped === undefined ? countDueOperations(scenario, history) : undefined;
   const verdict = downgradeIfStopped(
     stopped,
-    computeRunVerdict(checks, requests, history, { promises, blackBox }),
+    computeRunVerdict(checks, requests, history, { promises, blackBox, planned }),
     history,
   );
-  if (stopped === undefined) verdict.remarks.push(...warnNeverStarted(scenario, history));
   verdict.remarks.push(...warnUnmoved(scenario, history));
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
   const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
@@ -58,12 +58,10 @@ export function checkRun(
   return { checks, unmet, verdict, asExpected };
 }
 
-/** Warns about operations that a client skipped because it was down or too busy. No other count shows them. */
-function warnNeverStarted(scenario: Scenario, history: History): string[] {
+/** Returns the number of operations of a scenario that ran to its end, unless that depends on timing. */
+function countDueOperations(scenario: Scenario, history: History): number | undefined {
   const planned = countPlannedOperations(scenario);
-  if (planned === undefined) return warnSkipped(history);
-  const missing = planned + countAdminOperations(scenario, history) - countOperationOutcomes(history).operations;
-  return missing > 0 ? [`${missing} of ${planned} operations never started because their clients were down`] : [];
+  return planned === undefined ? undefined : planned + countAdminOperations(scenario, history);
 }
 
 /** The migrations of `move` and `reshard` are operations too, but their number is not known in advance. */
@@ -79,23 +77,6 @@ function warnUnmoved(scenario: Scenario, history: History): string[] {
   return unmoved === 0
     ? []
     : [`the harness gave up on moving ${pluralize(unmoved, 'account')}, because their migrations failed or timed out`];
-}
-
-function warnSkipped(history: History): string[] {
-  return findSkipped(history).map(
-    ({ operations, why }) => `${operations} operation${operations === 1 ? '' : 's'} never started because ${why}`,
-  );
-}
-
-/** A timed workload records what it skips. The backlog of its warm-up does not matter. */
-function findSkipped(history: History): { operations: number; why: string }[] {
-  const skipped = history.kindOf('run', 'skipped');
-  const warmedUp = history.kindOf('run', 'warmed-up');
-  const found = [];
-  for (let row = history.length - 1; row >= 0 && history.kind[row] !== warmedUp; row--)
-    if (history.kind[row] === skipped)
-      found.unshift({ operations: Number(history.body(row).operations ?? 0), why: history.why(row) });
-  return found;
 }
 
 /** Turns a pass into `unknown` if the run was stopped early. `stopped` is the reason. */
@@ -131,14 +112,10 @@ export interface CheckOverrides {
  */
 export function checkMinOk(history: History, minOk: number | undefined, completed?: Scenario): UnmetExpectation[] {
   if (minOk === undefined) return [];
-  const { operations: started, ok } = countOperationOutcomes(history);
-  const skipped = findSkipped(history).reduce((sum, { operations }) => sum + operations, 0);
-  const operations = Math.max(
-    started + skipped,
-    completed === undefined ? 0 : (countPlannedOperations(completed) ?? 0) + countAdminOperations(completed, history),
-  );
+  const counts = measureExercise(history, completed && countDueOperations(completed, history)).operations;
+  const [operations, ok] = [counts.due, counts.tookEffect + counts.declined];
   if (ok >= minOk * operations) return [];
-  const neverStarted = operations > started ? `; ${operations - started} never started` : '';
+  const neverStarted = counts.neverStarted > 0 ? `; ${counts.neverStarted} never started` : '';
   const percent = (share: number) => `${Math.floor(share * 1000) / 10}%`;
   const summary = `${ok} of ${operations} operations succeeded (${percent(ok / operations)}), but at least ${percent(minOk)} must succeed${neverStarted}`;
   return [{ where: '--min-ok', summary, events: [] }];

@@ -14,12 +14,12 @@ export function findMissedTargets(targets: readonly ScenarioTarget[], history: H
 
 /** A target that cannot be measured is not met. */
 function describeMiss({ name, limit }: ScenarioTarget, statistics: MaelstromStatistics): string | undefined {
-  const { operations, availability, messages, stableLatencyMs } = statistics;
+  const { operations, failedComparisons = 0, availability, messages, stableLatencyMs } = statistics;
   if (availability === undefined) return `${name} could not be measured, because no operation was invoked`;
   const invoked = pluralize(operations.count, 'operation');
   if (name === 'availability') {
     if (availability >= limit) return undefined;
-    const { ok, fail, info } = operations;
+    const [ok, fail, info] = [operations.ok + failedComparisons, operations.fail - failedComparisons, operations.info];
     const share = Math.floor(availability * 10_000) / 100;
     return `availability was ${share}% (${formatThousands(ok)} of ${invoked} succeeded; ${fail} fail, ${info} info), but the target is at least ${Number((limit * 100).toPrecision(10))}%`;
   }

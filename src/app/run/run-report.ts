@@ -30,6 +30,7 @@ export function buildRunReport(
     notExercised: verdict.notExercised,
     remarks: verdict.remarks,
     onTrust: verdict.onTrust,
+    exercise: verdict.exercise,
     unmet: result.unmet,
     ...(statistics && { statistics }),
     ...(broken !== undefined && { broken }),

@@ -58,6 +58,30 @@ const CHECK_SCHEMA = closedRecord(
   { reason: REASON, why: TEXT, remedy: TEXT, certificate: {} },
 );
 
+const COUNT = { type: 'integer', minimum: 0 };
+const countsOf = (...names: string[]) => Object.fromEntries(names.map((name) => [name, COUNT]));
+
+const EXERCISE_SCHEMA = closedRecord(
+  {
+    operations: closedRecord(countsOf('due', 'tookEffect', 'declined', 'unanswered', 'neverStarted')),
+    kinds: listOf(closedRecord({ kind: TEXT, ...countsOf('invoked', 'tookEffect', 'declined', 'failed') })),
+    overlapping: COUNT,
+    faults: listOf(closedRecord({ kind: TEXT, ...countsOf('fault', 'fired', 'touched') })),
+    starved: { type: 'boolean' },
+  },
+  {
+    afterFaults: closedRecord(countsOf('operations', 'finalReads')),
+    finalReads: closedRecord(
+      {
+        unit: { enum: ['account', 'key', 'state'] },
+        by: { enum: ['harness', 'clients'] },
+        ...countsOf('total', 'read'),
+      },
+      { firstUnread: TEXT },
+    ),
+  },
+);
+
 /** A pass that does not match, such as one with a field that was added later, is checked again by the coordinator. */
 export const PASSED_RUN_SCHEMA = closedRecord(
   {
@@ -72,6 +96,7 @@ export const PASSED_RUN_SCHEMA = closedRecord(
           notExercised: TEXTS,
           remarks: TEXTS,
           onTrust: TEXTS,
+          exercise: EXERCISE_SCHEMA,
         },
         { remarkGroups: recordOf(recordOf(TEXT)) },
       ),

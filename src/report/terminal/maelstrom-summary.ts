@@ -6,10 +6,13 @@ import { formatThousands } from '../../support/pluralize.js';
 export function formatMaelstromSummary(history: History): string[] {
   const statistics = reportedStatisticsOf(history);
   if (statistics?.availability === undefined) return [];
-  const { operations, byOperation, availability, messages, stableLatencyMs } = statistics;
+  const { operations, byOperation, failedComparisons, availability, messages, stableLatencyMs } = statistics;
+  const compared = failedComparisons
+    ? `; ${formatThousands(failedComparisons)} of the failures found another value`
+    : '';
   // Rounding down reserves 100% for runs in which every operation succeeded.
   const lines = [
-    `availability: ${Math.floor(availability * 10_000) / 100}% (${formatOutcomes(operations)})`,
+    `availability: ${Math.floor(availability * 10_000) / 100}% (${formatOutcomes(operations)}${compared})`,
     ...Object.entries(byOperation).map(([name, counts]) => `${name}: ${formatOutcomes(counts)}`),
   ];
   if (messages !== undefined) {

@@ -24,6 +24,7 @@ import { computeHistoryStatistics } from '../statistics.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
 import { formatEventLine } from './event-line.js';
+import { formatExerciseLine } from './exercise-line.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { formatMaelstromSummary } from './maelstrom-summary.js';
 import { formatMigrationSummary } from './migration-summary.js';
@@ -41,7 +42,13 @@ export function renderTerminalReport(
   const sections = [
     formatResult(report, layout),
     formatHeading(report, layout),
-    history === undefined ? [] : [...formatStatistics(history, layout), ...formatPace(report, history, layout)],
+    history === undefined
+      ? []
+      : [
+          ...formatStatistics(history, layout),
+          ...formatExercise(report, layout),
+          ...formatPace(report, history, layout),
+        ],
     (report.assignmentOutput ?? [])
       .filter((line) => line.trim() !== '')
       .flatMap((line) => wrapOnTerminal('  ', 4, line, layout, 2)),
@@ -174,6 +181,12 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
     ...(history.header.identities === 'trusted' && history.header.host === 'nats' ? [TRUSTED_IDENTITIES_NOTE] : []),
   ];
   return lines.flatMap((line) => wrapText('  ', 4, line, layout, 2));
+}
+
+/** An assignment output has no operations of its own to account for, and states how many values were compared. */
+function formatExercise({ exercise, valuesCompared }: Report, layout: TextLayout): string[] {
+  const line = exercise && valuesCompared === undefined ? formatExerciseLine(exercise) : undefined;
+  return line === undefined ? [] : wrapOnTerminal('  ', 4, line, layout, 2);
 }
 
 /** Formats the throughput of a workload with a rate. A benchmark has metrics, and prints them itself. */

@@ -1,6 +1,11 @@
-import type { EventLine } from '../../src/history/event.js';
-import { historyFromEvents } from '../../src/history/io/hand-written.js';
-import { runWarningsOf } from './run-warnings.js';
+import type { EventLine } from '../../../src/history/event.js';
+import type { History } from '../../../src/history/history.js';
+import { historyFromEvents } from '../../../src/history/io/hand-written.js';
+import { measureExercise } from './exercise.js';
+import { findExerciseGaps } from './gaps.js';
+
+const runWarningsOf = (history: History) =>
+  findExerciseGaps(history, measureExercise(history)).filter(({ isDecisive }) => !isDecisive);
 
 const SEND: EventLine = { v: 'relay', k: 'send', node: 'n1', seq: 1, to: 'n2', type: 'REQUEST' };
 const DELIVER: EventLine = { v: 'relay', k: 'deliver', node: 'n2', from: 'n1', fromSeq: 1 };
@@ -45,7 +50,8 @@ test.each<[what: string, fault: object, lines: EventLine[], warnings: string[]]>
     [NO_EFFECT],
   ],
   ['does not warn about a partition that held a message already in flight', PARTITION, [SEND, BEGIN, END, DELIVER], []],
-  ['does not warn about a delay without traffic', DELAY, [BEGIN, END], []],
+  ['warns about a delay without traffic', DELAY, [BEGIN, END], [NO_EFFECT.replace('partition', 'delay')]],
+  ['does not warn about a delay with traffic', DELAY, [BEGIN, SEND, END, DELIVER], []],
 ])('%s', (_, fault, lines, warnings) => {
   const header = { host: 'sim' as const, nodes: ['n1', 'n2'], scenario: { faults: [fault] } };
   expect(runWarningsOf(historyFromEvents(header, lines)).map(({ text }) => text)).toEqual(warnings);

@@ -1,0 +1,127 @@
+import type { History } from '../../../src/history/history.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
+import { DECLINED, operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
+import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
+import { isBetweenGroups } from '../../analysis/transfer-groups.js';
+import { type FaultExercise, faultImpactOf } from './faults.js';
+import { type FinalReadCoverage, measureFinalReads } from './final-state.js';
+
+/** What a run exercised. gaps.ts compares it with what the scenario asked for. */
+export interface RunExercise {
+  /** The clients' operations, without setup and final reads. `due` is the sum of the other counts. */
+  operations: Record<'due' | 'tookEffect' | 'declined' | 'unanswered' | 'neverStarted', number>;
+  /** The kinds of operation that clients invoked, in order of first use. */
+  kinds: KindExercise[];
+  /** The operations that were in progress at the same time as another one. */
+  overlapping: number;
+  faults: FaultExercise[];
+  /** What was answered after the last fault or restart that touched the system. Absent if none did. */
+  afterFaults?: AnsweredCounts;
+  /** Absent if the run had neither final reads nor keys that were written before a fault. */
+  finalReads?: FinalReadCoverage;
+  /** True if fewer than half of the operations that were due got an answer. */
+  starved: boolean;
+}
+
+export interface KindExercise {
+  /** The operation's name. A transfer between clusters has the suffix ` between clusters`. */
+  kind: string;
+  invoked: number;
+  tookEffect: number;
+  declined: number;
+  /** The unanswered operations that certainly had no effect. */
+  failed: number;
+}
+
+export type AnsweredCounts = Record<'operations' | 'finalReads', number>;
+
+/** `planned` is the number of operations that the clients had to perform, if the history does not record it. */
+export function measureExercise(history: History, planned?: number): RunExercise {
+  const { count, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const counts = [0, 0, 0];
+  for (let i = 0; i < count; i++) if (!isHarness(i)) counts[effects[i]]++;
+  const [tookEffect, declined, unanswered] = [counts[TOOK_EFFECT], counts[DECLINED], counts[UNANSWERED]];
+  const started = tookEffect + declined + unanswered;
+  const skipped = findSkippedOperations(history).reduce((sum, { operations }) => sum + operations, 0);
+  const due = Math.max(started + skipped, planned ?? 0);
+  const { faults, lastEnd } = faultImpactOf(history);
+  const finalReads = measureFinalReads(history, lastEnd);
+  return {
+    operations: { due, tookEffect, declined, unanswered, neverStarted: due - started },
+    kinds: countKinds(history),
+    overlapping: countOverlapping(history),
+    faults,
+    ...(lastEnd >= 0 && { afterFaults: countAnsweredAfter(history, lastEnd) }),
+    ...(finalReads && { finalReads }),
+    starved: 2 * (tookEffect + declined) < due,
+  };
+}
+
+/** Returns what a timed workload has recorded as skipped. The backlog of its warm-up does not matter. */
+export function findSkippedOperations(history: History): { operations: number; why: string }[] {
+  const warmedUp = rowsOfKind(history, 'run', 'warmed-up').at(-1) ?? -1;
+  return [...rowsOfKind(history, 'run', 'skipped')]
+    .filter((row) => row > warmedUp)
+    .map((row) => ({ operations: Number(history.body(row).operations ?? 0), why: history.why(row) }));
+}
+
+/** Counts the answered operations that were invoked after an event. */
+export function countAnsweredAfter(history: History, row: number): AnsweredCounts {
+  const { count, invoke, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const counts = { operations: 0, finalReads: 0 };
+  for (let i = count - 1; i >= 0 && invoke[i] > row; i--)
+    if (effects[i] !== UNANSWERED) counts[isHarness(i) ? 'finalReads' : 'operations']++;
+  return counts;
+}
+
+export const BETWEEN_CLUSTERS = ' between clusters';
+
+/** Returns the kind of an operation. Jepsen's logs name it `f`, and logs of transactions do not name it. */
+export function kindOfOperation(history: History, operation: number): string {
+  const args = clientOperationsOf(history).args(operation);
+  return `${args.do ?? args.f ?? 'txn'}${isBetweenGroups(history, args) ? BETWEEN_CLUSTERS : ''}`;
+}
+
+/**
+ * Parsing a large log again would take longer than checking it. Beyond this many operations, kinds are therefore counted
+ * only while one of them has not taken effect.
+ */
+const LOG_OPERATIONS_COUNTED = 2000;
+
+function countKinds(history: History): KindExercise[] {
+  const { count, ending, isHarness } = clientOperationsOf(history);
+  const effects = operationEffectsOf(history);
+  const limit = history.header.host === 'import' ? LOG_OPERATIONS_COUNTED : count;
+  const kinds = new Map<string, KindExercise>();
+  let ineffective = 0;
+  for (let i = 0; i < count && (i < limit || ineffective > 0); i++) {
+    if (isHarness(i)) continue;
+    const kind = kindOfOperation(history, i);
+    if (!kinds.has(kind)) {
+      kinds.set(kind, { kind, invoked: 0, tookEffect: 0, declined: 0, failed: 0 });
+      ineffective++;
+    }
+    const counts = kinds.get(kind)!;
+    counts.invoked++;
+    if (effects[i] === DECLINED) counts.declined++;
+    else if (ending[i] === ENDED_FAIL) counts.failed++;
+    else if (effects[i] === TOOK_EFFECT && counts.tookEffect++ === 0) ineffective--;
+  }
+  return [...kinds.values()];
+}
+
+function countOverlapping(history: History): number {
+  const { count, invoke, end, isHarness } = clientOperationsOf(history);
+  let overlapping = 0;
+  // Operations that overlap, directly or through others, form a run. Each one in a run of several overlaps another.
+  let [size, busyUntil] = [0, -1];
+  for (let i = 0; i < count; i++) {
+    if (isHarness(i)) continue;
+    size = invoke[i] < busyUntil ? size + 1 : 1;
+    if (size > 1) overlapping += size === 2 ? 2 : 1;
+    busyUntil = Math.max(busyUntil, end[i] < 0 ? history.length : end[i]);
+  }
+  return overlapping;
+}

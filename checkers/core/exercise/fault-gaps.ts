@@ -1,0 +1,109 @@
+import type { History } from '../../../src/history/history.js';
+import { groupByKey } from '../../../src/support/collections.js';
+import { didYouMean } from '../../../src/support/did-you-mean.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
+import { FAULT_TARGETS, type FaultTarget } from './fault-touch.js';
+import { faultImpactOf, type ScenarioFault, scenarioFaultsOf } from './faults.js';
+
+/** A warning about faults. `groups` has each fault by itself, for a summary of many runs. */
+export interface FaultWarning {
+  text: string;
+  groups?: Record<string, string>;
+}
+
+/** The outcome of a fault that touched nothing. A proxy's faults are reported by their options instead. */
+const MISSES: Readonly<Record<Exclude<FaultTarget, 'connection'>, string>> = {
+  message: 'did not affect any message',
+  disk: 'did not affect any write or sync',
+  process: 'hit only adapters, and not the outside system',
+};
+
+export function warnAboutFaults(history: History): FaultWarning[] {
+  const faults = findUntouchedFaults(history);
+  const never = faults.filter(({ hasFired }) => !hasFired);
+  return [
+    ...nameInOneWarning(never, 'never fired'),
+    ...(never.length > 0 ? warnMisspelledTriggers(history) : []).map((text) => ({ text })),
+    ...Object.entries(MISSES).flatMap(([missed, outcome]) =>
+      nameInOneWarning(
+        faults.filter(({ hasFired, target }) => hasFired && target === missed),
+        outcome,
+      ),
+    ),
+    ...warnProxyMisses(history).map((text) => ({ text })),
+  ];
+}
+
+/** Returns the faults that never fired and those that affected no message, each as `fault 2 (delay)`. */
+export function findIneffectiveFaults(history: History): { never: string[]; idle: string[] } {
+  const faults = findUntouchedFaults(history);
+  return {
+    never: faults.flatMap(({ name, hasFired }) => (hasFired ? [] : name)),
+    idle: faults.flatMap(({ name, hasFired, target }) => (hasFired && target === 'message' ? name : [])),
+  };
+}
+
+function findUntouchedFaults(history: History) {
+  const planned = scenarioFaultsOf(history);
+  return [...groupByKey(faultImpactOf(history).faults, ({ fault }) => fault)].flatMap(([fault, kinds]) => {
+    if (fault > planned.length || kinds.some(({ touched }) => touched > 0)) return [];
+    const [{ kind, fired }] = kinds;
+    const target: FaultTarget | undefined = FAULT_TARGETS[kind];
+    return { name: formatFault(history, planned, fault, fired > 0), hasFired: fired > 0, target };
+  });
+}
+
+function formatFault(history: History, planned: readonly ScenarioFault[], fault: number, hasFired: boolean): string {
+  const { kind, entry, step } = planned[fault - 1];
+  const name = kind === 'nemesis' ? `${entry.nemesis} nemesis` : kind;
+  if (step !== undefined) return `step ${step} (${name})`;
+  const hasTwin = planned.filter((other) => other.kind === kind).length > 1;
+  const lacksRole = !hasFired && rowsOfKind(history, 'fault', 'missed').some((row) => history.seq[row] === fault);
+  return `fault ${fault} (${name}${hasTwin ? formatTrigger(entry) : ''}${lacksRole ? ' aimed at a role that no node reported' : ''})`;
+}
+
+type Trigger = { when?: { message?: unknown; event?: unknown; from?: unknown } };
+
+/** Distinguishes a fault from others of its kind, which may have fired. */
+function formatTrigger({ when }: Trigger): string {
+  const trigger = when?.message ?? when?.event;
+  if (typeof trigger !== 'string') return '';
+  return ` on ${trigger}${typeof when?.from === 'string' ? ` from ${when.from}` : ''}`;
+}
+
+function nameInOneWarning(faults: readonly { name: string }[], outcome: string): FaultWarning[] {
+  if (faults.length === 0) return [];
+  const names = faults.map(({ name }) => name);
+  const groups = Object.fromEntries(names.map((name) => [`${name} ${outcome}`, `${name} ${outcome}`]));
+  return [{ text: `${names.join(', ')} of the scenario ${outcome}`, groups }];
+}
+
+/** A system with its own messages accepts any type in a trigger, so a typo shows only after the run. */
+function warnMisspelledTriggers(history: History): string[] {
+  const triggers = scenarioFaultsOf(history).map(({ entry }) => (entry as Trigger).when?.message);
+  return [...new Set(triggers)].flatMap((type) => {
+    if (typeof type !== 'string' || history.typeOf(type) >= 0 || history.header.spec.messages?.[type] !== undefined)
+      return [];
+    const similar = didYouMean(type, history.types);
+    return similar === undefined
+      ? []
+      : [`no "${type}" message was sent, but "${similar}" was. Check the fault's spelling`];
+  });
+}
+
+/** Instances with the same options are counted together. */
+function warnProxyMisses(history: History): string[] {
+  const labelsOf = (kind: string) =>
+    [...rowsOfKind(history, 'fault', kind)].flatMap((row) => {
+      const { name, options } = history.body(row) as { name?: string; options?: { name?: unknown; after?: unknown } };
+      const after = options?.after === undefined ? '' : `, after: ${options.after}`;
+      return FAULT_TARGETS[name!] === 'connection' ? [`${name}: ${options?.name}${after}`] : [];
+    });
+  const missed = labelsOf('missed');
+  if (missed.length === 0) return [];
+  const begun = labelsOf('begin');
+  return [...new Set(missed)].map((label) => {
+    const [misses, begins] = [missed, begun].map((labels) => labels.filter((one) => one === label).length);
+    return `the fault "${label}" did not affect any connection${misses < begins ? ` ${misses} of ${begins} times` : ''}`;
+  });
+}

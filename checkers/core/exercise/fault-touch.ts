@@ -1,0 +1,136 @@
+import type { EventSourceName } from '../../../src/history/event.js';
+import type { History } from '../../../src/history/history.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
+import { nodeAt } from '../../analysis/incarnations.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
+
+/** One activation of a fault. `begin` and `end` are events, and are equal if it struck a single message. */
+export interface FaultInstance {
+  fault: number;
+  kind: string;
+  /** The options as recorded, with roles replaced by nodes. */
+  options: Record<string, unknown>;
+  /** The fault's entry in the scenario. It is empty for a generated fault. */
+  entry: Record<string, unknown>;
+  begin: number;
+  end: number;
+  /** True if a proxy reported that the fault affected no connection. */
+  hasMissed?: boolean;
+}
+
+export type FaultTarget = 'message' | 'process' | 'disk' | 'connection';
+
+/** What each kind of fault acts on. The effect of any other kind, such as a user's command, cannot be observed. */
+export const FAULT_TARGETS: Readonly<Record<string, FaultTarget>> = {
+  partition: 'message',
+  loss: 'message',
+  delay: 'message',
+  duplicate: 'message',
+  reorder: 'message',
+  crash: 'process',
+  pause: 'process',
+  skew: 'process',
+  broker: 'process',
+  'torn-write': 'disk',
+  'bit-flip': 'disk',
+  'failed-sync': 'disk',
+  'slow-sync': 'disk',
+  cut: 'connection',
+  stall: 'connection',
+  'lose-reply': 'connection',
+};
+
+/** The disk event by which each disk fault shows. */
+const DISK_EVENTS: Readonly<Record<string, string>> = {
+  'torn-write': 'torn',
+  'bit-flip': 'flipped',
+  'failed-sync': 'failed',
+  'slow-sync': 'sync',
+};
+
+/** Returns a test for whether a fault affected the system under test. One whose effect cannot be observed passes it. */
+export function createTouchTest(history: History): (instance: FaultInstance) => boolean {
+  const { ref } = history;
+
+  function occurs(v: EventSourceName, k: string, { begin, end }: FaultInstance, matches: (row: number) => boolean) {
+    const rows = rowsOfKind(history, v, k);
+    for (let i = firstIndexAfter(rows, begin); i < rows.length && rows[i] < end; i++) if (matches(rows[i])) return true;
+    return false;
+  }
+
+  function hasAffectedMessage(instance: FaultInstance): boolean {
+    const { kind, begin, end, entry } = instance;
+    const isOwn = (row: number) => history.why(row) === kind;
+    if (occurs('relay', 'drop', instance, isOwn) || occurs('relay', 'hold', instance, isOwn)) return true;
+    if (kind === 'loss') return false;
+    // A message in flight when a partition begins is held without a `hold` event, and is delivered after the end.
+    if (kind === 'partition')
+      return occurs('relay', 'deliver', { ...instance, begin: end, end: history.length }, (row) => ref[row] < begin);
+    // The message that triggers a fault is recorded before the fault begins.
+    if ((entry.when as { event?: unknown } | undefined)?.event === undefined && entry.when !== undefined) return true;
+    const only = entry.only as MessagePattern | undefined;
+    return occurs('relay', 'send', instance, (row) =>
+      kind === 'duplicate' ? arrivalsOf(history)[row] > 1 : isTargeted(history, row, only),
+    );
+  }
+
+  return (instance) => {
+    const { kind, options, begin, end, hasMissed } = instance;
+    if (begin === end) return true;
+    switch (FAULT_TARGETS[kind]) {
+      case 'message':
+        return hasAffectedMessage(instance);
+      case 'process':
+        return !areNodesAdapters(history);
+      case 'disk':
+        return occurs('disk', DISK_EVENTS[kind], instance, (row) =>
+          [options.nodes].flat().includes(nodeAt(history, row)),
+        );
+      default:
+        return hasMissed !== true;
+    }
+  };
+}
+
+type MessagePattern = Partial<Record<'message' | 'from' | 'to', unknown>>;
+
+/** A fault applies to a client's messages only if its pattern names that client or the type of the message. */
+function isTargeted(history: History, send: number, { message, from, to }: MessagePattern = {}): boolean {
+  const { nodes, clients } = history.header;
+  const matches = (name: string, named: unknown) =>
+    named === name ||
+    // A pattern may also name a node by an alias, which the history does not resolve.
+    (nodes.includes(name) && !nodes.includes(named as string) && !clients.includes(named as string)) ||
+    (named === undefined && message !== undefined && clients.includes(name));
+  return (
+    (message === undefined || message === history.types[history.type[send]]) &&
+    matches(nodeAt(history, send), from) &&
+    matches(history.participants[history.to[send]], to)
+  );
+}
+
+/** For each `send`: how many copies of the message were delivered or dropped. */
+const arrivalsOf = oncePerHistory((history) => {
+  const arrivals = new Uint8Array(history.length);
+  for (const k of ['deliver', 'drop']) for (const row of rowsOfKind(history, 'relay', k)) arrivals[history.ref[row]]++;
+  return arrivals;
+});
+
+/** Nodes that stand in front of an outside system and send each other nothing are only its clients. */
+const areNodesAdapters = oncePerHistory((history) => {
+  const { scenario, nodes } = history.header;
+  if ((scenario as { outside?: unknown } | null)?.outside === undefined) return false;
+  return !rowsOfKind(history, 'relay', 'send').some(
+    (row) => nodes.includes(nodeAt(history, row)) && nodes.includes(history.participants[history.to[row]]),
+  );
+});
+
+function firstIndexAfter(sorted: Int32Array, value: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle] > value) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

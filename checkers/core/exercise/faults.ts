@@ -1,0 +1,110 @@
+import type { History } from '../../../src/history/history.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { rowsOfKind } from '../../analysis/event-index.js';
+import { oncePerHistory } from '../../analysis/once-per-history.js';
+import { createTouchTest, type FaultInstance } from './fault-touch.js';
+
+/** What one fault of the scenario did. `random` has one of these for each kind of fault that it injected. */
+export interface FaultExercise {
+  /** The position among the scenario's `faults`, from 1. The faults of steps follow those. */
+  fault: number;
+  /** The kind of fault that was injected, such as `partition`, or else the kind that the scenario names. */
+  kind: string;
+  /** How many times it began, or struck a message. */
+  fired: number;
+  /** How many of those times it affected a message, a process, a disk or a connection of the system under test. */
+  touched: number;
+}
+
+type Fields = Record<string, unknown>;
+
+/** A fault as the scenario states it. `step` counts from 1, and is absent for an entry of `faults`. */
+export interface ScenarioFault {
+  kind: string;
+  entry: Fields;
+  step?: number;
+}
+
+/** Keys that say when a fault fires, or that are options of one. The remaining key of a fault is its kind. */
+const OTHER_KEYS = 'at for when only after every interval drop overtake copies by bits probability'.split(' ');
+
+/** Returns the faults of the recorded scenario, in the order of their numbers. */
+export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
+  const { faults, steps } = (header.scenario ?? {}) as { faults?: unknown; steps?: unknown };
+  const listIn = (value: unknown): (Fields | null)[] => (Array.isArray(value) ? value : []);
+  const withKind = (value: unknown) => {
+    const entry = (value ?? {}) as Fields;
+    return { kind: Object.keys(entry).find((key) => !OTHER_KEYS.includes(key)) ?? 'unknown', entry };
+  };
+  return [
+    ...listIn(faults).map(withKind),
+    ...listIn(steps).flatMap((step, i) => (step?.fault === undefined ? [] : { ...withKind(step.fault), step: i + 1 })),
+  ];
+}
+
+const GENERATORS = ['random', 'nemesis'];
+
+/**
+ * Returns what each fault did. Of the faults that touched the system, `firstEnd` is the event at which the first one
+ * ended, and `lastEnd` that at which the last one ended or a node last restarted. Both are -1 if there are none.
+ */
+export const faultImpactOf = oncePerHistory((history: History) => {
+  const planned = scenarioFaultsOf(history);
+  const instances = findInstances(history, planned);
+  const hasTouched = createTouchTest(history);
+  const generators = instances.filter(({ kind }) => GENERATORS.includes(kind));
+  const byFault = new Map<string, FaultExercise>();
+  let [firstEnd, lastEnd] = [-1, -1];
+  for (const instance of instances) {
+    const { fault: number, kind, end } = instance;
+    if (GENERATORS.includes(kind)) continue;
+    const isTouched = hasTouched(instance);
+    const parents = number > planned.length ? generators.filter((one) => mayHaveGenerated(one, instance)) : [];
+    for (const { fault } of parents.length > 0 ? parents : [instance]) {
+      const counts = getOrCreate(byFault, `${fault} ${kind}`, () => ({ fault, kind, fired: 0, touched: 0 }));
+      counts.fired++;
+      counts.touched += Number(isTouched);
+    }
+    if (isTouched) [firstEnd, lastEnd] = [firstEnd < 0 ? end : Math.min(firstEnd, end), Math.max(lastEnd, end)];
+  }
+  const fired = [...byFault.values()];
+  const never = planned.flatMap(({ kind }, i) =>
+    fired.some(({ fault }) => fault === i + 1) ? [] : { fault: i + 1, kind, fired: 0, touched: 0 },
+  );
+  if (lastEnd >= 0) lastEnd = Math.max(lastEnd, rowsOfKind(history, 'run', 'start').findLast(isNodeEvent) ?? -1);
+  return { faults: [...fired, ...never].sort((a, b) => a.fault - b.fault), firstEnd, lastEnd };
+
+  function isNodeEvent(row: number): boolean {
+    return history.processes[history.process[row]].role === 'node';
+  }
+});
+
+function findInstances(history: History, planned: readonly ScenarioFault[]): FaultInstance[] {
+  const rows = ['begin', 'strike', 'missed', 'end'].flatMap((k) => [...rowsOfKind(history, 'fault', k)]);
+  const instances: FaultInstance[] = [];
+  const active = new Map<number, FaultInstance>();
+  for (const row of rows.sort((a, b) => a - b)) {
+    const [fault, { k }] = [history.seq[row], history.kinds[history.kind[row]]];
+    const current = active.get(fault);
+    if (k === 'begin' || k === 'strike') {
+      const { kind: plannedKind = 'unknown', entry = {} } = planned[fault - 1] ?? {};
+      const { name: kind = plannedKind, options = {} } = history.body(row) as { name?: string; options?: Fields };
+      const instance = { fault, kind, options, entry, begin: row, end: k === 'strike' ? row : history.length };
+      instances.push(instance);
+      if (k === 'begin') active.set(fault, instance);
+    } else if (current !== undefined && k === 'missed') current.hasMissed = true;
+    else if (current !== undefined) {
+      current.end = row;
+      active.delete(fault);
+    }
+  }
+  return instances;
+}
+
+/** A history does not record which entry generated a fault. If several may have, it counts for each of them. */
+function mayHaveGenerated(
+  { options: { of }, begin, end }: FaultInstance,
+  { kind, begin: row }: FaultInstance,
+): boolean {
+  return begin < row && row < end && (of === kind || Object.hasOwn(Object(of), kind));
+}

@@ -1,0 +1,216 @@
+import { ERROR_CODES } from '../../../src/history/error-codes.js';
+import type { History } from '../../../src/history/history.js';
+import { getOrCreate } from '../../../src/support/collections.js';
+import { pluralize } from '../../../src/support/pluralize.js';
+import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
+import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
+import { clientRepliesOf } from '../../analysis/replies.js';
+import { formatGaveUp } from '../../diagnosis/gave-up.js';
+import { truncateMessage } from '../findings.js';
+import { formatTimes } from '../format-times.js';
+import {
+  BETWEEN_CLUSTERS,
+  countAnsweredAfter,
+  findSkippedOperations,
+  type KindExercise,
+  kindOfOperation,
+  type RunExercise,
+} from './exercise.js';
+import { warnAboutFaults } from './fault-gaps.js';
+import { faultImpactOf } from './faults.js';
+
+/**
+ * A gap is something that the scenario asked for and that did not happen. There is one rule: a gap is a warning, unless
+ * it leaves the checkers blind. It then makes the run undecided. The checkers are blind if they have almost no results, if the
+ * results lack a kind of operation or everything after the faults, or if they lack part of the final state.
+ *
+ * Missing concurrency and faults without effect are only warnings, because a correct system can cause both: it may be
+ * fast, or need no messages between its nodes.
+ */
+export interface ExerciseGap {
+  about: 'answers' | 'effects' | 'load' | 'concurrency' | 'faults' | 'recovery' | 'final-state';
+  isDecisive: boolean;
+  text: string;
+  /** What a summary of many runs counts, by a key that omits what varies between seeds. The default is the text itself. */
+  groups?: Record<string, string>;
+}
+
+/** Something that did not happen in fewer attempts than this may be bad luck, and is only a warning. */
+const MIN_ATTEMPTS = 10;
+
+export function findExerciseGaps(history: History, exercise: RunExercise): ExerciseGap[] {
+  const unanswered = findNoAnswers(history, exercise);
+  return [
+    ...unanswered,
+    ...findLowLoad(history, exercise),
+    ...(unanswered.length > 0 ? [] : findMissingEffects(history, exercise)),
+    ...findNoConcurrency(history, exercise),
+    ...warnAboutFaults(history).map((warning) => ({ about: 'faults' as const, isDecisive: false, ...warning })),
+    ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
+    ...findUnreadState(history, exercise),
+  ];
+}
+
+function gap(about: ExerciseGap['about'], isDecisive: boolean, text: string, group = text): ExerciseGap {
+  return { about, isDecisive, text, ...(group !== text && { groups: { [group]: text } }) };
+}
+
+/**
+ * Returns true if a step of the scenario has an `expect`. Such a scenario may want its operations to fail. The results
+ * in a `recorded` scenario do not count, because they show only what happened once.
+ */
+function hasExpectations({ header: { scenario } }: History): boolean {
+  if ((scenario as { recorded?: unknown } | null)?.recorded === true) return false;
+  const steps = [(scenario as { steps?: unknown } | null)?.steps ?? []].flat() as { together?: []; expect?: unknown }[];
+  return steps.flatMap((step) => step?.together ?? [step]).some((step) => step?.expect !== undefined);
+}
+
+/** Returns true if the history is that of a scenario which wants its operations to take effect. */
+export function asksForEffects(history: History): boolean {
+  return history.header.scenario !== null && history.header.host !== 'import' && !hasExpectations(history);
+}
+
+function findNoAnswers(history: History, { operations: { tookEffect, declined, unanswered } }: RunExercise) {
+  const { host, scenario } = history.header;
+  if (tookEffect + declined > 0 || (unanswered === 0 && (host === 'import' || scenario === null))) return [];
+  if (unanswered === 0) return [gap('answers', true, 'nothing was tested, because no client started an operation')];
+  const [reason, times, first = -1] = mostFrequentFailureReason(history) ?? [];
+  const share = times === unanswered ? '' : ` (${times} of ${unanswered})`;
+  const { invoke, end } = clientOperationsOf(history);
+  const gaveUp = first < 0 ? undefined : formatGaveUp(history, invoke[first], end[first]);
+  const lead = gaveUp === undefined ? ':' : `: ${gaveUp}. Last error:`;
+  const detail = reason === undefined ? '' : `${lead} ${truncateMessage(reason)}${share}`;
+  const remedy = hasExpectations(history)
+    ? '. If that is intended, add a step that succeeds or set "expect: unknown"'
+    : '';
+  const group = 'nothing was tested, because no operation succeeded';
+  return [gap('answers', true, `${group}${detail}${remedy}`, group)];
+}
+
+/** Returns the most frequent reason given for unsuccessful operations, how often it was given, and the first such operation. */
+function mostFrequentFailureReason(history: History): [reason: string, times: number, first: number] | undefined {
+  const operations = clientOperationsOf(history);
+  const reasons = new Map<string, [string, number, number]>();
+  for (let i = 0; i < operations.count; i++) {
+    if (operations.isHarness(i) || operations.ending[i] === ENDED_OK || operations.end[i] < 0) continue;
+    const reason = history.why(operations.end[i]);
+    if (reason !== '') getOrCreate(reasons, reason, (): [string, number, number] => [reason, 0, i])[1]++;
+  }
+  return [...reasons.values()].sort((a, b) => b[1] - a[1])[0];
+}
+
+/** A handful of answers suffices for a short scenario, but not for one that asked for twenty times as many. */
+const MIN_ANSWERED_SHARE = 0.05;
+
+function findLowLoad(history: History, { operations }: RunExercise): ExerciseGap[] {
+  const { due, tookEffect, declined, neverStarted } = operations;
+  const [answered, started] = [tookEffect + declined, due - neverStarted];
+  const gaps = findSkippedOperations(history).map(({ operations: skipped, why }) =>
+    gap(
+      'load',
+      false,
+      `${skipped} operation${skipped === 1 ? '' : 's'} never started because ${why}`,
+      `some operations never started because ${why}`,
+    ),
+  );
+  const down = 'operations never started because their clients were down';
+  if (gaps.length === 0 && neverStarted > 0)
+    gaps.push(gap('load', false, `${neverStarted} of ${due} ${down}`, `some ${down}`));
+  if (answered > 0 && answered < Math.min(MIN_ATTEMPTS, due * MIN_ANSWERED_SHARE) && asksForEffects(history)) {
+    const group = 'too little was tested';
+    const text = `${group}, because only ${answered} of the ${due} operations that were due succeeded`;
+    return [gap('load', true, text, group), ...gaps];
+  }
+  if (answered === 0 || 2 * answered >= started) return gaps;
+  const few = `only ${answered} of ${started} operations succeeded`;
+  return [gap('load', false, few, 'fewer than half of the operations succeeded'), ...gaps];
+}
+
+const READ_KINDS = ['read', 'get', 'poll', 'balance'];
+
+function findMissingEffects(history: History, { kinds, operations }: RunExercise): ExerciseGap[] {
+  const isLog = history.header.host === 'import';
+  if (!isLog && !asksForEffects(history)) return [];
+  const hasOnlyReads = kinds.every(({ kind, tookEffect }) => tookEffect === 0 || READ_KINDS.includes(kind));
+  return kinds.flatMap((counts) => {
+    const { kind, invoked, tookEffect, failed } = counts;
+    if (tookEffect > 0 || (isLog && invoked < MIN_ATTEMPTS)) return [];
+    // A log does not say which operations were meant to succeed, and it needs only one kind of write.
+    const isDecisive = isLog
+      ? hasOnlyReads && failed === invoked && !READ_KINDS.includes(kind)
+      : (invoked >= MIN_ATTEMPTS || operations.tookEffect === 0) && !isAlwaysCollectedEarly(history, counts);
+    const name = kind.endsWith(BETWEEN_CLUSTERS)
+      ? `"${kind.replace(BETWEEN_CLUSTERS, `"${BETWEEN_CLUSTERS}`)}`
+      : `"${kind}"`;
+    const text = `${name} was requested ${formatTimes(invoked)} and ${describeNoEffect(history, counts)}`;
+    const group = isDecisive ? `could not check that ${name} works` : `${name} never took effect`;
+    return gap('effects', isDecisive, isDecisive ? `${group}: ${text}` : text, group);
+  });
+}
+
+function describeNoEffect(history: History, { kind, declined }: KindExercise): string {
+  if (declined > 0) return `never took effect, because every answer was a refusal or an error`;
+  const wasResultSent = clientRepliesOf(history).some(
+    ({ row, operation }) =>
+      history.types[history.type[row]] !== 'error' && kindOfOperation(history, operation) === kind,
+  );
+  return wasResultSent ? 'no result reached the client in time' : 'never succeeded';
+}
+
+/**
+ * Returns true for the operation that collects a snapshot, if nodes rejected every attempt. The client may simply have
+ * asked too early each time; snapshot-consistency checks whether the rejections were right.
+ */
+function isAlwaysCollectedEarly(history: History, { kind, invoked, failed }: KindExercise): boolean {
+  if (kind !== history.header.spec.snapshots?.collect || failed < invoked) return false;
+  const { end, args } = clientOperationsOf(history);
+  return end.every((row, i) => args(i).do !== kind || history.body(row).code !== ERROR_CODES.notSupported.code);
+}
+
+function findNoConcurrency({ header }: History, { operations, overlapping }: RunExercise): ExerciseGap[] {
+  const isAsked =
+    (header.scenario as { workload?: unknown } | null)?.workload !== undefined && header.clients.length > 1;
+  if (!isAsked || overlapping > 0 || operations.due - operations.neverStarted < MIN_ATTEMPTS) return [];
+  return [
+    gap('concurrency', false, 'no two operations overlapped, so no race was tested. Raise the rate or the latency'),
+  ];
+}
+
+function findNoRecovery(history: History, { afterFaults, operations, starved }: RunExercise): ExerciseGap[] {
+  if (afterFaults === undefined || afterFaults.operations + afterFaults.finalReads > 0) return [];
+  // A run that was cut short has its own reason.
+  if (!asksForEffects(history) || runMilestonesOf(history).healed < 0) return [];
+  const afterFirst = countAnsweredAfter(history, faultImpactOf(history).firstEnd);
+  const isDecisive =
+    afterFirst.operations + afterFirst.finalReads === 0 &&
+    starved &&
+    operations.unanswered + operations.neverStarted >= MIN_ATTEMPTS;
+  const text = isDecisive
+    ? 'the faults left most operations unanswered, and none succeeded after a fault had ended. End the faults earlier, or run longer'
+    : 'no operation succeeded after the last fault or restart, so recovery from it was not tested';
+  return [gap('recovery', isDecisive, text)];
+}
+
+function findUnreadState(history: History, { finalReads, operations }: RunExercise): ExerciseGap[] {
+  const isUnsettled = runMilestonesOf(history).unsettled >= 0 && operations.due > operations.neverStarted;
+  const gaps = isUnsettled
+    ? [gap('final-state', false, 'the system never settled, so its final state could not be fully checked')]
+    : [];
+  if (finalReads === undefined || finalReads.read === finalReads.total) return gaps;
+  const { unit, by, total, read, firstUnread } = finalReads;
+  const unread = `${total - read} of ${pluralize(total, 'written key')}, such as ${truncateMessage(firstUnread ?? '')}`;
+  const add = (isDecisive: boolean, text: string, group?: string) => [
+    ...gaps,
+    gap('final-state', isDecisive, text, group),
+  ];
+  if (by === 'clients')
+    return add(false, `after the last fault, nothing read ${unread}`, 'some keys were not read after the last fault');
+  if (unit === 'key') return add(true, `no final read returned ${unread}`, 'the final reads did not cover every key');
+  if (unit === 'state') return add(true, 'no node answered a request at the end of the run');
+  if (finalReadsOf(history).dumps.length === 0 && !hasEndedUnsettled(history))
+    return add(true, 'no node returned its balances at the end of the run');
+  // In a settled bank, the checks that need the final balances are unknown. A scenario without those did not ask for them.
+  if (!hasEndedUnsettled(history)) return gaps;
+  return add(true, `the system did not settle, and no node returned the final balance of account ${firstUnread}`);
+}
