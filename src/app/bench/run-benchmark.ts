@@ -96,7 +96,7 @@ function observeBenchmark(gates: BenchGates, warmupNs: number, again: readonly s
       if (log === undefined || findUnsupportedFeature(log) !== undefined) return { ...report, again };
       figures = computeBenchmarkFigures(log);
       // The figures of an aborted run say nothing about the nodes' speed.
-      const unmet = broken === undefined ? findUnmetGates(gates, figures) : [];
+      const unmet = broken === undefined ? findUnmetGates(gates, figures, log) : [];
       // Virtual times do not depend on the machine's load.
       const bottlenecks = host === 'sim' || load === undefined ? [] : findBottlenecks(...load);
       return {
