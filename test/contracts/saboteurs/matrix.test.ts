@@ -1,0 +1,99 @@
+import { Command } from 'commander';
+import { SYSTEMS } from '../../../src/catalog/registry.js';
+import { addMaelstromFlags, type MaelstromFlags } from '../../../src/cli/maelstrom/test-flags.js';
+import { buildMaelstromScenario } from '../../../src/cli/maelstrom/test-scenario.js';
+import type { NodeProgram } from '../../../src/node-api/program.js';
+import { SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
+import { checkInSimulation } from '../../../src/run/simulate.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
+import type { System } from '../../../src/system-api/system.js';
+import { MAELSTROM_SYSTEMS } from '../../../src/systems/maelstrom/workloads.js';
+import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
+import { SABOTEURS, type Saboteur, sabotageProgram } from '../../support/saboteurs/saboteurs.js';
+
+// Every saboteur runs against every system with default settings. None may pass, unless LEGAL says why it should.
+
+const STATELESS = 'an echo server has no state';
+
+const IDEMPOTENT = 'a bank applies a transaction ID at most once';
+
+const LEGAL: Record<keyof typeof SABOTEURS, Record<string, string>> = {
+  'loses all state': { echo: STATELESS },
+  'loses all state after the last operation': { echo: STATELESS },
+  'answers only with errors': {},
+  'answers writes only with errors': {},
+  'acknowledges without effect': { echo: STATELESS },
+  'truncates replies': {},
+  'serves old replies': {
+    echo: 'equal requests have equal replies',
+    kafka: 'a poll need not return the latest messages',
+  },
+  'repeats a write late': {
+    bank: IDEMPOTENT,
+    'branch-bank': IDEMPOTENT,
+    'mutex-ledger': IDEMPOTENT,
+    'shard-bank': IDEMPOTENT,
+    'snapshot-bank': IDEMPOTENT,
+    'paxos-bank': IDEMPOTENT,
+    echo: STATELESS,
+    'unique-ids': 'IDs may have gaps',
+    broadcast: 'adding an element to a set twice changes nothing',
+    'g-set': 'adding an element to a set twice changes nothing',
+  },
+};
+
+const SEEDS = [1, 2];
+
+const DEFAULTS = { nodes: { count: 3 }, workload: {} };
+
+const ADJUSTMENTS: Record<string, object> = {
+  // Among thousands of accounts, 100 operations read none twice, so there would be no old reply to serve.
+  'paxos-bank': { config: { items: 6 } },
+  'shard-bank': { config: { items: 6 } },
+  // The default mix includes the operations of the manual mode.
+  'snapshot-bank': { workload: { reads: '30%' } },
+};
+
+/** Returns the scenario of `maelstrom test` without flags, for the reference program. */
+function maelstromDefaults(workload: string): object {
+  const flags = addMaelstromFlags(new Command()).parse(['-w', workload], { from: 'user' }).opts<MaelstromFlags>();
+  const { nodes, ...scenario } = buildMaelstromScenario(flags, []);
+  return { ...scenario, nodes: { ...(nodes as object), run: 'reference' } };
+}
+
+const COLUMNS = [
+  ...Object.keys(SYSTEMS).map((name) => [name, 'a scenario', { ...DEFAULTS, ...ADJUSTMENTS[name] }] as const),
+  ...Object.keys(MAELSTROM_SYSTEMS).map((name) => [name, 'maelstrom test', maelstromDefaults(name)] as const),
+];
+
+describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
+  const system: System = SYSTEMS[name]!;
+  const correct = correctNodeOf(system);
+
+  function verdictsOf(saboteur: Saboteur): string[] {
+    if (correct === undefined) throw new Error(`${name} has no correct node. Add one to correct-nodes.ts.`);
+    const text = JSON.stringify({ scenario: name, system: name, ...document });
+    const definition = { ...system, program: correct as NodeProgram<unknown> };
+    const scenario = parseScenario(text, name, SCENARIO_CONTEXT, definition);
+    const { operations, rate, duration } = scenario.workload!;
+    return SEEDS.map((seed) => {
+      const program = sabotageProgram(system, correct, saboteur(operations ?? (rate! * duration!) / 1e9));
+      const sabotaged = { ...definition, program: program as NodeProgram<unknown> };
+      const { verdict, because } = checkInSimulation({ ...scenario, seed, definition: sabotaged }).verdict;
+      return verdict === 'pass' ? verdict : `${verdict}: ${because}`;
+    });
+  }
+
+  test('the correct node passes', () => {
+    expect(verdictsOf(() => (request) => request.execute())).toEqual(SEEDS.map(() => 'pass'));
+  });
+
+  for (const [behavior, saboteur] of Object.entries<Saboteur>(SABOTEURS)) {
+    const reason = LEGAL[behavior as keyof typeof SABOTEURS][name];
+    if (reason === undefined)
+      test(`a node that ${behavior} does not pass`, () => expect(verdictsOf(saboteur)).not.toContain('pass'));
+    else
+      test(`a node that ${behavior} passes, because ${reason}`, () =>
+        expect(verdictsOf(saboteur)).toEqual(SEEDS.map(() => 'pass')));
+  }
+});
