@@ -1,4 +1,4 @@
-import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
+import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
 import { UserError } from '../support/user-error.js';
 
 /**
@@ -83,6 +83,8 @@ export interface BrokenGuarantees {
 export interface FaultStartContext {
   /** Returns the node itself or, for a role, the node that currently holds it. */
   resolveNode(nodeOrRole: string): string | undefined;
+  /** Returns the nodes that can hold a role: those of its cluster, or else all. */
+  candidatesOf(nodeOrRole: string): readonly string[];
   /** Returns a number in [0, 1), keyed by the fault and by the number of times it has begun. */
   random(purpose: string): number;
 }
@@ -127,7 +129,7 @@ export interface OutsideAction {
 export interface FaultTargets {
   nodes: readonly string[];
   clients: readonly string[];
-  /** The system's roles, such as `leader`. See SystemSpec. */
+  /** The system's roles, such as `leader`, and the other targets that are resolved when a fault begins. */
   roles?: readonly string[];
   /** Names that earlier steps have given to nodes. They are replaced by those nodes before the fault begins. */
   aliases?: readonly string[];
@@ -155,6 +157,8 @@ export class FaultError extends UserError {
 export interface PlannedFault {
   /** Position among the scenario's faults, from 1. */
   number: number;
+  /** Selects the fault's random choices. The default is `number`. */
+  stream?: number;
   fault: string;
   options: unknown;
   trigger: FaultTrigger;
@@ -169,10 +173,13 @@ export interface PlannedFault {
 }
 
 /**
- * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message or local event.
+ * When a fault begins. `at` is in ns from the start of the workload. `when` fires on a matching message, event or disk call.
  * `step` means that a scenario step begins the fault, at once or at the next match of `when`, and another may end it.
  */
-export type FaultTrigger = { at: number } | { when: TriggerPattern } | { step: true; when?: TriggerPattern };
+export type FaultTrigger = { at: number } | { when: FaultCondition } | { step: true; when?: FaultCondition };
+
+/** The value of `when`. The fault begins `after` ns later, and by default at once. */
+export type FaultCondition = (TriggerPattern | (DiskPattern & { nth?: number })) & { after?: number };
 
 /** Matches messages or local events. With `nth`, only that match counts. The first is 1. */
 export type TriggerPattern = (MessagePattern | EventPattern) & { nth?: number };
@@ -183,6 +190,13 @@ export type WaitCondition = { role: string; among: readonly string[] } | { patte
 /** Matches a local event by its kind. */
 export interface EventPattern {
   event: string;
+  /** The default is any node. */
+  node?: string;
+}
+
+/** Matches a call to a simulated disk. */
+export interface DiskPattern {
+  disk: DiskCall;
   /** The default is any node. */
   node?: string;
 }
@@ -200,6 +214,6 @@ export function matchesMessage(pattern: MessagePattern | undefined, message: Mes
   return pattern?.to === undefined || pattern.to === message.to;
 }
 
-export function matchesEvent(pattern: TriggerPattern, node: string, kind: string): boolean {
+export function matchesEvent(pattern: FaultCondition, node: string, kind: string): boolean {
   return 'event' in pattern && pattern.event === kind && (pattern.node ?? node) === node;
 }

@@ -8,7 +8,11 @@ const targets = {
   roles: ['holder'],
   outside: { faults: ['db-crash'], proxies: ['db'] },
 };
-const context: FaultStartContext = { resolveNode: (name) => (name === 'holder' ? 'n3' : name), random: () => 0 };
+const context: FaultStartContext = {
+  candidatesOf: () => ['n1', 'n2', 'n3'],
+  resolveNode: (name) => (name === 'holder' ? 'n3' : name),
+  random: () => 0,
+};
 const actionsOf = (name: string, value: unknown, siblings = {}) => {
   const fault = FAULTS[name]!;
   return fault.actions!(fault.bind?.(fault.resolve(value, siblings, targets), context) ?? {});

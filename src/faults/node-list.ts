@@ -1,4 +1,5 @@
 import { integerIn } from '../node-api/random.js';
+import { parseAllBut } from './dynamic-targets.js';
 import { FaultError, type FaultStartContext, type FaultTargets } from './fault.js';
 
 /** JSON Schema of one node or a list of nodes. */
@@ -6,7 +7,7 @@ export const NODES_SCHEMA = {
   oneOf: [{ type: 'string' }, { title: 'list of nodes', type: 'array', minItems: 1, items: { type: 'string' } }],
 };
 
-/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role or member of `clients`. */
+/** Parses one name or a list of them. Throws FaultError unless each is a distinct node, role, `all but` one of those, or member of `clients`. */
 export function parseNodeList(
   value: unknown,
   fault: string,
@@ -15,7 +16,10 @@ export function parseNodeList(
 ): string[] {
   const names = typeof value === 'string' ? [value] : (value as string[]);
   for (const [index, name] of names.entries()) {
-    checkNodeName(name, typeof value === 'string' ? [fault] : [fault, index], targets, clients);
+    const path = typeof value === 'string' ? [fault] : [fault, index];
+    const spared = parseAllBut(name);
+    if (spared === undefined) checkNodeName(name, path, targets, clients);
+    else checkNodeName(spared, path, { ...targets, aliases: [] });
     if (names.indexOf(name) < index) throw new FaultError(`"${name}" is listed twice`, [fault, index]);
   }
   return names;
@@ -56,11 +60,12 @@ export function bindNodes<Options extends { nodes: string[] }>(
 ): Options | undefined {
   const nodes: string[] = [];
   for (const name of options.nodes) {
-    const node = context.resolveNode(name);
+    const spared = parseAllBut(name);
+    const node = context.resolveNode(spared ?? name);
     if (node === undefined) return undefined;
-    if (!nodes.includes(node)) nodes.push(node);
+    nodes.push(...(spared === undefined ? [node] : context.candidatesOf(spared).filter((other) => other !== node)));
   }
-  return { ...options, nodes };
+  return { ...options, nodes: [...new Set(nodes)] };
 }
 
 export function randomNode({ nodes }: FaultTargets, random: (purpose: string) => number): string {

@@ -4,6 +4,7 @@ import { partition } from './partition.js';
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const targets = { nodes, clients: ['c1'], roles: ['holder'] };
 const startContext = (samples: number[] = [], holder?: string): FaultStartContext => ({
+  candidatesOf: () => ['n1', 'n2', 'n3'],
   resolveNode: (name) => (name === 'holder' ? holder : name),
   random: () => samples.shift() ?? 0,
 });

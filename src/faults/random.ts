@@ -6,13 +6,22 @@ import {
   sampleDuration,
 } from '../node-api/duration.js';
 import { pickWeighted } from '../node-api/random.js';
-import { type BrokenGuarantees, type Fault, FaultError, type FaultTargets, type UnsupportedHosts } from './fault.js';
+import {
+  type BrokenGuarantees,
+  type Fault,
+  FaultError,
+  type FaultTargets,
+  type GeneratedFault,
+  type UnsupportedHosts,
+} from './fault.js';
 
 interface RandomOptions {
   /** Time between the starts of consecutive faults. */
   every: DurationDistribution;
   /** Weights by fault name. */
   of: Record<string, number>;
+  /** Set if the scenario lists the faults with their options. Otherwise each fault samples its own. */
+  listed?: WeightedFault[];
   /** Duration of each fault. */
   lasts: DurationDistribution;
   /** The union of `breaks` over the faults in `of`. */
@@ -21,12 +30,15 @@ interface RandomOptions {
   impossible: UnsupportedHosts;
 }
 
+type ChosenFault = Omit<GeneratedFault, 'lasts'>;
+type WeightedFault = ChosenFault & { weight: number };
+
 /** Builds the `random` fault, which keeps generating faults from `registry`, chosen by weight. */
 export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fault<RandomOptions> {
   const eligible = Object.values(registry).filter(({ sample }) => sample !== undefined);
   return {
     name: 'random',
-    says: 'injects random faults, as in {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; "of" gives the weight of each kind of fault, "for" their duration, and either "rate" or "every" (an interval) how often one begins',
+    says: 'injects random faults, as in {rate: 2/s, of: {crash: 1, partition: 2}, for: 50ms}; "of" gives the weight of each kind of fault, or lists faults with their options, as in [{pause: leader, weight: 2}, {loss: 0.5}]; "for" gives their duration, and either "rate" or "every" (an interval) how often one begins',
     schema: {
       type: 'object',
       required: ['of', 'for'],
@@ -44,13 +56,19 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
           description: 'The time between the starts of two faults. An alternative to "rate".',
         },
         of: {
-          description: 'The kinds of fault to choose from, each with its relative weight.',
-          type: 'object',
-          minProperties: 1,
-          additionalProperties: false,
-          properties: Object.fromEntries(
-            eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
-          ),
+          description:
+            'The kinds of fault to choose from, each with its relative weight, or a list of faults with their options.',
+          anyOf: [
+            {
+              type: 'object',
+              minProperties: 1,
+              additionalProperties: false,
+              properties: Object.fromEntries(
+                eligible.map(({ name, says }) => [name, { description: says, type: 'number', minimum: 0 }]),
+              ),
+            },
+            { type: 'array', minItems: 1, items: { title: 'fault', anyOf: eligible.map(listedFaultSchema) } },
+          ],
         },
         for: { ...DISTRIBUTION_SCHEMA, description: 'How long each fault lasts.' },
       },
@@ -60,10 +78,10 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
     decide: () => undefined,
     generator: {
       interval: ({ every }, random) => sampleDuration(every, () => random('every')),
-      next({ of, lasts }, targets, random) {
-        const fault = pickWeighted(random('which'), of);
-        const entry = registry[fault]!.sample!(targets, random);
-        const options = resolveFaultEntry(registry[fault]!, entry, targets);
+      next({ of, listed, lasts }, targets, random) {
+        const weights = listed && Object.fromEntries(listed.map(({ weight }, index) => [index, weight]));
+        const chosen = pickWeighted(random('which'), weights ?? of);
+        const { fault, entry, options } = listed?.[Number(chosen)] ?? sampleFault(registry[chosen]!, targets, random);
         return { entry, fault, options, lasts: sampleDuration(lasts, () => random('for')) };
       },
     },
@@ -72,10 +90,20 @@ export function createRandomFault(registry: Readonly<Record<string, Fault>>): Fa
   };
 }
 
+function listedFaultSchema({ name, schema, siblings }: Fault): object {
+  const weight = { description: 'The relative weight. Default: 1.', type: 'number', exclusiveMinimum: 0 };
+  return {
+    type: 'object',
+    required: [name],
+    additionalProperties: false,
+    properties: { [name]: schema, ...siblings, weight },
+  };
+}
+
 interface RandomConfig {
   rate?: string;
   every?: unknown;
-  of: Record<string, number>;
+  of: Record<string, number> | { weight?: number }[];
   for: unknown;
 }
 
@@ -84,32 +112,52 @@ function resolve(
   registry: Readonly<Record<string, Fault>>,
   targets: FaultTargets,
 ): RandomOptions {
-  const of = Object.fromEntries(Object.entries(config.of).filter(([, weight]) => weight > 0));
-  const names = Object.keys(of);
-  if (names.length === 0) throw new FaultError('at least one weight must be greater than zero', ['random', 'of']);
+  const choices = Array.isArray(config.of)
+    ? config.of.map(({ weight = 1, ...entry }, index) =>
+        locateErrors(['random', 'of', index], () => {
+          const fault = Object.keys(entry).find((key) => Object.hasOwn(registry, key))!;
+          return { fault, entry, options: resolveFaultEntry(registry[fault]!, entry, targets), weight };
+        }),
+      )
+    : Object.entries(config.of)
+        .filter(([, weight]) => weight > 0)
+        // All instances of a kind break the same guarantees, so any will do.
+        .map(([name, weight]) =>
+          locateErrors(['random', 'of', name], () => ({ ...sampleFault(registry[name]!, targets, () => 0.5), weight })),
+        );
+  if (choices.length === 0) throw new FaultError('at least one weight must be greater than zero', ['random', 'of']);
+  const of: Record<string, number> = {};
   const breaks: BrokenGuarantees = {};
   const impossible: UnsupportedHosts = {};
-  for (const name of names) {
+  for (const { fault: name, options, weight } of choices) {
     const fault = registry[name]!;
-    const options = sampleOptions(fault, targets);
+    of[name] = (of[name] ?? 0) + weight;
     for (const [what, broken] of Object.entries(fault.breaks(options)))
       if (broken) breaks[what as keyof BrokenGuarantees] = true;
     for (const [host, why] of Object.entries(fault.unsupported?.(options) ?? {})) impossible[host as 'sim'] ??= why;
   }
-  return { every: parseInterval(config), of, lasts: parsePositiveDistribution(config.for, 'for'), breaks, impossible };
+  const lasts = parsePositiveDistribution(config.for, 'for');
+  return {
+    every: parseInterval(config),
+    of,
+    lasts,
+    breaks,
+    impossible,
+    ...(Array.isArray(config.of) && { listed: choices }),
+  };
 }
 
-/** Resolves one arbitrary instance of the fault. All instances break the same guarantees, so any will do. */
-function sampleOptions(fault: Fault, targets: FaultTargets): unknown {
+function sampleFault(fault: Fault, targets: FaultTargets, random: (purpose: string) => number): ChosenFault {
+  const entry = fault.sample!(targets, random);
+  return { fault: fault.name, entry, options: resolveFaultEntry(fault, entry, targets) };
+}
+
+function locateErrors(path: (string | number)[], resolveOne: () => WeightedFault): WeightedFault {
   try {
-    return resolveFaultEntry(
-      fault,
-      fault.sample!(targets, () => 0.5),
-      targets,
-    );
+    return resolveOne();
   } catch (error) {
     if (!(error instanceof FaultError)) throw error;
-    throw new FaultError(error.message, ['random', 'of', fault.name]);
+    throw new FaultError(error.message, path, error.unknown);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { LazyJson } from '../history/json/lazy-json.js';
 import type { OrderClaims } from '../network/publication.js';
 import type { Envelope } from '../node-api/envelope.js';
-import type { ClockSkew, DiskFaults } from '../node-api/machine-faults.js';
+import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 
 /**
@@ -55,6 +55,8 @@ export interface HostListener {
   misbehaved?(node: string, incarnation: number, what: string): void;
   /** A disk event occurred. Only simulated disks report events. */
   disk?(node: string, incarnation: number, kind: string, fields: Record<string, unknown>): void;
+  /** A node has made a call to its simulated disk. */
+  diskCalled?(node: string, call: DiskCall): void;
   /** The harness itself failed, so the run cannot produce a verdict. */
   broken(problem: string): void;
 }

@@ -5,7 +5,7 @@ import { createEventQueue } from '../hosts/sim/event-queue.js';
 import { createFaultInjector } from './fault-injector.js';
 import { createRoleTracker } from './roles.js';
 
-const targets = { nodes: ['n1', 'n2', 'n3'], clients: ['c1'], roles: ['holder'] };
+const targets = { nodes: ['n1', 'n2', 'n3'], clients: ['c1'], roles: ['holder', 'sender', 'receiver'] };
 
 function planned(trigger: PlannedFault['trigger'], name: string, value: unknown, lasts?: number): PlannedFault {
   const options = FAULTS[name]!.resolve(value, {}, targets);
@@ -18,7 +18,7 @@ function setup(faults: PlannedFault[], seed = 1) {
   const trace: string[] = [];
   const events: EventLine[] = [];
   const ms = () => `${Math.floor(queue.now() / 1e6)}ms`;
-  const roles = createRoleTracker({ holder: { gained: 'enter', lost: 'leave' } });
+  const roles = createRoleTracker({ holder: { gained: 'enter', lost: 'leave' } }, targets.nodes);
   const injector = createFaultInjector(faults, seed, {
     now: queue.now,
     schedule: queue.schedule,
@@ -181,4 +181,54 @@ describe('random faults', () => {
     const { trace } = runWithSeed(5);
     expect(trace.filter((line) => Number.parseInt(line, 10) > 200)).toEqual([]);
   });
+});
+
+const ping = { from: 'n1', to: 'n2', type: 'PING', nth: 1 };
+
+test('"after" delays a fault, which still knows the ends of its trigger', () => {
+  const fault = planned({ when: { message: 'PING', after: 3e6 } }, 'crash', ['receiver'], 5e6);
+  const { injector, at, run, trace } = setup([fault]);
+  injector.onSend(ping);
+  at(1, () => injector.onSend({ ...ping, to: 'n3' }));
+  run();
+  expect(trace).toEqual(['3ms begin 1', '3ms kill n2 immediately', '8ms end 1', '8ms start n2']);
+});
+
+test('a delayed fault is missed if the faults heal first', () => {
+  const { injector, run, trace } = setup([planned({ when: { message: 'PING', after: 3e6 } }, 'crash', 'sender', 5e6)]);
+  injector.onSend(ping);
+  injector.heal();
+  run();
+  expect(trace).toEqual(['0ms missed 1']);
+});
+
+test('a disk trigger counts the matching calls after the start', () => {
+  const { injector, trace } = setup([planned({ when: { disk: 'rename', nth: 2 } }, 'crash', 'all but sender')]);
+  injector.onDiskCall('n1', 'rename');
+  injector.start();
+  injector.onDiskCall('n1', 'rename');
+  injector.onDiskCall('n1', 'sync');
+  expect(trace).toEqual([]);
+  injector.onDiskCall('n2', 'rename');
+  expect(trace).toEqual(['0ms begin 1', '0ms kill n1 immediately', '0ms kill n3 immediately']);
+});
+
+test('"busiest" follows the hub of the recent messages', () => {
+  const { roles } = setup([]);
+  const heartbeats = (hub: string) => {
+    for (let round = 0; round < 4; round++)
+      for (const node of targets.nodes.filter((other) => other !== hub)) roles.onDelivery(hub, node);
+    return roles.holder('busiest');
+  };
+  expect(['n2', 'n3'].map(heartbeats)).toEqual(['n2', 'n3']);
+});
+
+test('a fault with "stream" makes the random choices of that position', () => {
+  const dropsOf = (position: Partial<PlannedFault>) => {
+    const { injector } = setup([{ ...planned({ at: 0 }, 'loss', 0.5), ...position }]);
+    injector.start();
+    return Array.from({ length: 40 }, (_, nth) => injector.onSend({ ...ping, nth }).length);
+  };
+  expect(dropsOf({ stream: 7 })).toEqual(dropsOf({ number: 7 }));
+  expect(dropsOf({ stream: 7 })).not.toEqual(dropsOf({}));
 });

@@ -1,6 +1,9 @@
 import { type NodeAliases, replaceAliases } from '../faults/aliases.js';
+import type { TriggerParticipants } from '../faults/dynamic-targets.js';
 import {
+  type FaultCondition,
   type FaultGenerator,
+  type FaultStartContext,
   type FaultTargets,
   type GeneratedFault,
   type MessageInfo,
@@ -10,11 +13,11 @@ import {
   type NodeAction,
   type OutsideAction,
   type PlannedFault,
-  type TriggerPattern,
 } from '../faults/fault.js';
 import type { EndOutsideFault, OutsideFaults } from '../faults/outside-plan.js';
 import { FAULTS } from '../faults/registry.js';
 import type { EventLine } from '../history/event.js';
+import type { DiskCall } from '../node-api/machine-faults.js';
 import type { Timer } from '../node-api/program.js';
 import { type KeyedRandom, keyedRandom } from '../node-api/random.js';
 import type { AttributedDecision } from './message-outcome.js';
@@ -53,6 +56,8 @@ export interface FaultInjector {
   onArrival(message: MessageInfo): AttributedDecision[];
   /** Begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
+  /** Begins the faults that a call to a node's disk triggers. Calls before `start` do not count. */
+  onDiskCall(node: string, call: DiskCall): void;
 }
 
 /** A fault from the scenario, or a generated one. */
@@ -67,7 +72,7 @@ export function createFaultInjector(
   seed: number,
   ports: FaultInjectorPorts,
 ): FaultInjector {
-  const plans: KeyedFault[] = planned.map((plan) => ({ ...plan, key: String(plan.number) }));
+  const plans: KeyedFault[] = planned.map(withKey);
   /** The active faults, with their options as bound when they began. */
   const active = new Map<KeyedFault, unknown>();
   const matchCounts = new Map<KeyedFault, number>();
@@ -76,6 +81,8 @@ export function createFaultInjector(
   const awaitingRole = new Set<KeyedFault>();
   /** Faults whose step has run, and which wait for a match of their `when`. */
   const armed = new Set<KeyedFault>();
+  /** Faults that have been triggered, and wait for the `after` of their `when`. */
+  const postponed = new Map<KeyedFault, Timer>();
   /** The outside faults from their `begin` event to their `end` event. */
   const outsideEnds = new Map<KeyedFault, EndOutsideFault>();
   const steadyWaiters: (() => void)[] = [];
@@ -85,17 +92,39 @@ export function createFaultInjector(
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
   let generatedCount = 0;
+  let isStarted = false;
   let isHealed = false;
 
-  function begin(plan: KeyedFault, immediately: boolean): void {
+  /** Begins a fault whose `when` has matched, now or after its delay. */
+  function fire(plan: KeyedFault, { after }: FaultCondition, participants: TriggerParticipants): void {
+    if (after === undefined) return begin(plan, true, participants);
+    if (active.has(plan) || postponed.has(plan)) return;
+    armed.delete(plan);
+    const timer = ports.schedule(ports.now() + after, () => {
+      postponed.delete(plan);
+      begin(plan, true, participants);
+    });
+    postponed.set(plan, timer);
+  }
+
+  function resolveNode(name: string, participants: TriggerParticipants): string | undefined {
+    if (nodes.has(name)) return name;
+    const participant = name === 'sender' || name === 'receiver' ? participants[name] : undefined;
+    return ports.roles.holder(name) ?? (nodes.has(participant!) ? participant : undefined);
+  }
+
+  function begin(plan: KeyedFault, immediately: boolean, participants: TriggerParticipants = {}): void {
     if (isHealed || active.has(plan) || outsideEnds.has(plan)) return;
     const fault = FAULTS[plan.fault]!;
     const count = (startCounts.get(plan) ?? 0) + 1;
     startCounts.set(plan, count);
     armed.delete(plan);
-    const resolveNode = (name: string) => (nodes.has(name) ? name : ports.roles.holder(name));
-    const random = (purpose: string) => randomFor(plan, purpose, 'begin')(count);
-    const options = fault.bind === undefined ? plan.options : fault.bind(plan.options, { resolveNode, random });
+    const context: FaultStartContext = {
+      resolveNode: (name) => resolveNode(name, participants),
+      candidatesOf: ports.roles.candidatesOf,
+      random: (purpose) => randomFor(plan, purpose, 'begin')(count),
+    };
+    const options = fault.bind === undefined ? plan.options : fault.bind(plan.options, context);
     if (options === undefined) {
       if ('when' in plan.trigger) recordMissed(plan);
       else awaitingRole.add(plan);
@@ -216,15 +245,14 @@ export function createFaultInjector(
     return decisions;
   }
 
-  /** Returns whether the message fires the fault's `when` trigger, and counts the match. */
-  function isTriggeredBy(plan: KeyedFault, message: MessageInfo): boolean {
-    const when = pendingTrigger(plan);
-    if (isHealed || when === undefined || 'event' in when) return false;
+  /** Returns whether the message matches the fault's `when`, and counts the match. */
+  function isTriggeredBy(plan: KeyedFault, when: FaultCondition, message: MessageInfo): boolean {
+    if (isHealed || 'event' in when || 'disk' in when) return false;
     return appliesTo(plan, when, message) && countMatch(plan, when);
   }
 
   /** Returns the pattern that would trigger the fault now. That of a step applies from that step until it has fired. */
-  function pendingTrigger(plan: KeyedFault): TriggerPattern | undefined {
+  function pendingTrigger(plan: KeyedFault): FaultCondition | undefined {
     const { trigger } = plan;
     return 'at' in trigger || ('step' in trigger && !armed.has(plan)) ? undefined : trigger.when;
   }
@@ -239,7 +267,11 @@ export function createFaultInjector(
   function cancel(plan: KeyedFault): void {
     if (armed.delete(plan)) recordMissed(plan, 'nothing matched its trigger');
     else if (awaitingRole.delete(plan)) recordMissed(plan);
-    else end(plan);
+    else if (postponed.has(plan)) {
+      postponed.get(plan)!.cancel();
+      postponed.delete(plan);
+      recordMissed(plan, 'it was healed before its delay had passed');
+    } else end(plan);
   }
 
   function countMatch(plan: KeyedFault, { nth }: { nth?: number }): boolean {
@@ -250,6 +282,7 @@ export function createFaultInjector(
 
   return {
     start() {
+      isStarted = true;
       const startTime = ports.now();
       for (const plan of plans) {
         const { trigger } = plan;
@@ -261,10 +294,10 @@ export function createFaultInjector(
     },
     heal() {
       isHealed = true;
-      for (const plan of [...awaitingRole, ...armed]) cancel(plan);
+      for (const plan of [...awaitingRole, ...armed, ...postponed.keys()]) cancel(plan);
       for (const plan of [...active.keys()]) end(plan);
     },
-    addFault: (plan) => void plans.push({ ...plan, key: String(plan.number) }),
+    addFault: (plan) => void plans.push(withKey(plan)),
     step(what, number, aliases = new Map()) {
       const plan = plans.find((one) => one.number === number);
       if (plan === undefined) return;
@@ -275,9 +308,10 @@ export function createFaultInjector(
     isAnyActive: () => changing > 0 || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     onSend(message) {
       return plans.flatMap((plan) => {
-        if (isTriggeredBy(plan, message)) {
+        const when = pendingTrigger(plan);
+        if (when !== undefined && isTriggeredBy(plan, when, message)) {
           if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) return fireOnce(plan, message);
-          begin(plan, true);
+          fire(plan, when, { sender: message.from, receiver: message.to });
         }
         if (!active.has(plan) || !appliesTo(plan, plan.only, message)) return [];
         return decide(plan, active.get(plan), message);
@@ -292,10 +326,23 @@ export function createFaultInjector(
       for (const plan of [...awaitingRole]) begin(plan, true);
       for (const plan of plans) {
         const when = pendingTrigger(plan);
-        if (when !== undefined && matchesEvent(when, node, kind) && countMatch(plan, when)) begin(plan, true);
+        if (when !== undefined && matchesEvent(when, node, kind) && countMatch(plan, when))
+          fire(plan, when, { sender: node });
+      }
+    },
+    onDiskCall(node, call) {
+      if (!isStarted || isHealed) return;
+      for (const plan of plans) {
+        const when = pendingTrigger(plan);
+        const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;
+        if (isMatch && countMatch(plan, when)) fire(plan, when, { sender: node });
       }
     },
   };
+}
+
+function withKey(plan: PlannedFault): KeyedFault {
+  return { ...plan, key: String(plan.stream ?? plan.number) };
 }
 
 function actionsOf(plan: KeyedFault, options: unknown): { begin: NodeAction[]; end: NodeAction[] } {

@@ -51,7 +51,7 @@ export interface RelayOptions extends Omit<ReceiverOptions, 'harness' | 'service
  */
 export interface Relay
   extends Pick<Receivers, 'started' | 'ready' | 'stopped'>,
-    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady'>,
+    Pick<FaultInjector, 'step' | 'addFault' | 'whenSteady' | 'onDiskCall'>,
     Pick<ConditionWatcher, 'watch'> {
   /** Sends a message. */
   publish(from: string, incarnation: number, to: string, payload: Uint8Array | Envelope, order: OrderClaims): void;
@@ -80,7 +80,8 @@ export function createRelay(options: RelayOptions): Relay {
   const { seed, nodes, clients, now, schedule, record, traits = traitsOf(undefined) } = options;
   const { harness, services } = traits;
   const participants = [...nodes, ...clients, ...services, harness];
-  const roles = createRoleTracker(options.roles ?? {});
+  const roles = createRoleTracker(options.roles ?? {}, nodes);
+  const isNode = new Set(nodes);
   const injector = createFaultInjector(options.faults, seed, {
     now,
     schedule,
@@ -101,6 +102,7 @@ export function createRelay(options: RelayOptions): Relay {
     harness,
     services,
     deliver(to, incarnation, delivery, payload, from) {
+      if (isNode.has(from) && isNode.has(to)) roles.onDelivery(from, to);
       const service = serviceHandlers.get(to);
       if (service === undefined) options.deliver(to, incarnation, delivery, payload, from);
       else service(payload);
@@ -158,6 +160,7 @@ export function createRelay(options: RelayOptions): Relay {
     step: injector.step,
     whenSteady: injector.whenSteady,
     addFault: injector.addFault,
+    onDiskCall: injector.onDiskCall,
     watch: watcher.watch,
     isUndisturbed: () => !injector.isAnyActive() && router.latestDue() < now() + LONG_DELAY,
     inFlight: () => router.inFlight() + receivers.heldCount(),

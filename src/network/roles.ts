@@ -1,3 +1,4 @@
+import { BUSIEST } from '../faults/dynamic-targets.js';
 import type { ScopedRole } from '../history/groups.js';
 
 /** Tracks which nodes hold each role, based on their local events. See SystemSpec. */
@@ -13,10 +14,30 @@ export interface RoleTracker {
   nodeStopped(node: string): void;
   /** Returns the current holder that gained the role most recently. `among` restricts the candidates. */
   holder(role: string, among?: readonly string[]): string | undefined;
+  /** Returns the nodes that can hold a role. For any other name, that is all of them. */
+  candidatesOf(role: string): readonly string[];
+  /** Notes a message that one node has delivered to another, from which `busiest` is derived. */
+  onDelivery(from: string, to: string): void;
 }
 
-export function createRoleTracker(named: Readonly<Record<string, ScopedRole>>): RoleTracker {
+/** `busiest` looks at this many of the latest deliveries per node: a few rounds of heartbeats, or one election. */
+const RECENT_DELIVERIES = 4;
+
+export function createRoleTracker(
+  named: Readonly<Record<string, ScopedRole>>,
+  nodes: readonly string[] = [],
+): RoleTracker {
   const roles = Object.entries(named).map(([name, role]) => ({ name, ...role, holders: new Set<string>() }));
+  /** A ring buffer with the sender and the receiver of each recent delivery. */
+  const recent: string[] = [];
+  const capacity = 2 * RECENT_DELIVERIES * nodes.length;
+  let next = 0;
+
+  function findBusiest(): string | undefined {
+    const counts = nodes.map((node) => recent.filter((other) => other === node).length);
+    return nodes[counts.indexOf(Math.max(...counts))];
+  }
+
   return {
     beforeEvent(node, kind) {
       let gainedClusterRole = false;
@@ -34,7 +55,16 @@ export function createRoleTracker(named: Readonly<Record<string, ScopedRole>>): 
     nodeStopped(node) {
       for (const { holders } of roles) holders.delete(node);
     },
-    holder: (role, among) =>
-      [...(roles.find(({ name }) => name === role)?.holders ?? [])].findLast((node) => among?.includes(node) !== false),
+    holder(role, among) {
+      const holders = roles.find(({ name }) => name === role)?.holders;
+      if (holders === undefined) return role === BUSIEST ? findBusiest() : undefined;
+      return [...holders].findLast((node) => among?.includes(node) !== false);
+    },
+    candidatesOf: (role) => roles.find(({ name }) => name === role)?.among ?? nodes,
+    onDelivery(from, to) {
+      recent[next] = from;
+      recent[next + 1] = to;
+      next = (next + 2) % capacity;
+    },
   };
 }

@@ -27,3 +27,8 @@ export interface DiskFaults {
 export function skewedTime(now: number, since: number, { by, drift }: ClockSkew): number {
   return Math.max(0, Math.round(now + by + (now - since) * drift));
 }
+
+/** The calls to a simulated disk that can trigger a fault. */
+export const DISK_CALLS = ['write', 'sync', 'rename', 'truncate', 'remove'] as const;
+
+export type DiskCall = (typeof DISK_CALLS)[number];

@@ -11,8 +11,12 @@ export function findUnsupportedFault(
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
   if (outside !== undefined && host === 'sim')
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
-  for (const { number, fault, options } of faults) {
-    const why = FAULTS[fault]!.unsupported?.(options)[host];
+  for (const { number, fault, options, trigger } of faults) {
+    const hasDiskTrigger = 'when' in trigger && trigger.when !== undefined && 'disk' in trigger.when;
+    const why =
+      hasDiskTrigger && host === 'nats'
+        ? 'only a simulated disk can trigger a fault'
+        : FAULTS[fault]!.unsupported?.(options)[host];
     if (why === undefined) continue;
     return `fault ${number} (${fault}) is not supported ${WHERE[host]}: ${why}. ${REMEDY[host]}.`;
   }

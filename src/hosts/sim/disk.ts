@@ -1,5 +1,6 @@
 import type { Disk } from '../../node-api/disk.js';
 import { type DurationDistribution, sampleDuration } from '../../node-api/duration.js';
+import type { DiskCall } from '../../node-api/machine-faults.js';
 import { DEFAULT_TEAR_PROBABILITY, type DiskFaults } from '../../node-api/machine-faults.js';
 import { integerIn, keyedRandom } from '../../node-api/random.js';
 import { createDiskContents, type DiskContents, tearPointsOf } from './disk-contents.js';
@@ -61,6 +62,8 @@ export function createSimulatedDisk(
   seed: number,
   queue: EventQueue,
   recordEvent: DiskEventRecorder,
+  /** Called at the end of each call, when a crash would find the disk in a consistent state. A sync has then only begun. */
+  afterCall: (call: DiskCall) => void = () => {},
 ): SimulatedDisk {
   const tree = createDiskTree();
   const unnamed: FileInode = { number: 0, path: '', contents: createDiskContents(), lastChange: 0 };
@@ -83,16 +86,19 @@ export function createSimulatedDisk(
   function write(file: FileInode, at: number, bytes: Uint8Array): void {
     record(at < file.contents.length() ? 'overwrite' : 'append', file, { at, bytes: bytes.length });
     file.contents.write(at, bytes);
+    afterCall('write');
   }
 
   function truncate(file: FileInode, length: number): void {
     record('truncate', file, { at: length, bytes: Math.max(0, file.contents.length() - length) });
     file.contents.truncate(length);
+    afterCall('truncate');
   }
 
   function sync(inode: Inode, done: SyncCallback): void {
     if (waiting.has(inode)) waiting.get(inode)!.push(done);
     else startSync(inode, [done]);
+    afterCall('sync');
   }
 
   /** A sync covers only the changes that were made before it started. */
@@ -193,9 +199,12 @@ export function createSimulatedDisk(
           if (!allowCall()) return;
           const replaces = from === to ? undefined : tree.find(to)?.number;
           record('rename', tree.rename(from, to), replaces === undefined ? { from } : { from, replaces });
+          afterCall('rename');
         },
         remove(path) {
-          if (allowCall()) record('remove', tree.remove(path));
+          if (!allowCall()) return;
+          record('remove', tree.remove(path));
+          afterCall('remove');
         },
         mkdir(path) {
           if (allowCall()) create(path, 'folder');
@@ -220,6 +229,7 @@ export function createSimulatedDisk(
           if (!allowCall()) return;
           record('replace', unnamed, { was: contents.length(), bytes: bytes.length });
           contents.replace(bytes);
+          afterCall('rename');
         },
         sync(done) {
           if (allowCall()) sync(unnamed, (error) => runCallback(() => done(error)));

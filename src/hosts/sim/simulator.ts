@@ -61,11 +61,17 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
   function machineOf(node: string): Machine {
     let machine = machines.get(node);
     if (machine === undefined) {
-      const disk = createSimulatedDisk(node, seed, queue, (incarnation, kind, fields) => {
-        const instance = running.get(node);
-        if (kind === 'failed' && instance !== undefined) instance.hasFailedSync = true;
-        listener.disk?.(node, incarnation, kind, fields);
-      });
+      const disk = createSimulatedDisk(
+        node,
+        seed,
+        queue,
+        (incarnation, kind, fields) => {
+          const instance = running.get(node);
+          if (kind === 'failed' && instance !== undefined) instance.hasFailedSync = true;
+          listener.disk?.(node, incarnation, kind, fields);
+        },
+        (call) => listener.diskCalled?.(node, call),
+      );
       machine = { disk, clock: createSimulatedClock(queue), bootedAt: 0 };
       machines.set(node, machine);
     }

@@ -77,6 +77,7 @@ export function createHostListener(
     disk(node, incarnation, k, fields) {
       current().run.record({ v: 'disk', k, node, life: incarnation, body: createLazyJson(fields) });
     },
+    diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
   };
 }
 

@@ -3,7 +3,8 @@ import type { ScenarioDocument } from '../document.js';
 import type { ScenarioStep } from '../scenario.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { unknownNameFields } from '../validate/unknown-name.js';
-import { type KnownNames, resolveTriggerPattern } from './faults.js';
+import type { KnownNames } from './triggers.js';
+import { resolveTriggerPattern } from './triggers.js';
 
 type RawMap = Record<string, unknown>;
 

@@ -1,3 +1,4 @@
+import { DISK_CALLS } from '../../node-api/machine-faults.js';
 import type { CompleteRegistries } from '../registries.js';
 import { embedSchema, type GrammarSchema, recordSchema, schemaRef } from './definitions.js';
 
@@ -9,8 +10,19 @@ const pattern: Record<string, GrammarSchema> = {
   to: { ...participant, description: 'The receiver of the message.' },
 };
 
+/** The keys of a fault's `when` that an `until` step does not have. */
+const conditionKeys: Record<string, GrammarSchema> = {
+  disk: {
+    title: 'disk call',
+    enum: [...DISK_CALLS],
+    description:
+      'Triggers just after a node makes this call to its simulated disk. A sync has then begun, but not finished.',
+  },
+  after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
+};
+
 /** Returns the schema of a pattern that matches messages or local events. `byDefault` says which matches count. */
-export function triggerPatternSchema(byDefault: string, description: string): GrammarSchema {
+export function triggerPatternSchema(byDefault: string, description: string, moreKeys = {}): GrammarSchema {
   return recordSchema(
     {
       ...pattern,
@@ -19,12 +31,17 @@ export function triggerPatternSchema(byDefault: string, description: string): Gr
         type: 'string',
         description: 'Triggers on a local event of this kind instead of a message.',
       },
-      node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
+      node: {
+        title: 'node',
+        type: 'string',
+        description: 'The node that reports the event or calls its disk. Default: any node.',
+      },
       nth: {
         description: `Triggers only on the nth match, counted from 1. Default: ${byDefault}.`,
         type: 'integer',
         minimum: 1,
       },
+      ...moreKeys,
     },
     [],
     description,
@@ -36,15 +53,22 @@ const triggerKeys: Record<string, GrammarSchema> = {
   at: { ...schemaRef('duration'), description: 'Starts the fault this long after the start of the workload.' },
   when: triggerPatternSchema(
     'every match',
-    'Starts the fault at a matching message or local event. Without "for", a fault such as delay or loss applies only ' +
+    'Starts the fault at a matching message, local event or disk call. Without "for", a fault such as delay or loss applies only ' +
       'to the matching messages. With "for", it stays active for that duration and is not limited to them.',
+    conditionKeys,
   ),
 };
 
-/** The keys that limit how long a fault lasts and which messages it affects. */
+/** The keys that decide how long a fault lasts and which messages it affects. */
 const scopeKeys: Record<string, GrammarSchema> = {
   for: { ...schemaRef('duration'), description: 'Ends the fault after this long. Default: when the workload ends.' },
   only: recordSchema(pattern, [], 'Restricts the fault to matching messages.'),
+  stream: {
+    description:
+      "Selects the fault's random choices, so that they stay the same when other faults are removed. Default: the fault's position, counted from 1.",
+    type: 'integer',
+    minimum: 1,
+  },
 };
 
 /** Returns the schema of `faults`. Each entry has one trigger (`at` or `when`) and one fault with its options. */
@@ -67,6 +91,7 @@ export function stepFaultSchema(registries: CompleteRegistries): GrammarSchema {
   const when = triggerPatternSchema(
     'the first',
     'Postpones the fault until a matching message or local event, counted from this step. The next step does not wait.',
+    conditionKeys,
   );
   return faultSchema(registries, { when, ...scopeKeys }, '{partition: [[n1], [n2, n3]]}');
 }

@@ -1,0 +1,15 @@
+/** The targets that every system has. Like roles, they stand for nodes that are known only when a fault begins. */
+
+/** The node that has recently exchanged the most messages with other nodes. In most protocols, that is the leader. */
+export const BUSIEST = 'busiest';
+
+/** The participants of what fired a fault's `when`. The sender of a local event or a disk call is its node. */
+export interface TriggerParticipants {
+  sender?: string;
+  receiver?: string;
+}
+
+/** Returns X for the target `all but X`, or undefined for any other name. */
+export function parseAllBut(name: string): string | undefined {
+  return /^all but (?:the )?(.+)$/.exec(name)?.[1];
+}
