@@ -7,7 +7,7 @@ const SYSTEMS = [...SYSTEM_API, 'src/reshard', 'src/systems'];
 const CATALOG = [...SYSTEMS, 'src/assignments', 'src/catalog'];
 const HOSTS = [...NODE_API, 'src/network', 'src/nats', 'src/clients', 'src/hosts'];
 const RUNS = [...CATALOG, ...HOSTS, 'src/history/io', 'src/faults', 'src/outside', 'src/scenario', 'src/run'];
-const APP = [...RUNS, 'src/history/import', 'src/report', 'src/explore', 'src/app', 'src/cli/bench'];
+const APP = [...RUNS, 'src/history/import', 'src/report', 'src/explore', 'src/app'];
 const PRODUCT = [...APP, 'src/verify', 'src/selftest'];
 
 /**
@@ -41,8 +41,6 @@ const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'src/selftest': RUNS,
   'src/report': [...BASE, 'checkers'],
   'src/app': APP,
-  // The workload and the gates of a benchmark know no console, and the library uses them.
-  'src/cli/bench': APP,
   'src/api': PRODUCT,
   'src/distributed': PRODUCT,
   'src/cli': [...PRODUCT, 'src/distributed'],

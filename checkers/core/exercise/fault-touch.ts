@@ -1,5 +1,6 @@
 import type { EventSourceName } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
+import { firstAbove } from '../../../src/support/numbers.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
@@ -54,7 +55,7 @@ export function createTouchTest(history: History): (instance: FaultInstance) => 
 
   function occurs(v: EventSourceName, k: string, { begin, end }: FaultInstance, matches: (row: number) => boolean) {
     const rows = rowsOfKind(history, v, k);
-    for (let i = firstIndexAfter(rows, begin); i < rows.length && rows[i] < end; i++) if (matches(rows[i])) return true;
+    for (let i = firstAbove(rows, begin); i < rows.length && rows[i] < end; i++) if (matches(rows[i])) return true;
     return false;
   }
 
@@ -124,13 +125,3 @@ const areNodesAdapters = oncePerHistory((history) => {
     (row) => nodes.includes(nodeAt(history, row)) && nodes.includes(history.participants[history.to[row]]),
   );
 });
-
-function firstIndexAfter(sorted: Int32Array, value: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle] > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}

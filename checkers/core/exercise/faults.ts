@@ -26,7 +26,7 @@ export interface ScenarioFault {
 }
 
 /** Keys that say when a fault fires, or that are options of one. The remaining key of a fault is its kind. */
-const OTHER_KEYS = 'at for when only after every interval drop overtake copies by bits probability'.split(' ');
+const OTHER_KEYS = 'at for when only stream after every interval drop overtake copies by bits probability'.split(' ');
 
 /** Returns the faults of the recorded scenario, in the order of their numbers. */
 export function scenarioFaultsOf({ header }: History): ScenarioFault[] {

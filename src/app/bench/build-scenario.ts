@@ -1,5 +1,4 @@
 import { SYSTEMS } from '../../catalog/registry.js';
-import { buildBenchWorkload, distributionOf, presetNameOf } from '../../cli/bench/build-workload.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { systemReference } from '../../run/open-system.js';
@@ -11,6 +10,7 @@ import { applyClusterFlags, flagProblemError, parseMapFlag } from '../options/cl
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import type { BenchFlags } from './bench-flags.js';
+import { buildBenchWorkload, distributionOf, presetNameOf } from './build-workload.js';
 
 /** Amounts are at most 10, so even a hot account rarely runs out. */
 const INITIAL_BALANCE = 1_000_000;

@@ -1,4 +1,3 @@
-import { type BenchGates, findUnmetGates, parseGateFlags } from '../../cli/bench/gates.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import type { History } from '../../history/history.js';
 import { parseDuration } from '../../node-api/duration.js';
@@ -18,6 +17,7 @@ import { planRuns } from '../run/plan-runs.js';
 import { type RunHooks, rerunArguments } from '../run/run-one.js';
 import { createScenarioOverride } from '../run/scenario-overrides.js';
 import { buildBenchScenario } from './build-scenario.js';
+import { type BenchGates, findUnmetGates, parseGateFlags } from './gates.js';
 import { createBenchProgress, findBottlenecks, findStalls, type LoadSample, sampleLoad } from './monitor.js';
 
 /** A benchmark that has been validated and can be run. */

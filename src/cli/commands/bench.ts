@@ -1,6 +1,6 @@
 import { Option } from 'commander';
+import { BENCH_PRESETS } from '../../app/bench/build-workload.js';
 import { BENCHMARK_OPTIONS, EXTERNAL_OPTIONS, PROGRAM_OPTIONS } from '../../app/options/option-table.js';
-import { BENCH_PRESETS } from '../bench/build-workload.js';
 import type { AddCommand } from '../command.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import type { BenchCommandFlags } from '../output/benchmark-results.js';

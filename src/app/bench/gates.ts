@@ -1,12 +1,12 @@
 import { operationEffectsOf, UNANSWERED } from '../../../checkers/analysis/operation-effects.js';
 import { clientOperationsOf } from '../../../checkers/analysis/operations.js';
-import { type BenchFlags, parseDurationFlag, parseNumberFlag } from '../../app/bench/bench-flags.js';
-import { UsageError } from '../../app/usage-error.js';
 import type { History } from '../../history/history.js';
 import type { BenchmarkFigures } from '../../report/benchmark/figures.js';
 import { findMeasuredPeriod, measuredOperations } from '../../report/benchmark/operations.js';
 import type { UnmetExpectation } from '../../run/result.js';
 import { formatThousands } from '../../support/pluralize.js';
+import { UsageError } from '../usage-error.js';
+import { type BenchFlags, parseDurationFlag, parseNumberFlag } from './bench-flags.js';
 import { MAX_BENCH_TPS } from './build-workload.js';
 
 /** The limits that a benchmark must meet to exit with 0. */
@@ -21,7 +21,8 @@ export function parseGateFlags(flags: BenchFlags, rate: number | undefined): Ben
   if (minTps !== undefined && rate !== undefined && minTps > rate) {
     const source = flags.tps === undefined ? 'the preset' : '--tps';
     throw new UsageError(
-      `--min-tps ${minTps} cannot be met, because ${source} limits the load to ${rate} per second. Raise --tps, or remove the limit with --tps 0.`,
+      (nameOf) =>
+        `${nameOf('--min-tps')} ${minTps} cannot be met, because ${nameOf(source)} limits the load to ${rate} per second. Raise ${nameOf('--tps')}, or remove the limit with ${nameOf('--tps')} 0.`,
     );
   }
   const maxP99Ms = flags.maxP99 === undefined ? undefined : parseDurationFlag('--max-p99', flags.maxP99, 'ms').ns / 1e6;

@@ -1,13 +1,13 @@
+import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
+import { parseImbalanceFlag, parseIntegerFlag } from '../options/numbers.js';
+import { UsageError, unknownValueError } from '../usage-error.js';
 import {
   type BenchFlags,
   parseCountFlag,
   parseDurationFlag,
   parseNumberFlag,
   parsePercentFlag,
-} from '../../app/bench/bench-flags.js';
-import { parseImbalanceFlag, parseIntegerFlag } from '../../app/options/numbers.js';
-import { UsageError, unknownValueError } from '../../app/usage-error.js';
-import { MAX_SCENARIO_CLIENTS } from '../../scenario/schema/workload.js';
+} from './bench-flags.js';
 
 interface Preset {
   transactions: number;
@@ -81,10 +81,14 @@ function chooseResharding(
   if (reshard !== true) {
     const given = Object.entries({ '--imbalance': imbalance, '--max-moves': maxMoves, '--min-gain': minGain });
     const [flag] = given.find(([, value]) => value !== undefined) ?? [];
-    if (flag !== undefined) throw new UsageError(`${flag} is an option of the planner, so it needs --reshard.`);
+    if (flag !== undefined)
+      throw new UsageError(
+        (nameOf) => `${nameOf(flag)} is an option of the planner, so it needs ${nameOf('--reshard')}.`,
+      );
     return {};
   }
-  if (unsharded !== undefined) throw new UsageError(`--reshard needs at least two clusters, but ${unsharded}.`);
+  if (unsharded !== undefined)
+    throw new UsageError((nameOf) => `${nameOf('--reshard')} needs at least two clusters, but ${unsharded}.`);
   return {
     reshard: {
       at: '50%',
@@ -99,12 +103,15 @@ function chooseResharding(
 
 function chooseLength({ transactions, duration }: BenchFlags, preset: Preset): object {
   if (transactions !== undefined && duration !== undefined)
-    throw new UsageError('--transactions cannot be combined with --duration. Choose one of them to end the benchmark.');
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf('--transactions')} cannot be combined with ${nameOf('--duration')}. Choose one of them to end the benchmark.`,
+    );
   if (transactions !== undefined)
     return { operations: parseCountFlag('--transactions', transactions, MAX_TRANSACTIONS) };
   if (duration === undefined) return { operations: preset.transactions };
   const { text, ns } = parseDurationFlag('--duration', duration, 's');
-  if (ns === 0) throw new UsageError('--duration must be longer than 0.');
+  if (ns === 0) throw new UsageError((nameOf) => `${nameOf('--duration')} must be longer than 0.`);
   return { duration: text };
 }
 
@@ -115,14 +122,16 @@ function chooseShares(flags: BenchFlags, preset: Preset, unsharded: string | und
   const isPlacedByKeys = flags.reshard === true || distributionOf(flags) === 'clustered';
   if (isPlacedByKeys && givenCross !== undefined)
     throw new UsageError(
-      `--cross-shard cannot be combined with ${flags.reshard === true ? '--reshard' : '--distribution clustered'}, because the share then follows from the distribution and the placement of the accounts.`,
+      (nameOf) =>
+        `${nameOf('--cross-shard')} cannot be combined with ${flags.reshard === true ? nameOf('--reshard') : `${nameOf('--distribution')} clustered`}, because the share then follows from the distribution and the placement of the accounts.`,
     );
   if (unsharded !== undefined && (givenCross ?? 0) > 0)
-    throw new UsageError(`--cross-shard needs at least two clusters, but ${unsharded}.`);
+    throw new UsageError((nameOf) => `${nameOf('--cross-shard')} needs at least two clusters, but ${unsharded}.`);
   const rest = (share = 0): number => Number((100 - share).toFixed(6));
   if (givenReads !== undefined && givenCross !== undefined && givenCross > rest(givenReads))
     throw new UsageError(
-      `--cross-shard ${givenCross} and --read-only ${givenReads} add up to more than 100. Both are percentages of all transactions.`,
+      (nameOf) =>
+        `${nameOf('--cross-shard')} ${givenCross} and ${nameOf('--read-only')} ${givenReads} add up to more than 100. Both are percentages of all transactions.`,
     );
   const reads = givenReads ?? Math.min(preset.readOnly, rest(givenCross));
   const crossShard = givenCross ?? Math.min(preset.crossShard, rest(reads));
@@ -133,6 +142,8 @@ function chooseKeys(flags: BenchFlags): object {
   const [distribution, { zipfExponent }] = [distributionOf(flags), flags];
   if (zipfExponent === undefined) return distribution === 'uniform' ? {} : { keys: distribution };
   if (distribution !== 'zipf')
-    throw new UsageError(`--zipf-exponent cannot be combined with --distribution ${distribution}.`);
+    throw new UsageError(
+      (nameOf) => `${nameOf('--zipf-exponent')} cannot be combined with ${nameOf('--distribution')} ${distribution}.`,
+    );
   return { keys: { zipf: parseNumberFlag('--zipf-exponent', zipfExponent, MAX_ZIPF_EXPONENT) } };
 }
