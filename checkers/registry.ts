@@ -7,6 +7,7 @@ import { durability } from './durability/checker.js';
 import { echo } from './echo/checker.js';
 import { exactlyOnce } from './exactly-once/checker.js';
 import { hashChain } from './hash-chain/checker.js';
+import { invariants } from './invariants/checker.js';
 import { lamportClock } from './lamport-clock/checker.js';
 import { linearizability } from './linearizability/checker.js';
 import { lockSafety } from './lock-safety/checker.js';
@@ -58,6 +59,7 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
   'lock-safety': lockSafety,
   durability,
   resharding,
+  invariants,
   protocol,
   progress,
 };

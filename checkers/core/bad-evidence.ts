@@ -4,6 +4,7 @@ import { missingEventsOf } from '../analysis/missing-events.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
+import { invariants } from '../invariants/checker.js';
 import { findIncompleteReply, protocol, unreadablePublicationsOf } from '../protocol/checker.js';
 import type { Checker, Findings } from './checker.js';
 import { truncateMessage, uncheckedFindings } from './findings.js';
@@ -25,7 +26,8 @@ export function checkOnSoundEvidence(
 ): Findings {
   const incomplete = checker.needsCompleteResults && hasContract(history) ? findIncompleteReply(history) : undefined;
   if (incomplete !== undefined) return uncheckedFindings(checker, 'bad-evidence', incomplete);
-  const bad = checker === protocol ? undefined : badEvidenceOf(history);
+  // These two validate what they read themselves.
+  const bad = checker === protocol || checker === invariants ? undefined : badEvidenceOf(history);
   if (bad === undefined) return check(history);
   let why: string | undefined;
   const onRead = (reason: string | undefined) => {

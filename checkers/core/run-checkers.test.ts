@@ -55,7 +55,16 @@ test('the verdict for every test history conforms to specs/verdict.schema.json',
     }
   }
   expect([...outcomes].sort()).toEqual(
-    ['ambiguous', 'fail', 'incomplete-history', 'pass', 'precondition', 'unsupported', 'vacuous'].sort(),
+    [
+      'ambiguous',
+      'bad-evidence',
+      'fail',
+      'incomplete-history',
+      'pass',
+      'precondition',
+      'unsupported',
+      'vacuous',
+    ].sort(),
   );
 });
 

@@ -1,6 +1,8 @@
 import type { CheckRequest } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { didYouMean as nearestWord } from '../../src/support/did-you-mean.js';
+import { invariants } from '../invariants/checker.js';
+import { hasInvariantEvents } from '../invariants/events.js';
 import { CHECKERS } from '../registry.js';
 import { type Checker, CheckerError, type TimeBudget } from './checker.js';
 import { runChecker } from './run-checker.js';
@@ -15,6 +17,16 @@ export interface CheckerRequest extends CheckRequest {
 export function createCheckerRequest(checker: string | Checker, options: CheckRequest['options'] = {}): CheckerRequest {
   if (typeof checker === 'string') return { name: checker, options, named: true };
   return { name: checker.name, options, named: true, custom: checker };
+}
+
+/**
+ * Adds `invariants` to the requests of a run, unless they have it. Without a history, the result is every check that
+ * may run. With one, `invariants` is added only if a node reported an invariant.
+ */
+export function withInvariantsCheck(requests: readonly CheckerRequest[], history?: History): CheckerRequest[] {
+  const isListed = requests.some(({ name }) => name === invariants.name);
+  if (isListed || (history !== undefined && !hasInvariantEvents(history))) return [...requests];
+  return [...requests, { name: invariants.name, options: {}, named: false }];
 }
 
 /** Returns the requested checker, or undefined if none has that name. */

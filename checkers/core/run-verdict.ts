@@ -108,7 +108,10 @@ export function computeRunVerdict(
     formatUnchecked(unchecked.filter((property) => !trusted.includes(property))) ??
     formatUndecided(unknown.filter(({ reason }) => reason === 'bad-evidence' && !blackBox)) ??
     formatDecisiveGap(gaps) ??
-    whyNoSafetyPass(history, passed);
+    whyNoSafetyPass(
+      history,
+      passed.filter((check) => !isUnrequestedInvariants(history, check)),
+    );
   if (reason !== undefined) return { verdict: 'unknown', ...reason, ...common };
   const missing = Object.entries({ 'not checked': notChecked, 'not exercised': notExercised })
     .map(([label, names]) => (names.length === 0 ? '' : `; ${label}: ${names.join(', ')}`))
@@ -123,6 +126,11 @@ export function computeRunVerdict(
 }
 
 type RunReason = Pick<RunVerdict, 'because' | 'groupKey'>;
+
+/** Nodes choose their own invariants, so these support a pass only if the user asked for the check. */
+function isUnrequestedInvariants({ header }: History, { checker, isNamed }: { checker: string; isNamed: boolean }) {
+  return checker === 'invariants' && !isNamed && !header.spec.checks.includes(checker);
+}
 
 /** Well-formed messages say nothing about what a user's system does, so its `protocol` check does not count. */
 function whyNoSafetyPass({ header }: History, passed: readonly { by: Checker | undefined }[]): RunReason | undefined {

@@ -5,12 +5,17 @@ import type { Verdict, Violation } from './verdict.js';
 /** A node died, or misreported the order of its events. */
 const ROOT_CAUSE_RULES = ['protocol/died', 'protocol/sequence-gap', 'protocol/impossible-seen'];
 
-/** Whether a violation of the rule, given as `checker/rule`, often causes others. */
-export function isLikelyRootCause(rule: string): boolean {
-  return ROOT_CAUSE_RULES.includes(rule) || rule.startsWith('durability/');
+/** A node's own invariant breaks at the moment of the bug, before any client can see the damage. */
+function isInvariant(rule: string): boolean {
+  return ['invariants/agree', 'invariants/monotonic', 'invariants/assert'].includes(rule);
 }
 
-const RANKS = { rootCause: 0, protocol: 1, foundation: 2, other: 3, cosmetic: 4, progress: 5 };
+/** Whether a violation of the rule, given as `checker/rule`, often causes others. */
+export function isLikelyRootCause(rule: string): boolean {
+  return isInvariant(rule) || ROOT_CAUSE_RULES.includes(rule) || rule.startsWith('durability/');
+}
+
+const RANKS = { invariant: 0, rootCause: 1, protocol: 2, foundation: 3, other: 4, cosmetic: 5, progress: 6 };
 
 /**
  * The other checks rely on each cluster's log and on who owns each account, so they misread a run that gets either wrong.
@@ -22,9 +27,10 @@ function isFoundation(rule: string): boolean {
 
 /** Rules of a lower rank are listed first. A timeout says least about its cause, so `progress` comes last. */
 export function rankOfRule(rule: string, { isConsequence }: Pick<Violation, 'isConsequence'> = {}): number {
+  if (isInvariant(rule)) return RANKS.invariant;
   if (isLikelyRootCause(rule)) return RANKS.rootCause;
   if (isConsequence || rule === 'protocol/misprint') return RANKS.cosmetic;
-  if (rule.startsWith('protocol/')) return RANKS.protocol;
+  if (rule.startsWith('protocol/') || rule === 'invariants/malformed') return RANKS.protocol;
   if (isFoundation(rule)) return RANKS.foundation;
   return rule.startsWith('progress/') ? RANKS.progress : RANKS.other;
 }

@@ -8,6 +8,7 @@ import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, endSentence, step } from '../core/findings.js';
+import { isInvariantKind } from '../invariants/events.js';
 import {
   findBodyProblem,
   hasShortList,
@@ -232,7 +233,7 @@ function onEvent(state: State, row: number, node: string, kind: string): void {
   const { history, spec, violation, contract, counts } = state;
   counts.events++;
   const schema = contract.events.get(kind);
-  if (schema === undefined && traitsOf(spec).allowsUndeclaredNames) return;
+  if (schema === undefined && (traitsOf(spec).allowsUndeclaredNames || isInvariantKind(spec, kind))) return;
   if (schema === undefined) {
     noteDefect(state, row, `an event of the unknown kind "${kind}"`, () => ({
       events: [kind, ...Object.keys(spec.events)],

@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/core/checker.js';
-import { type CheckerRequest, createCheckerRequest } from '../../checkers/core/run-checkers.js';
+import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
+import { invariants } from '../../checkers/invariants/checker.js';
 import { CHECKERS } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
 import type { CheckRequest } from '../history/header.js';
@@ -29,7 +30,8 @@ export const LEVEL_CHECKER = 'serializability';
 
 /**
  * Decides which checks to run. It uses the first of these that is not empty: the user's selection (with the options in
- * the header), the checks in the header, the default checks of the system's spec, all checkers.
+ * the header), the checks in the header, the default checks of the system's spec, all checkers. Unless the
+ * user selected the checks, `invariants` runs exactly if it is listed or a node reported an invariant.
  */
 export function selectChecks(history: History, selection: CheckSelection = {}): CheckerRequest[] {
   if (selection.system !== undefined) ensureSystemOfHistory(selection.system, history);
@@ -68,9 +70,11 @@ function selectRequests(
       createCheckerRequest(checker, typeof checker === 'string' ? optionsOf(checker) : {}),
     );
   }
-  if (header.checks.length > 0) return header.host === 'import' ? header.checks.map(withDefaultLevel) : header.checks;
-  const byDefault = header.spec.checks.length > 0 ? header.spec.checks : Object.keys(CHECKERS);
-  return byDefault.map((name) => ({ name, options: optionsOf(name), named: false }));
+  const recorded = header.host === 'import' ? header.checks.map(withDefaultLevel) : header.checks;
+  const all = Object.keys(CHECKERS).filter((name) => name !== invariants.name);
+  const names = header.spec.checks.length > 0 ? header.spec.checks : all;
+  const byDefault = names.map((name) => ({ name, options: optionsOf(name), named: false }));
+  return withInvariantsCheck(recorded.length > 0 ? recorded : byDefault, history);
 }
 
 /** A bank's model includes its totals, as it does when no model is named. */

@@ -67,6 +67,9 @@ export const NODE_KINDS = {
   synced: 'synced',
 } as const;
 
+/** Local events in which a node of any system may state its own invariants. The checker `invariants` reads them. */
+export const INVARIANT_KINDS = ['agree', 'monotonic', 'assert', 'reached'] as const;
+
 /** The sender of `init`, `dump` and `outcome` requests. No node or client may use this name. */
 export const HARNESS = 'harness';
 

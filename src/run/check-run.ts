@@ -2,7 +2,7 @@ import { rowsOfKind } from '../../checkers/analysis/event-index.js';
 import type { Checker } from '../../checkers/core/checker.js';
 import { measureExercise } from '../../checkers/core/exercise/exercise.js';
 import { matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
-import { createCheckerRequest, runCheckers } from '../../checkers/core/run-checkers.js';
+import { createCheckerRequest, runCheckers, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
 import { computeRunVerdict, type RunVerdict } from '../../checkers/core/run-verdict.js';
 import { ADMIN_CLIENT } from '../history/event.js';
 import type { History } from '../history/history.js';
@@ -28,7 +28,7 @@ export function checkRun(
   onProgress?: (text: string) => void,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
   const own = ownCheckersOf(scenario.definition);
-  const requests = [
+  const listed = [
     ...scenario.checks.map((check) => ({
       ...check,
       named: check.named || checkers.includes(check.name),
@@ -38,6 +38,7 @@ export function checkRun(
       .filter((one) => !scenario.checks.some(({ name }) => name === one))
       .map((one) => createCheckerRequest(one)),
   ];
+  const requests = withInvariantsCheck(listed, history);
   const checks = runCheckers(history, requests, onProgress);
   const unmet = [
     ...findUnmetExpectations(scenario, history, stopped !== undefined),

@@ -1,3 +1,4 @@
+import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { listViolatedRules } from '../../explore/tally.js';
@@ -118,7 +119,9 @@ function validateShrinking({ checks, definition }: Scenario, { shrink, rules, sh
         `${nameOf('--shrink')} cannot be combined with ${nameOf('--nats')}, because a run on a broker cannot be repeated exactly.`,
     );
   const checkerOf = (name: string) => ownCheckersOf(definition).get(name) ?? CHECKERS[name]!;
-  const knownRules = checks.flatMap(({ name }) => Object.keys(checkerOf(name).rules).map((rule) => `${name}/${rule}`));
+  const knownRules = withInvariantsCheck(checks).flatMap(({ name }) =>
+    Object.keys(checkerOf(name).rules).map((rule) => `${name}/${rule}`),
+  );
   const unknownRule = rules?.find((rule) => !knownRules.includes(rule));
   if (unknownRule !== undefined)
     throw unknownValueError(

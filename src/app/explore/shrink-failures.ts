@@ -1,3 +1,4 @@
+import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { type ShrunkFile, shrinkToFile } from '../../explore/shrink/scenario-file.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
@@ -12,7 +13,7 @@ export interface ShrinkObserver {
 
 /** Returns the first of the violated rules, given in report order, that belongs to one of the scenario's own checks. */
 export function chooseRuleToShrink({ checks }: Scenario, violated: readonly string[]): string | undefined {
-  return violated.find((rule) => checks.some(({ name }) => rule.startsWith(`${name}/`)));
+  return violated.find((rule) => withInvariantsCheck(checks).some(({ name }) => rule.startsWith(`${name}/`)));
 }
 
 /** Shrinks one of `failures`, which all violate `rule`, and writes the result to the output directory. */

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
 import { HistoryError } from '../../history/io/errors.js';
 import { stringifySafely } from '../../report/escape.js';
@@ -126,7 +127,9 @@ export function rerunArguments(
  */
 function showFlags({ checks, scenario }: RunResult, request: RunRequest): string[] {
   const failed = checks.filter(({ verdict }) => verdict === 'fail').map((check) => check.checker);
-  const failedInScenario = failed.filter((name) => scenario.checks.some((check) => check.name === name));
+  const failedInScenario = failed.filter((name) =>
+    withInvariantsCheck(scenario.checks).some((check) => check.name === name),
+  );
   return failedInScenario.length === failed.length
     ? []
     : checkerFlags([...failedInScenario, ...namedCheckersOf(request)]);

@@ -44,7 +44,8 @@ export function resolveExpectation(document: ScenarioDocument, checks: Checks): 
   if (raw === undefined || typeof raw === 'string') return { verdict: raw ?? 'pass' };
   const run = new Set(checks.map(({ name }) => name));
   for (const [i, rule] of raw.fail.entries()) {
-    if (run.size === 0 || run.has(rule.split('/')[0]!)) continue;
+    // `invariants` runs without being listed.
+    if (run.size === 0 || run.has(rule.split('/')[0]!) || rule.startsWith('invariants/')) continue;
     const message = `${rule} cannot fail, because its checker is not among the scenario's checks`;
     document.report({ path: ['expect', 'fail', i], message, expected: `a rule of ${describeChoices([...run])}` });
   }

@@ -1,7 +1,7 @@
 import { accountsByCluster } from '../../clients/account-sampler.js';
 import { MIGRATION_FEATURE } from '../../clients/migration.js';
 import { outsideTargetsOf } from '../../faults/outside-plan.js';
-import { ADMIN_CLIENT, HARNESS, NODE_KINDS } from '../../history/event.js';
+import { ADMIN_CLIENT, HARNESS, INVARIANT_KINDS, NODE_KINDS } from '../../history/event.js';
 import { holdersOf, rolesOf } from '../../history/groups.js';
 import { type SystemTraits, traitsOf } from '../../history/traits.js';
 import { didYouMean } from '../../support/did-you-mean.js';
@@ -48,7 +48,10 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     roles: Object.keys(roles),
     areRolesUnknown: system?.groups !== undefined && groups === undefined,
     messages: system === undefined ? [] : [...new Set([...Object.keys(system.spec.messages), 'error'])],
-    events: system === undefined ? [] : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced],
+    events:
+      system === undefined
+        ? []
+        : [...Object.keys(system.spec.events), NODE_KINDS.timer, NODE_KINDS.synced, ...INVARIANT_KINDS],
     allowsUndeclaredNames: traits.allowsUndeclaredNames,
     partitionsDrop: traits.partitionsDrop,
     host: value.host,

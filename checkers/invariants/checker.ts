@@ -1,0 +1,208 @@
+import type { History } from '../../src/history/history.js';
+import { canonicalJson, parseExactJson } from '../../src/history/json/exact-json.js';
+import { addIfAbsent } from '../../src/support/collections.js';
+import { possibleConsumptionOf } from '../analysis/consumption.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { formatIncarnation, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
+import { type Checker, type Findings, safetyRules } from '../core/checker.js';
+import { createFindings, type FindingsBuilder, failingStep, step } from '../core/findings.js';
+import type { ViolationStep } from '../core/verdict.js';
+import { type InvariantKind, invariantRowsOf, isName } from './events.js';
+import { compareOrdered, formatDifference, formatReported, isOrdered } from './values.js';
+
+/**
+ * Checks the invariants that nodes state in `agree`, `monotonic` and `assert` events. It knows nothing about the system.
+ * Each violation rests only on the events that it cites, so a lost or malformed event can hide one but never cause one.
+ */
+export const invariants: Checker = {
+  name: 'invariants',
+  says: 'the invariants that nodes report in agree, monotonic and assert events hold',
+  rules: safetyRules({
+    agree: 'all agree events with the same key have the same value, on every node and at any time',
+    monotonic: "a node's value for a key never decreases, even across restarts unless it is volatile",
+    assert: 'ok is true in every assert event',
+    malformed: 'every agree, monotonic, assert and reached event has its required fields, with the right types',
+  }),
+  needs: { invariants: 'an agree, monotonic or assert event' },
+  evidence: 'nodes report agree, monotonic or assert events (see docs/own-system.md)',
+  check,
+};
+
+/** A well-formed invariant event. */
+interface Claim {
+  row: number;
+  process: number;
+  body: Record<string, unknown>;
+}
+
+function check(history: History): Findings {
+  const findings = createFindings(history);
+  const [agreed, monotonic, asserted, reached] = (['agree', 'monotonic', 'assert', 'reached'] as const).map((kind) =>
+    readClaims(findings, kind),
+  );
+  checkAgree(findings, agreed);
+  checkMonotonic(findings, monotonic);
+  checkAssert(findings, asserted);
+  const garbled = rowsOfKind(history, 'relay', 'garbled').find((row) => history.to[row] < 0);
+  if (garbled !== undefined) {
+    const why = `${nodeAt(history, garbled)} published a payload that cannot be parsed (event ${garbled}), which may have been an invariant`;
+    findings.unjudged(Object.keys(invariants.rules), 'bad-evidence', why);
+  }
+  return findings.done({ invariants: agreed.length + monotonic.length + asserted.length, reached: reached.length });
+}
+
+interface FieldRule {
+  field: string;
+  expected: string;
+  isValid(value: unknown): boolean;
+}
+
+const KEY: FieldRule = {
+  field: 'key',
+  expected: 'any JSON value except null',
+  isValid: (key) => key !== undefined && key !== null,
+};
+const NAME: FieldRule = { field: 'name', expected: 'a string that is not empty', isValid: isName };
+const FIELD_RULES: Record<InvariantKind, FieldRule[]> = {
+  agree: [KEY, { field: 'value', expected: 'any JSON value', isValid: (value) => value !== undefined }],
+  monotonic: [
+    KEY,
+    { field: 'value', expected: 'a number, or a list of numbers and strings', isValid: isOrdered },
+    { field: 'volatile', expected: 'true or false', isValid: (flag) => typeof (flag ?? false) === 'boolean' },
+  ],
+  assert: [NAME, { field: 'ok', expected: 'true or false', isValid: (ok) => typeof ok === 'boolean' }],
+  reached: [NAME],
+};
+
+/** Returns the well-formed events of one kind, and reports the first malformed one for each node and field. */
+function readClaims({ history, violation, reportedKeys }: FindingsBuilder, kind: InvariantKind): Claim[] {
+  const claims: Claim[] = [];
+  for (const row of invariantRowsOf(history, kind)) {
+    // Hashes and timestamps often exceed 2^53, and must not be rounded.
+    const body = (parseExactJson(history.bodyText(row) || '{}') ?? {}) as Claim['body'];
+    const broken = FIELD_RULES[kind].find(({ field, isValid }) => !isValid(body[field]));
+    if (broken === undefined) {
+      claims.push({ row, process: history.process[row], body });
+      continue;
+    }
+    const { field, expected } = broken;
+    if (!addIfAbsent(reportedKeys, `malformed ${nodeAt(history, row)} ${kind} ${field}`)) continue;
+    const node = formatIncarnation(history, history.process[row]);
+    const found = body[field] === undefined ? 'missing' : formatReported(body[field]);
+    const summary = `${node} reported a malformed "${kind}" event: ${field} is ${found}. Expected ${expected}.`;
+    violation('malformed', summary, step(`${node} reports "${kind}"`, row));
+  }
+  return claims;
+}
+
+/** Reports each key at most once. */
+function checkAgree({ history, lazyViolation, reportedKeys }: FindingsBuilder, claims: readonly Claim[]): void {
+  const firstByKey = new Map<string, { claim: Claim; value: string }>();
+  for (const claim of claims) {
+    const [key, value] = [canonicalJson(claim.body.key), canonicalJson(claim.body.value)];
+    const first = firstByKey.get(key);
+    if (first === undefined) firstByKey.set(key, { claim, value });
+    if (first === undefined || first.value === value || !addIfAbsent(reportedKeys, `agree ${key}`)) continue;
+    lazyViolation('agree', () => {
+      const [a, b] = [first.claim, claim].map(({ process }) => formatIncarnation(history, process));
+      const [x, y] = formatDifference(first.claim.body.value, claim.body.value);
+      return [
+        `${formatReported(claim.body.key)} is ${x} at ${a}, but ${a === b ? 'later ' : ''}${y} at ${b}. All reports of a key must have the same value.`,
+        ...explainPair(history, first.claim, claim),
+      ];
+    });
+  }
+}
+
+function checkMonotonic(findings: FindingsBuilder, claims: readonly Claim[]): void {
+  const { processes } = findings.history;
+  /** By node and key: the last report, and the last one that is not volatile. */
+  const [latest, latestDurable] = [new Map<string, Claim>(), new Map<string, Claim>()];
+  // On a broker, the last events of a crashed process may be recorded after the first ones of its successor.
+  for (const claim of claims.toSorted((a, b) => processes[a.process].life - processes[b.process].life)) {
+    const series = `${processes[claim.process].participant} ${canonicalJson(claim.body.key)}`;
+    const previous = latest.get(series);
+    if (previous?.process === claim.process) checkOrder(findings, series, previous, claim);
+    latest.set(series, claim);
+    if (claim.body.volatile === true) continue;
+    const durable = latestDurable.get(series);
+    if (durable !== undefined && durable.process !== claim.process) checkOrder(findings, series, durable, claim);
+    latestDurable.set(series, claim);
+  }
+}
+
+/** Reports each series of values, which is one key of one node, at most once per rule. */
+function checkOrder(findings: FindingsBuilder, series: string, earlier: Claim, later: Claim): void {
+  const { history, lazyViolation, reportedKeys } = findings;
+  const order = compareOrdered(earlier.body.value, later.body.value);
+  if (order !== undefined && order <= 0) return;
+  const rule = order === undefined ? 'malformed' : 'monotonic';
+  const isCorrupted = (row: number) => row < later.row && nodeAt(history, row) === nodeAt(history, later.row);
+  const flip = earlier.process === later.process ? undefined : rowsOfKind(history, 'disk', 'flipped').find(isCorrupted);
+  if (rule === 'monotonic' && flip !== undefined) {
+    const why = `a bit flipped on ${nodeAt(history, flip)}'s disk (event ${flip}), so even a correct node may have lost a synced value`;
+    return findings.unjudged(rule, 'precondition', why);
+  }
+  if (!addIfAbsent(reportedKeys, `${rule} ${series}`)) return;
+  lazyViolation(rule, () => {
+    const [node, key] = [nodeAt(history, later.row), formatReported(later.body.key)];
+    const [x, y] = formatDifference(earlier.body.value, later.body.value);
+    const observed = `${key} decreased from ${x} to ${y} at ${node}`;
+    const summary =
+      rule === 'malformed'
+        ? `${node} reported a malformed "monotonic" event: ${key} was ${x} and is now ${y}. Expected values of the same type.`
+        : earlier.process === later.process
+          ? `${observed}. A monotonic value must never decrease.`
+          : `${observed}, across a restart. The node must sync a value before it reports it, or report it with volatile: true.`;
+    return [summary, ...explainPair(history, earlier, later)];
+  });
+}
+
+/** Reports each name at most once per node. */
+function checkAssert({ history, lazyViolation, reportedKeys }: FindingsBuilder, claims: readonly Claim[]): void {
+  for (const { row, process, body } of claims) {
+    if (body.ok || !addIfAbsent(reportedKeys, `assert ${nodeAt(history, row)} ${body.name}`)) continue;
+    lazyViolation('assert', () => {
+      const { kind, name, ok, ...others } = body;
+      const node = formatIncarnation(history, process);
+      const fields = Object.entries(others).map(([field, value]) => `${field} = ${formatReported(value)}`);
+      return [
+        `the assertion ${formatReported(name)} failed at ${node}${fields.length === 0 ? '' : `, with ${fields.join(', ')}`}.`,
+        ...explainLastMessage(history, row),
+        failingStep(`${node} reports that ${formatReported(name)} is false`, row),
+      ];
+    });
+  }
+}
+
+/** Returns the steps of two conflicting reports: each report, the message before it, and a restart between them. */
+function explainPair(history: History, earlier: Claim, later: Claim): ViolationStep[] {
+  const [x, y] = formatDifference(earlier.body.value, later.body.value);
+  const describe = ({ process, body }: Claim, value: string) =>
+    `${formatIncarnation(history, process)} reports ${formatReported(body.key)} = ${value}`;
+  const node = nodeAt(history, later.row);
+  const isRestarted = earlier.process !== later.process && node === nodeAt(history, earlier.row);
+  const end = isRestarted ? runMilestonesOf(history).ended[earlier.process] : -1;
+  const before = explainLastMessage(history, earlier.row);
+  const isNew = ({ events }: ViolationStep) => events.at(-1) !== before[0]?.events.at(-1);
+  return [
+    ...before,
+    step(describe(earlier, x), earlier.row),
+    step(`${node} stops, and later restarts`, end),
+    ...explainLastMessage(history, later.row).filter(isNew),
+    failingStep(describe(later, y), later.row),
+  ];
+}
+
+/** Returns a step for the last message that a process handled before its event `row`, or none if there is none. */
+function explainLastMessage(history: History, row: number): ViolationStep[] {
+  const { at, delivery, exact } = possibleConsumptionOf(history);
+  const process = history.process[row];
+  const last = at.findLastIndex((own) => own <= row && history.process[own] === process);
+  const send = last < 0 ? -1 : history.ref[delivery[last]];
+  if (send < 0) return [];
+  const message = `${history.types[history.type[send]] ?? 'a message'} from ${nodeAt(history, send)}`;
+  // A node that does not report what it has consumed may not have read its last delivery yet.
+  const verb = exact[process] === 1 ? 'handles' : 'receives';
+  return [step(`${formatIncarnation(history, process)} ${verb} ${message}`, send, delivery[last])];
+}
