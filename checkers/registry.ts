@@ -63,3 +63,11 @@ export const CHECKERS: Readonly<Record<string, Checker>> = {
   protocol,
   progress,
 };
+
+/**
+ * Whether a user's checker must not have this name. `invariants` is free, because users gave that name to their own
+ * checkers before it was built in. Such a checker replaces the built-in one.
+ */
+export function isReservedCheckerName(name: string): boolean {
+  return Object.hasOwn(CHECKERS, name) && name !== invariants.name;
+}

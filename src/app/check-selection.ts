@@ -1,7 +1,7 @@
 import type { Checker } from '../../checkers/core/checker.js';
 import { type CheckerRequest, createCheckerRequest, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
 import { invariants } from '../../checkers/invariants/checker.js';
-import { CHECKERS } from '../../checkers/registry.js';
+import { CHECKERS, isReservedCheckerName } from '../../checkers/registry.js';
 import { LEVEL_ALIASES, SELECTABLE_LEVELS, UNSUPPORTED_LEVELS } from '../../checkers/serializability/levels.js';
 import type { CheckRequest } from '../history/header.js';
 import type { History } from '../history/history.js';
@@ -38,7 +38,7 @@ export function selectChecks(history: History, selection: CheckSelection = {}): 
   const own = recordedCheckersOf(history.header, selection.system);
   // A history must not be able to replace a built-in checker.
   const isOwn = ({ name, custom }: CheckerRequest) =>
-    custom === undefined && own.has(name) && !Object.hasOwn(CHECKERS, name);
+    custom === undefined && own.has(name) && !isReservedCheckerName(name);
   return selectRequests(history, selection).map((request) =>
     isOwn(request) ? { ...request, custom: own.get(request.name)! } : request,
   );
@@ -111,9 +111,9 @@ export function validateCheckSelection({
 /** Throws UsageError if two checkers have the same name, because verdicts are identified by that name. */
 export function validateCheckerNames(checkers: readonly (string | Checker)[]): void {
   const names = checkers.filter((checker) => typeof checker !== 'string').map(({ name }) => name);
-  const duplicate = names.find((name, i) => Object.hasOwn(CHECKERS, name) || names.indexOf(name) < i);
+  const duplicate = names.find((name, i) => isReservedCheckerName(name) || names.indexOf(name) < i);
   if (duplicate === undefined) return;
-  const other = Object.hasOwn(CHECKERS, duplicate) ? 'a built-in checker' : 'another custom checker';
+  const other = isReservedCheckerName(duplicate) ? 'a built-in checker' : 'another custom checker';
   throw new UsageError(`the custom checker "${duplicate}" has the same name as ${other}. Rename it.`);
 }
 

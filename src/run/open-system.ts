@@ -2,7 +2,7 @@ import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Checker, CheckerError } from '../../checkers/core/checker.js';
 import { adaptCustomChecker } from '../../checkers/core/custom-checker.js';
-import { CHECKERS } from '../../checkers/registry.js';
+import { CHECKERS, isReservedCheckerName } from '../../checkers/registry.js';
 import { SYSTEMS } from '../catalog/registry.js';
 import type { ScenarioRegistries } from '../scenario/registries.js';
 import type { NodeRun, Scenario } from '../scenario/scenario.js';
@@ -65,7 +65,7 @@ export function ownCheckersOf(system: System): ReadonlyMap<string, Checker> {
   for (const [index, candidate] of (system.checkers ?? []).entries()) {
     const label = `checker ${candidate?.name ?? index + 1} of ${system.name}`;
     const checker = adaptCustomChecker(candidate, label);
-    if (Object.hasOwn(CHECKERS, checker.name) || checkers.has(checker.name))
+    if (isReservedCheckerName(checker.name) || checkers.has(checker.name))
       throw new CheckerError(`${label} has the name of another checker. Rename it.`);
     checkers.set(checker.name, checker);
   }

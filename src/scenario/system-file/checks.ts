@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type Checker, CheckerError } from '../../../checkers/core/checker.js';
 import { adaptCustomChecker, type CustomChecker } from '../../../checkers/core/custom-checker.js';
-import { CHECKERS } from '../../../checkers/registry.js';
+import { CHECKERS, isReservedCheckerName } from '../../../checkers/registry.js';
 import type { PromiseSpec, SystemSpec } from '../../history/header.js';
 import type { System } from '../../system-api/system.js';
 import type { FieldPath } from '../validate/field-error.js';
@@ -97,7 +97,7 @@ function loadOwnChecker(source: SystemFileSource, check: unknown, path: FieldPat
   const candidate = file === undefined ? check : requireUserModule(file);
   try {
     const { name } = adaptCustomChecker(candidate, file === undefined ? 'the checker' : String(check));
-    if (!Object.hasOwn(CHECKERS, name)) return candidate as CustomChecker;
+    if (!isReservedCheckerName(name)) return candidate as CustomChecker;
     source.report({ path, message: `"${name}" is the name of a built-in checker`, expected: 'another name' });
   } catch (error) {
     if (!(error instanceof CheckerError)) throw error;
