@@ -103,6 +103,17 @@ function listAppendHistory(): History {
   return historyFromEvents({}, lines);
 }
 
+/** Builds a history in which a node reports each kind of invariant twice. */
+function invariantsHistory(): History {
+  const bodies = [1, 2].flatMap((term) => [
+    { kind: 'agree', key: 'leader', value: 'n1' },
+    { kind: 'monotonic', key: 'term', value: term },
+    { kind: 'assert', name: 'has a leader', ok: true },
+  ]);
+  const lines = bodies.map((body): EventLine => ({ v: 'node', k: body.kind, node: 'n1', body: JSON.stringify(body) }));
+  return historyFromEvents({ nodes: ['n1'] }, lines);
+}
+
 describe('the mutation', () => {
   const tried = new Map<HistoryMutationName, MutationAttempt[]>();
 
@@ -113,6 +124,7 @@ describe('the mutation', () => {
         return runMutationsOn(history, [...history.header.spec.checks, ...more]);
       }),
       runMutationsOn(listAppendHistory(), ['serializability']),
+      runMutationsOn(invariantsHistory(), ['invariants']),
     ];
     for (const one of reports.flatMap((report) => report.tried))
       tried.set(one.mutation, [...(tried.get(one.mutation) ?? []), one]);

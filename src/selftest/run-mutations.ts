@@ -10,6 +10,7 @@ import { HISTORY_MUTATIONS, type HistoryMutationName, SPEC_SECTION_BY_RULE } fro
 import { CLOCK_MUTATIONS } from './mutations/clocks.js';
 import { CLUSTER_MUTATIONS } from './mutations/clusters.js';
 import { CRITICAL_SECTION_MUTATIONS } from './mutations/critical-sections.js';
+import { INVARIANT_MUTATIONS } from './mutations/invariants.js';
 import { LEDGER_MUTATIONS } from './mutations/ledgers.js';
 import { MIGRATION_MUTATIONS } from './mutations/migrations.js';
 import { TRANSIT_MUTATIONS } from './mutations/money-in-transit.js';
@@ -34,6 +35,7 @@ const SITE_FINDERS: Readonly<Record<HistoryMutationName, FindMutationSites>> = {
   ...SNAPSHOT_MUTATIONS,
   ...CLUSTER_MUTATIONS,
   ...MIGRATION_MUTATIONS,
+  ...INVARIANT_MUTATIONS,
   ...PROTOCOL_MUTATIONS,
 };
 

@@ -226,6 +226,17 @@ export const HISTORY_MUTATIONS = {
     detectedBy: ['progress/silent'],
   },
   'never-at-rest': { says: 'the system never settles', detectedBy: ['progress/unsettled'] },
+  // Invariants that nodes report.
+  'value-disputed': {
+    says: 'a node reports another value for a key than was agreed',
+    detectedBy: ['invariants/agree'],
+  },
+  'value-decreased': { says: 'a monotonic value of a node decreases', detectedBy: ['invariants/monotonic'] },
+  'assertion-failed': { says: 'an assertion of a node is false', detectedBy: ['invariants/assert'] },
+  'invariant-incomplete': {
+    says: 'a node reports an invariant without its key or name',
+    detectedBy: ['invariants/malformed'],
+  },
 } as const satisfies Record<string, HistoryMutation>;
 
 export type HistoryMutationName = keyof typeof HISTORY_MUTATIONS;
