@@ -32,6 +32,11 @@ function send(dest, body) {
   console.log(JSON.stringify({ src: id, dest, body }));
 }
 
+/** States an invariant, which Touchstone checks across all nodes and restarts. */
+function report(kind, fields) {
+  console.log(JSON.stringify({ kind, ...fields }));
+}
+
 function reply(client, request, body) {
   send(client, { ...body, in_reply_to: request.msg_id });
 }
@@ -82,6 +87,7 @@ function start({ node_id, node_ids, config }) {
   fsyncSync(logFile);
   const lines = saved.toString().split('\n').slice(0, -1);
   log = lines.map((line) => JSON.parse(line));
+  report('monotonic', { key: 'log length', value: log.length });
   if (id !== primary) return;
   for (const backup of backups) stored.set(backup, 0);
   advanceCommit();
@@ -94,6 +100,8 @@ function save(entries) {
   appendFileSync(logFile, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
   fsyncSync(logFile);
   log.push(...entries);
+  // Only after the sync: until then, a power failure may take the entries back.
+  report('monotonic', { key: 'log length', value: log.length });
 }
 
 function replicate() {
@@ -119,7 +127,8 @@ function whenCommitted(action) {
 }
 
 function apply({ tx, from, to, amount }) {
-  if (results.has(tx)) return;
+  report('agree', { key: `entry/${committed}`, value: tx });
+  if (results.has(tx)) return report('reached', { name: 'repeated transfer' });
   const isCovered = balances[from] >= amount;
   if (isCovered) {
     balances[from] -= amount;

@@ -16,6 +16,11 @@ function send(dest, body) {
   console.log(JSON.stringify({ src: id, dest, body }));
 }
 
+/** States an invariant, which Touchstone checks across all nodes and restarts. */
+function report(kind, fields) {
+  console.log(JSON.stringify({ kind, ...fields }));
+}
+
 function reply(client, request, body) {
   send(client, { ...body, in_reply_to: request.msg_id });
 }
@@ -38,6 +43,7 @@ function start(init) {
   ftruncateSync(logFile, saved.lastIndexOf('\n') + 1);
   fsyncSync(logFile);
   for (const line of saved.toString().split('\n').slice(0, -1)) apply(JSON.parse(line));
+  report('monotonic', { key: 'transfers', value: results.size });
 }
 
 function execute(request) {
@@ -49,7 +55,8 @@ function execute(request) {
       if (!results.has(request.tx)) {
         save(request);
         apply(request);
-      }
+        report('monotonic', { key: 'transfers', value: results.size });
+      } else report('reached', { name: 'repeated transfer' });
       return { type: 'transfer_ok', result: results.get(request.tx) };
     case 'balance':
       return { type: 'balance_ok', balance: balances[request.account] };
@@ -73,6 +80,8 @@ function apply({ tx, from, to, amount }) {
     balances[to] += amount;
   }
   results.set(tx, isCovered ? 'applied' : 'refused');
+  report('agree', { key: `transfer/${results.size}`, value: [tx, results.get(tx)] });
+  report('assert', { name: 'no overdraft', ok: balances[from] >= 0, account: from, balance: balances[from] });
 }
 
 createInterface({ input: process.stdin }).on('line', (line) => handle(JSON.parse(line)));

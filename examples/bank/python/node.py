@@ -8,6 +8,11 @@ import os
 import sys
 
 
+def report(kind, **fields):
+    """States an invariant, which Touchstone checks across all nodes and restarts."""
+    print(json.dumps({'kind': kind, **fields}), flush=True)
+
+
 class Bank:
     def __init__(self, init):
         self.id = init['node_id']
@@ -22,6 +27,7 @@ class Bank:
         os.fsync(self.log.fileno())
         for line in complete.splitlines():
             self.apply(json.loads(line))
+        report('monotonic', key='transfers', value=len(self.results))
 
     def send(self, dest, body):
         print(json.dumps({'src': self.id, 'dest': dest, 'body': body}), flush=True)
@@ -48,6 +54,9 @@ class Bank:
             if request['tx'] not in self.results:
                 self.save(request)
                 self.apply(request)
+                report('monotonic', key='transfers', value=len(self.results))
+            else:
+                report('reached', name='repeated transfer')
             return {'type': 'transfer_ok', 'result': self.results[request['tx']]}
         if request['type'] == 'balance':
             return {'type': 'balance_ok', 'balance': self.balances[request['account']]}
@@ -67,6 +76,9 @@ class Bank:
             self.balances[transfer['from']] -= transfer['amount']
             self.balances[transfer['to']] += transfer['amount']
         self.results[transfer['tx']] = 'applied' if is_covered else 'refused'
+        report('agree', key=f'transfer/{len(self.results)}', value=[transfer['tx'], self.results[transfer['tx']]])
+        balance = self.balances[transfer['from']]
+        report('assert', name='no overdraft', ok=balance >= 0, account=transfer['from'], balance=balance)
 
 
 def main():

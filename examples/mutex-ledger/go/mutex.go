@@ -91,5 +91,8 @@ func (n *node) onBlock(body []byte) error {
 
 func (n *node) append(b block) []leg {
 	n.event("block", b.fields())
+	// An invariant, which Touchstone checks.
+	funds := n.ledger.table[b.From].Balance
+	n.event("assert", fields{"name": "no overdraft", "ok": funds >= b.Amount, "funds": funds})
 	return n.ledger.append(b)
 }

@@ -25,6 +25,8 @@ function hashOf(block) {
 }
 function append(block) {
   event('block', block);
+  const funds = table.get(block.from).balance;
+  event('assert', { name: 'no overdraft', ok: funds >= block.amount, funds }); // an invariant, which Touchstone checks
   [height, head] = [block.height, block.hash];
   outcomes.set(block.tx, 'applied');
   return [

@@ -113,6 +113,8 @@ class Node(link.Node):
 
     def append(self, block):
         self.event('block', **block)
+        funds = self.table[block['from']]['balance']
+        self.event('assert', name='no overdraft', ok=funds >= block['amount'], funds=funds)  # Touchstone checks it
         self.outcomes[block['tx']], self.height, self.head, legs = 'applied', block['height'], block['hash'], []
         for name, change in ((block['from'], -block['amount']), (block['to'], block['amount'])):
             version, balance = self.table[name].values()
