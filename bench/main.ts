@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { parseIntegerOption } from '../test/campaigns/integer-option.js';
 import { benchDistributed } from './distributed.js';
+import { benchFinding } from './finding.js';
 import { benchLinearizability } from './linearizability.js';
 import { benchOutputs } from './outputs.js';
 import { benchReading } from './reading.js';
@@ -21,6 +22,7 @@ type Options = TransactionBenchOptions & { beside?: string; seeds?: number };
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   distributed: ({ seeds }) => benchDistributed(seeds),
+  finding: ({ only, seeds }) => benchFinding(only, seeds),
   linearizability: benchLinearizability,
   outputs: ({ only }) => benchOutputs(only),
   reading: () => benchReading(1_000_000),
@@ -40,6 +42,7 @@ const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
+For finding, --only selects systems or mutants, such as bank or paxos-bank/vote
 For sharded, --only selects loads: within, 20%, 80%, reads
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
@@ -64,7 +67,7 @@ await new Command('npm run bench --')
     'runs, sessions, sharded, simulating, snapshots: compare with another built checkout (except for sharded, with the same source layout)',
   )
   .option('--seed <n>', 'transactions: the seed for the generated logs', parseIntegerOption, 1)
-  .option('--seeds <n>', 'distributed: the number of seeds in each exploration', parseIntegerOption)
+  .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {
     const unknown = names.filter((name) => !Object.hasOwn(BENCHES, name));

@@ -20,6 +20,12 @@ export const bank: System<BankConfig> = {
   program,
   mutants: defineMutants('bank', RAFT_BANK_MUTANTS),
   operations: BANK_OPERATIONS,
+  searchSetups: [{ nodes: 3, weight: 3 }, { nodes: 5 }].map((size) => ({
+    ...size,
+    config: { initialBalance: 40 },
+    mix: { transfer: 3, balance: 1, read: 2 },
+    anyNode: true,
+  })),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   // Enough to overlap on five accounts, and few enough for the search for a linearization.
   defaultClients: 5,

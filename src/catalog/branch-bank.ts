@@ -26,6 +26,11 @@ export const branchBank: System<BranchConfig> = {
   program,
   mutants: defineMutants('branch-bank', BRANCH_MUTANTS),
   operations: BRANCH_OPERATIONS,
+  searchSetups: [
+    { nodes: 3, config: { initialBalance: 100 } },
+    { nodes: 3, config: { initialBalance: 10 } },
+    { nodes: 4, config: { initialBalance: 100 } },
+  ].map((size) => ({ ...size, anyNode: true })),
   standardMix: { read: 'query', others: { deposit: 1, withdraw: 1 } },
   readInput: (text, file) => [readBranchInput(text, file)],
   prompt: BRANCH_PROMPT,

@@ -8,6 +8,7 @@ import {
   clusterBankBalances,
   clusterBankMaxSilence,
   configureClusterBank,
+  createClusterSetups,
 } from '../systems/cluster-bank/config.js';
 import { CLUSTER_BANK_BUGS } from '../systems/cluster-bank/mutants/catalog.js';
 import { defineMutants } from '../systems/mutant.js';
@@ -51,6 +52,16 @@ export const paxosBank: System<ClusterBankConfig> = {
     ...MIGRATION_BUGS,
   }),
   operations: PAXOS_BANK_OPERATIONS,
+  searchSetups: [
+    ...createClusterSetups({ transfer: 6, balance: 1, 'balance-linearizable': 1, 'balance-own-writes': 1 }),
+    {
+      nodes: 6,
+      config: { items: 8, checkpointEvery: 5 },
+      mix: { transfer: 6, 'balance-linearizable': 2, migrate: 1 },
+      amount: [1, 4],
+      anyNode: true,
+    },
+  ],
   standardMix: { read: 'balance', others: { transfer: 1 } },
   readInput: createClusterInputReader(ASSIGNMENT),
   prompt: createClusterPrompt(ASSIGNMENT),

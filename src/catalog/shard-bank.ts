@@ -9,6 +9,7 @@ import {
   clusterBankBalances,
   clusterBankMaxSilence,
   configureClusterBank,
+  createClusterSetups,
 } from '../systems/cluster-bank/config.js';
 import { defineMutants } from '../systems/mutant.js';
 import { SHARD_BANK_INHERITED_BUGS } from '../systems/shard-bank/mutants/inherited.js';
@@ -39,6 +40,7 @@ export const shardBank: System<ClusterBankConfig> = {
   program,
   mutants: defineMutants('shard-bank', { ...SHARD_BANK_INHERITED_BUGS, ...SHARD_BANK_COMMIT_BUGS }),
   operations: SHARD_BANK_OPERATIONS,
+  searchSetups: createClusterSetups({ transfer: 6, balance: 2, 'balance-copy': 1 }),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   readInput: createClusterInputReader(ASSIGNMENT),
   prompt: createClusterPrompt(ASSIGNMENT),

@@ -31,6 +31,16 @@ export const snapshotBank: System<SnapshotBankConfig> = {
     ...SNAPSHOT_TRANSFER_MUTANTS,
   }),
   operations: SNAPSHOT_OPERATIONS,
+  searchSetups: [
+    { nodes: 3, mix: { send: 8, snapshot: 1, collect: 1, balance: 1 }, amount: [1, 30], weight: 2 },
+    { nodes: 4, mix: { send: 8, snapshot: 2, collect: 1, balance: 1 }, amount: [1, 40] },
+    {
+      nodes: 3,
+      config: { manual: true },
+      mix: { send: 5, receive: 9, snapshot: 1, collect: 1, balance: 1 },
+      amount: [1, 30],
+    },
+  ],
   standardMix: { read: 'balance', others: { send: 18, snapshot: 1, collect: 1 } },
   readInput: (text, file) => [readSnapshotInput(text, file)],
   prompt: SNAPSHOT_PROMPT,

@@ -51,6 +51,8 @@ function conventionTraits(isMaelstrom: boolean) {
     partitionsDrop: isMaelstrom,
     /** Whether a variable delay reorders the messages of a link by default. */
     delaysReorder: isMaelstrom,
+    /** Whether nodes may assume that no message is duplicated and, unless they use their disk, that they never crash. */
+    assumesOnlyPartitions: isMaelstrom,
     /** Whether a run stops when the nodes flood the network. */
     limitsFloods: isMaelstrom,
     /** Whether errors and timeouts are ordinary results, which violate no rule of progress. */

@@ -53,6 +53,8 @@ export interface System<Config = Record<string, unknown>> {
   defaultMix?: Record<string, number>;
   /** The number of clients of a workload that does not say. The default is one per node. */
   defaultClients?: number | ((nodeCount: number) => number);
+  /** What generated scenarios choose from. The default is three or five nodes, with the default configuration and mix. */
+  searchSetups?: readonly SearchSetup[];
   /** Returns default options of checkers that depend on the configuration. They override `spec.checkOptions`. */
   checkOptionsFor?(config: Config): SystemSpec['checkOptions'];
   /** Returns whether a check in `spec.checks` applies to this configuration. By default all of them do. */
@@ -81,6 +83,21 @@ export interface System<Config = Record<string, unknown>> {
     onCompared?: (values: number) => void,
     settings?: InputSettings,
   ): string[];
+}
+
+/** A cluster and the kind of load that suits it. Few accounts and low thresholds make a short run reach more of a node's code. */
+export interface SearchSetup {
+  nodes: number;
+  /** As in a scenario. */
+  config?: Record<string, unknown>;
+  mix?: Record<string, number>;
+  amount?: [number, number];
+  /** Whether a client may contact another node for each operation. */
+  anyNode?: boolean;
+  /** Whether the nodes must work with wrong clocks. */
+  skew?: boolean;
+  /** How often it is chosen. The default is 1. */
+  weight?: number;
 }
 
 export interface SetupRequest {

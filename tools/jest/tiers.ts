@@ -16,7 +16,7 @@ export const SLOW_TESTS = [
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/distributed/job/admit-job',
-  'src/explore/{explore,shrink/shrink}',
+  'src/explore/{explore,generate/generate,shrink/shrink}',
   'src/history/io/read',
   'src/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/story/story',

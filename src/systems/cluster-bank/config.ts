@@ -1,5 +1,6 @@
 import type { Group } from '../../history/header.js';
 import type { EventFields } from '../../node-api/message.js';
+import type { SearchSetup } from '../../system-api/system.js';
 import { ConfigError } from '../../system-api/system.js';
 
 /** The configuration that every node of paxos-bank and shard-bank receives in `init`. */
@@ -57,6 +58,15 @@ export const CLUSTER_BANK_CONFIG_SCHEMA = {
     ),
   },
 };
+
+/** Returns the setups of generated scenarios: one or two clusters, with few accounts and frequent checkpoints. */
+export function createClusterSetups(mix: Record<string, number>): SearchSetup[] {
+  return [
+    { nodes: 6, config: { items: 8, checkpointEvery: 5 }, weight: 2 },
+    { nodes: 3, config: { items: 4, checkpointEvery: 5 } },
+    { nodes: 5, config: { items: 4 }, weight: 0.5 },
+  ].map((size) => ({ ...size, mix, amount: [1, 6], anyNode: true }));
+}
 
 /** The longest idle time before an election: up to two ticks of the election timer, each at most twice `patienceMs`. */
 export function clusterBankMaxSilence({ patienceMs }: ClusterBankConfig): number {

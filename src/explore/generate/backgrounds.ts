@@ -1,0 +1,79 @@
+import { toDuration } from './draws.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
+
+/** Conditions that last for the whole run, and that the nodes should be able to work under. */
+export const BACKGROUNDS: readonly Ingredient[] = [
+  {
+    name: 'late messages',
+    weight: 3,
+    applies: ({ tolerates }) => tolerates.reordering,
+    create: throughout(({ draw, scale }) => ({
+      reorder: draw.pick([0.03, 0.1, 0.25]),
+      by: { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 2, 4]))] },
+    })),
+  },
+  {
+    name: 'a late message type',
+    weight: 3,
+    applies: ({ tolerates, profile }) => tolerates.reordering && isNonEmpty(profile.messages),
+    create: throughout(({ draw, scale, profile }) => ({
+      reorder: draw.pick([0.3, 0.7]),
+      by: { uniform: ['0ms', toDuration(scale * draw.pick([1, 2, 4]))] },
+      only: { message: pickRare(draw, profile.messages) },
+    })),
+  },
+  {
+    name: 'a slow link',
+    applies: ({ nodes }) => nodes.length > 1,
+    create: throughout(({ draw, scale, nodes }) => {
+      const [from, to] = draw.sample(nodes, 2);
+      return { delay: { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 2]))] }, only: { from, to } };
+    }),
+  },
+  {
+    name: 'duplicates',
+    weight: 2,
+    applies: ({ tolerates }) => tolerates.duplication,
+    create: throughout(({ draw }) => ({ duplicate: draw.pick([0.1, 0.3, 0.7]) })),
+  },
+  {
+    name: 'loss',
+    applies: ({ tolerates }) => tolerates.loss,
+    create: throughout(({ draw }) => ({ loss: draw.pick([0.03, 0.15]) })),
+  },
+  {
+    name: 'a lossy message type',
+    applies: ({ tolerates, profile }) => tolerates.loss && isNonEmpty(profile.messages),
+    create: throughout(({ draw, profile }) => ({
+      loss: draw.pick([0.3, 0.6]),
+      only: { message: pickRare(draw, profile.messages) },
+    })),
+  },
+  {
+    name: 'slow disks',
+    applies: ({ tolerates }) => tolerates.diskFaults,
+    create: throughout(({ draw, scale, nodes }) => ({
+      'slow-sync': nodes,
+      by: { uniform: ['0ms', toDuration(scale * draw.pick([0.03, 0.1]))] },
+    })),
+  },
+  {
+    name: 'a failing disk',
+    applies: ({ tolerates }) => tolerates.diskFaults,
+    create: throughout(({ draw, nodes }) => ({
+      'failed-sync': draw.sample(nodes, draw.integer(1, nodes.length)),
+      probability: draw.pick([0.02, 0.06]),
+    })),
+  },
+  {
+    name: 'a wrong clock',
+    applies: ({ tolerates }) => tolerates.skew,
+    create: throughout(({ draw, scale, nodes }) => ({
+      skew: { node: draw.pick(nodes), by: draw.pick(['', '-']) + toDuration(draw.magnitude(scale, 100 * scale)) },
+    })),
+  },
+];
+
+function throughout(create: (context: FaultContext) => FaultEntry): Ingredient['create'] {
+  return (context) => [{ at: '0ms', for: toDuration(context.end), ...create(context) }];
+}

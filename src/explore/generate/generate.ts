@@ -1,0 +1,138 @@
+import { BUSIEST } from '../../faults/dynamic-targets.js';
+import { rolesOf } from '../../history/groups.js';
+import { traitsOf } from '../../history/traits.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { SearchSetup, System } from '../../system-api/system.js';
+import { BACKGROUNDS } from './backgrounds.js';
+import { createDraws, type Draws, toDuration } from './draws.js';
+import type { FaultContext, FaultEntry, Ingredient, Tolerances } from './ingredient.js';
+import { OUTAGES } from './outages.js';
+import type { SystemProfile } from './profile.js';
+import { deriveScenario } from './setups.js';
+
+/** Everything from which a seed generates a scenario. */
+export interface ScenarioSpace {
+  /** The scenario of the pilot runs. It names the system and the programs. */
+  pilot: Scenario;
+  setups: readonly SearchSetup[];
+  profile: SystemProfile;
+}
+
+/**
+ * Generates the scenario of a seed. It has only a few ingredients, because faults hide each other: with all of them at once, the
+ * nodes get too little done to go wrong.
+ */
+export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed: number): Scenario {
+  const system = pilot.definition;
+  const draw = createDraws(seed, 'plan');
+  const supported = setups.filter(({ mix = {} }) =>
+    Object.keys(mix).every((name) => [undefined, ...profile.features].includes(system.operations[name]?.feature)),
+  );
+  const [setup = setups[0]!] = draw.sample(supported, 1, ({ weight = 1 }) => weight);
+  const first = traitsOf(system.spec).firstNodeNumber;
+  const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
+  const config = system.configure(setup.config ?? {}, nodes);
+  const { scaleMs: scale, startupMs: start } = profile;
+  const end = start + scale * draw.pick(LENGTHS);
+  const { workload, limits, isPatient } = drawWorkload(createDraws(seed, 'workload'), pilot, setup, scale, end + scale);
+  const context = {
+    ...{ scale, start, end, nodes, profile },
+    leaders: leadersOf({ definition: system, config, nodes: nodes.map((id) => ({ id })) }, profile),
+    clients: Array.from({ length: workload.clients }, (_, i) => `c${i + 1}`),
+    tolerates: tolerancesOf(system, setup, profile),
+  };
+  const choose = (ingredients: readonly Ingredient[], count: number) =>
+    draw.sample(
+      ingredients.filter(({ applies }) => applies?.(context) ?? true),
+      count,
+      ({ weight = 1 }) => weight,
+    );
+  const outages = choose(OUTAGES, draw.pick(OUTAGE_COUNTS));
+  const chosen = [...choose(BACKGROUNDS, draw.pick(BACKGROUND_COUNTS)), ...outages];
+  const faults = chosen.flatMap(({ name, create }) =>
+    create({ ...context, draw: createDraws(seed, name), crowding: outages.length } satisfies FaultContext),
+  );
+  const delay = drawDelay(draw, scale);
+  // An impatient client's timeout says nothing about the nodes. `progress` excuses timeouts while any fault is active.
+  const all: FaultEntry[] = isPatient ? faults : [{ at: '0ms', delay: '1us' }, ...faults];
+  return deriveScenario(pilot, setup.nodes, {
+    scenario: `${system.name} with ${chosen.map(({ name }) => name).join(', ') || 'no faults'}`,
+    seed,
+    config: setup.config,
+    workload,
+    network: { delay },
+    ...(all.length > 0 && { faults: all }),
+    limits,
+  });
+}
+
+/** How long faults go on, in multiples of the time scale. */
+const LENGTHS = [8, 12, 16];
+const OUTAGE_COUNTS = [1, 1, 2, 2, 3];
+const BACKGROUND_COUNTS = [0, 1, 1, 2, 2, 3];
+
+/** Returns the targets that stand for a leader: the roles that the nodes report, or else the busiest node. */
+export function leadersOf(
+  { definition, config, nodes }: Pick<Scenario, 'definition' | 'config'> & { nodes: readonly { id: string }[] },
+  { events }: SystemProfile,
+): string[] {
+  const groups = definition.groups?.(
+    config,
+    nodes.map(({ id }) => id),
+  );
+  const roles = Object.entries(rolesOf({ spec: definition.spec, ...(groups && { groups }) }));
+  const reported = roles.flatMap(([name, { gained }]) => (Object.hasOwn(events, gained) ? [name] : []));
+  return reported.length > 0 ? reported : [BUSIEST];
+}
+
+function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCalls }: SystemProfile): Tolerances {
+  const { loss, reordering, duplication, crashes } = spec.tolerates;
+  const { assumesOnlyPartitions } = traitsOf(spec);
+  const usesDisk = Object.keys(diskCalls).length > 0;
+  const survivesCrashes = crashes && (usesDisk || !assumesOnlyPartitions);
+  return {
+    loss,
+    reordering,
+    duplication: duplication && !assumesOnlyPartitions,
+    crashes: survivesCrashes,
+    diskFaults: survivesCrashes && usesDisk,
+    clientCrashes: survivesCrashes && Object.values(operations).some((operation) => 'program' in operation),
+    skew: setup.skew === true,
+  };
+}
+
+/**
+ * A client that waits for a reply sends nothing to a deposed leader or to its successor. Clients therefore either give up
+ * after about one time scale, or are so many that some are always free. Only the second kind can show a missing reply.
+ */
+function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, scale: number, duration: number) {
+  const isPatient = draw.chance(0.3);
+  const operations = draw.pick([50, 80, 120]);
+  const weights = setup.mix ?? pilot.workload!.mix;
+  const common = {
+    duration: toDuration(duration),
+    mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
+    ...(setup.amount && { amount: setup.amount }),
+    route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
+  };
+  if (isPatient) {
+    const rate = Math.max(0.1, Math.round((1e4 * operations) / duration) / 10);
+    const timeout = toDuration(Math.max(10_000, 20 * scale));
+    return { isPatient, workload: { clients: 4 * setup.nodes, ...common, rate }, limits: { timeout } };
+  }
+  const clients = setup.nodes + draw.integer(0, 3);
+  const think = { uniform: ['0ms', toDuration((2 * clients * duration) / operations)] };
+  return {
+    isPatient,
+    workload: { clients, ...common, think },
+    limits: { timeout: toDuration(scale * draw.pick([1.5, 3])) },
+  };
+}
+
+function drawDelay(draw: Draws, scale: number): unknown {
+  return draw.pick([
+    { exponential: toDuration(scale / 200) },
+    { exponential: toDuration(scale / 40) },
+    { uniform: ['0ms', toDuration(scale / 6)] },
+  ]);
+}

@@ -1,0 +1,199 @@
+import { toDuration } from './draws.js';
+import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
+
+/** Faults that strike again and again, and that the nodes must recover from each time. */
+export const OUTAGES: readonly Ingredient[] = [
+  {
+    name: 'partitions',
+    applies: hasPeers,
+    create: repeat((context) => [cut(context, drawShape(context))]),
+  },
+  {
+    name: 'a lagging node',
+    applies: hasPeers,
+    create(context) {
+      const { draw, start, end, nodes } = context;
+      const length = (end - start) * draw.between(0.3, 0.7);
+      return [
+        { at: toDuration(draw.between(start, end - length)), ...cut(context, { isolate: draw.pick(nodes) }, length) },
+      ];
+    },
+  },
+  {
+    name: 'isolated leaders',
+    weight: 3,
+    applies: hasPeers,
+    create: repeat((context) => [cutOff(context, context.draw.pick(context.leaders))]),
+  },
+  {
+    name: 'stopped leaders',
+    create: repeat(({ draw, scale, leaders, tolerates }) => [
+      {
+        for: toDuration(scale * draw.between(1, 3)),
+        [tolerates.crashes && draw.chance(0.5) ? 'crash' : 'pause']: draw.pick(leaders),
+      },
+    ]),
+  },
+  {
+    // The leader wakes up without knowing how much time has passed, and before it can hear of its successor.
+    name: 'frozen leaders',
+    weight: 2,
+    applies: hasPeers,
+    create: repeat((context) => {
+      const { draw, scale, leaders } = context;
+      const [leader, length] = [draw.pick(leaders), scale * draw.between(1.5, 3)];
+      return [
+        cut(context, { isolate: leader }, length + scale * draw.between(0.1, 0.5)),
+        { for: toDuration(length), pause: leader },
+      ];
+    }, 1.5),
+  },
+  {
+    name: 'isolated leaders and restarts',
+    applies: (context) => hasPeers(context) && context.tolerates.crashes,
+    create: repeat((context) => {
+      const leader = context.draw.pick(context.leaders);
+      return [
+        cutOff(context, leader),
+        restart(context, context.draw.chance(0.5) ? `all but ${leader}` : context.nodes),
+      ];
+    }),
+  },
+  {
+    name: 'restarts',
+    weight: 2,
+    applies: ({ tolerates }) => tolerates.crashes,
+    create: repeat((context) => {
+      const { draw, nodes } = context;
+      return [restart(context, draw.sample(nodes, draw.pick([1, 1, 2, nodes.length])))];
+    }, 0.7),
+  },
+  {
+    name: 'pauses',
+    weight: 0.5,
+    create: repeat(({ draw, scale, nodes }) => [
+      { for: toDuration(scale * draw.magnitude(0.25, 3)), pause: draw.pick(nodes) },
+    ]),
+  },
+  {
+    name: 'client crashes',
+    applies: ({ tolerates }) => tolerates.clientCrashes,
+    create: (context) =>
+      context.draw.sample(context.clients, 3).map((client) => ({
+        when: { from: client, after: toDuration(context.draw.between(0, context.end)) },
+        ...restart(context, client),
+      })),
+  },
+  {
+    name: 'isolation after an event',
+    weight: 2,
+    applies: (context) => hasPeers(context) && isNonEmpty(context.profile.events),
+    create: trigger('event', (context) => cutOff(context, 'sender')),
+  },
+  {
+    name: 'isolation after a message',
+    applies: (context) => hasPeers(context) && isNonEmpty(context.profile.messages),
+    create: trigger('message', (context) => cutOff(context, context.draw.pick(['sender', 'receiver']))),
+  },
+  {
+    name: 'restarts after an event',
+    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.events),
+    create: trigger('event', (context) => restart(context, 'sender')),
+  },
+  {
+    name: 'restarts after a message',
+    weight: 2,
+    applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.messages),
+    create: trigger('message', (context) => restart(context, 'sender'), 2),
+  },
+  {
+    name: 'crashes between disk calls',
+    weight: 2,
+    applies: ({ tolerates }) => tolerates.diskFaults,
+    create: (context) => [
+      ...(context.draw.chance(0.5) ? [{ at: '0ms', for: toDuration(context.end), 'torn-write': context.nodes }] : []),
+      ...trigger('disk', () => restart(context, context.draw.chance(0.25) ? context.nodes : 'sender'), 2)(context),
+    ],
+  },
+];
+
+function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
+  return nodes.length > 1;
+}
+
+/** Repeats a group of faults that begin together. `spacing` stretches the time between two groups. */
+function repeat(create: (context: FaultContext) => FaultEntry[], spacing = 1): Ingredient['create'] {
+  return (context) => {
+    const { draw, scale, start, end, crowding } = context;
+    const gap = scale * spacing * draw.between(1.5, 3) * Math.sqrt(crowding);
+    const faults: FaultEntry[] = [];
+    for (let at = start + draw.between(0, gap); at < end; at += gap * draw.between(0.3, 1.7))
+      faults.push(...create(context).map((fault) => ({ at: toDuration(at), ...fault })));
+    return faults;
+  };
+}
+
+/** The number of occurrences at which one ingredient strikes. */
+const TRIGGERS = 4;
+
+/** Begins a fault at some occurrences of one message type, event kind or disk call: at once, or a moment later. */
+function trigger(
+  key: 'message' | 'event' | 'disk',
+  create: (context: FaultContext) => FaultEntry,
+  frequency = 1,
+): Ingredient['create'] {
+  return (context) => {
+    const { draw, scale, profile } = context;
+    const counts: Record<string, number> = {
+      message: profile.messages,
+      event: profile.events,
+      disk: profile.diskCalls,
+    }[key];
+    const name = pickRare(draw, counts);
+    const strikes = TRIGGERS * frequency;
+    // The faults themselves make a rare occurrence, such as an election, more frequent.
+    const occurrences = Array.from({ length: Math.max(counts[name]!, 2 * strikes) }, (_, i) => i + 1);
+    const maxDelay = scale * draw.pick([0, 0.02, 0.2]);
+    return draw
+      .sample(occurrences.slice(0, MAX_NTH), strikes)
+      .sort((a, b) => a - b)
+      .map((nth) => ({
+        when: { [key]: name, nth, ...(maxDelay > 0 && { after: toDuration(draw.between(0, maxDelay)) }) },
+        ...create(context),
+      }));
+  };
+}
+
+const MAX_NTH = 1000;
+
+/** A partition that lasts long enough for the other side to react. */
+function cut(
+  { draw, scale, tolerates }: FaultContext,
+  shape: unknown,
+  length = scale * draw.between(1, 3),
+): FaultEntry {
+  return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.7) };
+}
+
+/** Separates a node from a majority, alone or with as many others as a minority can have. */
+function cutOff(context: FaultContext, target: string): FaultEntry {
+  const canHaveCompany = context.nodes.length >= 5 && context.leaders.length === 1;
+  return cut(context, { [canHaveCompany && context.draw.chance(0.5) ? 'minority' : 'isolate']: target });
+}
+
+function drawShape({ draw, nodes }: FaultContext): unknown {
+  const node = draw.pick(nodes);
+  const others = nodes.filter((other) => other !== node);
+  return draw.pick([
+    { isolate: node },
+    { oneWay: [[node], others] },
+    { oneWay: [others, [node]] },
+    [[node], [draw.pick(others)]],
+    ...(nodes.length > 2 ? [{ minority: node }, { bridge: node }] : []),
+  ]);
+}
+
+/** A crash that is over before the other nodes can notice it. */
+function restart({ draw, scale }: FaultContext, target: unknown): FaultEntry {
+  return { for: toDuration(scale * draw.magnitude(0.005, 0.3)), crash: target };
+}
