@@ -27,7 +27,7 @@ test('local events and `seen` let every checker decide, and a simulation is repr
 
 test('a stdio node works with reference nodes on NATS', async () => {
   const { checks } = await runScenario(exampleOn(['n1']), { host: { kind: 'nats', broker: 'embedded' }, out: folder });
-  expect(checks.map(({ verdict }) => verdict)).toEqual(Array(8).fill('pass'));
+  expect(checks.map(({ verdict }) => verdict)).toEqual(Array(9).fill('pass'));
 });
 
 test('a run with only stdio nodes does not open its broker', async () => {
