@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
+import timers from 'node:timers/promises';
 import { customAlphabet } from 'nanoid';
 import type { Header } from '../history/header.js';
 import { readHistoryFile } from '../history/io/read.js';
@@ -240,6 +240,9 @@ async function runProcesses(
   return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
 
+// A caller of the library may replace the members of this module with fake timers, so keep the original.
+const { setImmediate: yieldToEventLoop } = timers;
+
 /** A simulation blocks the event loop, so it pauses regularly to report progress and to let an interrupt be handled. */
 async function runSimulated(
   scenario: Scenario,
@@ -256,17 +259,16 @@ async function runSimulated(
     const simulation = startSimulation(scenario, (header) => wrapRecorder(sinkRecorderFactory(sink, header)), driver);
     onStart?.({ path, header: simulation.header, runner: simulation.runner });
     for (;;) {
+      if (signal?.aborted) simulation.runner.abort('interrupted');
       const pauseAt = performance.now() + PROGRESS_EVERY_MS;
       if (simulation.advance(() => whileIdle?.() !== undefined || performance.now() >= pauseAt))
         return simulation.outcome();
       reportProgress(simulation.runner.progress(), onProgress);
-      // The library passes no signal, and must not wait for timers that its caller may have faked.
-      if (signal !== undefined) await setImmediate();
+      if (signal !== undefined) await yieldToEventLoop();
       for (let idle = whileIdle?.(); idle !== undefined; idle = whileIdle?.()) {
         simulation.runner.flush();
         await idle;
       }
-      if (signal?.aborted) simulation.runner.abort('interrupted');
     }
   } catch (error) {
     // The history stays unsealed, so that it can never pass a later check.
