@@ -150,7 +150,7 @@ describe('a bank with two clusters', () => {
 
   test.each([
     ['crash', 'c33', 'unknown node or client "c33"; nodes are n1'],
-    ['crash', 'leader', 'roles are leader of g1, leader of g2; clients are c1, c2, c3'],
+    ['crash', 'leader', 'roles are leader of g1, leader of g2, busiest; clients are c1, c2, c3'],
     ['pause', 'leadr of g2', 'did you mean leader of g2?'],
   ])('rejects {%s: %s} and shows the valid names', (fault, name, message) => {
     expect(() => twoClusterHistory(undefined, true, 1, { faults: [{ at: '1ms', [fault]: name }] })).toThrow(message);
