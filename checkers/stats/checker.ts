@@ -1,6 +1,7 @@
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
+import { createFaultLookup } from '../analysis/fault-lookup.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf } from '../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../analysis/operations.js';
@@ -22,24 +23,36 @@ export const stats: Checker = {
  */
 const MIN_FAILED_COMPARISONS = 50;
 
+/**
+ * A node may fail an operation during a fault, and for a while after it, as during an election. Once faults have hit, a kind
+ * of operation must therefore have failed this often outside them.
+ */
+const MIN_UNDISTURBED_FAILURES = 10;
+
 function check(history: History): Findings {
   const findings = createFindings(history);
   const { count, invoke, end, ending, args, isHarness } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
-  const kinds = new Map<string, { attempts: number; ok: number; declined: number; last: number }>();
+  const kinds = new Map<string, { attempts: number; ok: number; declined: number; undisturbed: number; last: number }>();
+  const isDisturbed = createFaultLookup(history);
   let operations = 0;
   for (let i = 0; i < count; i++) {
     if (isHarness(i) || end[i] < 0) continue;
-    const kind = getOrCreate(kinds, String(args(i).do), () => ({ attempts: 0, ok: 0, declined: 0, last: i }));
+    const kind = getOrCreate(kinds, String(args(i).do), () => ({ attempts: 0, ok: 0, declined: 0, undisturbed: 0, last: i }));
     operations++;
     kind.attempts++;
     kind.ok += Number(ending[i] === ENDED_OK);
     kind.declined += Number(effects[i] === DECLINED);
+    kind.undisturbed += Number(!isDisturbed(invoke[i], end[i]));
     kind.last = i;
   }
   const hasWritten = (kinds.get('write')?.ok ?? 0) > 0;
-  for (const [name, { attempts, ok, declined, last }] of kinds) {
+  for (const [name, { attempts, ok, declined, undisturbed, last }] of kinds) {
     if (ok > 0 || (declined === attempts && (attempts < MIN_FAILED_COMPARISONS || !hasWritten))) continue;
+    if (declined < attempts && undisturbed < MIN_UNDISTURBED_FAILURES && isDisturbed(-1, end[last])) {
+      findings.unjudged('never-succeeded', 'vacuous', `"${name}" never succeeded, but faults may be the cause`);
+      continue;
+    }
     const why = history.why(end[last]) || 'no reason recorded';
     findings.violation(
       'never-succeeded',
