@@ -21,6 +21,8 @@ export interface RunVerdict {
   because: string;
   /** If unknown: the first clause of `because`, which is the same for all seeds. Absent if it has only one. */
   groupKey?: string | undefined;
+  /** If unknown: true if that is because of what the run exercised, and not for lack of evidence about what did happen. */
+  lacksExercise?: boolean | undefined;
   /** Names of default checks that had nothing to check. They do not make the run's verdict unknown. */
   notExercised: string[];
   /** Warnings, such as a property that the run did not exercise. They do not affect the verdict. */
@@ -125,7 +127,7 @@ export function computeRunVerdict(
   };
 }
 
-type RunReason = Pick<RunVerdict, 'because' | 'groupKey'>;
+type RunReason = Pick<RunVerdict, 'because' | 'groupKey' | 'lacksExercise'>;
 
 /** Nodes choose their own invariants, so these support a pass only if the user asked for the check. */
 function isUnrequestedInvariants({ header }: History, { checker, isNamed }: { checker: string; isNamed: boolean }) {
@@ -136,10 +138,11 @@ function isUnrequestedInvariants({ header }: History, { checker, isNamed }: { ch
 function whyNoSafetyPass({ header }: History, passed: readonly { by: Checker | undefined }[]): RunReason | undefined {
   const safety = passed.filter(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
   if (safety.length === 0)
-    return { because: 'no safety check passed, so the run does not show that the system is correct' };
+    return { because: 'no safety check passed, so the run does not show that the system is correct', lacksExercise: true };
   if (header.custom === undefined || safety.some(({ by }) => by!.name !== 'protocol')) return undefined;
   return {
     because: `no safety check other than protocol passed, so the run does not show that ${header.system} is correct. List one under "checks", and run operations that exercise it`,
+    lacksExercise: true,
   };
 }
 
@@ -160,12 +163,12 @@ function formatUndecided([first, ...others]: readonly Verdict[]): RunReason | un
   // An unread line of an assignment output stops every check, so the checker's name would only distract.
   if (first.coverage.unjudged.some(({ code }) => code === 'unread-line')) return { because: `${first.why}${more}` };
   const groupKey = `the verdict of ${first.checker} is unknown (${first.reason})`;
-  return { because: `${groupKey}${why}${more}`, groupKey };
+  return { because: `${groupKey}${why}${more}`, groupKey, lacksExercise: [first, ...others].every(isVacuous) };
 }
 
 function formatDecisiveGap(gaps: readonly ExerciseGap[]): RunReason | undefined {
   const gap = gaps.find(({ isDecisive }) => isDecisive);
-  return gap && { because: gap.text, ...(gap.groups && { groupKey: Object.keys(gap.groups)[0] }) };
+  return gap && { because: gap.text, lacksExercise: true, ...(gap.groups && { groupKey: Object.keys(gap.groups)[0] }) };
 }
 
 /** A property that the run exercised but that could not be checked, and the evidence that would be needed. */
@@ -186,7 +189,12 @@ function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunR
   const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`;
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
   const groupKey = `could not check that ${first.says}`;
-  return { because: `${groupKey}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`, groupKey };
+  const because = `${groupKey}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;
+  return { because, groupKey, lacksExercise: [first, ...others].every(isVacuous) };
+}
+
+function isVacuous({ reason }: Pick<Verdict, 'reason'>): boolean {
+  return reason === 'vacuous';
 }
 
 /**

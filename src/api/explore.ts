@@ -1,18 +1,21 @@
-import { formatExploreReport } from '../app/explore/explore-report.js';
-import { exploreScenario } from '../app/explore/explore-scenario.js';
-import { saveGeneratedScenario } from '../app/scenario-files.js';
+import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
+import { type ExploredScenario, exploreScenario } from '../app/explore/explore-scenario.js';
+import { exploreSystem } from '../app/explore/explore-system.js';
+import { openExploredScenario } from '../app/explore/explore-target.js';
+import { measureSearchProgress, type SearchProgress } from '../app/explore/search-progress.js';
+import type { AppContext } from '../app/context.js';
+import { SETUP_OPTIONS } from '../app/options/option-table.js';
+import type { RunRequest } from '../app/options/run-request.js';
+import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
-import { formatScenarioYaml } from '../explore/shrink/yaml-writer.js';
 import { listViolatedRules } from '../explore/tally.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
-import { systemReference } from '../run/open-system.js';
-import type { Scenario } from '../scenario/scenario.js';
-import { ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall, summarizeSearch } from './call.js';
+import { ensureSystemName, ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall, summarizeSearch } from './call.js';
 import type { ExploreScenarioOptions } from './option-types.js';
 import type { SearchSummary } from './search-result.js';
 
 /** The result of `explore`. */
-export interface ExploreResult extends SearchSummary {
+export interface ExploreResult extends SearchSummary, SearchProgress {
   /** The reason for the outcome. */
   because: string;
   firstSeed: number;
@@ -35,12 +38,15 @@ export interface ExploredViolation {
   summary: string;
   /** The paths of their saved histories, which `check` accepts. */
   histories: string[];
+  /** If the scenarios were generated: the paths of their files, which `run` accepts. */
+  scenarios?: string[];
 }
 
 /**
- * Simulates a scenario on many seeds in parallel, groups the failures by rule, and optionally shrinks them.
+ * Simulates many seeds in parallel, and groups the failures by rule. Given a system, it generates a scenario for each seed,
+ * and by default stops at the first failure and shrinks it.
  *
- * @param scenario The path of a scenario file, the name of a bundled scenario, or the scenario as an object.
+ * @param scenario The name of a system or the path of a system file; or the path of a scenario file, the name of a bundled scenario, or the scenario as an object.
  * @throws If the scenario or an option is invalid, or if a program cannot be simulated. A violation is returned, not thrown.
  * @example
  * const result = await explore('mutex-ledger/reference-contention', { node: 'python3 my_node.py', seeds: 200, shrink: true });
@@ -50,19 +56,18 @@ export async function exploreSeeds(
   scenario: string | object,
   options: ExploreScenarioOptions = {},
 ): Promise<ExploreResult> {
-  const names = ['seeds', 'firstSeed', 'for', 'jobs', 'shrink', 'rules', 'shrinkTimeout'] as const;
+  const names = ['seeds', 'firstSeed', 'for', 'jobs', 'failFast', 'shrink', 'rules', 'shrinkTimeout', 'generate', ...SETUP_OPTIONS] as const;
   return await performCall(
     { apiFunction: exploreSeeds, name: 'explore', subject: scenario, options, names },
     async (request, context) => {
-      const opened = openScenarioArgument(scenario, 'explore');
-      if (!isLoadableSystem(opened.definition))
-        throw new UsageError(
-          `explore runs seeds in other processes, which cannot load the system object ${opened.system}. Give the scenario the path of the file that exports the system.`,
-        );
-      if (request.nats !== undefined) await ensureTimersAdvance();
-      const file = typeof scenario === 'string' ? opened.file : saveScenarioObject(opened, request.out);
-      const { report, code, error } = await exploreScenario({ ...opened, file }, request, context);
+      const { report, code, error } = await exploreArgument(scenario, request, context);
       if (error !== undefined) throw error;
+      return toExploreResult(report, code, request);
+    },
+  );
+}
+
+export function toExploreResult(report: ExploreReport, code: number, request: RunRequest): ExploreResult {
       const { tally, firstSeed } = report.exploration;
       return {
         ...summarizeSearch(code, report.shrunk, request, () => formatExploreReport(report, PLAIN_LAYOUT)),
@@ -70,17 +75,29 @@ export async function exploreSeeds(
         firstSeed,
         runs: tally.runs,
         passed: tally.pass,
+        ...measureSearchProgress(report.exploration),
         violations: listViolatedRules(tally).map((rule) => {
           const { runs, seeds, summary } = tally.rules[rule]!;
-          return { rule, runs, seeds, summary, histories: seeds.flatMap((seed) => report.histories.get(seed) ?? []) };
+          const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
+          const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
+          return { rule, runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
         }),
       };
-    },
-  );
 }
 
-/** The report gives a command for each failing seed, which needs a file. */
-function saveScenarioObject({ source, definition }: Scenario, out: string): string {
-  const document = { ...(source as object), system: systemReference(definition, out) };
-  return saveGeneratedScenario(out, 'scenario', formatScenarioYaml(document, []));
+async function exploreArgument(given: string | object, request: RunRequest, context: AppContext): Promise<ExploredScenario> {
+  if (request.generate === true) {
+    ensureSystemName(given, 'explore');
+    return exploreSystem(given as string, request, context);
+  }
+  const opened = typeof given === 'string' ? openExploredScenario(given) : openScenarioArgument(given, 'explore');
+  if (opened === undefined) return exploreSystem(given as string, request, context);
+  if (!isLoadableSystem(opened.definition))
+    throw new UsageError(
+      `explore runs seeds in other processes, which cannot load the system object ${opened.system}. Give the scenario the path of the file that exports the system.`,
+    );
+  if (request.nats !== undefined) await ensureTimersAdvance();
+  // The report gives a command for each failing seed, which needs a file.
+  const file = typeof given === 'string' ? opened.file : saveScenarioDocument(opened, request.out, 'scenario');
+  return exploreScenario({ ...opened, file }, request, context);
 }

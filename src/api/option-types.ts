@@ -67,7 +67,17 @@ export interface ExploreScenarioOptions extends CommonOptions {
   for?: string;
   /** The number of worker processes. The default is one per core. */
   jobs?: number;
-  /** Shrink the first failure, and write a minimal scenario that fails in the same way. */
+  /** Stop at the lowest seed that fails. The default is true for a system, and false for a scenario. */
+  failFast?: boolean;
+  /** Take the argument as a system, even if it also names a scenario, as `echo` does. */
+  generate?: boolean;
+  /** With a system: the number of nodes. By default each seed chooses. */
+  nodes?: number;
+  /** With a system: fixed keys of its configuration, such as `['items=1000']`. */
+  config?: readonly string[];
+  /** With a system: run this mutant instead of the reference implementation. */
+  mutant?: string;
+  /** Shrink the first failure to a minimal scenario. The default is true for a system, and false for a scenario. */
   shrink?: boolean;
   /** With `shrink`: shrink the first failure of each of these rules, given as `checker/rule`. */
   rules?: readonly string[];

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
+import { formatScenarioYaml } from '../explore/shrink/yaml-writer.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { systemReference } from '../run/open-system.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import type { System } from '../system-api/system.js';
@@ -13,9 +15,9 @@ const BUNDLED_SCENARIOS = join(PACKAGE_ROOT, 'scenarios');
 /**
  * Expands command-line arguments to scenario files. An argument can be a file, a directory (searched recursively), a
  * glob such as `tests/*.yaml`, or a bundled name: `reference-contention`, `mutex-ledger/reference-contention` or
- * `mutex-ledger`. Throws UsageError if an argument matches nothing.
+ * `mutex-ledger`. Throws UsageError if an argument matches nothing, which may suggest one of `otherNames`.
  */
-export function resolveScenarioFiles(args: readonly string[]): string[] {
+export function resolveScenarioFiles(args: readonly string[], otherNames: readonly string[] = []): string[] {
   return args.flatMap((arg) => {
     if (existsSync(arg)) return statSync(arg).isDirectory() ? scenarioFilesIn(arg, arg) : [arg];
     if (/[*?{[]/.test(arg)) {
@@ -23,7 +25,7 @@ export function resolveScenarioFiles(args: readonly string[]): string[] {
       if (found.length === 0) throw new UsageError(`no file matches the pattern ${arg}.`);
       return found;
     }
-    return resolveBundled(arg);
+    return resolveBundled(arg, otherNames);
   });
 }
 
@@ -69,6 +71,16 @@ export function saveGeneratedScenario(out: string, prefix: string, text: string)
   return file;
 }
 
+/** Saves a scenario that has no file, as `saveGeneratedScenario` does. */
+export function saveScenarioDocument(scenario: Scenario, out: string, prefix: string): string {
+  return saveGeneratedScenario(out, prefix, formatScenarioFor(scenario, out));
+}
+
+/** Formats a scenario as the text of a file in `folder`. */
+export function formatScenarioFor({ source, definition }: Scenario, folder: string): string {
+  return formatScenarioYaml({ ...(source as object), system: systemReference(definition, folder) }, []);
+}
+
 function scenarioFilesIn(folder: string, displayName: string): string[] {
   const found = globSync('**/*.{yaml,yml}', { cwd: folder, ignore: ['**/node_modules/**'] }).sort();
   if (found.length === 0)
@@ -77,7 +89,7 @@ function scenarioFilesIn(folder: string, displayName: string): string[] {
 }
 
 /** An argument with a file extension is returned unchanged, so that the scenario loader reports the missing file. */
-function resolveBundled(arg: string): string[] {
+function resolveBundled(arg: string, otherNames: readonly string[]): string[] {
   if (/\.\w+$/.test(arg)) return [arg];
   if (/^[\w-]+$/.test(arg) && existsSync(join(BUNDLED_SCENARIOS, arg))) return bundledScenarioFiles(arg);
   const all = globSync('*/*.yaml', { cwd: BUNDLED_SCENARIOS }).sort();
@@ -90,5 +102,5 @@ function resolveBundled(arg: string): string[] {
     throw new UsageError(
       `the scenario name ${arg} is ambiguous. Use one of: ${matches.map((file) => file.replace('.yaml', '')).join(', ')}.`,
     );
-  throw unknownValueError('scenario', arg, [...names, ...names.map((name) => name.split('/')[1]!)]);
+  throw unknownValueError('scenario', arg, [...otherNames, ...names, ...names.map((name) => name.split('/')[1]!)]);
 }

@@ -1,8 +1,9 @@
+import { addBehaviours, createBehaviourSample } from './behaviours.js';
 import { type Exploration, type ExploreOptions, toSeedBatch } from './exploration.js';
 import { addToOrderSample, countSampledOrders, type OrderSample } from './order-sample.js';
 import type { SeedRange } from './seed-range.js';
 import { createSeedTally, limitFindings, mergeTally } from './tally.js';
-import { countBatchSeeds, type EarlyStop, type SeedBatchResult } from './try-seeds.js';
+import { countBatchSeeds, type SearchStop, type SeedBatchResult } from './try-seeds.js';
 
 /**
  * Collects the results of an exploration, however its seeds are run. Results may arrive in any order. They are counted
@@ -38,6 +39,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
   const end = firstSeed + seeds;
   const tally = createSeedTally();
   const orderSample: OrderSample = { hashes: new Set(), level: 0 };
+  const behaviours = createBehaviourSample();
   const ran: SeedRange[] = [];
   const notRun: Exploration['notRun'] = [];
   /** Entries that wait for lower seeds, by their first seed. */
@@ -45,7 +47,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
   let nextSeed = firstSeed;
   let received = 0;
   let isStopping = false;
-  let stop: EarlyStop | undefined;
+  let stop: SearchStop | undefined;
 
   const isInterrupted = (): boolean => signal?.aborted === true;
   const isTimeUp = (): boolean => performance.now() - startedAt >= (durationMs ?? Infinity);
@@ -73,6 +75,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
     mergeTally(tally, result.tally);
     limitFindings(tally);
     addToOrderSample(orderSample, result.orders, result.orderLevel);
+    if (result.behaviours !== undefined) addBehaviours(behaviours, result.behaviours);
     stop = result.stop;
   }
 
@@ -92,6 +95,7 @@ export function createExplorationCollector(options: ExploreOptions): Exploration
     tally,
     orders: countSampledOrders(orderSample),
     orderSample,
+    behaviours,
     seconds: (performance.now() - startedAt) / 1000,
     interrupted: isInterrupted(),
     received,

@@ -1,8 +1,9 @@
 import type { CheckOverrides } from '../run/check-run.js';
+import { type BehaviourSample, listBehaviours } from './behaviours.js';
 import type { OrderSample } from './order-sample.js';
 import type { SeedRange, SkippedSeeds } from './seed-range.js';
 import type { SeedTally } from './tally.js';
-import type { EarlyStop, SeedBatchResult } from './try-seeds.js';
+import type { SearchStop, SeedBatchResult } from './try-seeds.js';
 
 /** The result of running a scenario on many seeds. */
 export interface Exploration {
@@ -13,6 +14,7 @@ export interface Exploration {
   /** Number of distinct orders in which nodes received each other's messages. */
   orders: number;
   orderSample: OrderSample;
+  behaviours: BehaviourSample;
   seconds: number;
   interrupted: boolean;
   /** Number of runs that have arrived, including those that `tally` lacks because lower seeds are outstanding. */
@@ -24,7 +26,7 @@ export interface Exploration {
   /** The time limit, if there was one. */
   durationMs?: number;
   /** Why the remaining seeds were not run. */
-  stop?: EarlyStop;
+  stop?: SearchStop | undefined;
 }
 
 export interface ExploreOptions {
@@ -36,13 +38,15 @@ export interface ExploreOptions {
   jobs?: number;
   /** What a run must show in order to pass, regardless of the scenario. */
   requirements?: Omit<CheckOverrides, 'checkers'>;
+  /** Ends the exploration at the lowest seed that fails. */
+  failFast?: boolean | undefined;
   /** Stops the exploration early. Results collected so far are kept. */
   signal?: AbortSignal;
   onProgress?(progress: Exploration): void;
 }
 
 /** Returns an exploration as one result in plain JSON, which another collector can add. */
-export function toSeedBatch({ firstSeed, tally, orderSample, notRun, stop }: Exploration): SeedBatchResult {
-  const orders = [...orderSample.hashes];
-  return { first: firstSeed, tally, orders, orderLevel: orderSample.level, notRun, ...(stop && { stop }) };
+export function toSeedBatch({ firstSeed, tally, orderSample, behaviours, notRun, stop }: Exploration): SeedBatchResult {
+  const samples = { orders: [...orderSample.hashes], orderLevel: orderSample.level, behaviours: listBehaviours(behaviours) };
+  return { first: firstSeed, tally, ...samples, notRun, ...(stop && { stop }) };
 }

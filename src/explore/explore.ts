@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { toPortableScenario } from '../run/open-system.js';
-import { withSeed } from '../scenario/overrides.js';
-import type { Scenario } from '../scenario/scenario.js';
+import type { ScenarioSource } from './scenario-source.js';
 import { createExplorationCollector } from './collector.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
 import { type SeedBatchResult, tryFirstSeed } from './try-seeds.js';
@@ -13,11 +12,11 @@ import { runWorkerPool } from './worker-pool.js';
 const MAX_BATCH_SIZE = 10;
 
 /**
- * Simulates a scenario on `seeds` consecutive seeds. The first runs in this process, so that a node that cannot be
+ * Simulates the scenarios of `seeds` consecutive seeds. The first runs in this process, so that a node that cannot be
  * explored is noticed before any worker starts. The others run in parallel worker processes.
  */
-export async function explore(scenario: Scenario, options: ExploreOptions): Promise<Exploration> {
-  const { firstSeed, seeds, jobs = availableParallelism(), requirements, signal } = options;
+export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
+  const { firstSeed, seeds, jobs = availableParallelism(), requirements, failFast, signal } = options;
   const collector = createExplorationCollector(options);
   if (signal?.aborted) return collector.finish();
   const stopper = new AbortController();
@@ -25,7 +24,7 @@ export async function explore(scenario: Scenario, options: ExploreOptions): Prom
     collector.add(result);
     if (collector.isComplete()) stopper.abort();
   };
-  onResult(tryFirstSeed(withSeed(scenario, firstSeed), requirements));
+  onResult(tryFirstSeed(scenario, firstSeed, options));
   const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
   const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));
   let assigned = 1;
@@ -43,6 +42,7 @@ export async function explore(scenario: Scenario, options: ExploreOptions): Prom
         count,
         earlier: collector.current().tally,
         requirements,
+        failFast,
       };
     },
     onResult,

@@ -1,5 +1,5 @@
 import { evaluateExploration } from './outcome.js';
-import { createSeedTally, mergeTally, type SeedTally } from './tally.js';
+import { createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
 
 const finding = (seed: number) => ({ runs: 1, seeds: [seed], summary: 'a summary' });
 const pass: SeedTally = { ...createSeedTally(), runs: 1, pass: 1, asExpected: 1 };
@@ -49,6 +49,21 @@ test.each([
   ],
 ])('evaluates an exploration in which %s', (_what, expectation, tally, kind) => {
   expect(evaluateExploration(expectation, tally).kind).toBe(kind);
+});
+
+const unknownRun = (lacksExercise: boolean, isGenerated: boolean): SeedTally => {
+  const verdict = { verdict: 'unknown' as const, because: 'why', remarks: [], lacksExercise };
+  return tallyRun({ seed: 6, checks: [], verdict, unmet: [], asExpected: false }, { isGenerated });
+};
+const starved = unknownRun(true, true);
+
+test.each([
+  ['half of the generated runs are starved', sum(pass, starved), 'as expected'],
+  ['most generated runs are starved', sum(pass, starved, starved), 'undecided'],
+  ['a generated run lacks evidence', sum(pass, pass, unknownRun(false, true)), 'undecided'],
+  ["a run of the user's own scenario is starved", sum(pass, pass, unknownRun(true, false)), 'undecided'],
+])('evaluates a search in which %s', (_what, tally, kind) => {
+  expect(evaluateExploration({ verdict: 'pass' }, tally).kind).toBe(kind);
 });
 
 test('merging tallies sums the counts and keeps the lowest seeds and the first summary', () => {

@@ -14,6 +14,8 @@ export interface ExplorationOutcome {
  * must hold on every seed. An expected failure depends on the schedule, so each expected rule must be violated on at
  * least one seed, and no other rule on any seed. Undecided seeds make an expected `pass` undecided, but do not count
  * against an expected failure. `isPart` means that the tally has only some of the exploration's seeds.
+ *
+ * The starved runs of generated scenarios do not count as undecided, provided that at least half of all runs passed.
  */
 export function evaluateExploration(
   expect: ScenarioExpectation,
@@ -52,5 +54,14 @@ export function evaluateExploration(
       kind: 'not as expected',
       because: 'the scenario expects the verdict unknown, but some seeds were decided',
     };
-  return { kind: 'undecided', because: `undecided on ${tally.unknown} of ${seeds}` };
+  if (tally.unknown > 0) return { kind: 'undecided', because: `undecided on ${tally.unknown} of ${seeds}` };
+  const passed = `pass on ${tally.pass} of ${seeds}`;
+  return hasTooFewVerdicts(tally)
+    ? { kind: 'undecided', because: `${passed}, but at least half must pass; the other runs were starved` }
+    : { kind: 'as expected', because: `${passed}; the other runs were starved` };
+}
+
+/** Whether most runs were so starved that they have no verdict. */
+export function hasTooFewVerdicts({ starved, runs, pass }: SeedTally): boolean {
+  return Object.keys(starved).length > 0 && 2 * pass < runs;
 }

@@ -1,4 +1,7 @@
+import { warnAboutFaults } from '../../checkers/core/exercise/fault-gaps.js';
+import { reachedNamesOf } from '../../checkers/invariants/events.js';
 import { rankOfRule, violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import type { UnknownReason } from '../../checkers/core/verdict.js';
 import type { History } from '../history/history.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
@@ -7,13 +10,18 @@ import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverag
 export interface SeedTally {
   runs: number;
   pass: number;
+  /** Undecided runs, except those in `starved`. */
   unknown: number;
+  /** Runs that were starved, whatever their verdict. See `isStarved`. */
+  starvedRuns: number;
   /** Runs that met the scenario's expectation, each considered on its own. */
   asExpected: number;
   /** Violated rules, keyed by checker/rule. */
   rules: Record<string, SeedFinding>;
   /** Undecided runs, keyed by reason. */
   undecided: Record<string, SeedFinding>;
+  /** Starved runs of generated scenarios that are undecided, keyed by reason. */
+  starved: Record<string, SeedFinding>;
   /** Steps and final states that did not match their expectation, keyed by their position in the scenario file. */
   unmet: Record<string, SeedFinding>;
   /** Runs that could not be completed and have no verdict, keyed by reason. */
@@ -23,6 +31,10 @@ export interface SeedTally {
   /** The lowest seed that did not pass, and the reason. */
   firstNonPass?: { seed: number; because: string };
   covered: ExplorationCoverage;
+  /** The number of runs in which each `reached` name occurred. */
+  reached: Record<string, number>;
+  /** For each kind of fault that was planned, the number of runs in which it affected the system. */
+  fired: Record<string, number>;
   /** Additional counters, by name. */
   counts?: Record<string, number>;
 }
@@ -47,27 +59,32 @@ export const MAX_SEEDS_PER_FINDING = 3;
 /** The groups of findings that keep a run from passing. */
 const FAILURE_GROUPS = ['rules', 'unmet', 'undecided', 'broken'] as const;
 
-export const FINDING_GROUPS = [...FAILURE_GROUPS, 'warnings'] as const;
+export const FINDING_GROUPS = [...FAILURE_GROUPS, 'starved', 'warnings'] as const;
 
 /** The number of different reasons or warnings that an exploration keeps in each group. */
 const MAX_FINDINGS_PER_GROUP = 1000;
 
 export function createSeedTally(): SeedTally {
-  const findings = { rules: {}, undecided: {}, unmet: {}, broken: {}, warnings: {} };
-  return { runs: 0, pass: 0, unknown: 0, asExpected: 0, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE } };
+  const findings = { rules: {}, undecided: {}, starved: {}, unmet: {}, broken: {}, warnings: {} };
+  const counts = { runs: 0, pass: 0, unknown: 0, starvedRuns: 0, asExpected: 0 };
+  return { ...counts, ...findings, covered: { ...EMPTY_EXPLORATION_COVERAGE }, reached: {}, fired: {} };
 }
 
 /** The parts of a run's result that a tally needs. */
 type TalliedRun = Pick<RunResult, 'seed' | 'checks' | 'broken' | 'asExpected'> & {
-  verdict: Pick<RunResult['verdict'], 'verdict' | 'because' | 'groupKey' | 'remarkGroups'> & {
+  verdict: Pick<RunResult['verdict'], 'verdict' | 'because' | 'groupKey' | 'remarkGroups' | 'exercise' | 'lacksExercise'> & {
     remarks: readonly string[];
   };
   unmet: readonly { where: string; summary: string }[];
   log?: History | undefined;
 };
 
-/** Returns the tally of a single run. */
-export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log }: TalliedRun): SeedTally {
+/**
+ * Returns the tally of a single run. Nobody chose the faults of a generated scenario, so it is no finding if they starve
+ * the run, or if one of them never fires.
+ */
+export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTally {
+  const { seed, checks, verdict, unmet, broken, asExpected, log } = run;
   const tally = createSeedTally();
   const isClean = unmet.length === 0 && broken === undefined;
   tally.runs = 1;
@@ -80,21 +97,36 @@ export function tallyRun({ seed, checks, verdict, unmet, broken, asExpected, log
     const position = Object.keys(tally.rules).length;
     tally.rules[name] ??= { ...finding(summary), position, ...(isConsequence && { isConsequence }) };
   }
+  tally.starvedRuns = Number(isStarved(run));
   if (verdict.verdict === 'unknown' && broken === undefined) {
-    tally.unknown = 1;
-    setFinding(tally.undecided, verdict.groupKey ?? verdict.because, finding(verdict.because));
+    const isExcused = isGenerated && isStarved(run) && !checks.some(({ reason }) => DEFECTS.includes(reason));
+    tally.unknown = Number(!isExcused);
+    setFinding(isExcused ? tally.starved : tally.undecided, verdict.groupKey ?? verdict.because, finding(verdict.because));
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
-  for (const remark of verdict.remarks)
+  const noise = isGenerated && log !== undefined ? warnAboutFaults(log).map(({ text }) => text) : [];
+  for (const remark of verdict.remarks.filter((text) => !noise.includes(text)))
     for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
       setFinding(tally.warnings, key, finding(summary));
-  if (log !== undefined) tally.covered = measureRunCoverage(log);
+  if (log !== undefined) {
+    tally.covered = measureRunCoverage(log);
+    tally.reached = Object.fromEntries(reachedNamesOf(log).map((name) => [name, 1]));
+  }
+  for (const { kind, touched } of verdict.exercise?.faults ?? []) tally.fired[kind] ||= Number(touched > 0);
   const diedAtStart = 'protocol/died' in tally.rules && tally.covered.operations === 0;
   if (broken !== undefined)
     setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });
   return tally;
 }
+
+/** A run is starved if most of its operations got no answer, or if it is undecided only because it exercised too little. */
+function isStarved({ verdict, broken }: TalliedRun): boolean {
+  return broken === undefined && (verdict.exercise?.starved === true || verdict.lacksExercise === true);
+}
+
+/** The reasons for an undecided check that no fault can explain. */
+const DEFECTS: readonly (UnknownReason | undefined)[] = ['bad-evidence', 'broken-checker', 'missing-checker'];
 
 /** Returns the violated rules, causes first. Rules that share their first seed are ordered as in that run's report. */
 export function listViolatedRules({ rules }: Pick<SeedTally, 'rules'>): string[] {
@@ -138,12 +170,12 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
   into.runs += from.runs;
   into.pass += from.pass;
   into.unknown += from.unknown;
+  into.starvedRuns += from.starvedRuns;
   into.asExpected += from.asExpected;
   for (const group of FINDING_GROUPS) mergeFindings(into[group], from[group]);
-  for (const [name, count] of Object.entries(from.counts ?? {})) {
-    into.counts ??= {};
-    into.counts[name] = (into.counts[name] ?? 0) + count;
-  }
+  mergeCounts(into.reached, from.reached);
+  mergeCounts(into.fired, from.fired);
+  if (from.counts !== undefined) mergeCounts((into.counts ??= {}), from.counts);
   for (const key of Object.keys(into.covered) as (keyof ExplorationCoverage)[]) into.covered[key] += from.covered[key];
   if (from.firstNonPass !== undefined && from.firstNonPass.seed < (into.firstNonPass?.seed ?? Infinity)) {
     into.firstNonPass = from.firstNonPass;
@@ -152,20 +184,26 @@ export function mergeTally(into: SeedTally, from: SeedTally): void {
 
 /**
  * Drops the latest findings of the groups that are keyed by free text. Such text can differ on every seed, so a long
- * search would otherwise grow without bound. The outcome does not depend on how many of them there are.
+ * search would otherwise grow without bound. The outcome does not depend on how many of them there are. Of the
+ * `reached` names, the alphabetically first stay, so that their counts are exact however the seeds were split.
  */
-export function limitFindings({ undecided, broken, warnings }: SeedTally): void {
-  for (const findings of [undecided, broken, warnings])
+export function limitFindings({ undecided, starved, broken, warnings, reached }: SeedTally): void {
+  for (const name of Object.keys(reached).sort().slice(MAX_FINDINGS_PER_GROUP)) delete reached[name];
+  for (const findings of [undecided, starved, broken, warnings])
     for (const key of Object.keys(findings).slice(MAX_FINDINGS_PER_GROUP)) delete findings[key];
 }
 
 /** A key can be any text, including "constructor" and "__proto__", so only own properties count. */
-function getFinding(findings: Readonly<Record<string, SeedFinding>>, key: string): SeedFinding | undefined {
+function getFinding<Value>(findings: Readonly<Record<string, Value>>, key: string): Value | undefined {
   return Object.hasOwn(findings, key) ? findings[key] : undefined;
 }
 
-function setFinding(findings: Record<string, SeedFinding>, key: string, value: SeedFinding): void {
+function setFinding<Value>(findings: Record<string, Value>, key: string, value: Value): void {
   Object.defineProperty(findings, key, { value, enumerable: true, writable: true, configurable: true });
+}
+
+function mergeCounts(into: Record<string, number>, from: Readonly<Record<string, number>>): void {
+  for (const [name, count] of Object.entries(from)) setFinding(into, name, (getFinding(into, name) ?? 0) + count);
 }
 
 function mergeFindings(into: Record<string, SeedFinding>, from: Readonly<Record<string, SeedFinding>>): void {

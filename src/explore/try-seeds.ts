@@ -2,9 +2,11 @@ import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
 import { checkInSimulation, runInSimulation } from '../run/simulate.js';
-import type { Scenario } from '../scenario/scenario.js';
+import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
+import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
 import { type Divergence, repeatIfDue, runTwice } from './determinism.js';
+import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
@@ -16,6 +18,21 @@ export type EarlyStop = { seed: number } & (
   | { reason: 'nondeterministic'; divergence: Divergence }
 );
 
+/** Why a search ended before its last seed: one of the above, or the first failure if it was to fail fast. */
+export type SearchStop = EarlyStop | { seed: number; reason: 'failure' };
+
+/** How a search treats the results of its runs. */
+export interface SearchPolicy {
+  /** Stop at the first failure. */
+  failFast?: boolean | undefined;
+  /** Whether the scenarios are generated. See `tallyRun`. */
+  isGenerated?: boolean;
+}
+
+export function searchPolicyOf({ generator }: ScenarioSource, failFast?: boolean): SearchPolicy {
+  return { failFast, isGenerated: generator !== undefined };
+}
+
 /** The result of a batch of seeds, as a worker returns it. */
 export interface SeedBatchResult {
   /** The first seed. The tally counts consecutive seeds from this one, except those in `notRun`. */
@@ -25,15 +42,21 @@ export interface SeedBatchResult {
   orders: number[];
   /** If `orders` is only a sample, its level. See `OrderSample`. */
   orderLevel?: number;
+  behaviours?: SeenBehaviours;
   /** The gaps in the batch, in ascending order. */
   notRun?: SkippedSeeds[];
   /** Why the batch ended before its last seed. */
-  stop?: EarlyStop | undefined;
+  stop?: SearchStop | undefined;
 }
 
 /** Returns the number of seeds that a batch accounts for, whether or not they ran. */
 export function countBatchSeeds({ tally, notRun = [] }: SeedBatchResult): number {
   return notRun.reduce((sum, { count }) => sum + count, tally.runs);
+}
+
+/** Leaves out a seed that hangs, because every repetition would wait for the timeout again. */
+export function withoutHungSeed(seeds: readonly number[], stop: SearchStop | undefined): number[] {
+  return seeds.filter((seed) => stop?.reason !== 'hang' || seed !== stop.seed);
 }
 
 /**
@@ -46,14 +69,15 @@ export function trySeeds(
   count: number,
   earlier = createSeedTally(),
   requirements?: CheckOverrides,
+  policy: SearchPolicy = {},
 ): SeedBatchResult {
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
   for (let seed = first; seed < first + count && batch.stop === undefined; seed++) {
-    addRun(batch, scenario(seed), (seeded) => {
+    addRun(batch, scenario(seed), policy, (seeded) => {
       // Built-in nodes are repeated on the first seed only, so their histories need not be serialized.
       if (!hasUserPrograms(seeded)) return { result: checkInSimulation(seeded, Infinity, requirements) };
       const result = runInSimulation(seeded, requirements);
-      const run = tallyRun(result);
+      const run = tallyRun(result, policy);
       const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
       return { result, divergence: result.hung ? undefined : repeatIfDue(seeded, result.bytes!, seed, occurrences) };
     });
@@ -62,15 +86,20 @@ export function trySeeds(
 }
 
 /** Simulates the first seed of an exploration, and checks thoroughly that it is deterministic. */
-export function tryFirstSeed(scenario: Scenario, requirements?: CheckOverrides): SeedBatchResult {
-  const batch: SeedBatchResult = { first: scenario.seed, tally: createSeedTally(), orders: [] };
-  addRun(batch, scenario, () => runTwice(scenario, requirements));
+export function tryFirstSeed(
+  source: ScenarioSource,
+  seed: number,
+  { requirements, failFast }: { requirements?: CheckOverrides | undefined; failFast?: boolean | undefined } = {},
+): SeedBatchResult {
+  const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
+  addRun(batch, scenarioOfSeed(source, seed), searchPolicyOf(source, failFast), (one) => runTwice(one, requirements));
   return batch;
 }
 
 function addRun(
   batch: SeedBatchResult,
   scenario: Scenario,
+  policy: SearchPolicy,
   run: (scenario: Scenario) => { result: RunResult; divergence?: Divergence | undefined },
 ): void {
   const { seed } = scenario;
@@ -81,13 +110,35 @@ function addRun(
       batch.stop = { seed, reason: 'nondeterministic', divergence };
       return;
     }
-    mergeTally(batch.tally, tallyRun(result));
+    const tally = tallyRun(result, policy);
+    mergeTally(batch.tally, tally);
     batch.orders.push(hashDeliveryOrder(result.log!));
-    batch.stop = findEarlyStop(seed, { result });
+    batch.behaviours ??= { firstSeeds: [], level: 0 };
+    const { firstSeeds } = batch.behaviours;
+    const known = new Set(firstSeeds.map(([hash]) => hash));
+    for (const hash of hashBehaviours(result.log!)) if (!known.has(hash)) firstSeeds.push([hash, seed]);
+    batch.stop = findEarlyStop(seed, { result }) ?? findFailureStop(seed, tally, scenario.expect, policy);
   } catch (error) {
     batch.stop = findEarlyStop(seed, { error });
     if (batch.stop === undefined) throw error;
   }
+}
+
+/**
+ * Returns a reason to stop if the policy is to fail fast, and the tally of one run settles the outcome: the run broke, missed
+ * an expectation, or violated either an unexpected rule or all of the expected ones.
+ */
+export function findFailureStop(
+  seed: number,
+  { rules, unmet, broken, asExpected }: SeedTally,
+  expect: ScenarioExpectation,
+  { failFast }: SearchPolicy,
+): SearchStop | undefined {
+  const expected = 'fail' in expect ? expect.fail : [];
+  const isFailure =
+    Object.keys({ ...unmet, ...broken }).length > 0 ||
+    Object.keys(rules).some((rule) => asExpected > 0 || !expected.includes(rule));
+  return failFast === true && isFailure ? { seed, reason: 'failure' } : undefined;
 }
 
 /** Returns a reason to stop if the run's result shows a hang, or if its error shows that it cannot be simulated. */

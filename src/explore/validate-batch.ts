@@ -10,6 +10,10 @@ import { countBatchSeeds, type SeedBatchResult } from './try-seeds.js';
 const COUNT = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 const TEXT = { type: 'string' };
 
+const HASH = { ...COUNT, maximum: 2 ** 32 - 1 };
+const LEVEL = { ...COUNT, maximum: 32 };
+const COUNTS = { type: 'object', additionalProperties: COUNT };
+
 const FINDING = closedRecord(
   { runs: COUNT, seeds: { type: 'array', items: COUNT, minItems: 1 }, summary: TEXT },
   { position: COUNT, isConsequence: { type: 'boolean' }, diedAtStart: { type: 'boolean' } },
@@ -20,7 +24,10 @@ const TALLY = closedRecord(
     runs: COUNT,
     pass: COUNT,
     unknown: COUNT,
+    starvedRuns: COUNT,
     asExpected: COUNT,
+    reached: COUNTS,
+    fired: COUNTS,
     ...Object.fromEntries(FINDING_GROUPS.map((group) => [group, { type: 'object', additionalProperties: FINDING }])),
     covered: closedRecord(Object.fromEntries(Object.keys(EMPTY_EXPLORATION_COVERAGE).map((key) => [key, COUNT]))),
   },
@@ -33,6 +40,7 @@ const STOP = {
   type: 'object',
   discriminator: { propertyName: 'reason' },
   oneOf: [
+    closedRecord({ seed: COUNT, reason: { const: 'failure' } }),
     closedRecord({ seed: COUNT, reason: { enum: ['hang', 'not-simulable'] }, message: TEXT }),
     closedRecord({ seed: COUNT, reason: { const: 'nondeterministic' }, divergence: DIVERGENCE }),
   ],
@@ -40,9 +48,12 @@ const STOP = {
 
 const SKIPPED = closedRecord({ first: COUNT, count: COUNT, reason: TEXT });
 
+const BEHAVIOURS = closedRecord({
+ firstSeeds: { type: 'array', items: { type: 'array', items: COUNT, minItems: 2, maxItems: 2 } }, level: LEVEL });
+
 const BATCH = closedRecord(
-  { first: COUNT, tally: TALLY, orders: { type: 'array', items: { ...COUNT, maximum: 2 ** 32 - 1 } } },
-  { orderLevel: { ...COUNT, maximum: 32 }, stop: STOP, notRun: { type: 'array', items: SKIPPED } },
+  { first: COUNT, tally: TALLY, orders: { type: 'array', items: HASH } },
+  { orderLevel: LEVEL, behaviours: BEHAVIOURS, stop: STOP, notRun: { type: 'array', items: SKIPPED } },
 );
 
 const compileSchema = () => createAjv({ discriminator: true }).compile<SeedBatchResult>(BATCH);
@@ -76,9 +87,10 @@ function findRangeProblem(batch: SeedBatchResult, range: SeedRange, mayBePartial
   const ends = [first, ...notRun.map((gap) => gap.first + gap.count)];
   if (starts.some((start, i) => start < ends[i]!)) return 'the ranges in notRun overlap or lie outside the result';
   if (orders.length > tally.runs) return 'the result has more delivery orders than runs';
-  // A run that hangs is counted. The other runs that stop an exploration are not.
-  if (stop !== undefined && stop.seed !== first + count - (stop.reason === 'hang' ? 1 : 0))
+  // A run that fails or hangs is counted. The other runs that stop an exploration are not.
+  if (stop !== undefined && stop.seed !== first + count - (['failure', 'hang'].includes(stop.reason) ? 1 : 0))
     return `the result stops at seed ${stop.seed}, which is not where its runs end`;
+  if (stop?.reason === 'failure' && tally.pass === tally.runs) return 'the result stops at a failure, but has none';
   return undefined;
 }
 

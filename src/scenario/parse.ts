@@ -44,7 +44,7 @@ export function parseScenario(
   }
   document.setTree(tree);
   if (isSystemDocument(document.value)) {
-    const expected = `a scenario that names it, with "system: ./${basename(file)}"; conform, bench and shell take it directly`;
+    const expected = `a scenario that names it, with "system: ./${basename(file)}"; explore, conform, bench and shell take it directly`;
     document.reportAt(tree.start, { message: 'this file is a system, not a scenario', expected });
     return reject(document);
   }
@@ -57,6 +57,15 @@ export function parseScenario(
     document.report(withPathHint(fieldError));
   const scenario = resolveScenario(document, complete);
   return document.problems(1).length > 0 ? reject(document) : scenario;
+}
+
+/** Whether YAML text defines a system rather than a scenario. */
+export function isSystemText(text: string): boolean {
+  const tree = readYaml(text, () => {});
+  if (tree?.kind !== 'map') return false;
+  const document = createScenarioDocument('', text);
+  document.setTree(tree);
+  return isSystemDocument(document.value);
 }
 
 function isSystemDocument(fields: Record<string, unknown>): boolean {

@@ -25,7 +25,7 @@ serveTasks(async ({ campaign, name, first, count }: SeedBatch) => {
 
 /** A batch that stopped early must not look like a pass, so the stop counts as a broken run. */
 function tallyOf({ tally, stop }: SeedBatchResult): SeedTally {
-  if (stop === undefined || stop.reason === 'hang') return tally;
+  if (stop === undefined || stop.reason === 'hang' || stop.reason === 'failure') return tally;
   const because = stop.reason === 'nondeterministic' ? describeEarlyStop(stop) : stop.message;
   const broken = { [because]: { runs: 1, seeds: [stop.seed], summary: because } };
   mergeTally(tally, { ...createSeedTally(), runs: 1, broken, firstNonPass: { seed: stop.seed, because } });

@@ -1,12 +1,13 @@
 import { basename } from 'node:path';
 import type { Divergence } from '../../explore/determinism.js';
-import type { EarlyStop } from '../../explore/try-seeds.js';
+import type { SearchStop } from '../../explore/try-seeds.js';
 import { userCommandsOf } from '../../explore/user-programs.js';
 import { escapeTerminal } from '../../report/escape.js';
 import type { Scenario } from '../../scenario/scenario.js';
 
 /** Describes in one clause why no more seeds were run. */
-export function describeEarlyStop(stop: EarlyStop): string {
+export function describeEarlyStop(stop: SearchStop): string {
+  if (stop.reason === 'failure') return `seed ${stop.seed} failed`;
   if (stop.reason === 'hang') return `a program hung on seed ${stop.seed}`;
   if (stop.reason === 'not-simulable') return `a program could not be simulated on seed ${stop.seed}`;
   const { row, node = 'the run' } = stop.divergence;

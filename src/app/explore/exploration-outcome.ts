@@ -10,13 +10,16 @@ const MAX_NAMED_REASONS = 5;
 
 /** An exploration is never as expected if some of its seeds did not run. A failure that it found still counts. */
 export function concludeExploration(
-  { expect }: Scenario,
-  { tally, stop, notRun, interrupted }: Exploration,
+  scenario: Scenario,
+  exploration: Exploration,
   shard: ExplorationShard | undefined,
 ): ExplorationOutcome {
+  const { tally, stop, notRun, interrupted } = exploration;
   const isIncomplete = stop !== undefined || notRun.length > 0 || interrupted;
-  const outcome = evaluateExploration(expect, tally, { isPart: isIncomplete || (shard?.count ?? 1) > 1 });
-  if (!isIncomplete) return outcome;
+  const outcome = evaluateExploration(scenario.expect, tally, { isPart: isIncomplete || (shard?.count ?? 1) > 1 });
+  // The run at which a search fails fast settles the outcome by itself.
+  if (!isIncomplete || (stop?.reason === 'failure' && notRun.length === 0)) return outcome;
+  if (stop?.reason === 'failure') return concludeExploration(scenario, { ...exploration, stop: undefined }, shard);
   const because =
     stop === undefined
       ? `not all seeds ran, because ${listReasons(notRun)}`

@@ -1,6 +1,8 @@
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
+import { hashBehaviours } from '../../explore/behaviours.js';
+import { findFailureStop } from '../../explore/try-seeds.js';
 import { createExplorationCollector, INTERRUPTED_REASON } from '../../explore/collector.js';
 import { hashDeliveryOrder } from '../../explore/coverage.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
@@ -38,9 +40,12 @@ export async function exploreOnBrokers(
       if (code === EXIT.interrupted) collector.skip({ first, count: 1 }, INTERRUPTED_REASON);
       else {
         const log = loadHistory();
+        const tally = tallyReport(report, log);
         collector.add({
           first,
-          tally: tallyReport(report, log),
+          tally,
+          behaviours: { firstSeeds: (log === undefined ? [] : hashBehaviours(log)).map((hash) => [hash, first]), level: 0 },
+          stop: findFailureStop(first, tally, planned.scenario.expect, options),
           orders: log === undefined ? [] : [hashDeliveryOrder(log)],
         });
       }

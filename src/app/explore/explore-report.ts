@@ -1,13 +1,15 @@
 import { dirname } from 'node:path';
 import type { Exploration } from '../../explore/exploration.js';
-import type { ExplorationOutcome } from '../../explore/outcome.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
+import { SETUP_OPTIONS } from '../options/option-table.js';
+import { formatBriefProgress, formatSearchProgress, measureSearchProgress } from './search-progress.js';
+import { type ExplorationOutcome, hasTooFewVerdicts } from '../../explore/outcome.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../explore/seed-range.js';
 import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../explore/tally.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
 import { type TextLayout, wrapOnTerminal, wrapText } from '../../report/terminal/layout.js';
-import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
@@ -20,7 +22,8 @@ import { shrunkFileToJson } from './shrink-report.js';
 
 /** The results of `touchstone explore`. */
 export interface ExploreReport {
-  scenario: Scenario;
+  /** For a generator, `file` is the argument that names the system. */
+  scenario: ScenarioSource;
   hostChoice: HostChoice;
   /** The options as given, for the commands that repeat a run. */
   flags: OptionFlags;
@@ -30,6 +33,8 @@ export interface ExploreReport {
   outcome: ExplorationOutcome;
   /** The paths of the saved histories, by seed. */
   histories: Map<number, string>;
+  /** The paths of the saved generated scenarios, by seed. */
+  scenarioFiles: Map<number, string>;
   /** True if the histories come from other machines, so that no output of the nodes lies beside them. */
   hasRemoteHistories: boolean;
   shrunk: ShrunkFile[];
@@ -40,7 +45,7 @@ export interface ExploreReport {
 }
 
 /** Formats the progress line. */
-export function formatExploreProgress(exploration: Exploration): string {
+export function formatExploreProgress({ generator }: ScenarioSource, exploration: Exploration): string {
   const { tally, received, seeds, seconds, durationMs } = exploration;
   const failed = Object.keys(tally.rules).length;
   const rules = failed === 0 ? 'nothing failed' : `${pluralize(failed, 'rule')} violated`;
@@ -48,7 +53,9 @@ export function formatExploreProgress(exploration: Exploration): string {
     durationMs === undefined
       ? `${formatThousands(received)} of ${pluralize(seeds, 'seed')}`
       : `${pluralize(received, 'seed')} in ${formatThousands(Math.floor(seconds))} of ${formatThousands(Math.ceil(durationMs / 1000))} s`;
-  return `${done}, ${formatRate(received, seconds)}, ${formatOrders(exploration)}, ${rules}`;
+  // Nearly every generated scenario has a delivery order of its own.
+  const variety = generator === undefined ? formatOrders(exploration) : formatBriefProgress(exploration);
+  return `${done}, ${formatRate(received, seconds)}, ${variety}, ${rules}`;
 }
 
 /** Formats the outcome and its warnings. */
@@ -88,6 +95,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     '',
     ...wrapOnTerminal('', 2, formatExploreTitle(report), layout, 0).map(palette.bold),
     ...wrapOnTerminal('covered  ', 9, formatExploreCoverage(exploration), layout),
+    ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) => wrapText(label.padEnd(9), 9, text, layout)),
     ...formatSeedsNotRun(exploration).flatMap((text) => wrapText('not run  ', 9, text, layout)),
     ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
   ];
@@ -96,6 +104,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
     const [sentence, ...output] = splitMessageLines(summary);
     lines.push(...wrapText('  ', 2, sentence!, layout), ...output.map((line) => `    ${escapeTerminal(line)}`));
+    if (scenario.generator !== undefined) lines.push(...wrapText('  under    ', 11, scenarioOfSeed(scenario, first!).name, layout));
     lines.push(`  rerun    ${rerunSeedCommand(report, first!)}`);
     const history = histories.get(first!);
     if (history === undefined) return;
@@ -105,7 +114,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
   };
   for (const [rule, finding] of findingsByRule(tally)) addFinding(rule, finding);
   for (const [where, finding] of sortByRunCount(tally.unmet)) addFinding(`unmet expectation at ${where}`, finding);
-  for (const [reason, finding] of sortByRunCount(tally.undecided)) addFinding(`undecided: ${reason}`, finding);
+  for (const [reason, finding] of listUndecided(tally)) addFinding(`undecided: ${reason}`, finding);
   for (const [, finding] of sortByRunCount(tally.broken)) addFinding('broken', finding);
   if (stop?.reason === 'nondeterministic') {
     lines.push(
@@ -139,8 +148,9 @@ export function formatExploreTitle({ scenario, hostChoice, exploration, shard }:
     isTimed && ran.length > 1
       ? `in ${ran.length} ranges`
       : `starting at ${(isTimed ? ran[0]?.first : undefined) ?? firstSeed}`;
+  const stopped = exploration.stop?.reason === 'failure' && (isTimed || tally.runs < seeds) ? ', up to the first failure' : '';
   const part = shard === undefined ? '' : ` (shard ${shard.index}/${shard.count})`;
-  return `${scenario.name}: ${count} ${start}${part}, ${describeHostChoice(hostChoice, scenario)}`;
+  return `${scenario.name}: ${count} ${start}${part}${stopped}, ${describeHostChoice(hostChoice, scenario)}`;
 }
 
 const MAX_LISTED_GAPS = 20;
@@ -154,6 +164,10 @@ export function formatSeedsNotRun({ notRun }: Exploration): string[] {
 
 /** Renders the `--json` document. */
 export function formatExploreJson(report: ExploreReport): string {
+  return `${stringifySafely(explorationToJson(report), 2)}\n`;
+}
+
+export function explorationToJson(report: ExploreReport): object {
   const { scenario, hostChoice, flags, program, exploration, outcome, histories, shrunk, notShrunk, shard } = report;
   const { tally, stop, firstSeed, seeds, orders, seconds, interrupted, ran, notRun, durationMs } = exploration;
   const groups = (findings: [string, SeedFinding][], key: string) =>
@@ -163,12 +177,14 @@ export function formatExploreJson(report: ExploreReport): string {
       seeds,
       summary,
       histories: seeds.flatMap((seed) => histories.get(seed) ?? []),
+      ...(scenario.generator && { scenarios: seeds.flatMap((seed) => report.scenarioFiles.get(seed) ?? []) }),
       again: rerunSeedCommand(report, seeds[0]!),
     }));
-  const document = {
+  return {
     version: VERSION,
     scenario: scenario.name,
     file: scenario.file,
+    ...(scenario.generator && { generated: true, system: scenario.system }),
     host: hostChoice.kind,
     firstSeed,
     seeds,
@@ -195,15 +211,15 @@ export function formatExploreJson(report: ExploreReport): string {
     because: outcome.because,
     passed: tally.pass,
     covered: tally.covered,
+    ...measureSearchProgress(exploration),
     violated: groups(findingsByRule(tally), 'rule'),
     unmet: groups(sortByRunCount(tally.unmet), 'where'),
-    undecided: groups(sortByRunCount(tally.undecided), 'reason'),
+    undecided: groups(listUndecided(tally), 'reason'),
     broken: groups(sortByRunCount(tally.broken), 'reason'),
     remarks: commonWarnings(exploration).map(([warning, finding]) => ({ remark: warning, ...finding })),
     shrunk: shrunk.map((file) => shrunkFileToJson(file, flags, program)),
     ...(notShrunk !== undefined && { notShrunk }),
   };
-  return `${stringifySafely(document, 2)}\n`;
 }
 
 /** Returns the warnings that occurred on more than half of the seeds. */
@@ -232,22 +248,41 @@ function findingsByRule(tally: SeedTally): [string, SeedFinding][] {
   return listViolatedRules(tally).map((rule) => [rule, tally.rules[rule]!]);
 }
 
+/** Returns the reasons of undecided runs. Those of starved runs matter only if they keep a search from passing. */
+export function listUndecided(tally: SeedTally): [string, SeedFinding][] {
+  const isOnlyCause = hasTooFewVerdicts(tally) && Object.keys({ ...tally.rules, ...tally.unmet }).length === 0;
+  return [...sortByRunCount(tally.undecided), ...(isOnlyCause ? sortByRunCount(tally.starved) : [])];
+}
+
+/** Returns every finding for which a report gives a command. */
+export function listReportedFindings(tally: SeedTally): SeedFinding[] {
+  const { rules, unmet, broken } = tally;
+  return [...[rules, unmet, broken].flatMap(Object.values), ...listUndecided(tally).map(([, finding]) => finding)];
+}
+
 export function sortByRunCount(findings: Readonly<Record<string, SeedFinding>>): [string, SeedFinding][] {
   return Object.entries(findings).sort(([, a], [, b]) => b.runs - a.runs || a.seeds[0]! - b.seeds[0]!);
 }
 
 export function rerunSeedCommand(report: ExploreReport, seed: number): string {
-  return formatScenarioCommand(report, 'run', [...hostChoiceFlags(report.hostChoice), '--seed', String(seed)]);
+  const { scenario, scenarioFiles, hostChoice, flags, program } = report;
+  const file = scenario.generator === undefined ? scenario.file : scenarioFiles.get(seed);
+  // The generated scenario could not be saved.
+  if (file === undefined) return rerunRangeCommand(report, { first: seed, count: 1 });
+  const args = [...hostChoiceFlags(hostChoice), '--seed', String(seed), ...formatOptions(flags)];
+  return formatCommandLine(program, ['run', asPathArgument(file), ...args]);
 }
 
 export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedRange): string {
-  const { hostChoice } = report;
+  const { scenario, hostChoice, flags, program } = report;
   const host = hostChoice.kind === 'sim' ? [] : ['--nats', hostChoiceFlags(hostChoice)[1] ?? 'embedded'];
-  return formatScenarioCommand(report, 'explore', [...host, '--first-seed', String(first), '--seeds', String(count)]);
-}
-
-function formatScenarioCommand({ scenario, flags, program }: ExploreReport, command: string, args: string[]): string {
-  return formatCommandLine(program, [command, asPathArgument(scenario.file), ...args, ...formatOptions(flags)]);
+  const seeds = ['--first-seed', String(first), '--seeds', String(count)];
+  const search =
+    scenario.generator === undefined
+      ? formatOptions(flags, ['failFast'])
+      : [...formatOptions(flags, ['generate', ...SETUP_OPTIONS]), ...(flags.failFast === false ? ['--no-fail-fast'] : [])];
+  const args = [...host, ...seeds, ...search, ...formatOptions(flags)];
+  return formatCommandLine(program, ['explore', asPathArgument(scenario.file), ...args]);
 }
 
 function formatRate(runs: number, seconds: number): string {

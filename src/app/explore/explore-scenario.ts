@@ -1,22 +1,28 @@
 import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
+import { dirname, join } from 'node:path';
+import { scenarioOfSeed } from '../../explore/scenario-source.js';
+import { withoutHungSeed } from '../../explore/try-seeds.js';
+import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
+import { writeOutputFile } from '../reports/output-paths.js';
+import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { listViolatedRules } from '../../explore/tally.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { ownCheckersOf } from '../../run/open-system.js';
-import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { type AppContext, withMinorProgress } from '../context.js';
 import { EXIT } from '../exit-code.js';
+import { asPathArgument } from '../options/command-line.js';
 import type { RunRequest } from '../options/run-request.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../run/run-one.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 import { fileSystemErrorMessage } from '../write-errors.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
-import type { ExploreReport } from './explore-report.js';
-import { type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
+import { type ExploreReport, listReportedFindings } from './explore-report.js';
+import { type PlannedSearch, type SearchResult, type SeedSearch, searchSeeds } from './search-seeds.js';
 import { selectSeeds } from './seed-selection.js';
 import { chooseRuleToShrink, type ShrinkObserver, shrinkFailure } from './shrink-failures.js';
 
@@ -45,7 +51,22 @@ export async function exploreScenario(
   context: AppContext,
   hooks: ExploreHooks = {},
 ): Promise<ExploredScenario> {
-  const planned = planExploration(given, request, context);
+  const misplaced = SETUP_OPTIONS.find((name) => request[name] !== undefined);
+  if (misplaced !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${nameOf(flagOfOption(misplaced))} applies only to generated scenarios, but ${given.file} is a scenario. Edit it, or explore a system.`,
+    );
+  return explorePlanned(planExploration(given, request, context), request, context, hooks);
+}
+
+/** Explores a scenario or a generator whose programs and host have been chosen. */
+export async function explorePlanned(
+  planned: PlannedSearch,
+  request: RunRequest,
+  context: AppContext,
+  hooks: ExploreHooks,
+): Promise<ExploredScenario> {
   const { scenario, hostChoice } = planned;
   const histories = new Map<number, string>();
   const onSaved = (report: Report, history: History | undefined): void => {
@@ -54,7 +75,7 @@ export async function exploreScenario(
   };
   const searchHere = (seeds: ExploreOptions) => searchSeeds(planned, seeds, request, context, onSaved);
   const { exploration, shard, saveRemoteHistories }: SearchResult = hooks.search
-    ? await hooks.search(planned, searchHere)
+    ? await hooks.search(planned, request, searchHere)
     : { exploration: await searchHere(selectSeeds(request, hostChoice).options) };
   // The file is written first, so that it survives a second interrupt or a CI timeout during the steps below.
   let error = await catchWriteError(async () => shard?.write());
@@ -63,24 +84,24 @@ export async function exploreScenario(
   const hasRemoteHistories = saveRemoteHistories !== undefined;
   const report: ExploreReport = {
     ...{ scenario, hostChoice, flags: request.flags, program: context.program },
-    ...{ exploration, outcome, histories, hasRemoteHistories, shrunk: [], shard },
+    ...{ exploration, outcome, histories, scenarioFiles: new Map(), hasRemoteHistories, shrunk: [], shard },
   };
   const isRepeatable =
     hostChoice.kind === 'sim' && !hasRemoteHistories && !exploration.interrupted && stop?.reason !== 'nondeterministic';
   const rules = request.shrink === true && isRepeatable ? rulesToShrink(scenario, exploration, request) : undefined;
-  if (rules?.length === 0 && exitCodeOfExploration(exploration, outcome) !== EXIT.asExpected && stop === undefined)
+  const isUnexplained = exitCodeOfExploration(exploration, outcome) !== EXIT.asExpected && (stop?.reason ?? 'failure') === 'failure';
+  if (rules?.length === 0 && isUnexplained && request.flags.shrink === true)
     report.notShrunk = whyNotShrunk(exploration);
 
   if (isRepeatable) error ??= await catchWriteError(() => saveFailingRuns(report, request, context, onSaved));
   error ??= await catchWriteError(async () => {
     for (const [seed, path] of saveRemoteHistories?.() ?? []) histories.set(seed, path);
   });
+  error ??= await catchWriteError(async () => saveRemainingScenarios(report, request.out));
   hooks.onExplored?.(report);
   error ??= await catchWriteError(async () => {
     for (const rule of exploration.interrupted ? [] : (rules ?? [])) {
-      const failures = repeatableSeeds(exploration, exploration.tally.rules[rule]).map((seed) =>
-        withSeed(scenario, seed),
-      );
+      const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) => scenarioOfSeed(scenario, seed));
       report.shrunk.push(await shrinkFailure(failures, rule, request, context, hooks));
     }
   });
@@ -91,7 +112,8 @@ export async function exploreScenario(
   return { report, code: exitCodeOfExploration(exploration, outcome), error };
 }
 
-function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
+/** Applies the request to a scenario, and chooses its host. Throws UsageError or ScenarioError. */
+export function planExploration(scenario: Scenario, request: RunRequest, context: AppContext): PlannedRun {
   const sim = request.nats === undefined;
   if (sim && scenario.host === 'nats')
     throw new UsageError(
@@ -143,28 +165,43 @@ function whyNotShrunk({ tally }: Exploration): string {
   return `no check found a violation${isUnmet ? '; unmet expectations about steps, final states and targets cannot be shrunk' : ''}`;
 }
 
-/** Returns the seeds of a finding, except one that hangs: every repetition would wait for the timeout again. */
-function repeatableSeeds({ stop }: Exploration, finding: { seeds: number[] } | undefined): number[] {
-  return (finding?.seeds ?? []).filter((seed) => seed !== stop?.seed);
-}
-
-/** Reruns the first failing seeds to save their histories and output. Marks the exploration if it is interrupted. */
+/**
+ * Reruns the first failing seeds to save their histories and output, and a generated scenario beside them. Marks the
+ * exploration if it is interrupted.
+ */
 async function saveFailingRuns(
-  { scenario, hostChoice, exploration }: ExploreReport,
+  { scenario, hostChoice, exploration, scenarioFiles }: ExploreReport,
   request: RunRequest,
   context: AppContext,
   onSaved: (report: Report, history: History | undefined) => void,
 ): Promise<void> {
   const { rules, unmet } = exploration.tally;
   const findings = [...Object.values(rules), ...Object.values(unmet)];
-  for (const seed of new Set(findings.flatMap((finding) => repeatableSeeds(exploration, finding)))) {
-    const failing = { scenario: withSeed(scenario, seed), hostChoice };
+  for (const seed of new Set(findings.flatMap(({ seeds }) => withoutHungSeed(seeds, exploration.stop)))) {
+    const failing = { scenario: scenarioOfSeed(scenario, seed), hostChoice };
     const again = rerunArguments(failing, request);
-    const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context));
+    function amendReport(report: Report): Report {
+      if (scenario.generator === undefined || report.history === undefined) return report;
+      const file = join(dirname(report.history), 'scenario.yaml');
+      writeOutputFile('--out', file, formatScenarioFor(failing.scenario, dirname(file)));
+      scenarioFiles.set(seed, file);
+      return { ...report, file, again: rerunArguments(failing, request, [asPathArgument(file)]) };
+    }
+    const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context), { amendReport });
     exploration.interrupted = interrupted;
     if (interrupted) return;
     onSaved(report, result.log);
   }
+}
+
+/** The report gives a command for each listed seed, so a generated scenario needs a file even if it has no history. */
+function saveRemainingScenarios({ scenario, exploration, scenarioFiles }: ExploreReport, out: string): void {
+  if (scenario.generator === undefined) return;
+  const { tally, stop } = exploration;
+  const listed = listReportedFindings(tally).flatMap(({ seeds }) => seeds);
+  for (const seed of stop === undefined ? listed : [...listed, stop.seed])
+    if (!scenarioFiles.has(seed))
+      scenarioFiles.set(seed, saveScenarioDocument(scenarioOfSeed(scenario, seed), out, `seed-${seed}`));
 }
 
 /** Returns a file system error instead of throwing it. */

@@ -1,5 +1,6 @@
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { explore } from '../../explore/explore.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import type { ExplorationShard } from '../../explore/seed-range.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
@@ -9,6 +10,11 @@ import type { RunRequest } from '../options/run-request.js';
 import type { PlannedRun } from '../run/plan-runs.js';
 import { exploreOnBrokers } from './explore-on-brokers.js';
 import { formatExploreProgress } from './explore-report.js';
+
+/** A source of scenarios and the host chosen for them. */
+export interface PlannedSearch extends PlannedRun {
+  scenario: ScenarioSource;
+}
 
 export interface SearchResult {
   exploration: Exploration;
@@ -20,13 +26,14 @@ export interface SearchResult {
 
 /** Obtains the results of an exploration in another way than by running all seeds here, which `searchHere` does. */
 export type SeedSearch = (
-  planned: PlannedRun,
+  planned: PlannedSearch,
+  request: RunRequest,
   searchHere: (seeds: ExploreOptions) => Promise<Exploration>,
 ) => Promise<SearchResult>;
 
 /** Runs seeds on this machine. `onSaved` receives the failing runs on a broker, which a seed would not reproduce. */
 export function searchSeeds(
-  planned: PlannedRun,
+  planned: PlannedSearch,
   seeds: ExploreOptions,
   request: RunRequest,
   context: AppContext,
@@ -36,7 +43,7 @@ export function searchSeeds(
     const options = {
       ...seeds,
       signal,
-      onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(soFar)),
+      onProgress: (soFar: Exploration) => showProgress(formatExploreProgress(planned.scenario, soFar)),
     };
     return planned.hostChoice.kind === 'sim'
       ? explore(planned.scenario, options)

@@ -37,11 +37,11 @@ export function selectSeeds(request: RunRequest, host: HostChoice, shard?: Explo
       (nameOf) =>
         `${nameOf('--seeds')} must be at most ${MAX_PLANNED_RUNS * shards} with ${nameOf('--nats')}, but got ${whole.count}.`,
     );
-  const { jobs, for: durationMs } = request;
+  const { jobs, for: durationMs, failFast } = request;
   const requirements = requirementsOf(request);
   return {
     whole,
-    options: { firstSeed: first, seeds: count, durationMs, requirements, ...(jobs !== undefined && { jobs }) },
+    options: { firstSeed: first, seeds: count, durationMs, requirements, failFast, ...(jobs !== undefined && { jobs }) },
   };
 }
 

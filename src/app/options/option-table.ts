@@ -120,6 +120,11 @@ export const RUN_OPTIONS = {
     help: 'start seeds until this time has passed, such as 10m or 2h; --seeds is then an upper limit',
     value: VALUES.timeLimit,
   },
+  generate: {
+    flag: '--generate',
+    help: 'take the argument as a system, even if it also names a scenario, as echo does',
+    value: VALUES.switch,
+  },
   shrink: {
     flag: '--shrink',
     help: 'shrink the first failure, and write a minimal scenario that fails in the same way',
@@ -280,6 +285,8 @@ export const OPTION_NAMES = Object.keys(RUN_OPTIONS) as OptionName[];
 export const PROGRAM_OPTIONS = optionsAffecting('programs');
 export const VERDICT_OPTIONS = optionsAffecting('verdict');
 export const BENCHMARK_OPTIONS = optionsAffecting('benchmark');
+/** The options that restrict the clusters of generated scenarios. */
+export const SETUP_OPTIONS = ['nodes', 'config', 'mutant'] as const;
 /** The options for nodes that the user starts with `touchstone join`. */
 export const EXTERNAL_OPTIONS = ['external', 'listen', 'joinTimeout'] as const;
 

@@ -1,14 +1,15 @@
 import { Option } from 'commander';
 import { type ExploreReport, formatExploreJson, formatExploreReport } from '../../app/explore/explore-report.js';
-import { exploreScenario } from '../../app/explore/explore-scenario.js';
+import { exploreSystem } from '../../app/explore/explore-system.js';
+import { openExploredScenario } from '../../app/explore/explore-target.js';
+import { SYSTEMS } from '../../catalog/registry.js';
+import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
-import { resolveScenarioFiles } from '../../app/scenario-files.js';
 import { UsageError } from '../../app/usage-error.js';
 import { createDistributedSearch } from '../../distributed/executors/distribute-search.js';
-import { openScenario } from '../../run/open-scenario.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
@@ -22,6 +23,7 @@ interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html'> 
   shard?: string;
   merge?: string[];
   jobs?: string;
+  generate?: boolean;
   /** True if the flag was given without a broker. */
   nats?: string | true;
 }
@@ -30,10 +32,14 @@ interface ExploreFlags extends WorkersFlags, Pick<ReportFlags, 'json' | 'html'> 
 export const addExploreCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('explore')
-    .description('simulate a scenario with many seeds in parallel, and group the failures by rule')
-    .argument('<scenario>', 'a scenario file, or the name of a bundled scenario');
+    .description('search for bugs with a generated scenario for each seed, or simulate one scenario with many seeds')
+    .argument('<system-or-scenario>', 'a system or system file, for which scenarios are generated, or a scenario file or bundled scenario');
   addOptions(command, [
     ...PROGRAM_OPTIONS,
+    declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
+    declareOption('config', "with a system: fix a key of its configuration, such as items=1000 (repeatable)"),
+    declareOption('mutant', 'with a system: run this mutant instead of the reference implementation'),
+    'generate',
     declareOption(
       'seeds',
       `the number of seeds to run (default: ${DEFAULT_EXPLORE_SEEDS.sim}, or ${DEFAULT_EXPLORE_SEEDS.nats} with --nats)`,
@@ -49,12 +55,15 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
       'report the combined result of these shard files, or of those in these directories',
     ),
     'jobs',
-    'shrink',
+    declareOption('failFast', 'stop at the lowest seed that fails (the default for a system)'),
+    declareOption('failFast', 'run all seeds, and group the failures by rule (the default for a scenario)', '--no-fail-fast'),
+    declareOption('shrink', 'write a minimal scenario that fails like the first failure (the default for a system)'),
+    declareOption('shrink', 'do not shrink (the default for a scenario)', '--no-shrink'),
     'rules',
     'shrinkTimeout',
     declareOption(
       'nats',
-      'run in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
+      'run a scenario in real time, for nodes that cannot be simulated: embedded (the default), server or a URL',
       '--nats [broker]',
     ),
     declareOption('out', 'the directory for failing histories, shrunk scenarios and shard files'),
@@ -68,6 +77,10 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
 
 const HELP = `
 Examples:
+  touchstone explore bank --node "python3 my_bank.py" --transport stdio
+  touchstone explore lin-kv --node ./my_node --for 10m --nodes 5
+  touchstone explore ./lock.yaml --seeds 200 --no-fail-fast
+  touchstone explore mutex-ledger --mutant stale-replies
   touchstone explore mutex-ledger/reference-contention --node "python3 my_node.py" --shrink
   touchstone explore my-scenario.yaml --seeds 100000 --first-seed 1 --jobs 8
   touchstone explore scenarios/mutex-ledger/mutant-stale-replies.yaml --seeds 100 --shrink --html seeds.html
@@ -78,6 +91,10 @@ Examples:
   touchstone explore my-scenario.yaml --merge shards --shrink
   touchstone explore my-scenario.yaml --seeds 1000000 --workers nats://10.0.0.5:4222
 
+For a system, a pilot run measures the nodes, and each seed then draws a cluster, a workload and faults. The search stops at
+the first failure, saves its scenario and shrinks it. A run that the faults starve is counted and not held against the nodes,
+but at least half of the runs must pass.
+
 A scenario that expects pass must pass on every seed. A scenario that expects {fail: [...]} must violate each listed rule
 on at least one seed, because a bug may need an unlucky schedule, and must never violate another rule. The history and the
 nodes' output are saved for the first seeds that violate each rule.
@@ -86,7 +103,7 @@ Some seeds are repeated to confirm that the nodes are deterministic. The explora
 code 1), cannot be simulated (2) or hangs (4).
 
 With --shard, --seeds is the total of all shards. A shard exits with 0 even if an expected violation did not occur in it,
-so always merge. Give the merge the same scenario, programs, --nats, --black-box and --min-ok as the shards. Its result
+so always merge. Give the merge the same system or scenario, programs, --nats, --black-box and --min-ok as the shards. Its result
 is undecided if a shard is missing or was interrupted, unless another one found a failure.
 
 With --workers, start "touchstone worker" on each machine, with the same --node. If this command is killed or interrupted,
@@ -97,10 +114,9 @@ Exit codes: 0 as expected, 1 not as expected, 2 bad usage or scenario, 3 undecid
 `;
 
 async function exploreFile(file: string, flags: ExploreFlags, console: CliConsole): Promise<number> {
-  const [path, ...more] = resolveScenarioFiles([file]);
-  if (more.length > 0)
-    throw new UsageError(`explore runs one scenario, but ${file} matches ${more.length + 1}. Name one of them.`);
-  const scenario = openScenario(path!);
+  const scenario = flags.generate === true ? undefined : openExploredScenario(file);
+  if (scenario !== undefined && Object.hasOwn(SYSTEMS, file))
+    console.err(`Note: ${file} names one scenario. To generate scenarios for the system ${file}, add --generate.\n`);
   validateWorkersFlag(flags);
   const workers = parseWorkersFlags(flags, console);
   const request = await parseRunRequest({ ...flags, nats: flags.nats === true ? 'embedded' : flags.nats });
@@ -109,19 +125,20 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
     htmlWriter.write({ isOverview: true, arrange: (saved) => buildExploreOverview(report, saved) });
-  const { report, code, error } = await exploreScenario(scenario, request, context, {
-    search: createDistributedSearch({ shard: flags.shard, merge: flags.merge, workers }, request, context),
+  const hooks: ExploreHooks = {
+    search: createDistributedSearch({ shard: flags.shard, merge: flags.merge, workers }, context),
     onSaved: htmlWriter.add,
     onExplored(report) {
       const { stop, tally } = report.exploration;
       // If not even the first seed could be simulated, the error says all that there is to say.
       if (stop?.reason !== 'not-simulable' || tally.runs > 0) print(formatExploreReport(report, layout));
-      if (report.outcome.kind === 'as expected' && hasUndisturbedWorkload(scenario)) console.err(UNDISTURBED_NOTE);
+      if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario)) console.err(UNDISTURBED_NOTE);
       // The page is written before shrinking, which the user may interrupt, and again after it.
       writeHtml(report);
     },
     ...createShrinkPrinter(request, print, console.program),
-  });
+  };
+  const { report, code, error } = await (scenario === undefined ? exploreSystem(file, request, context, hooks) : exploreScenario(scenario, request, context, hooks));
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
   if (error !== undefined) throw error;

@@ -4,10 +4,12 @@ import {
   formatExploreTitle,
   formatExploreWarnings,
   formatSeedsNotRun,
+  listUndecided,
   rerunRangeCommand,
   rerunSeedCommand,
   sortByRunCount,
 } from '../../app/explore/explore-report.js';
+import { formatSearchProgress } from '../../app/explore/search-progress.js';
 import { formatShrunkFile } from '../../app/explore/shrink-report.js';
 import type { ExplorationOutcome } from '../../explore/outcome.js';
 import { listViolatedRules, type SeedFinding } from '../../explore/tally.js';
@@ -67,7 +69,7 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
   const groups = [
     ...listViolatedRules(tally).map((rule) => toGroup('fail', rule, tally.rules[rule]!)),
     ...sortByRunCount(tally.unmet).map(([where, finding]) => toGroup('missed', `at ${where}`, finding)),
-    ...sortByRunCount(tally.undecided).map(([reason, finding]) => toGroup('unknown', reason, finding)),
+    ...listUndecided(tally).map(([reason, finding]) => toGroup('unknown', reason, finding)),
     ...sortByRunCount(tally.broken)
       .filter(([, finding]) => !listedAsDeaths.has(finding))
       .map(([, finding]) => toGroup('broken', undefined, finding)),
@@ -83,6 +85,7 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
         : [`${pluralize(startDeathRuns, 'run')} could not start, because a node exited before replying to init.`]),
       formatExploreTitle(report),
       `Covered ${formatExploreCoverage(exploration)}`,
+      ...formatSearchProgress(exploration, scenario.generator !== undefined).map(([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`),
       ...formatSeedsNotRun(exploration).map((text) => `Not run: ${text}`),
       ...(durationMs === undefined ? [] : ran).map((range) => `Rerun: ${rerunRangeCommand(report, range)}`),
       ...formatExploreWarnings(exploration).map((warning) => `Note: ${warning}`),

@@ -27,11 +27,10 @@ export interface Distribution {
 /** Returns the search of an exploration that may be a shard, run on workers, or merge shards. It throws UsageError. */
 export function createDistributedSearch(
   distribution: Distribution,
-  request: RunRequest,
   context: AppContext,
 ): SeedSearch {
   const { merge, workers } = distribution;
-  return async ({ scenario, hostChoice }, searchHere) => {
+  return async ({ scenario, hostChoice }, request, searchHere) => {
     const describeRuns = () => ({ job: describeJob(scenario, request), host: hostChoice.kind });
     if (merge !== undefined || workers !== undefined)
       for (const warning of describeUncomparedPrograms(userCommandsOf(scenario))) context.onNotice(warning);

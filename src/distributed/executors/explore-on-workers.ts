@@ -8,8 +8,7 @@ import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { listNewFailingSeeds } from '../../explore/tally.js';
 import { tryFirstSeed } from '../../explore/try-seeds.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
-import { withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { jobDigest } from '../job/compare-jobs.js';
 import { describeJob, whyNotDistributable } from '../job/describe-job.js';
 import { watchJobFiles } from '../job/file-changes.js';
@@ -35,11 +34,11 @@ export interface WorkerExploreOptions extends ExploreOptions {
 
 /** Runs `explore --workers`. */
 export async function exploreOnWorkers(
-  scenario: Scenario,
+  scenario: ScenarioSource,
   options: WorkerExploreOptions,
   context: AppContext,
 ): Promise<SearchResult> {
-  const { firstSeed, seeds, durationMs, requirements, signal, isFirstSeedRandom } = options;
+  const { firstSeed, seeds, durationMs, requirements, failFast, signal, isFirstSeedRandom } = options;
   const obstacle = whyNotDistributable(scenario);
   if (obstacle !== undefined) throw new UsageError(`${scenario.file} cannot run on workers: ${obstacle}`);
   const notify = context.onNotice;
@@ -47,7 +46,7 @@ export async function exploreOnWorkers(
   const description = describeJob(scenario, requirements);
   const startedAt = performance.now();
   // As without workers, the first seed runs here. It shows whether the nodes can be explored, and how long a seed takes.
-  const probe = tryFirstSeed(withSeed(scenario, firstSeed), requirements);
+  const probe = tryFirstSeed(scenario, firstSeed, options);
   // Only a user's program depends on the machine. If the first seed stops the exploration, workers get no ranges.
   const needsTrial = hasUserPrograms(scenario) && probe.stop === undefined;
   const request = {
@@ -57,7 +56,7 @@ export async function exploreOnWorkers(
       ...planRanges(options, hasUserPrograms(scenario) ? 'userProgram' : 'builtIn', probe.tally.covered.events),
       ...(needsTrial && { firstSeedDigest: digestSeedResult(probe) }),
     },
-    identity: { job: jobDigest(description), firstSeed: isFirstSeedRandom ? null : firstSeed, seeds, durationMs },
+    identity: { job: jobDigest(description), firstSeed: isFirstSeedRandom ? null : firstSeed, seeds, durationMs, failFast: failFast || undefined },
   };
   /** Only a worker's first failure is described, because a missing package fails every range. */
   const reasons = new Map<string, string>();
@@ -79,7 +78,7 @@ export async function exploreOnWorkers(
     if (plan?.seeds !== seeds || (!isFirstSeedRandom && plan.firstSeed !== firstSeed))
       throw new QueueError('unavailable', 'the job on the server does not match this command. Run the command again.');
     // A resumed job keeps its own first seed, and the digest from the coordinator that started it.
-    const first = plan.firstSeed === firstSeed ? probe : tryFirstSeed(withSeed(scenario, plan.firstSeed), requirements);
+    const first = plan.firstSeed === firstSeed ? probe : tryFirstSeed(scenario, plan.firstSeed, options);
     if (plan.firstSeedDigest !== undefined && plan.firstSeedDigest !== digestSeedResult(first))
       notify(
         `Warning: seed ${plan.firstSeed} runs differently here than when the job started, and workers must reproduce the earlier run. To start again, interrupt this command and run "touchstone worker URL --remove-abandoned".`,
@@ -90,7 +89,7 @@ export async function exploreOnWorkers(
       startedAt,
       onUnrepeated: (failure, worker) => explainUnrepeated(job, failure, worker),
       onProgress: (soFar, queue) =>
-        options.showProgress(`${formatWorkerCount(queue)}, ${formatExploreProgress(soFar)}`),
+        options.showProgress(`${formatWorkerCount(queue)}, ${formatExploreProgress(scenario, soFar)}`),
     });
     const changedFile = findChangedFile();
     if (changedFile === undefined) return { exploration };

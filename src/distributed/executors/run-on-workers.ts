@@ -39,7 +39,7 @@ function createMachineCheck(selected: readonly PlannedRun[]): MachineCheck {
   return ({ report, worker }, stop, planned) => {
     if (worker === undefined || stop.reason === 'hang') return undefined;
     const file = findChangedFile();
-    if (file === undefined && tryFirstSeed(planned).stop?.reason === stop.reason) return undefined;
+    if (file === undefined && tryFirstSeed(planned, planned.seed).stop?.reason === stop.reason) return undefined;
     if (file !== undefined) return { why: describeChangedFile(file), advice: 'Run the command again.' };
     const { seed } = report;
     const why = report.asExpected

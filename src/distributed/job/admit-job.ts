@@ -3,6 +3,7 @@ import { ensureNodeCommandRunnable } from '../../app/run/node-programs.js';
 import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { SYSTEMS } from '../../catalog/registry.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -25,7 +26,7 @@ export interface WorkerPrograms {
 }
 
 /** A scenario that is safe to simulate, or the reason for refusing the job and what to do about it. */
-export type JobAdmission = { scenario: Scenario; requirements: Requirements } | { refusal: string };
+export type JobAdmission = { scenario: ScenarioSource; requirements: Requirements } | { refusal: string };
 
 class JobRefusal extends Error {}
 
@@ -61,7 +62,8 @@ export function admitJobs(published: readonly unknown[], programs: WorkerProgram
 function decide(published: unknown, programs: OwnPrograms): JobAdmission {
   try {
     const job = readDescription(published);
-    return { scenario: assembleScenario(job, programs), requirements: job.requirements };
+    const { generator, requirements } = job;
+    return { scenario: { ...assembleScenario(job, programs), ...(generator && { generator }) }, requirements };
   } catch (error) {
     const { message } = error as Error;
     // Parsing runs the system's own functions on the job's data, and the worker's files may be gone. Neither may end it.

@@ -18,13 +18,14 @@ export function jobDigest({
   build,
   system,
   scenario,
+  generator,
   programs,
   client,
   requirements,
 }: JobDescription): string {
   const code = programs.map(({ words, files, nodes, transport = 'nats' }) => [words, files, nodes, transport]);
   const required = VERDICT_OPTIONS.map((name) => requirementsOf(requirements)[name]);
-  return sha256Of(JSON.stringify([version, build, system, scenario.digest, code, client, required]));
+  return sha256Of(JSON.stringify([version, build, system, scenario.digest, code, client, required, generator]));
 }
 
 /** Names the first difference that could change a result, in a sentence without a full stop. Paths do not count. */
@@ -36,6 +37,10 @@ export function findJobDifference(a: JobDescription, b: JobDescription, sides: S
     findNodeDifference(a.programs, b.programs, sides) ??
     findProgramDifference('client', a.client, b.client, sides);
   if (code !== undefined) return code;
+  if (!isDeepStrictEqual(a.generator?.setups, b.generator?.setups))
+    return `${first} and ${second} do not generate scenarios for the same clusters`;
+  if (!isDeepStrictEqual(a.generator?.profile, b.generator?.profile))
+    return `the nodes behaved differently in the pilot runs of ${first} and ${second}`;
   if (a.scenario.digest !== b.scenario.digest)
     return `the scenario of ${first} (${a.scenario.file}) differs from that of ${second} (${b.scenario.file})`;
   const option = VERDICT_OPTIONS.find(

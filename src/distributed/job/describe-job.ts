@@ -1,4 +1,5 @@
 import { type Requirements, requirementsOf } from '../../app/options/run-request.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { findUnsupportedFault } from '../../run/unsupported-faults.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { VERSION } from '../../support/package-root.js';
@@ -7,8 +8,8 @@ import type { JobDescription } from './job-description.js';
 import { digestScenario, findRefusedKey, locatedPartsOf } from './scenario-data.js';
 
 /** Describes a scenario and the code that runs it, as plain JSON. Reads the files of its programs and its system. */
-export function describeJob(scenario: Scenario, options: Requirements = {}): JobDescription {
-  const { definition, client } = scenario;
+export function describeJob(scenario: ScenarioSource, options: Requirements = {}): JobDescription {
+  const { definition, client, generator } = scenario;
   return {
     version: VERSION,
     build: ownBuildDigest(),
@@ -22,6 +23,7 @@ export function describeJob(scenario: Scenario, options: Requirements = {}): Job
       locations: locatedPartsOf(scenario).map(({ where }) => where),
       digest: digestScenario(scenario),
     },
+    ...(generator && { generator }),
     programs: describePrograms(scenario),
     ...(client && { client: digestProgram(client.command) }),
     requirements: requirementsOf(options),

@@ -1,5 +1,7 @@
 import { RUN_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import type { Requirements } from '../../app/options/run-request.js';
+import type { GeneratorInputs } from '../../explore/scenario-source.js';
+import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { TRANSPORTS, type Transport } from '../../node-api/transport.js';
 import { closedRecord } from '../../support/closed-record.js';
 import { isCertainlyValid } from '../../support/schema-fast-path.js';
@@ -24,6 +26,8 @@ export interface JobDescription {
     /** The digest of the resolved scenario, without its seed and its commands. */
     digest: string;
   };
+  /** Present if each seed generates a scenario. `scenario` is then the pilot. */
+  generator?: GeneratorInputs;
   /** The user's programs that nodes run. */
   programs: (ProgramDigest & { nodes: string[]; transport?: Transport })[];
   client?: ProgramDigest;
@@ -44,6 +48,22 @@ const TEXT = { type: 'string' };
 const TEXTS = { type: 'array', items: TEXT };
 const FILES = { type: 'object', additionalProperties: TEXT };
 
+const AMOUNT = { type: 'number', minimum: 0, maximum: 1e9 };
+
+/** What the generator makes of this data is parsed like any scenario, so only the sizes of its loops need checking here. */
+const GENERATOR = closedRecord({
+  setups: {
+    type: 'array',
+    minItems: 1,
+    items: { type: 'object', required: ['nodes'], properties: { nodes: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES } } },
+  },
+  profile: {
+    type: 'object',
+    required: ['scaleMs', 'startupMs'],
+    properties: { scaleMs: { ...AMOUNT, minimum: 1 }, startupMs: AMOUNT },
+  },
+});
+
 const DESCRIPTION_SCHEMA = closedRecord(
   {
     version: TEXT,
@@ -59,7 +79,7 @@ const DESCRIPTION_SCHEMA = closedRecord(
       Object.fromEntries(VERDICT_OPTIONS.map((name) => [name, RUN_OPTIONS[name].value.schema])),
     ),
   },
-  { client: closedRecord({ words: TEXTS, files: FILES }) },
+  { client: closedRecord({ words: TEXTS, files: FILES }), generator: GENERATOR },
 );
 
 /** Returns a value from a queue or a file as a description, or undefined if it lacks a field or has an unknown one. */

@@ -21,7 +21,7 @@ export function admitSeedRanges(
   const scenario = toPortableScenario(admission.scenario);
   // The lowest failing seeds of the whole job are among the lowest of each worker, so a worker needs only its own results.
   const earlier = createSeedTally();
-  const { firstSeed, firstSeedDigest } = plan;
+  const { firstSeed, failFast, firstSeedDigest } = plan;
   return {
     entry: 'src/explore/worker.ts',
     title: admission.scenario.name,
@@ -31,10 +31,10 @@ export function admitSeedRanges(
       firstSeedDigest === undefined
         ? undefined
         : {
-            task: { scenario, first: firstSeed, count: 1, earlier, requirements },
+            task: { scenario, first: firstSeed, count: 1, earlier, requirements, failFast },
             findRefusal: (result) => findFirstSeedDifference(result, firstSeedDigest),
           },
-    createTask: (index) => ({ scenario, ...rangeAt(plan, index), earlier, requirements, keepHistories: true }),
+    createTask: (index) => ({ scenario, ...rangeAt(plan, index), earlier, requirements, failFast, keepHistories: true }),
     toOutput({ histories, ...batch }) {
       mergeTally(earlier, batch.tally);
       limitFindings(earlier);

@@ -2,7 +2,7 @@ import { createExplorationCollector, INTERRUPTED_REASON } from '../../explore/co
 import { type Exploration, type ExploreOptions, toSeedBatch } from '../../explore/exploration.js';
 import type { SeedBatchResult } from '../../explore/try-seeds.js';
 import { validateSeedBatch } from '../../explore/validate-batch.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import type { QueueProgress } from '../queue/coordinator.js';
 import type { QueuedJob } from '../queue/queued-job.js';
 import { findUnrepeatedFailure, type UnrepeatedFailure } from './confirm-failures.js';
@@ -26,7 +26,7 @@ interface SavedExploration {
 
 /** The coordinator's side of `explore --workers`: feeds the results of the workers to the collector. */
 export async function collectSeeds(
-  scenario: Scenario,
+  scenario: ScenarioSource,
   plan: RangePlan,
   job: QueuedJob,
   { durationMs, requirements, signal, probe, startedAt, onProgress, onUnrepeated }: CollectSeedsOptions,

@@ -1,9 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Requirements } from '../../app/options/run-request.js';
 import { listNewFailingSeeds, type SeedTally } from '../../explore/tally.js';
-import { type SeedBatchResult, trySeeds } from '../../explore/try-seeds.js';
-import { withSeed } from '../../scenario/overrides.js';
-import type { Scenario } from '../../scenario/scenario.js';
+import { type SeedBatchResult, trySeeds, withoutHungSeed } from '../../explore/try-seeds.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 
 /** A failure that a worker reported, and that the same seed does not cause on this machine. */
 export interface UnrepeatedFailure {
@@ -19,14 +18,13 @@ const MAX_CONFIRMED_REASONS = 10;
  * in the same way. `earlier` holds the results that have been counted.
  */
 export async function findUnrepeatedFailure(
-  scenario: Scenario,
+  scenario: ScenarioSource,
   { tally, stop }: SeedBatchResult,
   earlier: SeedTally,
   requirements: Requirements | undefined,
 ): Promise<UnrepeatedFailure | undefined> {
-  const repeat = (seed: number) => trySeeds(() => withSeed(scenario, seed), seed, 1, earlier, requirements);
-  // A seed that hangs would wait for its timeout again.
-  for (const seed of listNewFailingSeeds(tally, earlier).filter((seed) => seed !== stop?.seed)) {
+  const repeat = (seed: number) => trySeeds(() => scenarioOfSeed(scenario, seed), seed, 1, earlier, requirements);
+  for (const seed of withoutHungSeed(listNewFailingSeeds(tally, earlier), stop)) {
     const repeated = repeat(seed).tally;
     for (const group of ['rules', 'unmet'] as const)
       for (const [key, { seeds, summary }] of Object.entries(tally[group]))
@@ -36,8 +34,8 @@ export async function findUnrepeatedFailure(
     await setImmediate();
   }
   const broken = findNewBrokenRun(tally, earlier);
-  if (broken !== undefined && broken.seed !== stop?.seed && Object.keys(repeat(broken.seed).tally.broken).length === 0)
-    return broken;
+  for (const seed of withoutHungSeed(broken === undefined ? [] : [broken.seed], stop))
+    if (Object.keys(repeat(seed).tally.broken).length === 0) return broken;
   if (stop?.reason !== 'not-simulable' || repeat(stop.seed).stop?.reason === 'not-simulable') return undefined;
   return { seed: stop.seed, cause: stop.message };
 }

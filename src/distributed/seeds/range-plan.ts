@@ -1,3 +1,4 @@
+import type { ExploreOptions } from '../../explore/exploration.js';
 import type { SeedRange } from '../../explore/seed-range.js';
 
 /** How the seeds of an exploration are divided into tasks. The coordinator runs `firstSeed` itself. */
@@ -5,6 +6,8 @@ export interface RangePlan {
   firstSeed: number;
   seeds: number;
   rangeSize: number;
+  /** Whether a range ends at its first failure. */
+  failFast?: boolean;
   /** The digest of the coordinator's result of `firstSeed`. If it is set, a worker must reproduce it. */
   firstSeedDigest?: string;
 }
@@ -22,7 +25,7 @@ const MIN_RANGES = 50;
 
 /** `eventsPerSeed` is the length of the first seed's history. */
 export function planRanges(
-  { firstSeed, seeds }: Omit<RangePlan, 'rangeSize'>,
+  { firstSeed, seeds, failFast }: Pick<ExploreOptions, 'firstSeed' | 'seeds' | 'failFast'>,
   nodes: keyof typeof EVENTS_PER_RANGE,
   eventsPerSeed: number,
 ): RangePlan {
@@ -31,18 +34,19 @@ export function planRanges(
     firstSeed,
     seeds,
     rangeSize: Math.max(1, Math.min(MAX_RANGE_SIZE, affordable, Math.ceil(seeds / MIN_RANGES))),
+    ...(failFast === true && { failFast }),
   };
 }
 
 /** Returns undefined unless a value from the queue is a valid plan. */
 export function parseRangePlan(value: unknown): RangePlan | undefined {
-  const { firstSeed, seeds, rangeSize, firstSeedDigest } = (value ?? {}) as RangePlan;
+  const { firstSeed, seeds, rangeSize, failFast, firstSeedDigest } = (value ?? {}) as RangePlan;
   if (![firstSeed, seeds, rangeSize].every(Number.isSafeInteger)) return undefined;
   if (firstSeedDigest !== undefined && typeof firstSeedDigest !== 'string') return undefined;
   const areSeedsValid = firstSeed >= 0 && seeds >= 1 && seeds - 1 <= Number.MAX_SAFE_INTEGER - firstSeed;
   const isSizeValid = rangeSize >= 1 && rangeSize <= MAX_RANGE_SIZE;
   if (!areSeedsValid || !isSizeValid) return undefined;
-  return { firstSeed, seeds, rangeSize, ...(firstSeedDigest !== undefined && { firstSeedDigest }) };
+  return { firstSeed, seeds, rangeSize, ...(failFast === true && { failFast }), ...(firstSeedDigest !== undefined && { firstSeedDigest }) };
 }
 
 export function countRanges({ seeds, rangeSize }: RangePlan): number {

@@ -1,0 +1,149 @@
+import { measureProfile } from '../../explore/generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from '../../explore/generate/setups.js';
+import { usesStdio } from '../../node-api/transport.js';
+import type { HostChoice } from '../run/host-choice.js';
+import { type SearchStop, trySeeds } from '../../explore/try-seeds.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import { ScenarioError } from '../../scenario/scenario-error.js';
+import type { SearchSetup, System } from '../../system-api/system.js';
+import type { AppContext } from '../context.js';
+import { EXIT } from '../exit-code.js';
+import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';
+import type { RunRequest } from '../options/run-request.js';
+import { saveScenarioDocument } from '../scenario-files.js';
+import { resolveSystemArgument } from '../system-argument.js';
+import { UsageError, unknownValueError } from '../usage-error.js';
+import { type ExploredScenario, type ExploreHooks, explorePlanned, planExploration } from './explore-scenario.js';
+
+/**
+ * Explores a system with one generated scenario per seed. By default it stops at the first failure and shrinks it. Throws
+ * UsageError or ScenarioError before any seed runs.
+ */
+export async function exploreSystem(
+  nameOrPath: string,
+  given: RunRequest,
+  context: AppContext,
+  hooks: ExploreHooks = {},
+): Promise<ExploredScenario> {
+  const system = resolveSystemArgument(nameOrPath);
+  ensureGenerable(system, given);
+  const setups = restrictSetups(system, given);
+  const unplanned = withMutant({ ...createPilotScenario(system, setups[0]!), file: nameOrPath }, given.mutant);
+  const defaults = { failFast: given.failFast ?? true, shrink: given.shrink ?? true };
+  const { pilot, hostChoice, request, stop } = chooseTransport(unplanned, { ...given, ...defaults }, context);
+
+  /** The pilot is an ordinary scenario, so its failure is reported, saved and shrunk like that of any other. */
+  function reportPilot(): Promise<ExploredScenario> {
+    const file = saveScenarioDocument(pilot, request.out, `${system.name}-pilot`);
+    const name = `the pilot run of ${system.name}, without faults`;
+    const seeds = { firstSeed: pilot.seed, seeds: 1, for: undefined };
+    const planned = { scenario: { ...pilot, name, file }, hostChoice };
+    return explorePlanned(planned, { ...request, ...seeds }, context, { ...hooks, search: undefined });
+  }
+
+  if (stop?.reason === 'not-simulable') throw notSimulableError(stop.message);
+  if (stop !== undefined && (defaults.failFast || stop.reason !== 'failure')) return reportPilot();
+  const source = { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
+  const explored = await explorePlanned({ scenario: source, hostChoice }, request, context, hooks);
+  const hidesFailure = stop !== undefined && (explored.code === EXIT.asExpected || explored.code === EXIT.undecided);
+  return hidesFailure && explored.error === undefined ? reportPilot() : explored;
+}
+
+/** Runs the pilot. A program that cannot start on NATS may be written for stdio, so that is tried unless the user has chosen. */
+function chooseTransport(unplanned: Scenario, request: RunRequest, context: AppContext): PilotRun {
+  const first = runPilot(unplanned, request, context);
+  const isChosen = request.node === undefined || request.transport !== undefined;
+  if (first.hasStarted || isChosen || first.pilot.nodes.some(({ run }) => usesStdio(run))) return first;
+  const transport = 'stdio';
+  const second = runPilot(unplanned, { ...request, transport, flags: { ...request.flags, transport } }, context);
+  if (!second.hasStarted) return first;
+  context.onNotice('Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.');
+  return second;
+}
+
+interface PilotRun {
+  pilot: Scenario;
+  hostChoice: HostChoice;
+  request: RunRequest;
+  /** Set if the run failed or cannot be explored. */
+  stop: SearchStop | undefined;
+  hasStarted: boolean;
+}
+
+function runPilot(unplanned: Scenario, request: RunRequest, context: AppContext): PilotRun {
+  const { scenario: pilot, hostChoice } = planExploration(unplanned, request, context);
+  const { stop, tally } = trySeeds(() => pilot, pilot.seed, 1, undefined, undefined, { failFast: true });
+  return { pilot, hostChoice, request, stop, hasStarted: tally.covered.operations > 0 };
+}
+
+const WAY_OUT = 'explore a scenario file instead, or run conform';
+
+function ensureGenerable({ name, outside }: System, { nats }: RunRequest): void {
+  if (outside !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `${name} controls a system outside Touchstone, but generated scenarios run only in the simulator. Explore one of its scenarios with ${nameOf('--nats')} instead, or run conform.`,
+    );
+  if (nats !== undefined)
+    throw new UsageError(
+      (nameOf) =>
+        `generated scenarios run only in the simulator. Remove ${nameOf('--nats')}. To test ${name} in real time, ${WAY_OUT}.`,
+    );
+}
+
+function notSimulableError(message: string): UsageError {
+  return new UsageError(
+    (nameOf) =>
+      `${message}\nGenerated scenarios run only in the simulator. To test in real time, explore a scenario with ${nameOf('--nats')}, or run conform.`,
+  );
+}
+
+/** Returns the system's setups with the size and the settings that the request fixes, except those that these make invalid. */
+function restrictSetups(system: System, request: RunRequest): readonly SearchSetup[] {
+  const all = searchSetupsOf(system);
+  const adjust = (setup: SearchSetup): SearchSetup => {
+    const { nodes, config } = applyClusterFlags(setup.nodes, setup.config ?? {}, request);
+    return { ...setup, nodes: nodes.count, ...(Object.keys(config).length > 0 && { config }) };
+  };
+  const adjusted = all.map(adjust);
+  // The setups that have the requested size are best. The last resort is for a setting that excludes one of a setup's own.
+  const choices = [
+    adjusted.filter(({ nodes }, i) => nodes === all[i]!.nodes),
+    adjusted,
+    all.map(({ config, ...setup }) => adjust(setup)),
+  ];
+  let lastError: ScenarioError | undefined;
+  for (const setups of choices) {
+    const valid = setups.filter((setup) => {
+      try {
+        return createPilotScenario(system, setup) !== undefined;
+      } catch (error) {
+        if (!(error instanceof ScenarioError)) throw error;
+        lastError = error;
+        return false;
+      }
+    });
+    if (valid.length > 0) return valid;
+  }
+  const [problem] = lastError!.problems;
+  if (request.config !== undefined) throw flagProblemError('--config', problem!);
+  if (request.nodes !== undefined) throw flagProblemError('--nodes', problem!);
+  throw new UsageError(
+    (nameOf) =>
+      `cannot generate a scenario for ${system.name}: ${problem!.message}. Set ${nameOf('--nodes')} or ${nameOf('--config')}, or ${WAY_OUT}.`,
+  );
+}
+
+function withMutant(pilot: Scenario, mutant: string | undefined): Scenario {
+  if (mutant === undefined) return pilot;
+  const { name, mutants } = pilot.definition;
+  const known = Object.keys(mutants);
+  if (known.length === 0) throw new UsageError((nameOf) => `${name} has no mutants. Remove ${nameOf('--mutant')}.`);
+  if (!known.includes(mutant)) throw unknownValueError('mutant', mutant, known);
+  const run = { mutant };
+  return {
+    ...pilot,
+    nodes: pilot.nodes.map(({ id }) => ({ id, run })),
+    source: { ...(pilot.source as object), nodes: { count: pilot.nodes.length, run } },
+  };
+}

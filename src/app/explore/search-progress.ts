@@ -1,0 +1,71 @@
+import { type BehaviourGrowth, measureBehaviourGrowth } from '../../explore/behaviours.js';
+import type { Exploration } from '../../explore/exploration.js';
+import type { SeedTally } from '../../explore/tally.js';
+import { formatThousands, pluralize } from '../../support/pluralize.js';
+
+/** How far a search has got, beyond the number of its seeds. `--json` and the library have these fields. */
+export interface SearchProgress {
+  behaviours: BehaviourGrowth;
+  /** The number of runs in which nodes reported each `reached` name. */
+  reached: Record<string, number>;
+  /** The runs in which the faults left too little to check. */
+  starved: number;
+  /** The kinds of fault that were planned, but affected nothing in any run. */
+  neverFired: string[];
+}
+
+export function measureSearchProgress({ behaviours, ran, tally }: Exploration): SearchProgress {
+  return {
+    behaviours: measureBehaviourGrowth(behaviours, ran),
+    reached: Object.fromEntries(listReached(tally)),
+    starved: tally.starvedRuns,
+    neverFired: Object.keys(tally.fired)
+      .filter((kind) => tally.fired[kind] === 0)
+      .sort(),
+  };
+}
+
+/** The rarest name comes first, because it says most about what the search has yet to cover. */
+function listReached({ reached }: SeedTally): [name: string, runs: number][] {
+  return Object.entries(reached).sort(([one, a], [other, b]) => a - b || (one < other ? -1 : 1));
+}
+
+/** Formats the parts of the progress line that a generated search adds. */
+export function formatBriefProgress(exploration: Exploration): string {
+  const { behaviours, reached, starved } = measureSearchProgress(exploration);
+  const names = Object.keys(reached).length;
+  return [
+    `${formatBehaviourCount(behaviours)} (${behaviours.growing ? 'growing' : 'level'})`,
+    ...(names > 0 ? [`${pluralize(names, 'name')} reached`] : []),
+    ...(starved > 0 ? [`${formatThousands(starved)} starved`] : []),
+  ].join(', ');
+}
+
+const MAX_LISTED_NAMES = 30;
+
+/** Returns the lines of the summary, each with a label. A scenario's faults have warnings of their own. */
+export function formatSearchProgress(exploration: Exploration, isGenerated: boolean): [label: string, text: string][] {
+  const { tally } = exploration;
+  const { behaviours, starved, neverFired } = measureSearchProgress(exploration);
+  const reached = listReached(tally);
+  const names = reached.slice(0, MAX_LISTED_NAMES).map(([name, runs]) => `${name} in ${pluralize(runs, 'run')}`);
+  if (reached.length > names.length) names.push(`and ${reached.length - names.length} more, which --json lists`);
+  const lines: [string, string][] = [];
+  if (isGenerated && tally.runs > 0) lines.push(['seen', formatGrowth(behaviours)]);
+  if (names.length > 0) lines.push(['reached', names.join(', ')]);
+  if (isGenerated && starved > 0)
+    lines.push(['starved', `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little`]);
+  if (isGenerated && neverFired.length > 0)
+    lines.push(['unfired', `these kinds of fault had no effect in any run: ${neverFired.join(', ')}`]);
+  return lines;
+}
+
+function formatGrowth(growth: BehaviourGrowth): string {
+  const { recentSeeds, recentlyNew, growing } = growth;
+  const recent = `${formatThousands(recentlyNew)} of them new in the last ${pluralize(recentSeeds, 'seed')}`;
+  return `${formatBehaviourCount(growth)}, ${recent}: ${growing ? 'still growing' : 'the number has levelled off'}`;
+}
+
+function formatBehaviourCount({ distinct, estimated }: BehaviourGrowth): string {
+  return `${estimated ? 'about ' : ''}${pluralize(distinct, 'behaviour')}`;
+}
