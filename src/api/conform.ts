@@ -7,6 +7,7 @@ import { deriveReportOutcome } from '../report/outcome.js';
 import { reportTitle } from '../report/report.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
 import { ensureSystemName, ensureTimersAdvance, performCall, summarizeSearch } from './call.js';
+import { type ExploreResult, toExploreResult } from './explore.js';
 import type { ConformOptions } from './option-types.js';
 import type { SearchSummary } from './search-result.js';
 
@@ -16,6 +17,8 @@ export interface ConformResult extends SearchSummary {
   summary: ConformanceSummary;
   /** The runs that ended, easiest scenario first. */
   runs: ConformRun[];
+  /** The short generated search that follows the scenarios in the simulator, if it ran. */
+  search?: ExploreResult;
 }
 
 /** One seed of one reference scenario. */
@@ -60,9 +63,10 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
       if (request.sim !== true) await ensureTimersAdvance();
       // A custom checker is an object of this process.
       const jobs = request.checkers.some((checker) => typeof checker !== 'string') ? 1 : request.jobs;
-      const { runs, summary, conclusion, shrunk, code } = await testConformance(system, { ...request, jobs }, context);
-      const formatResults = () => `${formatConformanceResults(runs, summary, PLAIN_LAYOUT)}\n${conclusion}\n`;
-      return { ...summarizeSearch(code, shrunk, request, formatResults), summary, runs: runs.map(toConformRun) };
+      const outcome = await testConformance(system, { ...request, jobs }, context);
+      const { runs, summary, search, conclusion, shrunk, code } = outcome;
+      const formatResults = () => `${formatConformanceResults(outcome, PLAIN_LAYOUT)}\n${conclusion}\n`;
+      return { ...summarizeSearch(code, shrunk, request, formatResults), summary, runs: runs.map(toConformRun), ...(search && 'report' in search && { search: toExploreResult(search.report, search.code, request) }) };
     },
   );
 }

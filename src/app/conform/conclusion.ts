@@ -6,17 +6,35 @@ import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { rerunCommandOf } from '../../report/report.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
+import { EXIT } from '../exit-code.js';
+import { type ExploreReport, formatExploreReport } from '../explore/explore-report.js';
+import type { ConformanceSearch } from './generated-search.js';
+import { wrapText } from '../../report/terminal/layout.js';
 import { findNewGaps } from './baseline/apply-baseline.js';
 import type { Baseline } from './baseline/parse-baseline.js';
 
-/** Formats the table of failures, if there are any, and what was and was not tested. */
+/** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
 export function formatConformanceResults(
-  runs: readonly ConformanceRun[],
-  summary: ConformanceSummary,
+  { runs, summary, search }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
   layout: TextLayout,
 ): string {
   const table = formatConformanceTable(runs, layout);
-  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}`;
+  return `${table === '' ? '' : `${table}\n`}${formatSummaryText(summary, layout)}${formatSearch(search, layout)}`;
+}
+
+function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout): string {
+  if (search === undefined) return '';
+  if ('report' in search) return `\nGenerated search:\n${formatExploreReport(search.report, layout)}`;
+  return `\n${wrapText('', 2, `No generated search ran: ${search.problem}`, layout, 0).join('\n')}\n`;
+}
+
+/** Returns the conclusion if the generated search did not pass. It runs only if no scenario failed. */
+export function formatSearchConclusion(search: { report: ExploreReport; code: number } | undefined): string | undefined {
+  if (search === undefined || search.code === EXIT.asExpected) return undefined;
+  if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
+  const { kind, because } = search.report.outcome;
+  const result = kind === 'undecided' ? 'is undecided' : 'failed';
+  return escapeTerminal(`Fix next: no scenario failed, but the generated search ${result} (${because}).`);
 }
 
 /** Returns true if the run by itself makes `conform` fail. A run that is merely undecided or a known failure does not. */

@@ -28,7 +28,9 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import { compareWithBaseline, createBaseline } from './baseline/apply-baseline.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
-import { failsConformance, formatConformanceConclusion } from './conclusion.js';
+import { failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
+import { type ConformanceSearch, findSearchFailure, formatLongerSearch, searchAfterScenarios } from './generated-search.js';
+import type { Report } from '../../report/report.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
 
@@ -41,6 +43,8 @@ export interface ConformHooks extends ShrinkObserver {
   onRun?(run: ConformanceRun, history: History | undefined, errorText: string | undefined): void;
   /** Receives the first run of a scenario that needs an optional feature which the programs lack. */
   onUnsupported?(run: ConformanceRun, feature: string): void;
+  /** Receives the run at which the generated search failed. */
+  onSearchFailure?(report: Report, history: History | undefined): void;
   /** Called when all runs have ended. */
   onSummary?(results: ConformanceResults): void;
   /** Called before shrinking, which takes long and may be interrupted. */
@@ -54,12 +58,16 @@ export interface ConformanceResults {
   /** The scenarios that need an optional feature which the programs lack. */
   skipped: SkippedSuite[];
   interrupted: boolean;
+  /** The generated search that followed the scenarios, if one was due. */
+  search?: ConformanceSearch | undefined;
 }
 
 export interface ConformanceOutcome extends ConformanceResults {
   /** What the baseline excuses, and what to fix next. */
   conclusion: string;
   shrunk: ShrunkFile[];
+  /** The lines that suggest a longer search, or '' if there is something to fix first. */
+  nextStep: string;
   code: number;
 }
 
@@ -72,8 +80,8 @@ export function conformanceScopeOf({ sim, seeds }: RunRequest): Pick<Conformance
 }
 
 /**
- * Runs a system's reference scenarios, easiest first, applies the baseline, and shrinks the first failure of a simulation.
- * Throws UsageError or ScenarioError before any scenario runs.
+ * Runs a system's reference scenarios, easiest first, and applies the baseline. A simulation goes on with a short generated
+ * search, and its first failure is shrunk. Throws UsageError or ScenarioError before any scenario runs.
  */
 export async function testConformance(
   nameOrPath: string,
@@ -88,22 +96,33 @@ export async function testConformance(
   const suite = planSuite(system, request, context);
   const { selected, baseline } = suite;
   const { results, codes, guard } = await runSuite(suite, request, context, hooks);
+  const { runs, summary } = results;
+  let [code, conclusion] = [worstExitCode(codes), ''];
+  const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
+  // A baseline has no line for a known bug that a search finds again, and `--first` and `--workers` ask to spare this machine.
+  const wantsSearch = request.baseline === undefined && request.first === undefined && hooks.distribute === undefined;
+  if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
+    results.search = await searchAfterScenarios(nameOrPath, summary.seeds, request, context, (report, history) => hooks.onSearchFailure?.(report, history));
+  const search = results.search && 'report' in results.search ? results.search : undefined;
+  results.interrupted ||= search?.code === EXIT.interrupted;
+  const { interrupted } = results;
   hooks.onSummary?.(results);
 
-  const { runs, summary, interrupted } = results;
-  let [code, conclusion] = [worstExitCode(codes), ''];
+  if (search !== undefined) code = worstExitCode([code, search.code]);
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
   else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
-  conclusion += guard.explain() ?? formatConformanceConclusion(runs, summary, baseline, context.program);
+  conclusion += guard.explain() ?? formatSearchConclusion(search) ?? formatConformanceConclusion(runs, summary, baseline, context.program);
   hooks.onConclusion?.(conclusion);
 
   const canShrink =
     summary.host === 'sim' && request.shrink !== false && !interrupted && guard.stopReason() === undefined;
   const failures = runs.filter((run) => failsConformance(run, baseline));
-  const target = canShrink ? chooseFailureToShrink(failures, selected) : undefined;
+  const target = canShrink ? (chooseFailureToShrink(failures, selected) ?? (search && findSearchFailure(search.report))) : undefined;
   const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
-  return { ...results, conclusion, shrunk, code: interrupted ? EXIT.interrupted : code };
+  const suggestsSearch = canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);
+  const nextStep = suggestsSearch ? formatLongerSearch(nameOrPath, request, context.program) : '';
+  return { ...results, conclusion, shrunk, nextStep, code: interrupted ? EXIT.interrupted : code };
 }
 
 interface Suite {

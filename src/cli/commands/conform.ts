@@ -1,5 +1,8 @@
 import { formatConformanceResults } from '../../app/conform/conclusion.js';
 import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS, testConformance } from '../../app/conform/test-conformance.js';
+import { explorationToJson } from '../../app/explore/explore-report.js';
+import { EXIT } from '../../app/exit-code.js';
+import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../app/conform/generated-search.js';
 import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
 import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -42,7 +45,7 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('client', 'the command that starts your client (default: the built-in client)'),
     declareOption('mix', 'run your program as the first node only, and the reference implementation as the others'),
     ...PROGRAM_OPTIONS,
-    declareOption('sim', 'run in the deterministic simulator, which adds disk faults, and shrink the first failure'),
+    declareOption('sim', 'run in the deterministic simulator, which adds disk faults and a generated search, and shrink the first failure'),
     'first',
     declareOption(
       'seeds',
@@ -77,12 +80,15 @@ Examples:
   touchstone conform mutex-ledger --node ./my_node --baseline known-failures.txt
   touchstone conform ./lock.yaml --sim
 
+With --sim, if no scenario fails, a search of up to ${MAX_CONFORMANCE_SEARCH_SEEDS} generated scenarios follows, as in "touchstone explore SYSTEM".
+It is left out with --first, --baseline or --workers.
+
 For a system file, conform runs the scenarios of that system in the folder "scenarios" beside it, except those that
 expect a failure. If the file extends a built-in system, it also runs that system's reference scenarios. To test a bank
 at a weaker level, use a file with "extends: bank" and "config: {consistency: eventual}".
 
-Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario failed, 2 bad usage, 3 undecided,
-4 a run could not complete, 130 interrupted. A baseline never excuses 4 or 130.
+Exit codes: 0 everything passed or all failures are in the baseline, 1 a scenario or the search failed, 2 bad usage,
+3 undecided, 4 a run could not complete, 130 interrupted. A baseline never excuses 4 or 130.
 `;
 
 async function printConformance(system: string, flags: ConformFlags, console: CliConsole): Promise<number> {
@@ -97,7 +103,7 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
   ensureFileWritable('--badge', flags.badge);
   const { print, layout } = reports;
   const lines = createRunLinePrinter(conformanceScopeOf(request), print);
-  const { summary, shrunk, code } = await testConformance(system, request, context, {
+  const { summary, search, shrunk, nextStep, code } = await testConformance(system, request, context, {
     distribute: workers && distributeConformance(workers, request, context),
     onUnsupported: lines.addUnsupported,
     onRun(run, history, errorText) {
@@ -105,20 +111,25 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
       lines.add(run);
       if (errorText !== undefined) console.err(errorText);
     },
+    onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
-    onSummary({ runs, summary, skipped, plannedRuns }) {
+    onSummary(results) {
+      const { summary, skipped, plannedRuns, search } = results;
       lines.flush();
-      print(`\n${formatConformanceResults(runs, summary, layout)}\n`);
+      print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
       const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject };
       reports.write({ markdown: renderSummaryMarkdown(summary), skipped, html });
-      if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary));
+      const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
+      if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, hasSearchFailed));
     },
     onConclusion: (text) => print(`${text}\n`),
     ...createShrinkPrinter(request, print, console.program),
   });
+  if (nextStep !== '') print(`\n${nextStep}`);
   const simulated = summary.host === 'sim' && {
     shrunk: shrunk.map((file) => shrunkFileToJson(file, request.flags, console.program)),
+    ...(search && 'report' in search && { search: explorationToJson(search.report) }),
   };
   reports.printJson({ conformance: summary, ...simulated });
   return code;

@@ -16,11 +16,11 @@ export function renderBadge({
   scenarios: { started, passed },
   seeds,
   notRun,
-}: ConformanceSummary): string {
+}: ConformanceSummary, hasSearchFailed = false): string {
   const isRequired = (reason: SkipReason) => reason !== 'simulation-only' && reason !== 'unsupported-feature';
   const skipped = notRun.filter(({ reason, runs }) => isRequired(reason) && runs === seeds).length;
-  const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}`;
-  const color = passed < started ? RED : skipped > 0 ? GRAY : GREEN;
+  const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}${hasSearchFailed ? ', search failed' : ''}`;
+  const color = passed < started || hasSearchFailed ? RED : skipped > 0 ? GRAY : GREEN;
   const [leftWidth, rightWidth] = [name, score].map((text) => Math.round(text.length * CHARACTER_WIDTH) + 12) as [
     number,
     number,

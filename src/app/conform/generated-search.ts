@@ -1,0 +1,68 @@
+import { scenarioOfSeed } from '../../explore/scenario-source.js';
+import { listViolatedRules } from '../../explore/tally.js';
+import type { History } from '../../history/history.js';
+import type { Report } from '../../report/report.js';
+import type { Scenario } from '../../scenario/scenario.js';
+import type { AppContext } from '../context.js';
+import type { ExploreReport } from '../explore/explore-report.js';
+import { exploreSystem } from '../explore/explore-system.js';
+import { openExploredScenario } from '../explore/explore-target.js';
+import { chooseRuleToShrink } from '../explore/shrink-failures.js';
+import { asPathArgument, formatCommandLine } from '../options/command-line.js';
+import { PROGRAM_OPTIONS } from '../options/option-table.js';
+import { formatOptions, type OptionFlags, pickFlags, type RunRequest } from '../options/run-request.js';
+import { UsageError } from '../usage-error.js';
+
+/** The search with which `conform --sim` ends, or why the system has none. */
+export type ConformanceSearch = { report: ExploreReport; code: number } | { problem: string };
+
+export const MAX_CONFORMANCE_SEARCH_SEEDS = 100;
+/** Whoever lowers `--seeds` wants a quick answer. */
+const SEARCH_SEEDS_PER_SEED = 20;
+
+/** Runs a short generated search, always on the same seeds, so that its result changes only if the node does. */
+export async function searchAfterScenarios(
+  nameOrPath: string,
+  seedsPerScenario: number,
+  request: RunRequest,
+  context: AppContext,
+  onSaved: (report: Report, history: History | undefined) => void,
+): Promise<ConformanceSearch> {
+  const { out, jobs, node, transport, mix, client, blackBox } = request;
+  const seeds = Math.min(MAX_CONFORMANCE_SEARCH_SEEDS, SEARCH_SEEDS_PER_SEED * seedsPerScenario);
+  const search: RunRequest = {
+    ...{ out, jobs, node, transport, mix, client, blackBox },
+    ...{ firstSeed: 1, seeds, shrink: false, checkers: [], flags: searchFlagsOf(nameOrPath, request) },
+  };
+  try {
+    const { report, code, error } = await exploreSystem(nameOrPath, search, context, { onSaved });
+    // The report says which seed could not be simulated.
+    if (error !== undefined && report.exploration.stop?.reason !== 'not-simulable') throw error;
+    return { report, code };
+  } catch (error) {
+    // A system file may leave its programs or its configuration to its scenarios.
+    if (error instanceof UsageError) return { problem: error.message };
+    throw error;
+  }
+}
+
+/** `--min-ok` is left out, because generated faults may starve a correct node. */
+function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
+  const isAmbiguous = openExploredScenario(nameOrPath) !== undefined;
+  return { ...pickFlags(flags, [...PROGRAM_OPTIONS, 'blackBox']), ...(isAmbiguous && { generate: true }) };
+}
+
+/** Returns the failure that a search found, if it can be shrunk. */
+export function findSearchFailure({ scenario, exploration }: ExploreReport): { rule: string; seeded: Scenario[] } | undefined {
+  const { tally, stop } = exploration;
+  const rule = chooseRuleToShrink(scenario, listViolatedRules(tally));
+  if (rule === undefined || stop?.reason !== 'failure') return undefined;
+  return { rule, seeded: tally.rules[rule]!.seeds.map((seed) => scenarioOfSeed(scenario, seed)) };
+}
+
+/** Formats the last lines of `conform --sim`, which end with the command for a longer search. */
+export function formatLongerSearch(nameOrPath: string, request: RunRequest, program: readonly string[]): string {
+  const flags = searchFlagsOf(nameOrPath, request);
+  const args = [asPathArgument(nameOrPath), ...formatOptions(flags, ['generate']), ...formatOptions(flags)];
+  return `To search for deeper bugs with generated scenarios, run:\n${formatCommandLine(program, ['explore', ...args, '--for', '10m'])}\n`;
+}
