@@ -138,7 +138,10 @@ function isUnrequestedInvariants({ header }: History, { checker, isNamed }: { ch
 function whyNoSafetyPass({ header }: History, passed: readonly { by: Checker | undefined }[]): RunReason | undefined {
   const safety = passed.filter(({ by }) => Object.values(by?.rules ?? {}).some(({ kind }) => kind === 'safety'));
   if (safety.length === 0)
-    return { because: 'no safety check passed, so the run does not show that the system is correct', lacksExercise: true };
+    return {
+      because: 'no safety check passed, so the run does not show that the system is correct',
+      lacksExercise: true,
+    };
   if (header.custom === undefined || safety.some(({ by }) => by!.name !== 'protocol')) return undefined;
   return {
     because: `no safety check other than protocol passed, so the run does not show that ${header.system} is correct. List one under "checks", and run operations that exercise it`,

@@ -33,12 +33,21 @@ function check(history: History): Findings {
   const findings = createFindings(history);
   const { count, invoke, end, ending, args, isHarness } = clientOperationsOf(history);
   const effects = operationEffectsOf(history);
-  const kinds = new Map<string, { attempts: number; ok: number; declined: number; undisturbed: number; last: number }>();
+  const kinds = new Map<
+    string,
+    { attempts: number; ok: number; declined: number; undisturbed: number; last: number }
+  >();
   const isDisturbed = createFaultLookup(history);
   let operations = 0;
   for (let i = 0; i < count; i++) {
     if (isHarness(i) || end[i] < 0) continue;
-    const kind = getOrCreate(kinds, String(args(i).do), () => ({ attempts: 0, ok: 0, declined: 0, undisturbed: 0, last: i }));
+    const kind = getOrCreate(kinds, String(args(i).do), () => ({
+      attempts: 0,
+      ok: 0,
+      declined: 0,
+      undisturbed: 0,
+      last: i,
+    }));
     operations++;
     kind.attempts++;
     kind.ok += Number(ending[i] === ENDED_OK);

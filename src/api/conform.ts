@@ -66,7 +66,12 @@ export async function conform(system: string, options: ConformOptions = {}): Pro
       const outcome = await testConformance(system, { ...request, jobs }, context);
       const { runs, summary, search, conclusion, shrunk, code } = outcome;
       const formatResults = () => `${formatConformanceResults(outcome, PLAIN_LAYOUT)}\n${conclusion}\n`;
-      return { ...summarizeSearch(code, shrunk, request, formatResults), summary, runs: runs.map(toConformRun), ...(search && 'report' in search && { search: toExploreResult(search.report, search.code, request) }) };
+      return {
+        ...summarizeSearch(code, shrunk, request, formatResults),
+        summary,
+        runs: runs.map(toConformRun),
+        ...(search && 'report' in search && { search: toExploreResult(search.report, search.code, request) }),
+      };
     },
   );
 }

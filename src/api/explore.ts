@@ -1,21 +1,28 @@
+import type { AppContext } from '../app/context.js';
 import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
 import { type ExploredScenario, exploreScenario } from '../app/explore/explore-scenario.js';
 import { exploreSystem } from '../app/explore/explore-system.js';
 import { openExploredScenario } from '../app/explore/explore-target.js';
-import { measureSearchProgress, type SearchProgress } from '../app/explore/search-progress.js';
-import type { AppContext } from '../app/context.js';
+import { type ExplorationProgress, measureSearchProgress } from '../app/explore/search-progress.js';
 import { SETUP_OPTIONS } from '../app/options/option-table.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
 import { UsageError } from '../app/usage-error.js';
 import { listViolatedRules } from '../explore/tally.js';
 import { PLAIN_LAYOUT } from '../report/terminal/layout.js';
-import { ensureSystemName, ensureTimersAdvance, isLoadableSystem, openScenarioArgument, performCall, summarizeSearch } from './call.js';
+import {
+  ensureSystemName,
+  ensureTimersAdvance,
+  isLoadableSystem,
+  openScenarioArgument,
+  performCall,
+  summarizeSearch,
+} from './call.js';
 import type { ExploreScenarioOptions } from './option-types.js';
 import type { SearchSummary } from './search-result.js';
 
 /** The result of `explore`. */
-export interface ExploreResult extends SearchSummary, SearchProgress {
+export interface ExploreResult extends SearchSummary, ExplorationProgress {
   /** The reason for the outcome. */
   because: string;
   firstSeed: number;
@@ -56,7 +63,18 @@ export async function exploreSeeds(
   scenario: string | object,
   options: ExploreScenarioOptions = {},
 ): Promise<ExploreResult> {
-  const names = ['seeds', 'firstSeed', 'for', 'jobs', 'failFast', 'shrink', 'rules', 'shrinkTimeout', 'generate', ...SETUP_OPTIONS] as const;
+  const names = [
+    'seeds',
+    'firstSeed',
+    'for',
+    'jobs',
+    'failFast',
+    'shrink',
+    'rules',
+    'shrinkTimeout',
+    'generate',
+    ...SETUP_OPTIONS,
+  ] as const;
   return await performCall(
     { apiFunction: exploreSeeds, name: 'explore', subject: scenario, options, names },
     async (request, context) => {
@@ -68,24 +86,28 @@ export async function exploreSeeds(
 }
 
 export function toExploreResult(report: ExploreReport, code: number, request: RunRequest): ExploreResult {
-      const { tally, firstSeed } = report.exploration;
-      return {
-        ...summarizeSearch(code, report.shrunk, request, () => formatExploreReport(report, PLAIN_LAYOUT)),
-        because: report.outcome.because,
-        firstSeed,
-        runs: tally.runs,
-        passed: tally.pass,
-        ...measureSearchProgress(report.exploration),
-        violations: listViolatedRules(tally).map((rule) => {
-          const { runs, seeds, summary } = tally.rules[rule]!;
-          const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
-          const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
-          return { rule, runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
-        }),
-      };
+  const { tally, firstSeed } = report.exploration;
+  return {
+    ...summarizeSearch(code, report.shrunk, request, () => formatExploreReport(report, PLAIN_LAYOUT)),
+    because: report.outcome.because,
+    firstSeed,
+    runs: tally.runs,
+    passed: tally.pass,
+    ...measureSearchProgress(report.exploration),
+    violations: listViolatedRules(tally).map((rule) => {
+      const { runs, seeds, summary } = tally.rules[rule]!;
+      const pathsIn = (files: Map<number, string>) => seeds.flatMap((seed) => files.get(seed) ?? []);
+      const scenarios = report.scenario.generator && { scenarios: pathsIn(report.scenarioFiles) };
+      return { rule, runs, seeds, summary, histories: pathsIn(report.histories), ...scenarios };
+    }),
+  };
 }
 
-async function exploreArgument(given: string | object, request: RunRequest, context: AppContext): Promise<ExploredScenario> {
+async function exploreArgument(
+  given: string | object,
+  request: RunRequest,
+  context: AppContext,
+): Promise<ExploredScenario> {
   if (request.generate === true) {
     ensureSystemName(given, 'explore');
     return exploreSystem(given as string, request, context);

@@ -47,6 +47,10 @@ export interface ExploreOptions {
 
 /** Returns an exploration as one result in plain JSON, which another collector can add. */
 export function toSeedBatch({ firstSeed, tally, orderSample, behaviours, notRun, stop }: Exploration): SeedBatchResult {
-  const samples = { orders: [...orderSample.hashes], orderLevel: orderSample.level, behaviours: listBehaviours(behaviours) };
+  const samples = {
+    orders: [...orderSample.hashes],
+    orderLevel: orderSample.level,
+    behaviours: listBehaviours(behaviours),
+  };
   return { first: firstSeed, tally, ...samples, notRun, ...(stop && { stop }) };
 }

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { toPortableScenario } from '../run/open-system.js';
-import type { ScenarioSource } from './scenario-source.js';
 import { createExplorationCollector } from './collector.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
+import type { ScenarioSource } from './scenario-source.js';
 import { type SeedBatchResult, tryFirstSeed } from './try-seeds.js';
 import { hasUserPrograms } from './user-programs.js';
 import type { ExploreTask } from './worker.js';

@@ -1,9 +1,9 @@
 import { withSeed } from '../scenario/overrides.js';
 import type { Scenario } from '../scenario/scenario.js';
-import { generateScenario, type SearchSpace } from './generate/generate.js';
+import { generateScenario, type ScenarioSpace } from './generate/generate.js';
 
 /** What a generator needs besides its pilot scenario. It is plain JSON, and names no program. */
-export type GeneratorInputs = Omit<SearchSpace, 'pilot'>;
+export type GeneratorInputs = Omit<ScenarioSpace, 'pilot'>;
 
 /**
  * What gives an exploration the scenario of each seed. With `generator`, this scenario is only the pilot, which names the

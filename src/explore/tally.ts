@@ -1,7 +1,7 @@
 import { warnAboutFaults } from '../../checkers/core/exercise/fault-gaps.js';
-import { reachedNamesOf } from '../../checkers/invariants/events.js';
-import { rankOfRule, violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import type { UnknownReason } from '../../checkers/core/verdict.js';
+import { rankOfRule, violationsInReportOrder } from '../../checkers/core/violation-order.js';
+import { reachedNamesOf } from '../../checkers/invariants/events.js';
 import type { History } from '../history/history.js';
 import type { RunResult } from '../run/result.js';
 import { EMPTY_EXPLORATION_COVERAGE, type ExplorationCoverage, measureRunCoverage } from './coverage.js';
@@ -72,7 +72,10 @@ export function createSeedTally(): SeedTally {
 
 /** The parts of a run's result that a tally needs. */
 type TalliedRun = Pick<RunResult, 'seed' | 'checks' | 'broken' | 'asExpected'> & {
-  verdict: Pick<RunResult['verdict'], 'verdict' | 'because' | 'groupKey' | 'remarkGroups' | 'exercise' | 'lacksExercise'> & {
+  verdict: Pick<
+    RunResult['verdict'],
+    'verdict' | 'because' | 'groupKey' | 'remarkGroups' | 'exercise' | 'lacksExercise'
+  > & {
     remarks: readonly string[];
   };
   unmet: readonly { where: string; summary: string }[];
@@ -101,7 +104,11 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   if (verdict.verdict === 'unknown' && broken === undefined) {
     const isExcused = isGenerated && isStarved(run) && !checks.some(({ reason }) => DEFECTS.includes(reason));
     tally.unknown = Number(!isExcused);
-    setFinding(isExcused ? tally.starved : tally.undecided, verdict.groupKey ?? verdict.because, finding(verdict.because));
+    setFinding(
+      isExcused ? tally.starved : tally.undecided,
+      verdict.groupKey ?? verdict.because,
+      finding(verdict.because),
+    );
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));

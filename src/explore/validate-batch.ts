@@ -49,7 +49,9 @@ const STOP = {
 const SKIPPED = closedRecord({ first: COUNT, count: COUNT, reason: TEXT });
 
 const BEHAVIOURS = closedRecord({
- firstSeeds: { type: 'array', items: { type: 'array', items: COUNT, minItems: 2, maxItems: 2 } }, level: LEVEL });
+  firstSeeds: { type: 'array', items: { type: 'array', items: COUNT, minItems: 2, maxItems: 2 } },
+  level: LEVEL,
+});
 
 const BATCH = closedRecord(
   { first: COUNT, tally: TALLY, orders: { type: 'array', items: HASH } },

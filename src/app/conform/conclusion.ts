@@ -6,16 +6,20 @@ import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import { rerunCommandOf } from '../../report/report.js';
 import type { TextLayout } from '../../report/terminal/layout.js';
+import { wrapText } from '../../report/terminal/layout.js';
 import { EXIT } from '../exit-code.js';
 import { type ExploreReport, formatExploreReport } from '../explore/explore-report.js';
-import type { ConformanceSearch } from './generated-search.js';
-import { wrapText } from '../../report/terminal/layout.js';
 import { findNewGaps } from './baseline/apply-baseline.js';
 import type { Baseline } from './baseline/parse-baseline.js';
+import type { ConformanceSearch } from './generated-search.js';
 
 /** Formats the table of failures, if there are any, what was and was not tested, and the generated search. */
 export function formatConformanceResults(
-  { runs, summary, search }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
+  {
+    runs,
+    summary,
+    search,
+  }: { runs: readonly ConformanceRun[]; summary: ConformanceSummary; search?: ConformanceSearch | undefined },
   layout: TextLayout,
 ): string {
   const table = formatConformanceTable(runs, layout);
@@ -29,7 +33,9 @@ function formatSearch(search: ConformanceSearch | undefined, layout: TextLayout)
 }
 
 /** Returns the conclusion if the generated search did not pass. It runs only if no scenario failed. */
-export function formatSearchConclusion(search: { report: ExploreReport; code: number } | undefined): string | undefined {
+export function formatSearchConclusion(
+  search: { report: ExploreReport; code: number } | undefined,
+): string | undefined {
   if (search === undefined || search.code === EXIT.asExpected) return undefined;
   if (search.code === EXIT.interrupted) return 'Interrupted during the generated search.';
   const { kind, because } = search.report.outcome;

@@ -53,7 +53,10 @@ function searchFlagsOf(nameOrPath: string, { flags }: RunRequest): OptionFlags {
 }
 
 /** Returns the failure that a search found, if it can be shrunk. */
-export function findSearchFailure({ scenario, exploration }: ExploreReport): { rule: string; seeded: Scenario[] } | undefined {
+export function findSearchFailure({
+  scenario,
+  exploration,
+}: ExploreReport): { rule: string; seeded: Scenario[] } | undefined {
   const { tally, stop } = exploration;
   const rule = chooseRuleToShrink(scenario, listViolatedRules(tally));
   if (rule === undefined || stop?.reason !== 'failure') return undefined;

@@ -13,6 +13,7 @@ import {
   type ConformanceSummary,
   summarizeConformance,
 } from '../../report/conformance/summary.js';
+import type { Report } from '../../report/report.js';
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -29,8 +30,12 @@ import { UsageError } from '../usage-error.js';
 import { compareWithBaseline, createBaseline } from './baseline/apply-baseline.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
 import { failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
-import { type ConformanceSearch, findSearchFailure, formatLongerSearch, searchAfterScenarios } from './generated-search.js';
-import type { Report } from '../../report/report.js';
+import {
+  type ConformanceSearch,
+  findSearchFailure,
+  formatLongerSearch,
+  searchAfterScenarios,
+} from './generated-search.js';
 import { openConformanceScenarios, selectScenarios } from './select-scenarios.js';
 import { createSimulationGuard, type MachineCheck, type SimulationGuard } from './simulation-guard.js';
 
@@ -102,7 +107,9 @@ export async function testConformance(
   // A baseline has no line for a known bug that a search finds again, and `--first` and `--workers` ask to spare this machine.
   const wantsSearch = request.baseline === undefined && request.first === undefined && hooks.distribute === undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
-    results.search = await searchAfterScenarios(nameOrPath, summary.seeds, request, context, (report, history) => hooks.onSearchFailure?.(report, history));
+    results.search = await searchAfterScenarios(nameOrPath, summary.seeds, request, context, (report, history) =>
+      hooks.onSearchFailure?.(report, history),
+    );
   const search = results.search && 'report' in results.search ? results.search : undefined;
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
@@ -112,15 +119,21 @@ export async function testConformance(
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
   else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
-  conclusion += guard.explain() ?? formatSearchConclusion(search) ?? formatConformanceConclusion(runs, summary, baseline, context.program);
+  conclusion +=
+    guard.explain() ??
+    formatSearchConclusion(search) ??
+    formatConformanceConclusion(runs, summary, baseline, context.program);
   hooks.onConclusion?.(conclusion);
 
   const canShrink =
     summary.host === 'sim' && request.shrink !== false && !interrupted && guard.stopReason() === undefined;
   const failures = runs.filter((run) => failsConformance(run, baseline));
-  const target = canShrink ? (chooseFailureToShrink(failures, selected) ?? (search && findSearchFailure(search.report))) : undefined;
+  const target = canShrink
+    ? (chooseFailureToShrink(failures, selected) ?? (search && findSearchFailure(search.report)))
+    : undefined;
   const shrunk = target === undefined ? [] : [await shrinkFailure(target.seeded, target.rule, request, context, hooks)];
-  const suggestsSearch = canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);
+  const suggestsSearch =
+    canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);
   const nextStep = suggestsSearch ? formatLongerSearch(nameOrPath, request, context.program) : '';
   return { ...results, conclusion, shrunk, nextStep, code: interrupted ? EXIT.interrupted : code };
 }

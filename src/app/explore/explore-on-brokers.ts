@@ -2,11 +2,11 @@ import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { hashBehaviours } from '../../explore/behaviours.js';
-import { findFailureStop } from '../../explore/try-seeds.js';
 import { createExplorationCollector, INTERRUPTED_REASON } from '../../explore/collector.js';
 import { hashDeliveryOrder } from '../../explore/coverage.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import { listFindingSeeds } from '../../explore/tally.js';
+import { findFailureStop } from '../../explore/try-seeds.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { type AppContext, createSilentContext, withSignal } from '../context.js';
@@ -44,7 +44,10 @@ export async function exploreOnBrokers(
         collector.add({
           first,
           tally,
-          behaviours: { firstSeeds: (log === undefined ? [] : hashBehaviours(log)).map((hash) => [hash, first]), level: 0 },
+          behaviours: {
+            firstSeeds: (log === undefined ? [] : hashBehaviours(log)).map((hash) => [hash, first]),
+            level: 0,
+          },
           stop: findFailureStop(first, tally, planned.scenario.expect, options),
           orders: log === undefined ? [] : [hashDeliveryOrder(log)],
         });

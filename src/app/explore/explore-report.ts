@@ -1,9 +1,7 @@
 import { dirname } from 'node:path';
 import type { Exploration } from '../../explore/exploration.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
-import { SETUP_OPTIONS } from '../options/option-table.js';
-import { formatBriefProgress, formatSearchProgress, measureSearchProgress } from './search-progress.js';
 import { type ExplorationOutcome, hasTooFewVerdicts } from '../../explore/outcome.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../explore/seed-range.js';
 import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
 import { listViolatedRules, type SeedFinding, type SeedTally } from '../../explore/tally.js';
@@ -14,10 +12,12 @@ import { VERSION } from '../../support/package-root.js';
 import { splitMessageLines } from '../../support/plain-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
+import { SETUP_OPTIONS } from '../options/option-table.js';
 import type { OptionFlags } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
 import { describeHostChoice, type HostChoice, hostChoiceFlags } from '../run/host-choice.js';
 import { describeEarlyStop, formatDivergence } from './early-stop.js';
+import { formatBriefProgress, formatSearchProgress, measureSearchProgress } from './search-progress.js';
 import { shrunkFileToJson } from './shrink-report.js';
 
 /** The results of `touchstone explore`. */
@@ -95,7 +95,9 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     '',
     ...wrapOnTerminal('', 2, formatExploreTitle(report), layout, 0).map(palette.bold),
     ...wrapOnTerminal('covered  ', 9, formatExploreCoverage(exploration), layout),
-    ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) => wrapText(label.padEnd(9), 9, text, layout)),
+    ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) =>
+      wrapText(label.padEnd(9), 9, text, layout),
+    ),
     ...formatSeedsNotRun(exploration).flatMap((text) => wrapText('not run  ', 9, text, layout)),
     ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
   ];
@@ -104,7 +106,8 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     // The lines after the first are a program's output, such as a stack trace, and must not be wrapped.
     const [sentence, ...output] = splitMessageLines(summary);
     lines.push(...wrapText('  ', 2, sentence!, layout), ...output.map((line) => `    ${escapeTerminal(line)}`));
-    if (scenario.generator !== undefined) lines.push(...wrapText('  under    ', 11, scenarioOfSeed(scenario, first!).name, layout));
+    if (scenario.generator !== undefined)
+      lines.push(...wrapText('  under    ', 11, scenarioOfSeed(scenario, first!).name, layout));
     lines.push(`  rerun    ${rerunSeedCommand(report, first!)}`);
     const history = histories.get(first!);
     if (history === undefined) return;
@@ -148,7 +151,8 @@ export function formatExploreTitle({ scenario, hostChoice, exploration, shard }:
     isTimed && ran.length > 1
       ? `in ${ran.length} ranges`
       : `starting at ${(isTimed ? ran[0]?.first : undefined) ?? firstSeed}`;
-  const stopped = exploration.stop?.reason === 'failure' && (isTimed || tally.runs < seeds) ? ', up to the first failure' : '';
+  const stopped =
+    exploration.stop?.reason === 'failure' && (isTimed || tally.runs < seeds) ? ', up to the first failure' : '';
   const part = shard === undefined ? '' : ` (shard ${shard.index}/${shard.count})`;
   return `${scenario.name}: ${count} ${start}${part}${stopped}, ${describeHostChoice(hostChoice, scenario)}`;
 }
@@ -280,7 +284,10 @@ export function rerunRangeCommand(report: ExploreReport, { first, count }: SeedR
   const search =
     scenario.generator === undefined
       ? formatOptions(flags, ['failFast'])
-      : [...formatOptions(flags, ['generate', ...SETUP_OPTIONS]), ...(flags.failFast === false ? ['--no-fail-fast'] : [])];
+      : [
+          ...formatOptions(flags, ['generate', ...SETUP_OPTIONS]),
+          ...(flags.failFast === false ? ['--no-fail-fast'] : []),
+        ];
   const args = [...host, ...seeds, ...search, ...formatOptions(flags)];
   return formatCommandLine(program, ['explore', asPathArgument(scenario.file), ...args]);
 }

@@ -1,13 +1,10 @@
-import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { dirname, join } from 'node:path';
-import { scenarioOfSeed } from '../../explore/scenario-source.js';
-import { withoutHungSeed } from '../../explore/try-seeds.js';
-import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
-import { writeOutputFile } from '../reports/output-paths.js';
-import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
+import { withInvariantsCheck } from '../../../checkers/core/run-checkers.js';
 import { CHECKERS } from '../../../checkers/registry.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
+import { scenarioOfSeed } from '../../explore/scenario-source.js';
 import { listViolatedRules } from '../../explore/tally.js';
+import { withoutHungSeed } from '../../explore/try-seeds.js';
 import type { History } from '../../history/history.js';
 import type { Report } from '../../report/report.js';
 import { ownCheckersOf } from '../../run/open-system.js';
@@ -15,9 +12,12 @@ import type { Scenario } from '../../scenario/scenario.js';
 import { type AppContext, withMinorProgress } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { asPathArgument } from '../options/command-line.js';
+import { flagOfOption, SETUP_OPTIONS } from '../options/option-table.js';
 import type { RunRequest } from '../options/run-request.js';
+import { writeOutputFile } from '../reports/output-paths.js';
 import { type PlannedRun, planRuns } from '../run/plan-runs.js';
 import { rerunArguments, runAndReport } from '../run/run-one.js';
+import { formatScenarioFor, saveScenarioDocument } from '../scenario-files.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
 import { fileSystemErrorMessage } from '../write-errors.js';
 import { concludeExploration, exitCodeOfExploration } from './exploration-outcome.js';
@@ -89,7 +89,8 @@ export async function explorePlanned(
   const isRepeatable =
     hostChoice.kind === 'sim' && !hasRemoteHistories && !exploration.interrupted && stop?.reason !== 'nondeterministic';
   const rules = request.shrink === true && isRepeatable ? rulesToShrink(scenario, exploration, request) : undefined;
-  const isUnexplained = exitCodeOfExploration(exploration, outcome) !== EXIT.asExpected && (stop?.reason ?? 'failure') === 'failure';
+  const isUnexplained =
+    exitCodeOfExploration(exploration, outcome) !== EXIT.asExpected && (stop?.reason ?? 'failure') === 'failure';
   if (rules?.length === 0 && isUnexplained && request.flags.shrink === true)
     report.notShrunk = whyNotShrunk(exploration);
 
@@ -101,7 +102,9 @@ export async function explorePlanned(
   hooks.onExplored?.(report);
   error ??= await catchWriteError(async () => {
     for (const rule of exploration.interrupted ? [] : (rules ?? [])) {
-      const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) => scenarioOfSeed(scenario, seed));
+      const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) =>
+        scenarioOfSeed(scenario, seed),
+      );
       report.shrunk.push(await shrinkFailure(failures, rule, request, context, hooks));
     }
   });
@@ -187,7 +190,9 @@ async function saveFailingRuns(
       scenarioFiles.set(seed, file);
       return { ...report, file, again: rerunArguments(failing, request, [asPathArgument(file)]) };
     }
-    const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context), { amendReport });
+    const { report, result, interrupted } = await runAndReport(failing, again, request, withMinorProgress(context), {
+      amendReport,
+    });
     exploration.interrupted = interrupted;
     if (interrupted) return;
     onSaved(report, result.log);

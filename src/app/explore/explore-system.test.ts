@@ -9,8 +9,6 @@ import { exploreSeeds } from '../../api/explore.js';
 import { discardPooledProcesses } from '../../hosts/sim/lockstep/pool.js';
 import { splitCommand } from '../split-command.js';
 
-jest.setTimeout(120_000);
-
 const root = mkdtempSync(join(tmpdir(), 'touchstone-explore-system-'));
 const newFolder = () => mkdtempSync(join(root, 'out-'));
 afterAll(() => {

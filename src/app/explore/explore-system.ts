@@ -1,8 +1,7 @@
 import { measureProfile } from '../../explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../../explore/generate/setups.js';
-import { usesStdio } from '../../node-api/transport.js';
-import type { HostChoice } from '../run/host-choice.js';
 import { type SearchStop, trySeeds } from '../../explore/try-seeds.js';
+import { usesStdio } from '../../node-api/transport.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
 import type { SearchSetup, System } from '../../system-api/system.js';
@@ -10,6 +9,7 @@ import type { AppContext } from '../context.js';
 import { EXIT } from '../exit-code.js';
 import { applyClusterFlags, flagProblemError } from '../options/cluster-settings.js';
 import type { RunRequest } from '../options/run-request.js';
+import type { HostChoice } from '../run/host-choice.js';
 import { saveScenarioDocument } from '../scenario-files.js';
 import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError, unknownValueError } from '../usage-error.js';
@@ -57,7 +57,9 @@ function chooseTransport(unplanned: Scenario, request: RunRequest, context: AppC
   const transport = 'stdio';
   const second = runPilot(unplanned, { ...request, transport, flags: { ...request.flags, transport } }, context);
   if (!second.hasStarted) return first;
-  context.onNotice('Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.');
+  context.onNotice(
+    'Note: the node starts only on stdio, so the search uses that. Other commands need --transport stdio.',
+  );
   return second;
 }
 

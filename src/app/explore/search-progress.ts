@@ -4,7 +4,7 @@ import type { SeedTally } from '../../explore/tally.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 
 /** How far a search has got, beyond the number of its seeds. `--json` and the library have these fields. */
-export interface SearchProgress {
+export interface ExplorationProgress {
   behaviours: BehaviourGrowth;
   /** The number of runs in which nodes reported each `reached` name. */
   reached: Record<string, number>;
@@ -14,7 +14,7 @@ export interface SearchProgress {
   neverFired: string[];
 }
 
-export function measureSearchProgress({ behaviours, ran, tally }: Exploration): SearchProgress {
+export function measureSearchProgress({ behaviours, ran, tally }: Exploration): ExplorationProgress {
   return {
     behaviours: measureBehaviourGrowth(behaviours, ran),
     reached: Object.fromEntries(listReached(tally)),

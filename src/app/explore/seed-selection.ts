@@ -41,7 +41,14 @@ export function selectSeeds(request: RunRequest, host: HostChoice, shard?: Explo
   const requirements = requirementsOf(request);
   return {
     whole,
-    options: { firstSeed: first, seeds: count, durationMs, requirements, failFast, ...(jobs !== undefined && { jobs }) },
+    options: {
+      firstSeed: first,
+      seeds: count,
+      durationMs,
+      requirements,
+      failFast,
+      ...(jobs !== undefined && { jobs }),
+    },
   };
 }
 

@@ -1,8 +1,8 @@
 import { formatConformanceResults } from '../../app/conform/conclusion.js';
-import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS, testConformance } from '../../app/conform/test-conformance.js';
-import { explorationToJson } from '../../app/explore/explore-report.js';
-import { EXIT } from '../../app/exit-code.js';
 import { MAX_CONFORMANCE_SEARCH_SEEDS } from '../../app/conform/generated-search.js';
+import { conformanceScopeOf, DEFAULT_SIMULATED_SEEDS, testConformance } from '../../app/conform/test-conformance.js';
+import { EXIT } from '../../app/exit-code.js';
+import { explorationToJson } from '../../app/explore/explore-report.js';
 import { shrunkFileToJson } from '../../app/explore/shrink-report.js';
 import { PROGRAM_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
@@ -45,7 +45,10 @@ export const addConformCommand: AddCommand = (program, console, finish) => {
     declareOption('client', 'the command that starts your client (default: the built-in client)'),
     declareOption('mix', 'run your program as the first node only, and the reference implementation as the others'),
     ...PROGRAM_OPTIONS,
-    declareOption('sim', 'run in the deterministic simulator, which adds disk faults and a generated search, and shrink the first failure'),
+    declareOption(
+      'sim',
+      'run in the deterministic simulator, which adds disk faults and a generated search, and shrink the first failure',
+    ),
     'first',
     declareOption(
       'seeds',

@@ -36,7 +36,10 @@ covered  48 operations, 168 messages, 4 delivery orders, 1,248 events; 12 of 12 
 
 test('--fail-fast ends at the first seed that shows the expected violation', async () => {
   const { code, out } = await runExplore(scenario('mutant-stale-replies'), '--seeds', '8', '--fail-fast', '--json');
-  expect([code, JSON.parse(out)]).toMatchObject([EXIT.asExpected, { runs: 1, stopped: { reason: 'failure', seed: 3 } }]);
+  expect([code, JSON.parse(out)]).toMatchObject([
+    EXIT.asExpected,
+    { runs: 1, stopped: { reason: 'failure', seed: 3 } },
+  ]);
 });
 
 test('groups failures by rule, saves their first histories, and shrinks one to a runnable scenario', async () => {

@@ -1,14 +1,14 @@
 import { Option } from 'commander';
 import { type ExploreReport, formatExploreJson, formatExploreReport } from '../../app/explore/explore-report.js';
+import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { exploreSystem } from '../../app/explore/explore-system.js';
 import { openExploredScenario } from '../../app/explore/explore-target.js';
-import { SYSTEMS } from '../../catalog/registry.js';
-import { type ExploreHooks, exploreScenario } from '../../app/explore/explore-scenario.js';
 import { DEFAULT_EXPLORE_SEEDS } from '../../app/explore/seed-selection.js';
 import { PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { UsageError } from '../../app/usage-error.js';
+import { SYSTEMS } from '../../catalog/registry.js';
 import { createDistributedSearch } from '../../distributed/executors/distribute-search.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AddCommand } from '../command.js';
@@ -33,11 +33,14 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
   const command = program
     .command('explore')
     .description('search for bugs with a generated scenario for each seed, or simulate one scenario with many seeds')
-    .argument('<system-or-scenario>', 'a system or system file, for which scenarios are generated, or a scenario file or bundled scenario');
+    .argument(
+      '<system-or-scenario>',
+      'a system or system file, for which scenarios are generated, or a scenario file or bundled scenario',
+    );
   addOptions(command, [
     ...PROGRAM_OPTIONS,
     declareOption('nodes', 'with a system: the number of nodes (default: each seed chooses)'),
-    declareOption('config', "with a system: fix a key of its configuration, such as items=1000 (repeatable)"),
+    declareOption('config', 'with a system: fix a key of its configuration, such as items=1000 (repeatable)'),
     declareOption('mutant', 'with a system: run this mutant instead of the reference implementation'),
     'generate',
     declareOption(
@@ -56,7 +59,11 @@ export const addExploreCommand: AddCommand = (program, console, finish) => {
     ),
     'jobs',
     declareOption('failFast', 'stop at the lowest seed that fails (the default for a system)'),
-    declareOption('failFast', 'run all seeds, and group the failures by rule (the default for a scenario)', '--no-fail-fast'),
+    declareOption(
+      'failFast',
+      'run all seeds, and group the failures by rule (the default for a scenario)',
+      '--no-fail-fast',
+    ),
     declareOption('shrink', 'write a minimal scenario that fails like the first failure (the default for a system)'),
     declareOption('shrink', 'do not shrink (the default for a scenario)', '--no-shrink'),
     'rules',
@@ -132,13 +139,16 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
       const { stop, tally } = report.exploration;
       // If not even the first seed could be simulated, the error says all that there is to say.
       if (stop?.reason !== 'not-simulable' || tally.runs > 0) print(formatExploreReport(report, layout));
-      if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario)) console.err(UNDISTURBED_NOTE);
+      if (report.outcome.kind === 'as expected' && scenario && hasUndisturbedWorkload(scenario))
+        console.err(UNDISTURBED_NOTE);
       // The page is written before shrinking, which the user may interrupt, and again after it.
       writeHtml(report);
     },
     ...createShrinkPrinter(request, print, console.program),
   };
-  const { report, code, error } = await (scenario === undefined ? exploreSystem(file, request, context, hooks) : exploreScenario(scenario, request, context, hooks));
+  const { report, code, error } = await (scenario === undefined
+    ? exploreSystem(file, request, context, hooks)
+    : exploreScenario(scenario, request, context, hooks));
   if (report.shrunk.length > 0) writeHtml(report);
   if (flags.json === true) console.out(formatExploreJson(report));
   if (error !== undefined) throw error;

@@ -85,7 +85,9 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
         : [`${pluralize(startDeathRuns, 'run')} could not start, because a node exited before replying to init.`]),
       formatExploreTitle(report),
       `Covered ${formatExploreCoverage(exploration)}`,
-      ...formatSearchProgress(exploration, scenario.generator !== undefined).map(([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`),
+      ...formatSearchProgress(exploration, scenario.generator !== undefined).map(
+        ([label, text]) => `${label[0]!.toUpperCase()}${label.slice(1)}: ${text}`,
+      ),
       ...formatSeedsNotRun(exploration).map((text) => `Not run: ${text}`),
       ...(durationMs === undefined ? [] : ran).map((range) => `Rerun: ${rerunRangeCommand(report, range)}`),
       ...formatExploreWarnings(exploration).map((warning) => `Note: ${warning}`),

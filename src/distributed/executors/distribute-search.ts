@@ -25,10 +25,7 @@ export interface Distribution {
 }
 
 /** Returns the search of an exploration that may be a shard, run on workers, or merge shards. It throws UsageError. */
-export function createDistributedSearch(
-  distribution: Distribution,
-  context: AppContext,
-): SeedSearch {
+export function createDistributedSearch(distribution: Distribution, context: AppContext): SeedSearch {
   const { merge, workers } = distribution;
   return async ({ scenario, hostChoice }, request, searchHere) => {
     const describeRuns = () => ({ job: describeJob(scenario, request), host: hostChoice.kind });

@@ -5,10 +5,10 @@ import type { SearchResult } from '../../app/explore/search-seeds.js';
 import { UsageError } from '../../app/usage-error.js';
 import { createExplorationCollector } from '../../explore/collector.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { listNewFailingSeeds } from '../../explore/tally.js';
 import { tryFirstSeed } from '../../explore/try-seeds.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
-import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { jobDigest } from '../job/compare-jobs.js';
 import { describeJob, whyNotDistributable } from '../job/describe-job.js';
 import { watchJobFiles } from '../job/file-changes.js';
@@ -56,7 +56,13 @@ export async function exploreOnWorkers(
       ...planRanges(options, hasUserPrograms(scenario) ? 'userProgram' : 'builtIn', probe.tally.covered.events),
       ...(needsTrial && { firstSeedDigest: digestSeedResult(probe) }),
     },
-    identity: { job: jobDigest(description), firstSeed: isFirstSeedRandom ? null : firstSeed, seeds, durationMs, failFast: failFast || undefined },
+    identity: {
+      job: jobDigest(description),
+      firstSeed: isFirstSeedRandom ? null : firstSeed,
+      seeds,
+      durationMs,
+      failFast: failFast || undefined,
+    },
   };
   /** Only a worker's first failure is described, because a missing package fails every range. */
   const reasons = new Map<string, string>();

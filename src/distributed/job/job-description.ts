@@ -1,8 +1,8 @@
 import { RUN_OPTIONS, VERDICT_OPTIONS } from '../../app/options/option-table.js';
 import type { Requirements } from '../../app/options/run-request.js';
 import type { GeneratorInputs } from '../../explore/scenario-source.js';
-import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { TRANSPORTS, type Transport } from '../../node-api/transport.js';
+import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
 import { closedRecord } from '../../support/closed-record.js';
 import { isCertainlyValid } from '../../support/schema-fast-path.js';
 
@@ -55,7 +55,11 @@ const GENERATOR = closedRecord({
   setups: {
     type: 'array',
     minItems: 1,
-    items: { type: 'object', required: ['nodes'], properties: { nodes: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES } } },
+    items: {
+      type: 'object',
+      required: ['nodes'],
+      properties: { nodes: { type: 'integer', minimum: 1, maximum: MAX_SCENARIO_NODES } },
+    },
   },
   profile: {
     type: 'object',

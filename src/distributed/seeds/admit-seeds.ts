@@ -34,7 +34,14 @@ export function admitSeedRanges(
             task: { scenario, first: firstSeed, count: 1, earlier, requirements, failFast },
             findRefusal: (result) => findFirstSeedDifference(result, firstSeedDigest),
           },
-    createTask: (index) => ({ scenario, ...rangeAt(plan, index), earlier, requirements, failFast, keepHistories: true }),
+    createTask: (index) => ({
+      scenario,
+      ...rangeAt(plan, index),
+      earlier,
+      requirements,
+      failFast,
+      keepHistories: true,
+    }),
     toOutput({ histories, ...batch }) {
       mergeTally(earlier, batch.tally);
       limitFindings(earlier);

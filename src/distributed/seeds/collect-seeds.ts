@@ -1,8 +1,8 @@
 import { createExplorationCollector, INTERRUPTED_REASON } from '../../explore/collector.js';
 import { type Exploration, type ExploreOptions, toSeedBatch } from '../../explore/exploration.js';
+import type { ScenarioSource } from '../../explore/scenario-source.js';
 import type { SeedBatchResult } from '../../explore/try-seeds.js';
 import { validateSeedBatch } from '../../explore/validate-batch.js';
-import type { ScenarioSource } from '../../explore/scenario-source.js';
 import type { QueueProgress } from '../queue/coordinator.js';
 import type { QueuedJob } from '../queue/queued-job.js';
 import { findUnrepeatedFailure, type UnrepeatedFailure } from './confirm-failures.js';

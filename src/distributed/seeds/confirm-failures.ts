@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Requirements } from '../../app/options/run-request.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 import { listNewFailingSeeds, type SeedTally } from '../../explore/tally.js';
 import { type SeedBatchResult, trySeeds, withoutHungSeed } from '../../explore/try-seeds.js';
-import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 
 /** A failure that a worker reported, and that the same seed does not cause on this machine. */
 export interface UnrepeatedFailure {

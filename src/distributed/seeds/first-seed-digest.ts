@@ -22,6 +22,7 @@ export function findFirstSeedDifference(result: SeedBatchResult, digest: string)
 }
 
 function describeOutcome({ tally, stop }: SeedBatchResult): string {
-  if (stop !== undefined && stop.reason !== 'failure') return stop.reason === 'nondeterministic' ? 'two runs of it differ' : stop.message;
+  if (stop !== undefined && stop.reason !== 'failure')
+    return stop.reason === 'nondeterministic' ? 'two runs of it differ' : stop.message;
   return tally.firstNonPass?.because ?? 'it passes';
 }

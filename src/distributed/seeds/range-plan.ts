@@ -46,7 +46,13 @@ export function parseRangePlan(value: unknown): RangePlan | undefined {
   const areSeedsValid = firstSeed >= 0 && seeds >= 1 && seeds - 1 <= Number.MAX_SAFE_INTEGER - firstSeed;
   const isSizeValid = rangeSize >= 1 && rangeSize <= MAX_RANGE_SIZE;
   if (!areSeedsValid || !isSizeValid) return undefined;
-  return { firstSeed, seeds, rangeSize, ...(failFast === true && { failFast }), ...(firstSeedDigest !== undefined && { firstSeedDigest }) };
+  return {
+    firstSeed,
+    seeds,
+    rangeSize,
+    ...(failFast === true && { failFast }),
+    ...(firstSeedDigest !== undefined && { firstSeedDigest }),
+  };
 }
 
 export function countRanges({ seeds, rangeSize }: RangePlan): number {

@@ -11,12 +11,10 @@ const CHARACTER_WIDTH = 6.6;
  * Renders an SVG badge with the number of scenarios that passed. It is green only if all scenarios passed that the host
  * can run, apart from those of optional features that the node does not implement.
  */
-export function renderBadge({
-  system: name,
-  scenarios: { started, passed },
-  seeds,
-  notRun,
-}: ConformanceSummary, hasSearchFailed = false): string {
+export function renderBadge(
+  { system: name, scenarios: { started, passed }, seeds, notRun }: ConformanceSummary,
+  hasSearchFailed = false,
+): string {
   const isRequired = (reason: SkipReason) => reason !== 'simulation-only' && reason !== 'unsupported-feature';
   const skipped = notRun.filter(({ reason, runs }) => isRequired(reason) && runs === seeds).length;
   const score = `${passed} of ${started}${skipped === 0 ? '' : `, ${skipped} not run`}${hasSearchFailed ? ', search failed' : ''}`;
