@@ -4,7 +4,7 @@ import type { HistorySink } from '../history/recorder.js';
 import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { openScenario } from './open-scenario.js';
-import { runInSimulation, simulate } from './simulate.js';
+import { checkInSimulation, checkWorkloadInSimulation, runInSimulation, simulate } from './simulate.js';
 
 const contention = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
 const historyBytes = (seed: number): Buffer => {
@@ -16,6 +16,12 @@ const historyBytes = (seed: number): Buffer => {
 test('produces identical bytes for the same seed, and a different run for another seed', () => {
   expect(historyBytes(5).equals(historyBytes(5))).toBe(true);
   expect(historyBytes(5).equals(historyBytes(6))).toBe(false);
+});
+
+test('a run of only the workload ends early, and does not pass', () => {
+  const [whole, workload] = [checkInSimulation(contention), checkWorkloadInSimulation(contention)];
+  expect(workload.log!.length).toBeLessThan(whole.log!.length);
+  expect([whole.verdict.verdict, workload.verdict.verdict]).toEqual(['pass', 'unknown']);
 });
 
 test('rejects a scenario that requires a broker', () => {

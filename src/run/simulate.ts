@@ -40,10 +40,30 @@ export class EventLimitError extends Error {
  * Throws EventLimitError if the run records more than `maxEvents` events.
  */
 export function checkInSimulation(scenario: Scenario, maxEvents = Infinity, overrides?: CheckOverrides): RunResult {
+  return checkInMemory(scenario, maxEvents, overrides);
+}
+
+/**
+ * Like checkInSimulation, but aborts the run when its workload ends, which saves the wait for settling and the final
+ * reads. Such a run can fail, but it cannot pass.
+ */
+export function checkWorkloadInSimulation(scenario: Scenario, maxEvents = Infinity): RunResult {
+  return checkInMemory(scenario, maxEvents, undefined, (runner) => {
+    if (runner.phase() === 'settling') runner.abort('only the workload was simulated');
+  });
+}
+
+function checkInMemory(
+  scenario: Scenario,
+  maxEvents: number,
+  overrides: CheckOverrides | undefined,
+  beforeStep?: (runner: Simulation['runner']) => void,
+): RunResult {
   let recorder: MemoryRecorder;
   const simulation = startSimulation(scenario, (header) => (now) => (recorder = createMemoryRecorder(header, now)));
   simulation.advance(() => {
     if (recorder.count > maxEvents) throw new EventLimitError(`more than ${maxEvents} events`);
+    beforeStep?.(simulation.runner);
     return false;
   });
   const outcome = simulation.outcome();
@@ -62,7 +82,7 @@ export function simulate(scenario: Scenario, sink: HistorySink): SimulationOutco
 /** A simulated run that its caller advances. */
 export interface Simulation {
   header: Header;
-  runner: Pick<Runner, 'progress' | 'abort' | 'flush' | 'broken' | 'silent'>;
+  runner: Pick<Runner, 'phase' | 'progress' | 'abort' | 'flush' | 'broken' | 'silent'>;
   /** Simulates until the run is over, and returns true, or until `shouldPause`, which is asked before each step. */
   advance(shouldPause: () => boolean): boolean;
   /** Call when the run is over. Rethrows the recorder's errors. */
