@@ -1,10 +1,10 @@
 /**
  * Minimizes a failing input with the complement-testing part of ddmin (Zeller and Hildebrandt, "Simplifying and
  * Isolating Failure-Inducing Input", 2002). It tries to delete chunks of half the list, then a quarter, and so on down
- * to `minChunkSize`, until no chunk can be deleted. `fails` returns whether the remaining items still reproduce the
+ * to single items, until no chunk can be deleted. `fails` returns whether the remaining items still reproduce the
  * failure.
  */
-export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boolean, minChunkSize = 1): Item[] {
+export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boolean): Item[] {
   let kept = [...items];
   if (kept.length > 0 && fails([])) return [];
   let size = Math.max(1, kept.length >> 1);
@@ -17,7 +17,7 @@ export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boo
         deleted = true;
       } else at += size;
     }
-    if (size > 1 && size >> 1 >= minChunkSize) size >>= 1;
+    if (size > 1) size >>= 1;
     else if (!deleted) return kept;
   }
 }

@@ -1,11 +1,12 @@
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import type { RunResult } from '../../run/result.js';
-import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
+import { checkInSimulation, checkWorkloadInSimulation, EventLimitError } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
-import { withReferencePrograms } from '../user-programs.js';
+import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import { type CandidateBase, candidateToScenario, type ShrinkCandidate } from './candidate.js';
 
 /**
@@ -16,17 +17,41 @@ export interface CandidateTester {
   /** Whether the candidate is a valid scenario. */
   isValid(candidate: ShrinkCandidate): boolean;
   /** Returns the run if the candidate violates the rule, or undefined if it does not or is invalid. */
-  fails(candidate: ShrinkCandidate): RunResult | undefined;
+  fails(candidate: ShrinkCandidate): FailingRun | undefined;
+  /** Whether the candidate has violated the rule by the end of its workload. This is a cheap filter for `fails`. */
+  failsBeforeSettling(candidate: ShrinkCandidate): boolean;
   /**
    * Looks for a seed with which the candidate violates the rule: first its own, then 1 to `seeds`. Returns the candidate
    * with that seed. Other seeds are worth trying because, in a smaller candidate, the same random numbers apply to
    * different messages. Candidates with long runs get fewer seeds.
    */
   search(candidate: ShrinkCandidate, seeds: number): ShrinkCandidate | undefined;
+  /** The cost of all runs so far, in events. */
+  spent(): number;
+  /** Whether the budget or the time is used up. No candidate fails from then on. */
+  isExhausted(): boolean;
+}
+
+export interface FailingRun {
+  log: History;
+  violation: Violation;
+}
+
+/** Returns the first violation of `rule`, given as checker/rule. */
+export function findRuleViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
+  const [checker, name] = rule.split('/');
+  return checks.find((verdict) => verdict.checker === checker)?.violations.find((violation) => violation.rule === name);
+}
+
+/** Keeps only the checker that `rule` belongs to. Another one may search a failing history for a long time. */
+export function withCheckerOf(rule: string, scenario: Scenario): Scenario {
+  return { ...scenario, checks: scenario.checks.filter(({ name }) => rule.startsWith(`${name}/`)) };
 }
 
 /** Fixed cost of a run, in events. */
 const RUN_OVERHEAD = 300;
+/** Cost of restarting a user's program, in events. */
+const RESTART_COST = 150;
 /**
  * Average cost, in events, allowed per seed of one candidate. Beyond that the budget is better spent on other
  * candidates.
@@ -67,7 +92,6 @@ export function createCandidateTester(
   /** Called before each run with the most recent failing candidate. */
   onRun: (lastFailing: ShrinkCandidate | undefined) => void,
 ): CandidateTester {
-  const [checker] = rule.split('/');
   let eventLimit = maxEventsPerRun;
   let spent = 0;
   let lastFailing: ShrinkCandidate | undefined;
@@ -81,13 +105,14 @@ export function createCandidateTester(
     }
   }
 
-  /** Returns the result only if the run violates the rule. */
-  function run(scenario: Scenario): RunResult | undefined {
-    const checks = scenario.checks.filter(({ name }) => name === checker);
-    const result = runWithinLimit({ ...scenario, checks }, eventLimit);
-    spent += RUN_OVERHEAD + (result?.log?.length ?? eventLimit) * (1 + scenario.faults.length / 100);
-    if (result === undefined || result.broken !== undefined) return undefined;
-    return violatedRules(result.checks).includes(rule) ? result : undefined;
+  /** Returns the run only if it violates the rule. */
+  function run(scenario: Scenario, check = checkInSimulation): FailingRun | undefined {
+    const result = runWithinLimit(withCheckerOf(rule, scenario), eventLimit, check);
+    spent += costOfRun(scenario, result?.log ?? { length: eventLimit, processes: [] });
+    // A run without settling is always aborted.
+    if (result === undefined || (result.broken !== undefined && check === checkInSimulation)) return undefined;
+    const violation = findRuleViolation(result.checks, rule);
+    return violation && { log: result.log!, violation };
   }
 
   function isFairToReference(scenario: Scenario): boolean {
@@ -99,12 +124,12 @@ export function createCandidateTester(
 
   const isExhausted = (): boolean => spent > budget || isOutOfTime();
 
-  function violates(scenario: Scenario, candidate: ShrinkCandidate): RunResult | undefined {
+  function violates(scenario: Scenario, candidate: ShrinkCandidate): FailingRun | undefined {
     if (isExhausted()) return undefined;
     onRun(lastFailing);
     const result = run(scenario);
     if (result === undefined || !isFairToReference(scenario)) return undefined;
-    eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.log!.length * maxGrowth));
+    eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.log.length * maxGrowth));
     lastFailing = candidate;
     return result;
   }
@@ -114,6 +139,12 @@ export function createCandidateTester(
     fails(candidate) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
       return scenario && violates(scenario, candidate);
+    },
+    failsBeforeSettling(candidate) {
+      const scenario = isExhausted() ? undefined : tryParse(candidate);
+      if (scenario === undefined) return false;
+      onRun(lastFailing);
+      return run(scenario, checkWorkloadInSimulation) !== undefined;
     },
     search(candidate, seeds) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
@@ -125,12 +156,21 @@ export function createCandidateTester(
       }
       return undefined;
     },
+    spent: () => spent,
+    isExhausted,
   };
 }
 
-function runWithinLimit(scenario: Scenario, eventLimit: number): RunResult | undefined {
+/** Returns the cost of a run, in events. */
+function costOfRun(scenario: Scenario, { length, processes }: Pick<History, 'length' | 'processes'>): number {
+  const restarts = Math.max(0, processes.filter(({ role }) => role === 'node').length - scenario.nodes.length);
+  const restartCost = hasUserPrograms(scenario) ? restarts * RESTART_COST : 0;
+  return RUN_OVERHEAD + restartCost + length * (1 + scenario.faults.length / 100);
+}
+
+function runWithinLimit(scenario: Scenario, eventLimit: number, check = checkInSimulation): RunResult | undefined {
   try {
-    return checkInSimulation(scenario, eventLimit);
+    return check(scenario, eventLimit);
   } catch (error) {
     // A candidate can lead a user's node to code that cannot be simulated, which the original run never reached.
     if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;

@@ -88,6 +88,11 @@ export function candidateToScenario(base: CandidateBase, candidate: ShrinkCandid
   return base.client === undefined ? scenario : withClientCommand(scenario, base.client.command);
 }
 
+/** Returns the number of operations, faults and nodes. */
+export function countParts({ operations, faults, nodes }: ShrinkCandidate): number {
+  return operations.length + faults.length + nodes.length;
+}
+
 /** Formats nanoseconds as a duration in scenario syntax. */
 export function formatScenarioDuration(ns: number): string {
   const [whole, fraction] = [

@@ -60,7 +60,7 @@ export function measureTailNs(history: History): number {
 }
 
 /** The workload starts when the last node becomes ready. */
-function workloadStartTime(history: History): number {
+export function workloadStartTime(history: History): number {
   const ready = history.kindOf('run', 'ready');
   const nodes = new Set<string>();
   for (let row = 0; row < history.length; row++) {

@@ -46,7 +46,7 @@ function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester):
   let smallest: ShrinkCandidate | undefined;
   for (const baseDelayMs of [0, 1, 5]) {
     const network = { ...(baseDelayMs > 0 && { delay: `${baseDelayMs}ms` }), inbox: '0ms', ...order };
-    const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(result.log!, baseDelayMs * 1e6)];
+    const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(result.log, baseDelayMs * 1e6)];
     const frozen = { ...candidate, network, faults };
     if (faults.length > MAX_FROZEN_FAULTS || !tester.fails(frozen)) continue;
     const fewer = minimizeFaults(frozen, tester);
@@ -73,18 +73,7 @@ function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Shrin
 }
 
 /** Removes the faults that the failure does not need. */
-export function minimizeFaults(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-  seeds = 0,
-  minChunk = 1,
-): ShrinkCandidate {
-  let best = candidate;
-  const fails = (faults: ScenarioFields[]): boolean => {
-    const found = tester.search({ ...best, faults }, seeds);
-    if (found !== undefined) best = found;
-    return found !== undefined;
-  };
-  ddmin(candidate.faults, fails, minChunk);
-  return best;
+export function minimizeFaults(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+  const fails = (faults: ScenarioFields[]): boolean => tester.fails({ ...candidate, faults }) !== undefined;
+  return { ...candidate, faults: ddmin(candidate.faults, fails) };
 }

@@ -1,6 +1,4 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
-import type { History } from '../../history/history.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ddmin } from '../../support/ddmin.js';
@@ -10,6 +8,7 @@ import {
   type CandidateBase,
   candidateToDocument,
   candidateToScenario,
+  countParts,
   formatScenarioDuration,
   type PlannedOperation,
   type ScenarioFields,
@@ -18,8 +17,11 @@ import {
 import {
   type CandidateTester,
   createCandidateTester,
+  type FailingRun,
+  findRuleViolation,
   type ShrinkLimits,
   type ShrinkTarget,
+  withCheckerOf,
 } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
 import { extractOperations, freezeRandomFaults, measureTailNs, selectNodeFaults } from './freeze.js';
@@ -33,8 +35,11 @@ import {
   removeUnusedNodes,
   renumberClients,
   type Simplification,
+  sortOperations,
+  streamSimplifications,
   valueSimplifications,
 } from './simplify.js';
+import { searchSlices } from './slice-search.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -66,11 +71,12 @@ export interface ShrinkOptions {
 }
 
 /**
- * The budget, in events, is a few seconds of work. Long runs get more, because progress is slow until they are short.
+ * The budget, in events, is a few seconds of work with built-in nodes, and up to a minute with a user's. Long runs get
+ * more, because progress is slow until they are short.
  */
 const MIN_BUDGET = 600_000;
 const MAX_BUDGET = 1_500_000;
-const MIN_RUNS = 60;
+const MIN_RUNS = 250;
 /** About one second of work to make the shrunk scenario easier to read. */
 const CLEANUP_LIMITS = { budget: 200_000, maxEventsPerRun: 50_000, maxGrowth: Infinity };
 /** The share of the time that is left for that work. */
@@ -82,6 +88,8 @@ const FEW_SEEDS = 8;
 const SHORT_SETTLE_NS = 3e9;
 /** The longest prefix of the operations that is tried without any faults. If it fails, nothing else is needed. */
 const MAX_PREFIX_LENGTH = 8;
+/** A failure that followed more faults than this probably needs one, so such a prefix is tried with only one seed. */
+const FEW_FAULTS = 3;
 /**
  * A fault in a step waits for the operations before it, but a candidate's fault has a fixed time. The reference
  * implementation may be slower than the failing node, and cannot pass if the fault cuts all of its operations short.
@@ -92,7 +100,8 @@ const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
  * Shrinks a simulated run that violates `rule`:
  *
  * 1. Converts the run to explicit operations with start times.
- * 2. Removes what the violation does not need: everything after it, then nodes, faults, operations and clients.
+ * 2. Removes what the violation does not need: everything after it, then kinds of fault, clients, periods of time,
+ *    single operations and faults, and nodes.
  * 3. Converts the network's effect on each message to a fault on that message, and removes the unnecessary ones.
  * 4. Simplifies the remaining values and names.
  *
@@ -148,7 +157,7 @@ export function shrink(
     maxGrowth: 2,
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
-  const frozen = toCandidate(scenario, log, (violation.events.at(-1) ?? log.length) + 1, tester);
+  const frozen = toCandidate(failure, tester);
   if (frozen === undefined) {
     if (!timedOut) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
@@ -157,8 +166,9 @@ export function shrink(
   }
   const small = REDUCTION_PASSES.reduce((candidate, pass) => pass(candidate, tester) ?? candidate, frozen);
   const best = cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
-  const result = checkInSimulation(candidateToScenario(base, best));
-  const remaining = findViolation(result.checks, rule);
+  const shrunk = candidateToScenario(base, best);
+  const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
+  const remaining = findRuleViolation(result.checks, rule);
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
   return {
@@ -176,17 +186,15 @@ export function shrink(
   };
 }
 
-interface Failure {
+interface Failure extends FailingRun {
   scenario: Scenario;
-  log: History;
-  violation: Violation;
   reference: ShrinkTarget['reference'];
 }
 
 /** Runs the scenario. Returns undefined if it does not violate the rule. */
 function reproduceFailure(scenario: Scenario, rule: string): Failure | undefined {
-  const { log, checks } = checkInSimulation(scenario);
-  const violation = findViolation(checks, rule);
+  const { log, checks } = checkInSimulation(withCheckerOf(rule, scenario));
+  const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
   return { scenario, log: log!, violation, reference: observeReference(scenario, rule) };
 }
@@ -196,7 +204,7 @@ function observeReference(scenario: Scenario, rule: string): ShrinkTarget['refer
   const correct = withReferencePrograms(scenario);
   if (correct === undefined) return 'any';
   const { checks, verdict } = checkInSimulation(correct);
-  if (findViolation(checks, rule) !== undefined) return 'any';
+  if (findRuleViolation(checks, rule) !== undefined) return 'any';
   // Only a user's shrunk scenario expects to pass.
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
 }
@@ -216,17 +224,18 @@ function withShortSettle(scenario: Scenario): Scenario {
 }
 
 /**
- * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before event `end`,
- * then all operations.
+ * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before the
+ * violation, then all operations. Other seeds come last, because they are unlikely to fail.
  */
-function toCandidate(
-  scenario: Scenario,
-  log: History,
-  end: number,
-  tester: CandidateTester,
-): ShrinkCandidate | undefined {
+function toCandidate(failure: Failure, tester: CandidateTester): ShrinkCandidate | undefined {
+  const { scenario, log, violation } = failure;
+  const end = (violation.events.at(-1) ?? log.length) + 1;
   const source = scenario.source as ScenarioFields;
-  const declaredFaults = (source.faults as ScenarioFields[]) ?? [];
+  // With its position as its stream, a fault keeps its random choices when others are removed.
+  const declaredFaults = ((source.faults as ScenarioFields[]) ?? []).map((fault, i) => ({
+    ...fault,
+    stream: fault.stream ?? i + 1,
+  }));
   const whole: ShrinkCandidate = {
     seed: scenario.seed,
     nodes: scenario.nodes,
@@ -255,10 +264,11 @@ function toCandidate(
     return undefined;
   }
   return (
-    findFailingPrefix({ ...whole, operations, faults: [] }, tester) ??
+    findFailingPrefix({ ...whole, operations, faults: [] }, tester, faults.length > FEW_FAULTS ? 0 : FEW_SEEDS) ??
     searchWithStepFaults() ??
-    (tailNs > 0 ? tester.search({ ...whole, operations: before, faults }, 0) : undefined) ??
-    (tailNs > 0 ? tester.search({ ...whole, operations, tailNs }, 0) : undefined) ??
+    tester.search({ ...whole, operations: before, faults }, 0) ??
+    tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0) ??
+    tester.search({ ...whole, operations, tailNs }, 0) ??
     tester.search({ ...whole, operations: before, faults }, MANY_SEEDS) ??
     tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log) }, MANY_SEEDS) ??
     tester.search({ ...whole, operations }, MANY_SEEDS)
@@ -270,42 +280,35 @@ const REDUCTION_PASSES: readonly ((
   candidate: ShrinkCandidate,
   tester: CandidateTester,
 ) => ShrinkCandidate | undefined)[] = [
+  searchSlices,
   (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
-  removeLargeChunks,
-  (candidate, tester) => reduceToFixpoint(candidate, tester, 1),
-  (candidate, tester) => reduceToFixpoint(candidate, tester, FEW_SEEDS),
   minimizeMigrations,
   (candidate, tester) => applySimplifications(candidate, networkSimplifications(candidate), tester, FEW_SEEDS),
   removeRandomness,
   removeUnusedNodes,
-  (candidate, tester) => minimizeOperations(candidate, tester, FEW_SEEDS),
-  // Runs are short by now, and a failure that needs several faults shows on few seeds.
-  (candidate, tester) => minimizeFaults(candidate, tester, candidate.faults.length > 2 ? MANY_SEEDS : 0),
+  searchSlices,
   freezeSchedule,
-  (candidate, tester) => reduceToFixpoint(candidate, tester, 0),
+  reduceToFixpoint,
 ];
 
 /** Makes the candidate easier to read: rounds numbers, renumbers clients, and drops settings that are not needed. */
 function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
-  const best = applySimplifications(candidate, [...valueSimplifications(candidate), renumberClients], tester, 0);
+  const simplifications = [
+    ...streamSimplifications(candidate),
+    ...valueSimplifications(candidate),
+    sortOperations,
+    renumberClients,
+  ];
+  const best = applySimplifications(candidate, simplifications, tester, 0);
   return applySimplifications(best, configSimplifications(best), tester, 0);
 }
 
-function findViolation(checks: readonly Verdict[], rule: string): Violation | undefined {
-  const [checker, name] = rule.split('/');
-  return checks.find((verdict) => verdict.checker === checker)?.violations.find((violation) => violation.rule === name);
-}
-
 /** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */
-function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester, seeds: number): ShrinkCandidate {
-  let best = minimizeOperations(minimizeFaults(candidate, tester, seeds), tester, seeds);
+function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+  let best = minimizeOperations(minimizeFaults(candidate, tester), tester);
   best = removeUnusedNodes(best, tester) ?? best;
-  if (seeds === 0) best = applySimplifications(best, operationSimplifications(best), tester, 0);
-  return sizeOf(best) < sizeOf(candidate) ? reduceToFixpoint(best, tester, seeds) : best;
-}
-
-function sizeOf({ operations, faults, nodes }: ShrinkCandidate): number {
-  return operations.length + faults.length + nodes.length;
+  best = applySimplifications(best, operationSimplifications(best), tester, 0);
+  return countParts(best) < countParts(candidate) ? reduceToFixpoint(best, tester) : best;
 }
 
 /** Applies the simplifications in order, keeping each one after which the candidate still fails. */
@@ -322,37 +325,23 @@ function applySimplifications(
 }
 
 /** Returns the shortest failing prefix of the operations, trying lengths 1, 2, 4 and so on. */
-function findFailingPrefix(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+function findFailingPrefix(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+  seeds: number,
+): ShrinkCandidate | undefined {
   for (let count = 1; count <= candidate.operations.length && count <= MAX_PREFIX_LENGTH; count *= 2) {
-    const found = tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, FEW_SEEDS);
+    const found = tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, seeds);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-/** Removes the operations that the failure does not need. Larger removals get more seeds, up to `seeds`. */
-function minimizeOperations(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-  seeds: number,
-  minChunk = 1,
-): ShrinkCandidate {
-  let best = candidate;
-  const fails = (operations: PlannedOperation[]): boolean => {
-    const removed = best.operations.length - operations.length;
-    const found =
-      operations.length === 0 ? undefined : tester.search({ ...best, operations }, Math.min(seeds, removed));
-    if (found !== undefined) best = found;
-    return found !== undefined;
-  };
-  ddmin(candidate.operations, fails, minChunk);
-  return best;
-}
-
-/** Removes faults and operations in large chunks, before later passes try them one at a time. */
-function removeLargeChunks(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
-  const fewer = minimizeFaults(candidate, tester, 2, Math.ceil(candidate.faults.length / 4));
-  return minimizeOperations(fewer, tester, 2, Math.ceil(fewer.operations.length / 4));
+/** Removes the operations that the failure does not need. */
+function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+  const fails = (operations: PlannedOperation[]): boolean =>
+    operations.length > 0 && tester.fails({ ...candidate, operations }) !== undefined;
+  return { ...candidate, operations: ddmin(candidate.operations, fails) };
 }
 
 /** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */

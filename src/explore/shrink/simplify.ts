@@ -5,13 +5,18 @@ import type { CandidateTester } from './candidate-tester.js';
 /** One way to simplify a candidate. Each is tried separately. */
 export type Simplification = (candidate: ShrinkCandidate) => ShrinkCandidate;
 
-/** Simplifications that drop faults or one network setting. */
-export function networkSimplifications({ network, faults }: ShrinkCandidate): Simplification[] {
-  return [
-    ...(faults.length > 0 ? [override({ faults: [] })] : []),
-    ...(faults.length > 1 && faults.length <= 6 ? faults.map((fault) => override({ faults: [fault] })) : []),
-    ...withoutEachKey(network).map((reduced) => override({ network: reduced })),
-  ];
+/** Simplifications that drop one network setting. */
+export function networkSimplifications({ network }: ShrinkCandidate): Simplification[] {
+  return withoutEachKey(network).map((reduced) => override({ network: reduced }));
+}
+
+/** Simplifications that drop `stream` from all faults, or else from one. Most faults make no random choices. */
+export function streamSimplifications({ faults }: ShrinkCandidate): Simplification[] {
+  const withoutStream = ({ stream: _stream, ...fault }: ScenarioFields): ScenarioFields => fault;
+  return [undefined, ...faults.keys()].map((index) => (candidate) => ({
+    ...candidate,
+    faults: candidate.faults.map((fault, i) => ((index ?? i) === i ? withoutStream(fault) : fault)),
+  }));
 }
 
 /**
@@ -58,6 +63,12 @@ export function operationSimplifications({ inSequence, operations, tailNs }: Shr
       : []),
     (candidate) => mapOperations(candidate, (operation) => ({ ...operation, client: `c${operation.at.slice(1)}` })),
   ];
+}
+
+/** Lists the operations by start time. Rounding may have changed their order. */
+export function sortOperations(candidate: ShrinkCandidate): ShrinkCandidate {
+  const { inSequence, operations } = candidate;
+  return inSequence ? candidate : { ...candidate, operations: operations.toSorted((a, b) => a.after - b.after) };
 }
 
 /** Renames the clients to c1, c2, ... in order of first appearance. */

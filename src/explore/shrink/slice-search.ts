@@ -1,0 +1,69 @@
+import { keyedRandom, randomSequence } from '../../node-api/random.js';
+import { addIfAbsent } from '../../support/collections.js';
+import { countParts, type ShrinkCandidate } from './candidate.js';
+import type { CandidateTester } from './candidate-tester.js';
+import { SLICERS, sampleSeed } from './slices.js';
+import { type FailureTimeline, readFailureTimeline, timelineToCandidate } from './timeline.js';
+
+/** The search ends after this many slices in a row that do not fail, for each remaining operation and fault. */
+const ATTEMPTS_PER_PART = 12;
+/** A slice that removes nothing but time must be at most this share of the length to be worth a run. */
+const MAX_LENGTH_SHARE = 0.8;
+
+/**
+ * Shrinks a candidate by running random slices of it, and continuing with the first that fails.
+ *
+ * Delta debugging would conclude from a passing run that the removed part is needed. Under many faults that is mostly
+ * wrong: without one request, every later message gets another delay, and another node wins the next election. A slice
+ * that has everything the bug needs fails only with some probability, so no single run rules a slice out.
+ */
+export function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+  const random = randomSequence(keyedRandom(candidate.seed, 'slices', String(tester.spent())));
+  const tried = new Set<string>();
+  let skipsSettling = false;
+
+  function test(slice: ShrinkCandidate): FailureTimeline | undefined {
+    if (skipsSettling && !tester.failsBeforeSettling(slice)) return undefined;
+    const run = tester.fails(slice);
+    if (run === undefined) return undefined;
+    const timeline = readFailureTimeline(slice, run);
+    // Some rules cite only early events, but are checked only in a complete run.
+    skipsSettling = timeline.endedBy !== 'settling' && (skipsSettling || tester.failsBeforeSettling(slice));
+    return timeline;
+  }
+
+  /** Every slicer gets the same share of the events, so those that yield short runs get more attempts. */
+  function findSmaller(timeline: FailureTimeline): FailureTimeline | undefined {
+    const whole = timelineToCandidate(timeline);
+    const cut = countParts(whole) < countParts(timeline.candidate) ? test(whole) : undefined;
+    if (cut !== undefined) return cut;
+    const costs = SLICERS.map(() => 0);
+    const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length);
+    for (let attempt = 0; attempt < attempts && !tester.isExhausted(); attempt++) {
+      const index = costs.indexOf(Math.min(...costs));
+      const sliced = SLICERS[index]!(timeline, random);
+      const spentBefore = tester.spent();
+      const found = isWorthRunning(sliced, timeline) ? test(withUntriedSeed(timelineToCandidate(sliced))) : undefined;
+      if (found !== undefined) return found;
+      // A slicer that found nothing to run goes to the back of the line.
+      costs[index] =
+        tester.spent() > spentBefore ? costs[index]! + tester.spent() - spentBefore : Math.max(...costs) + 1;
+    }
+    return undefined;
+  }
+
+  /** The old seed is the best guess, because it repeats the run up to the first removed part. */
+  function withUntriedSeed(slice: ShrinkCandidate): ShrinkCandidate {
+    return addIfAbsent(tried, JSON.stringify(slice)) ? slice : { ...slice, seed: sampleSeed(random) };
+  }
+
+  let best = candidate;
+  for (let timeline = test(candidate); timeline !== undefined; timeline = findSmaller(timeline))
+    best = timeline.candidate;
+  return best;
+}
+
+function isWorthRunning(slice: FailureTimeline, whole: FailureTimeline): boolean {
+  const size = ({ operations, faults }: FailureTimeline): number => operations.length + faults.length;
+  return slice.operations.length > 0 && (size(slice) < size(whole) || slice.end < whole.end * MAX_LENGTH_SHARE);
+}
