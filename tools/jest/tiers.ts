@@ -17,7 +17,7 @@ export const SLOW_TESTS = [
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/distributed/job/admit-job',
-  'src/explore/{explore,generate/generate,shrink/shrink}',
+  'src/explore/{explore,generate/generate,shrink/shrink,shrink/slice-search}',
   'src/history/io/read',
   'src/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/story/story',
