@@ -25,6 +25,8 @@ interface Incarnation {
   readonly syncs: Map<number, (ok: boolean) => void>;
   /** The number of open connections. They keep the program alive. */
   connections: number;
+  /** Whether the program has connected to NATS or imported JetStream. */
+  usesNats: boolean;
   /** Release what the incarnation holds outside the heap. */
   readonly cleanups: (() => void)[];
 }
@@ -52,6 +54,7 @@ function createIncarnation(seed: number, env: Incarnation['env'], words: string[
     lastSyncId: 0,
     syncs: new Map(),
     connections: 0,
+    usesNats: false,
     cleanups: [],
   };
 }
@@ -129,6 +132,6 @@ export function unwind(): never {
 
 /** Reports that the node cannot be simulated. `action` continues the sentence "it ...". */
 export function refuse(action: string, location = formatCallSite()): never {
-  endIncarnation('unsupported', `it ${action}${location}`);
+  endIncarnation(incarnation.usesNats ? 'unsupported nats' : 'unsupported', `it ${action}${location}`);
   unwind();
 }

@@ -6,7 +6,7 @@ import Module from 'node:module';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import { perIncarnation, refuse } from './incarnation.js';
+import { incarnation, perIncarnation, refuse } from './incarnation.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
 import { realRequire, replaceProperties, type Untyped } from './real.js';
@@ -51,7 +51,10 @@ const loadNatsPackage = memoize((file) => {
 
 /** Returns the exports of a module that all incarnations share, or undefined for any other module. */
 function loadShared(specifier: string, id: string, parent: string): Untyped {
-  if (JETSTREAM_PACKAGE.test(specifier)) refuse(`uses ${specifier}`, locateImport(specifier, parent));
+  if (JETSTREAM_PACKAGE.test(specifier)) {
+    incarnation.usesNats = true;
+    refuse(`uses ${specifier}`, locateImport(specifier, parent));
+  }
   if (id === 'node:sqlite')
     refuse('uses node:sqlite, which writes files from native code,', locateImport(specifier, parent));
   if (NATS_PACKAGE.test(specifier)) return loadNatsPackage(id);

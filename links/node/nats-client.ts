@@ -193,8 +193,12 @@ export function createNatsStandIn(client: Untyped): Untyped {
   const errors = errorsOf(client);
   const standIn = Object.defineProperty({ ...client }, '__esModule', { value: true });
   if ('connect' in client) {
-    standIn.connect = (options = {}) =>
-      new Promise((resolve) => incarnation.completions.push(() => resolve(createConnection(client, errors, options))));
+    standIn.connect = (options = {}) => {
+      incarnation.usesNats = true;
+      return new Promise((resolve) =>
+        incarnation.completions.push(() => resolve(createConnection(client, errors, options))),
+      );
+    };
   }
   refuseMethods(standIn, 'wsconnect', 'connects to the broker through a WebSocket');
   return standIn;

@@ -61,6 +61,7 @@ _NATIVE_PACKAGES = {
 def _check_import(name: str, *_: object) -> None:
     package = name.partition('.')[0]
     if package == 'nats':  # Every module of the stand-in is already loaded.
+        steps.uses_nats = True
         steps.refuse(f'imports {name}', 'only the core API of nats-py is simulated')
     if package in _NATIVE_PACKAGES and (package in sys.modules or importlib.util.find_spec(package)):
         steps.refuse(f'uses {_NATIVE_PACKAGES[package]}')

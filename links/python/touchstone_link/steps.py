@@ -17,6 +17,9 @@ HANG_SIGNAL = signal.SIGQUIT
 monotonic_ns = 0
 wall_ns = 0
 
+# Whether the program has connected to NATS or imported JetStream.
+uses_nats = False
+
 # The Ts-Delivery header and the payload of each message that the program has not taken yet.
 deliveries: collections.deque[tuple[str, bytes]] = collections.deque()
 
@@ -65,7 +68,7 @@ def report_exit(code: int, text: str = '') -> NoReturn:
 
 def refuse(action: str, advice: str = '', *, may_want_stdin: bool = False) -> NoReturn:
     """Reports that the program cannot be simulated. This raises no exception, because the program could catch it."""
-    line = b'unsupported stdin' if may_want_stdin else b'unsupported'
+    line = b'unsupported' + (b' stdin' if may_want_stdin else b'') + (b' nats' if uses_nats else b'')
     _end_incarnation(line, f'it {action}{tracebacks.locate_caller()}' + (advice and f'; {advice}'))
 
 

@@ -1,6 +1,8 @@
 /** Hints for a node that has not replied to `init`, perhaps because it was started with the wrong transport. */
 
-const STDIO_HINT =
+export const NATS_HINT = 'It was started with the stdio transport, but seems to use NATS. If so, pass --transport nats';
+
+export const STDIO_HINT =
   'If it reads stdin and writes stdout, pass --transport stdio, or set "transport: stdio" beside its command';
 
 /** Returns a hint for a node on NATS that has never used it. A stdio node finds its stdin empty, which is rarely an error. */
@@ -11,5 +13,5 @@ export function hintAtStdio(hasFailed: boolean, stderrTail: string): string | un
 /** Returns a hint if the last output of a node that was started on stdio suggests that it wants a broker. */
 export function hintAtNats(stderrTail: string): string | undefined {
   if (!/\bnats\b|TOUCHSTONE_(?:NATS_\w+|IN|OUT|EVENTS)\b|\[stdio/i.test(stderrTail)) return undefined;
-  return 'It was started with the stdio transport, but seems to use NATS. If so, pass --transport nats';
+  return NATS_HINT;
 }

@@ -38,7 +38,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['idle', [1, 1]],
   ['block', [1, 1]],
   ['exit', [1, 1]],
-  ['unsupported', [0, 1]],
+  ['unsupported', [0, 2]],
 ]);
 
 /** Serializes a frame. `line` is its word and arguments. */

@@ -229,7 +229,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   }
 
   function refusalOf(frame: Frame): Error {
-    return refuseUnsupported(command, decode(frame), frame.words[1] === 'stdin');
+    return refuseUnsupported(command, decode(frame), frame.words.slice(1));
   }
 
   context.after(bootDelay, begin);

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { hintAtNats, hintAtStdio } from '../../stdio/transport-hints.js';
+import { NATS_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
 import { NotSimulableError } from '../not-simulable-error.js';
 import type { LinkCommand } from './environment.js';
 import type { ProcessEnd } from './monitor.js';
@@ -17,15 +17,13 @@ export function refuseProgram(link: LinkCommand, why: string, ...details: string
   return new NotSimulableError(lines.join('\n'));
 }
 
-/** Explains a link's `unsupported` frame. `mayWantStdin` is true if the frame has the argument `stdin`. */
-export function refuseUnsupported(link: LinkCommand, text: string, mayWantStdin: boolean): NotSimulableError {
-  // The text names the place in the user's program, which may be a NATS client.
-  const hint = link.transport === 'stdio' ? hintAtNats(text) : undefined;
+/** Explains a link's `unsupported` frame. Its arguments, `wanted`, name the transports that the program may expect. */
+export function refuseUnsupported(link: LinkCommand, text: string, wanted: readonly string[]): NotSimulableError {
   return refuseProgram(
     link,
     text,
-    ...(hint === undefined ? [] : [`${hint}.`]),
-    ...(mayWantStdin ? adviseOnStdin(link) : []),
+    ...(wanted.includes('nats') && link.transport === 'stdio' ? [`${NATS_HINT}.`] : []),
+    ...(wanted.includes('stdin') ? adviseOnStdin(link) : []),
   );
 }
 
@@ -61,7 +59,7 @@ export function refuseWrapper(link: LinkCommand): NotSimulableError | undefined 
 }
 
 function adviseOnStdin({ transport }: LinkCommand): string[] {
-  return transport === 'stdio' ? [] : [`${hintAtStdio(false, '')}.`];
+  return transport === 'stdio' ? [] : [`${STDIO_HINT}.`];
 }
 
 function adviseOnLink([program, ...args]: readonly string[]): string {

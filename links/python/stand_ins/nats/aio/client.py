@@ -113,6 +113,7 @@ class Client:
         self._close_callbacks = [callback for callback in (disconnected_cb, closed_cb) if callback]
         await asyncio.sleep(0)
         self._status = Client.CONNECTED
+        steps.uses_nats = True
 
     async def subscribe(
         self,
