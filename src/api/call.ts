@@ -1,4 +1,3 @@
-import * as timers from 'node:timers/promises';
 import type { AppContext } from '../app/context.js';
 import { createSilentContext } from '../app/context.js';
 import { EXIT } from '../app/exit-code.js';
@@ -16,6 +15,7 @@ import { openScenario, SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { isBuiltInSystem, openSystemFile } from '../run/open-system.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
+import { realDelay } from '../support/real-timers.js';
 import type { System } from '../system-api/system.js';
 import { describeArgument, optionTypesOf, toOptionFlags, validateOptions } from './arguments.js';
 import { DEFAULT_INVOCATION, resolveCheckerOption } from './check.js';
@@ -147,9 +147,6 @@ export function ensureSystemName(system: unknown, functionName: string): void {
       `${functionName} expects the name of a system or the path of a system file, but got ${describeArgument(system)}.`,
     );
 }
-
-// Some test frameworks replace the members of this module too, so keep the originals.
-const { setTimeout: realDelay } = timers;
 
 /** Fake timers that advance by themselves do so every 20 ms by default, which is well within these 25 polls. */
 const POLL_MS = 10;

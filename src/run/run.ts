@@ -1,6 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import timers from 'node:timers/promises';
 import { customAlphabet } from 'nanoid';
 import type { Header } from '../history/header.js';
 import { readHistoryFile } from '../history/io/read.js';
@@ -15,6 +14,7 @@ import type { OutsideSystem } from '../outside/outside-system.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { ScenarioError } from '../scenario/scenario-error.js';
 import { withErrorPath } from '../support/error-path.js';
+import { yieldToEventLoop } from '../support/real-timers.js';
 import { type CheckOverrides, checkRun } from './check-run.js';
 import { createScenarioDriver, type ScenarioDriver } from './drivers/scenario-driver.js';
 import { createRunHeader, needsBroker, scenarioProcesses } from './header.js';
@@ -239,9 +239,6 @@ async function runProcesses(
   if (writeError !== undefined) throw writeError;
   return { stepRows: driver.stepRows, broken: runner.broken(), silent: runner.silent() };
 }
-
-// A caller of the library may replace the members of this module with fake timers, so keep the original.
-const { setImmediate: yieldToEventLoop } = timers;
 
 /** A simulation blocks the event loop, so it pauses regularly to report progress and to let an interrupt be handled. */
 async function runSimulated(
