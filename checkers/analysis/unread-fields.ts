@@ -73,11 +73,11 @@ export function findUnreadFields(
   const combined = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
   const meanings = [...[...keys, ...refusals].map((one) => [one]), ...combined];
   // A constant, or an ID that never repeats, is rarely meant for a checker.
-  const isTelling = ({ values, calls }: UnreadField) => values.size > 1 && values.size < calls.length;
+  const isSignificant = ({ values, calls }: UnreadField) => values.size > 1 && values.size < calls.length;
   return {
     warnings: [
-      ...args.filter(isTelling).map((field) => describeUnread(checker, 'argument', field)),
-      ...results.filter(isTelling).map((field) => describeUnread(checker, 'result', field)),
+      ...args.filter(isSignificant).map((field) => describeUnread(checker, 'argument', field)),
+      ...results.filter(isSignificant).map((field) => describeUnread(checker, 'result', field)),
     ],
     reinterpretations: meanings.map((parts) => ({
       why: parts.map(({ why }) => why).join('. '),
