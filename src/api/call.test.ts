@@ -94,7 +94,11 @@ test.each<[() => Promise<unknown>, string]>([
   [() => run(CONTENTION, { sim: true, nats: 'server' }), 'options.sim cannot be combined with options.nats'],
   [() => run(CONTENTION, { mix: true }), 'options.mix requires options.node'],
   [() => run(CONTENTION, { node: './none --seed 1' }), 'options.node: "./none"'],
-  [() => run(CONTENTION, { seed: 1.5 }), 'options.seed must be an integer from 0'],
+  [() => run(CONTENTION, { seed: 1.5 }), 'options.seed must be an integer of at least 0, but got 1.5.'],
+  [
+    () => explore(CONTENTION, { shrink: true, shrinkTimeout: 5 as never }),
+    'options.shrinkTimeout must be a positive duration such as 30s',
+  ],
   [() => run(CONTENTION, { signal: {} as never }), 'the signal option must be an AbortSignal'],
   [
     () => explore(CONTENTION, { rules: ['a/b'], out }),

@@ -4,11 +4,10 @@ import { UsageError } from '../usage-error.js';
 /** Parses a flag's value as a safe integer of at least `min`. Throws UsageError. */
 export function parseIntegerFlag(flag: string, text: string, min: number): number {
   const value = Number(text);
-  if (!/^\d{1,16}$/.test(text) || !Number.isSafeInteger(value) || value < min)
-    throw new UsageError(
-      (nameOf) => `${nameOf(flag)} must be an integer from ${min} to 9007199254740991, but got "${text}".`,
-    );
-  return value;
+  if (/^\d{1,16}$/.test(text) && Number.isSafeInteger(value) && value >= min) return value;
+  const range = value > Number.MAX_SAFE_INTEGER ? `from ${min} to ${Number.MAX_SAFE_INTEGER}` : `of at least ${min}`;
+  const given = /^-?[\d.]+$/.test(text) ? text : `"${text}"`;
+  throw new UsageError((nameOf) => `${nameOf(flag)} must be an integer ${range}, but got ${given}.`);
 }
 
 /** Parses `--imbalance`, a share such as `5%` or `0.05`, as a fraction. Throws UsageError. */

@@ -31,10 +31,10 @@ export const OPTION_VALUES = {
   positive: integerFrom(1),
   jobs: { type: 'number', parse: (_: string, text: string) => parseJobsFlag(text) },
   fraction: { type: 'number or string', parse: parseFractionFlag, schema: { type: 'number', minimum: 0, maximum: 1 } },
+  /** In milliseconds. A number reaches the parser, whose error says that it needs a unit. */
+  timeout: { type: 'number or string', parse: parseTimeoutFlag, schema: { type: 'number', minimum: 0 } },
   /** In milliseconds. */
-  timeout: { type: 'string', parse: parseTimeoutFlag, schema: { type: 'number', minimum: 0 } },
-  /** In milliseconds. */
-  timeLimit: { type: 'string', parse: parseTimeLimitFlag },
+  timeLimit: { type: 'number or string', parse: parseTimeLimitFlag },
   transport: { type: 'string', parse: parseTransport },
 } satisfies Record<string, OptionValue<unknown>>;
 

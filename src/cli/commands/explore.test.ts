@@ -139,9 +139,9 @@ test('rejects invalid flags', async () => {
     errors.push(`${code} ${err.split('. ')[0]!.trim()}`);
   }
   expect(errors).toEqual([
-    '2 --seeds must be an integer from 1 to 9007199254740991, but got "many".',
-    '2 --seeds must be an integer from 1 to 9007199254740991, but got "0".',
-    '2 --jobs must be an integer from 1 to 9007199254740991, but got "0".',
+    '2 --seeds must be an integer of at least 1, but got "many".',
+    '2 --seeds must be an integer of at least 1, but got 0.',
+    '2 --jobs must be an integer of at least 1, but got 0.',
     '2 --jobs must be at most 256, but got 1000.',
     '2 --rule selects what to shrink, so it requires --shrink.',
     '2 unknown rule "mutual-exclusion/stale"',

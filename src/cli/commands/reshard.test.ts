@@ -129,7 +129,7 @@ test.each([
   [[INPUT, '--clusters', '101'], '--clusters must be at most 100'],
   [[INPUT, '--imbalance', 'some'], '--imbalance must be a share such as 5% or 0.05'],
   [[INPUT, '--imbalance', '5'], '--imbalance 5 is ambiguous. Write 5% or 500%.'],
-  [[INPUT, '--last', '0'], '--last must be an integer from 1'],
+  [[INPUT, '--last', '0'], '--last must be an integer of at least 1'],
 ])('exits with 2 for bad input (%#)', async (args, message) => {
   expect(await runCli(['reshard', ...args])).toEqual({ code: 2, out: '', err: expect.stringContaining(message) });
 });

@@ -265,7 +265,7 @@ test.each([
     [SKEW, '--negative-balances'],
     '--negative-balances applies only to',
   ],
-  ['a total that is not a number', [BANK, '--total', 'all'], '--total must be an integer from 0'],
+  ['a total that is not a number', [BANK, '--total', 'all'], '--total must be an integer of at least 0'],
   [
     '--system and --input without an output',
     ['--system', 'branch-bank', '--input', 'i'],
