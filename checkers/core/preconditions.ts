@@ -3,6 +3,7 @@ import type { Conditions, Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { joinWithAnd } from '../../src/support/format-text.js';
 import { isAlive, runMilestonesOf } from '../analysis/incarnations.js';
+import type { UncheckedCode } from './verdict.js';
 
 /**
  * Under a fault that it does not tolerate, a system must stay safe, but nothing that depends on delivery is required.
@@ -32,10 +33,12 @@ export function formatBrokenAssumption({ system }: Header, what: string, row: nu
 export const NOT_SETTLED = 'the history does not show that the system settled';
 
 /** Returns the reason why the final state cannot be checked, or undefined if it can. */
-export function whyNoFinalState(history: History): ['precondition' | 'incomplete-history', string] | undefined {
+export function whyNoFinalState(
+  history: History,
+): [reason: 'precondition' | 'incomplete-history', why: string, code?: UncheckedCode] | undefined {
   const untolerated = whyFaultsNotTolerated(history.header);
   if (untolerated !== undefined) return ['precondition', untolerated];
-  return runMilestonesOf(history).settled === -1 ? ['incomplete-history', NOT_SETTLED] : undefined;
+  return runMilestonesOf(history).settled === -1 ? ['incomplete-history', NOT_SETTLED, 'not-settled'] : undefined;
 }
 
 /**

@@ -1,11 +1,12 @@
 import type { Header } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { rowsOfKind } from '../analysis/event-index.js';
+import { runMilestonesOf } from '../analysis/incarnations.js';
 import { checkWithMapping } from '../analysis/mapping.js';
 import { attributeToUntoleratedCrash } from '../diagnosis/untolerated-crash.js';
 import { checkOnSoundEvidence } from './bad-evidence.js';
 import type { Checker, Findings, TimeBudget } from './checker.js';
-import { NOT_SETTLED } from './preconditions.js';
 import type { UncheckedRule, UnknownReason, Verdict } from './verdict.js';
 
 /**
@@ -34,7 +35,7 @@ export function runChecker(
       ...(certificate !== undefined && { certificate }),
     };
   const { reason, cause } = undecided;
-  const remedy = remedyFor(cause, checker, history.header, findings);
+  const remedy = remedyFor(cause, checker, history, findings);
   return { ...base, verdict: 'unknown', reason, why: cause.why, ...(remedy !== undefined && { remedy }) };
 }
 
@@ -89,22 +90,30 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'missing-checker': 'name the file that defines the checker: --system FILE',
 };
 
+/** A run that was aborted before its first request does not show which operations the system has. */
+function hasEndedBeforeWorkload(history: History): boolean {
+  return runMilestonesOf(history).unsettled >= 0 && rowsOfKind(history, 'client', 'invoke').length === 0;
+}
+
 /** Returns advice on how to get a verdict. A check that was not exercised gets none: its `why` says what is missing. */
 function remedyFor(
-  { reason, why, code }: Undecided['cause'],
+  { reason, code }: Undecided['cause'],
   { evidence }: Checker,
-  header: Header,
+  history: History,
   { misplaced }: Findings,
 ): string | undefined {
+  const { header } = history;
   const { system, host, spec } = header;
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
-  if (host === 'import' && why === NOT_SETTLED) return 'add the event {"v":"run","k":"settled"} before the dumps';
+  if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'bad-evidence') return undefined;
   // No evidence is missing if the reason names the flag that resolves it.
   if (code === 'unstated-assumption') return undefined;
+  if (reason === 'unsupported' && misplaced && hasEndedBeforeWorkload(history))
+    return REMEDY_BY_REASON['incomplete-history'];
   if (reason === 'unsupported' && misplaced && !traitsOf(spec).hasStrictEnvelopes) return undefined;
   if (reason === 'unsupported' && misplaced && traitsOf(spec).hasOwnOperations && system !== 'bank')
     return 'adapt the system file to this check (see docs/own-system.md), or remove the check';

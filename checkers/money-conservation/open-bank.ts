@@ -97,7 +97,8 @@ function checkFinalReads(bank: MoneyContext, isLinearizable: boolean): void {
   const { finalReads, transfers } = openBankOf(history);
   if (finalReads.length === 0)
     return bank.unjudged('balance', 'incomplete-history', 'no node returned its balances at the end of the run');
-  if (!isLinearizable && hasEndedUnsettled(history)) return bank.unjudged('balance', 'incomplete-history', NOT_SETTLED);
+  if (!isLinearizable && hasEndedUnsettled(history))
+    return bank.unjudged('balance', 'incomplete-history', NOT_SETTLED, 'not-settled');
   const search = createPrefixSearch(history);
   const reported = new Set<string>();
   for (const read of finalReads) {

@@ -53,3 +53,9 @@ test.each([
   const verdict = runChecker(checker, historyFromEvents({ clients: ['c1'] }, []));
   expect(verdict).toMatchObject({ verdict: 'unknown', remedy: expect.stringContaining(expected) });
 });
+
+test('a run that was aborted before its first request is not blamed on a check', () => {
+  const findings = { ...uncheckedFindings(uniqueIds, 'unsupported', 'no IDs'), misplaced: true as const };
+  const history = historyFromEvents({ clients: ['c1'] }, [{ v: 'run', k: 'unsettled', why: 'interrupted' }]);
+  expect(runChecker({ ...uniqueIds, check: () => findings }, history).remedy).toContain('run again');
+});
