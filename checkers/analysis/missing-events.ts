@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
@@ -93,7 +94,7 @@ function* findPostings(history: History): Iterable<Omission> {
         yield {
           kinds,
           node,
-          proof: `changed account ${account} (it is at version ${version} in event ${row}, after ${reported} reported ${reported === 1 ? 'change' : 'changes'})`,
+          proof: `changed account ${formatAccount(history, account)} (it is at version ${version} in event ${row}, after ${reported} reported ${reported === 1 ? 'change' : 'changes'})`,
         };
     }
   }
@@ -125,7 +126,7 @@ function* findPostingsOfMovedAccounts(history: History): Iterable<Omission> {
         yield {
           kinds: [post],
           node,
-          proof: `created version ${skipped.version} of account ${account} (it is at version ${newest.version} in event ${newest.row})`,
+          proof: `created version ${skipped.version} of account ${formatAccount(history, account)} (it is at version ${newest.version} in event ${newest.row})`,
         };
     }
   }
@@ -174,7 +175,7 @@ function* findReleases(history: History): Iterable<Omission> {
         yield {
           kinds: [release],
           node,
-          proof: `released account ${account} after ${tx} aborted (it is free in event ${row})`,
+          proof: `released account ${formatAccount(history, account)} after ${tx} aborted (it is free in event ${row})`,
         };
     }
 }

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import { ERROR_CODES } from '../../src/history/error-codes.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
@@ -155,21 +156,26 @@ export function balanceChangeOf(
 }
 
 /** Formats as `transfer c1-3 (amount 5, account a → b)` or `deposit c1-3 (amount 170)`. */
-export function formatTransferTerms({ operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>): string {
+export function formatTransferTerms(
+  history: History,
+  { operation, tx, account, to, amount }: Omit<TransferTerms, 'change'>,
+): string {
   return to === ''
     ? `${operationNoun(operation)} ${tx} (amount ${amount})`
-    : `transfer ${tx} (amount ${amount}, account ${account} → ${to})`;
+    : `transfer ${tx} (amount ${amount}, account ${formatAccount(history, account)} → ${formatAccount(history, to)})`;
 }
 
 /** Like `formatTransferTerms`, but names the client of a deposit or withdrawal: `c1's deposit c1-3 (amount 170)`. */
-export function formatTransferRequest(request: TransferRequest): string {
-  return request.to === '' ? `${request.client}'s ${formatTransferTerms(request)}` : formatTransferTerms(request);
+export function formatTransferRequest(history: History, request: TransferRequest): string {
+  return request.to === ''
+    ? `${request.client}'s ${formatTransferTerms(history, request)}`
+    : formatTransferTerms(history, request);
 }
 
 /** Formats a transfer as its client requested it, or as `transfer TX` if no client did. */
 export function formatTransfer(history: History, tx: string): string {
   const request = transferRequestsOf(history).get(tx);
-  return request === undefined ? `transfer ${tx}` : formatTransferRequest(request);
+  return request === undefined ? `transfer ${tx}` : formatTransferRequest(history, request);
 }
 
 /** Returns the noun for an operation in messages. Most operation names are already nouns. */

@@ -48,7 +48,7 @@ export function checkPrepareTerms({ history, violation }: FindingsBuilder, trans
     // A client may reuse a transaction id with different terms, so any of its invocations may match.
     const matchesInvocation = (invoke: number) => differenceTo(invoke) === undefined;
     if (term === undefined || invokesByTx(history).get(history.tx[request.row])!.some(matchesInvocation)) continue;
-    const summary = `${action.node} asked ${action.to} to prepare ${tx} with "${term}" set to ${prepared[term]}, but the client requested ${formatTransferRequest(request)}.`;
+    const summary = `${action.node} asked ${action.to} to prepare ${tx} with "${term}" set to ${prepared[term]}, but the client requested ${formatTransferRequest(history, request)}.`;
     return violation('terms', summary, step(`${request.client} requests ${tx}`, request.row), commitActionStep(action));
   }
 }

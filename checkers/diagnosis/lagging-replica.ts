@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { nodeAt } from '../analysis/incarnations.js';
@@ -20,7 +21,7 @@ export function explainLaggingReplica(history: History, node: string, tx: string
   const holdings = accountActionsOf(history).filter((one) => one.tx === tx && one.group === group);
   const own = holdings.findLast((one) => one.node === node);
   if (own?.action === 'release')
-    return [`${node} aborted ${tx}`, step(`${node} unlocks account ${own.account}`, own.row)];
+    return [`${node} aborted ${tx}`, step(`${node} unlocks account ${formatAccount(history, own.account)}`, own.row)];
   const elsewhere = holdings.find((one) => one.action !== 'hold' && one.node !== node);
   const tally = trace.lastChosen(group, tx);
   const isUndecided = tally?.instance.phase === trace.paxos.ordered && crossClusterTransactionsOf(history).has(tx);

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { replyOriginsOf } from '../analysis/observed-balances.js';
@@ -37,8 +38,8 @@ export function explainStaleRead(history: History, end: number): Explanation | u
   const move = lastMoveOf(String(account), row);
   if (move !== undefined && move.to !== group)
     return [
-      `${served}, although account ${account} had moved to ${names[move.to]}`,
-      step(`account ${account} moves to ${names[move.to]}`, move.row),
+      `${served}, although account ${formatAccount(history, account)} had moved to ${names[move.to]}`,
+      step(`account ${formatAccount(history, account)} moves to ${names[move.to]}`, move.row),
       ...steps,
     ];
   const leader = trace.leaderAt(group, row);
@@ -52,7 +53,7 @@ export function explainStaleRead(history: History, end: number): Explanation | u
   if (lock?.tx === tx)
     return [
       `${served} while the account was locked for ${tx}, which ${first.node} had already committed`,
-      step(`${node} locks account ${account} for ${tx}`, lock.row),
+      step(`${node} locks account ${formatAccount(history, account)} for ${tx}`, lock.row),
       ...steps,
     ];
   const role = leader.row > first.row ? 'new leader ' : '';

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { nodeAt } from '../analysis/incarnations.js';
 import { clientOperationsOf } from '../analysis/operations.js';
@@ -162,21 +163,21 @@ function findBlocker(history: History, operation: number, end: number): Explanat
   const { node, ballot, row } = leader;
   const lock = lockHeldAt(trace, node, String(account), end);
   if (lock !== undefined) {
-    const held = `${node} had locked account ${account} for ${lock.tx}`;
+    const held = `${node} had locked account ${formatAccount(history, account)} for ${lock.tx}`;
     return extendCause(
       explainStuckTransaction(history, lock.tx, end),
       held,
-      step(`${node} locks account ${account} for ${lock.tx}`, lock.row),
+      step(`${node} locks account ${formatAccount(history, account)} for ${lock.tx}`, lock.row),
     );
   }
   const freeze = freezeHeldAt(history, node, String(account), end);
   if (freeze !== undefined) {
-    const frozen = `${node} had frozen account ${account} for migration ${freeze.tx}`;
-    return extendCause(explainStuckTransaction(history, freeze.tx, end), frozen, migrationStep(freeze));
+    const frozen = `${node} had frozen account ${formatAccount(history, account)} for migration ${freeze.tx}`;
+    return extendCause(explainStuckTransaction(history, freeze.tx, end), frozen, migrationStep(history, freeze));
   }
   const isIdle = !trace.tallies.some((tally) => tally.ballot.key === ballot.key && proposalRowOf(tally) < end);
   return [
-    `${node} was the leader and reported no lock on account ${account} to wait for${isIdle ? ', but it had not yet proposed anything in its ballot' : ''}`,
+    `${node} was the leader and reported no lock on account ${formatAccount(history, account)} to wait for${isIdle ? ', but it had not yet proposed anything in its ballot' : ''}`,
     step(`${node} becomes leader`, row),
   ];
 }
@@ -273,17 +274,20 @@ function findObstacle({ trace, request, group, end }: ClusterProgress, leader: s
   const { accounts } = request;
   const [lock] = accounts.flatMap((account) => lockHeldAt(trace, leader, account, end) ?? []);
   if (lock !== undefined) {
-    const target = `account ${lock.account} for ${lock.tx}`;
+    const target = `account ${formatAccount(history, lock.account)} for ${lock.tx}`;
     return [` or its abort. It had locked ${target}`, step(`${leader} locks ${target}`, lock.row)];
   }
   const [freeze] = accounts.flatMap((account) => freezeHeldAt(history, leader, account, end) ?? []);
   if (freeze !== undefined)
-    return [`. It had frozen account ${freeze.account} for migration ${freeze.tx}`, migrationStep(freeze)];
+    return [
+      `. It had frozen account ${formatAccount(history, freeze.account)} for migration ${freeze.tx}`,
+      migrationStep(history, freeze),
+    ];
   const before = trace.tallies.filter((tally) => tally.group === group && proposalRowOf(tally) < end);
   const requests = before.flatMap(({ value }) => transferRequestsOf(history).get(value.tx ?? '') ?? []);
   const [refusal] = accounts.flatMap((account): Explanation[] => {
     const other = requests.findLast((one) => one.account === account || one.to === account);
-    const refused = `${other?.tx}, the previous transfer on account ${account}, had been refused`;
+    const refused = `${other?.tx}, the previous transfer on account ${formatAccount(history, account)}, had been refused`;
     return other?.refused === undefined
       ? []
       : [[refused, step(`${other.client}'s transfer ${other.tx} is refused`, other.refused)]];

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { formatIncarnation, incarnationEndKindsOf, nodeAt } from '../analysis/incarnations.js';
 import { excludeIfPeersReport, nodesOmittingEvent } from '../analysis/omitted-events.js';
@@ -66,7 +67,7 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
       known.set(account, posting);
       if (before === undefined) continue;
       return findings.lazyViolation('again', () => [
-        `${name} applied ${tx} to account ${account} twice while replaying its log.`,
+        `${name} applied ${tx} to account ${formatAccount(history, account)} twice while replaying its log.`,
         step(`${name} applies ${tx}`, before.row),
         step(`${name} applies ${tx} again`, posting.row),
       ]);
@@ -85,7 +86,11 @@ export function createRecoveryCheck(findings: FindingsBuilder, disks: ObservedDi
           version > (found.get(account)?.version ?? 0) && !hasMovedSince(history, tx, account, until),
       );
     const finishStep = ({ account }: ReportedPosting) =>
-      step(`${name} finishes recovery with an older version of account ${account}`, known.get(account)?.row, row);
+      step(
+        `${name} finishes recovery with an older version of account ${formatAccount(history, account)}`,
+        known.get(account)?.row,
+        row,
+      );
     const unsure = (why: string) => findings.unjudged('lost', 'ambiguous', why);
 
     const missing = missingFrom(known, beforeSync(participant), row);

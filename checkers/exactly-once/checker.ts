@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent, appendCompact, getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
@@ -127,20 +128,20 @@ function readApplied(findings: FindingsBuilder): AppliedByNode {
       findings.lazyViolation('twice', () =>
         withCause(
           explainFollowerDuplicate(history, posting),
-          `${formatIncarnation(history, process)} applied ${request === undefined ? tx : formatTransferTerms(request)} twice (events ${before.row} and ${row}).`,
-          step(`${node} applies ${tx} as ${formatEntry(before)}`, before.row),
-          step(`${node} applies ${tx} again as ${formatEntry(posting)}`, row),
+          `${formatIncarnation(history, process)} applied ${request === undefined ? tx : formatTransferTerms(history, request)} twice (events ${before.row} and ${row}).`,
+          step(`${node} applies ${tx} as ${formatEntry(history, before)}`, before.row),
+          step(`${node} applies ${tx} again as ${formatEntry(history, posting)}`, row),
         ),
       );
-    const why = describeMismatch(posting, request);
+    const why = describeMismatch(history, posting, request);
     if (why === undefined || !addIfAbsent(reportedKeys, `uninvited ${tx}`)) continue;
     findings.lazyViolation('uninvited', () => {
       const invoke = request?.row ?? invokeOf(history, tx);
       const mismatch = request === undefined && invoke >= 0 ? 'the client request had no "amount"' : why;
       return [
-        `${formatIncarnation(history, process)} changed account ${account} by ${change} for ${tx}, but ${mismatch}.`,
+        `${formatIncarnation(history, process)} changed account ${formatAccount(history, account)} by ${change} for ${tx}, but ${mismatch}.`,
         step(`${request?.client ?? 'the client'} requests ${tx}`, invoke),
-        step(`${node} changes account ${account} by ${change}`, row),
+        step(`${node} changes account ${formatAccount(history, account)} by ${change}`, row),
       ];
     });
   }
@@ -157,10 +158,13 @@ function checkAppliedByOneOwner({ history, reportedKeys, lazyViolation }: Findin
     const first = getOrCreate(firsts, `${tx} ${account}`, () => posting);
     if (first.group === group || first.version === version || !addIfAbsent(reportedKeys, `twice ${tx}`)) continue;
     lazyViolation('twice', () => [
-      `${formatTransfer(history, tx)} was applied to account ${account} twice: by ${names[first.group]}, and again by ${names[group]} after the account had moved.`,
-      step(`${first.node} applies ${tx} as ${formatEntry(first)}`, first.row),
-      step(`account ${account} moves to ${names[group]}`, lastMoveOf(account, posting.row)?.row),
-      step(`${posting.node} applies ${tx} again as ${formatEntry(posting)}`, posting.row),
+      `${formatTransfer(history, tx)} was applied to account ${formatAccount(history, account)} twice: by ${names[first.group]}, and again by ${names[group]} after the account had moved.`,
+      step(`${first.node} applies ${tx} as ${formatEntry(history, first)}`, first.row),
+      step(
+        `account ${formatAccount(history, account)} moves to ${names[group]}`,
+        lastMoveOf(account, posting.row)?.row,
+      ),
+      step(`${posting.node} applies ${tx} again as ${formatEntry(history, posting)}`, posting.row),
     ]);
   }
 }
@@ -171,23 +175,29 @@ function invokeOf(history: History, tx: string): number {
   return invoke.find((row, operation) => !isHarness(operation) && txAt(history, row) === tx) ?? -1;
 }
 
-function formatEntry({ by, seq, account, version, balance }: ReportedPosting): string {
+function formatEntry(history: History, { by, seq, account, version, balance }: ReportedPosting): string {
   const name =
-    by !== '' ? `write ${by}:${seq}` : Number.isNaN(seq) ? `version ${version} of account ${account}` : `block ${seq}`;
+    by !== ''
+      ? `write ${by}:${seq}`
+      : Number.isNaN(seq)
+        ? `version ${version} of account ${formatAccount(history, account)}`
+        : `block ${seq}`;
   return Number.isNaN(balance) ? name : `${name} (balance ${balance})`;
 }
 
 /** Describes how a posting differs from the client's request. Returns undefined if they match. */
 function describeMismatch(
+  history: History,
   { row, change, account }: ReportedPosting,
   request: TransferRequest | undefined,
 ): string | undefined {
   if (request === undefined) return 'no client requested it';
-  if (request.row > row) return `the client did not request ${formatTransferTerms(request)} until later`;
+  if (request.row > row) return `the client did not request ${formatTransferTerms(history, request)} until later`;
   const expected = request.account === '' ? request.change : balanceChangeOf(request, account);
   if (expected === change || (expected === undefined && Math.abs(change) === request.amount)) return undefined;
-  const where = request.to === '' && request.account !== '' ? ` on account ${request.account}` : '';
-  return `the client requested ${formatTransferTerms(request)}${where}`;
+  const where =
+    request.to === '' && request.account !== '' ? ` on account ${formatAccount(history, request.account)}` : '';
+  return `the client requested ${formatTransferTerms(history, request)}${where}`;
 }
 
 /** Write ids and transactions must map one to one, across all local events and replies. */
@@ -224,7 +234,7 @@ function checkRequest(findings: FindingsBuilder, appliedByNode: AppliedByNode, r
   findings.lazyViolation('ghost', () =>
     withCause(
       explainLogState(history, tx, { node, row: denied }),
-      `${formatTransferRequest(request)} was ${outcome}, but ${node} applied it.`,
+      `${formatTransferRequest(history, request)} was ${outcome}, but ${node} applied it.`,
       step(`${request.client} requests ${tx}`, row),
       step(
         `${request.client} gets ${denied === refused ? 'a refusal' : 'a definite failure'}${why === '' ? '' : `: ${why}`}`,
@@ -261,7 +271,7 @@ function checkAcknowledged(
   lazyViolation('lost', () =>
     withCause(
       explainStuckTransaction(history, request.tx),
-      `${formatTransferRequest(request)} was acknowledged, but ${problem}.`,
+      `${formatTransferRequest(history, request)} was acknowledged, but ${problem}.`,
       step(`${request.client} requests ${request.tx}`, request.row),
       step(`${request.client} gets the reply "applied"`, applied),
       first === Infinity
@@ -297,7 +307,7 @@ function checkDefiniteErrors({ history, lazyViolation }: FindingsBuilder, applie
     if (appliedRow === Infinity || before.length === 0 || !before.every((row) => errorTo.has(row))) continue;
     const error = errorTo.get(before.at(-1)!)!;
     lazyViolation('ghost', () => [
-      `${nodeAt(history, appliedRow)} applied ${formatTransferRequest(request)}, but every earlier request for it got a definite error, which guarantees no effect. The last was error ${history.body(error).code} from ${nodeAt(history, error)}.`,
+      `${nodeAt(history, appliedRow)} applied ${formatTransferRequest(history, request)}, but every earlier request for it got a definite error, which guarantees no effect. The last was error ${history.body(error).code} from ${nodeAt(history, error)}.`,
       step(`${request.client} requests ${request.tx}`, before.at(-1)),
       step(`${nodeAt(history, error)} replies with a definite error`, error),
       step(`${nodeAt(history, appliedRow)} applies ${request.tx}`, appliedRow),
@@ -323,7 +333,7 @@ function checkRetries({ history, reportedKeys, lazyViolation }: FindingsBuilder,
     if (!mustRemember || !addIfAbsent(reportedKeys, `denied ${request.tx}`)) continue;
     const why = isGrouped ? 'the transfer had already been acknowledged' : 'it had already applied the transfer';
     lazyViolation('ghost', () => [
-      `${node || 'a node'} refused a retry of ${formatTransferRequest(request)}, but ${why}.`,
+      `${node || 'a node'} refused a retry of ${formatTransferRequest(history, request)}, but ${why}.`,
       step(isGrouped ? `${request.client} gets the reply "applied"` : `${node} applies ${request.tx}`, known.row),
       step(`${client(operation)} retries ${request.tx}`, invoke[operation]),
       step(`${client(operation)} gets a refusal`, row),
@@ -354,7 +364,7 @@ function checkAppliedEverywhere(findings: FindingsBuilder, appliedByNode: Applie
     findings.lazyViolation('everywhere', () =>
       withCause(
         explainLaggingReplica(history, node, first.tx),
-        `${formatTransferRequest(first)} was acknowledged, but ${node} never applied it.${more}`,
+        `${formatTransferRequest(history, first)} was acknowledged, but ${node} never applied it.${more}`,
         step(`${first.client} gets the reply "applied"`, first.applied),
         step(`the system settles without ${node} applying ${first.tx}`, runMilestonesOf(history).settled),
       ),

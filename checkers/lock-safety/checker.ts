@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { finalReadsOf } from '../analysis/final-reads.js';
@@ -88,10 +89,10 @@ function checkLockEvent(
   if (action === 'release' && owner?.tx !== tx)
     return findings.lazyViolation('owner', () => [
       owner === undefined
-        ? `${node} released the lock on account ${account} for ${tx}, but the account was not locked.`
-        : `${node} released the lock on account ${account} for ${tx}, but the lock belonged to ${owner.tx}.`,
-      step(`${node} locks account ${account} for ${owner?.tx}`, owner?.row),
-      step(`${node} releases account ${account} for ${tx}`, row),
+        ? `${node} released the lock on account ${formatAccount(history, account)} for ${tx}, but the account was not locked.`
+        : `${node} released the lock on account ${formatAccount(history, account)} for ${tx}, but the lock belonged to ${owner.tx}.`,
+      step(`${node} locks account ${formatAccount(history, account)} for ${owner?.tx}`, owner?.row),
+      step(`${node} releases account ${formatAccount(history, account)} for ${tx}`, row),
     ]);
   if (owner !== undefined && owner.tx !== tx) {
     const [did, does] = action === 'hold' ? ['locked', 'locks'] : ['changed', 'changes'];
@@ -100,9 +101,9 @@ function checkLockEvent(
     const since = ms > 0 ? ` ${ms} ms earlier` : '';
     const sameClient = one !== undefined && one === other ? ' Both transactions came from the same client.' : '';
     return findings.lazyViolation('exclusive', () => [
-      `${node} ${did} account ${account} for ${tx} while it was locked for ${owner.tx}, which had been prepared${since} and was still undecided on that node.${sameClient}`,
-      step(`${node} locks account ${account} for ${owner.tx}`, owner.row),
-      step(`${node} ${does} account ${account} for ${tx}`, row),
+      `${node} ${did} account ${formatAccount(history, account)} for ${tx} while it was locked for ${owner.tx}, which had been prepared${since} and was still undecided on that node.${sameClient}`,
+      step(`${node} locks account ${formatAccount(history, account)} for ${owner.tx}`, owner.row),
+      step(`${node} ${does} account ${formatAccount(history, account)} for ${tx}`, row),
     ]);
   }
   if (action !== 'hold') {
@@ -115,9 +116,9 @@ function checkLockEvent(
   if (before === undefined) return;
   const [did, does] = before.action === 'post' ? ['changed', 'changes'] : ['aborted and released', 'releases'];
   findings.lazyViolation('two-phase', () => [
-    `${node} locked account ${account} for ${tx} after ${tx} had ${did} account ${before.account}. A transaction must take all its locks first.`,
-    step(`${node} ${does} account ${before.account} for ${tx}`, before.row),
-    step(`${node} then locks account ${account} for ${tx}`, row),
+    `${node} locked account ${formatAccount(history, account)} for ${tx} after ${tx} had ${did} account ${formatAccount(history, before.account)}. A transaction must take all its locks first.`,
+    step(`${node} ${does} account ${formatAccount(history, before.account)} for ${tx}`, before.row),
+    step(`${node} then locks account ${formatAccount(history, account)} for ${tx}`, row),
   ]);
 }
 
@@ -136,8 +137,8 @@ function checkLeftoverLocks(findings: FindingsBuilder, locksByProcess: ReadonlyM
     findings.lazyViolation('left', () =>
       withCause(
         explainUndecided(history, tx) ?? explainLaggingReplica(history, node, tx),
-        `${name} still held the lock on account ${account} for ${tx} after the system settled.`,
-        step(`${name} reports a lock on account ${account} for ${tx}`, row),
+        `${name} still held the lock on account ${formatAccount(history, account)} for ${tx} after the system settled.`,
+        step(`${name} reports a lock on account ${formatAccount(history, account)} for ${tx}`, row),
         step('the system settles', settled),
       ),
     );

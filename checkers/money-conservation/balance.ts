@@ -78,7 +78,7 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
     const possible = expected.possible ?? subsetSums(uncertain, MAX_NAMED)?.map((sum) => expected.balance + sum);
     const after = (source === 'made' || source === 'event') && tx !== '' ? ` after ${bank.formatTransfer(tx)}` : '';
     const at = (number: number | undefined, isShown: boolean) => (isShown ? ` at version ${number}` : '');
-    const observation = `${formatBalanceSource(bank, observed)} balance ${balance} for account ${account}${at(version, hasVersion)}${after}.`;
+    const observation = `${formatBalanceSource(bank, observed)} balance ${balance} for account ${bank.formatAccount(account)}${at(version, hasVersion)}${after}.`;
     const expectation =
       possible === undefined
         ? `No combination of ${expected.basis} gives that balance${at(version, !isRightVersion)}.`
@@ -92,7 +92,7 @@ export function checkObservedBalance(bank: MoneyContext, observed: CheckedBalanc
       ...causeSteps,
       ...surplusSteps,
       step(`${node} restarts, although the system does not tolerate crashes`, restart < row ? restart : -1),
-      balanceStep(observed, possible?.includes(balance) ? undefined : possible),
+      balanceStep(bank, observed, possible?.includes(balance) ? undefined : possible),
     ];
   });
   return false;
@@ -103,7 +103,7 @@ export function skipUnversionedBalance(bank: MoneyContext, { node, account, row 
   bank.unjudged(
     'balance',
     'unsupported',
-    `${node} returned a balance for account ${account} without a version (event ${row})`,
+    `${node} returned a balance for account ${bank.formatAccount(account)} without a version (event ${row})`,
   );
 }
 
@@ -196,12 +196,13 @@ export function formatBalanceSource({ history }: MoneyContext, { node, source, r
 
 /** Returns the step in which a node returns or reports the balance, with the expected ones if they are given. */
 export function balanceStep(
+  bank: MoneyContext,
   { node, source, account, balance, row }: CheckedBalance,
   expected?: readonly number[],
 ): ViolationStep {
   const instead = expected === undefined ? '' : ` instead of ${expected.join(' or ')}`;
   return step(
-    `${node} ${source === 'event' ? 'reports' : 'returns'} balance ${balance}${instead} for account ${account}`,
+    `${node} ${source === 'event' ? 'reports' : 'returns'} balance ${balance}${instead} for account ${bank.formatAccount(account)}`,
     row,
   );
 }

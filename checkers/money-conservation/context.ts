@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
@@ -28,6 +29,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
     count(what: string): void {
       if (counts[what] !== undefined) counts[what]++;
     },
+    formatAccount: (account: unknown) => formatAccount(history, account),
     formatTransfer: (tx: string) => formatTransfer(history, tx),
     /**
      * Reports a violation and marks `nodes` as suspects. If the witness extends past a crash that may have lost money,

@@ -31,7 +31,10 @@ export function checkTransferIsValid(
   const unknown = [account, to].find((name) => name !== '' && !Object.hasOwn(bank.history.header.accounts, name));
   if (unknown === undefined && Number.isSafeInteger(amount) && amount > 0) return true;
   bank.suspects.add(node);
-  const why = unknown === undefined ? `${amount} is not a positive integer` : `account ${unknown} does not exist`;
+  const why =
+    unknown === undefined
+      ? `${amount} is not a positive integer`
+      : `account ${bank.formatAccount(unknown)} does not exist`;
   if (addIfAbsent(bank.reportedKeys, `impossible ${tx}`))
     bank.report('impossible-transfer', [], () => [
       `${node} applied ${bank.formatTransfer(tx)}, but ${why}.`,

@@ -33,8 +33,8 @@ function checkNotBeforeRequest(bank: MoneyContext, changes: ChangeIndex): void {
       const request = known?.latest[firstAbove(known.seqs, upTo) - 1];
       if (request === undefined || request.row < observed.row) continue;
       reportWrongBalance(bank, observed, () => [
-        `${formatBalanceSource(bank, observed)} balance ${observed.balance} for account ${observed.account}. That balance includes ${bank.formatTransfer(request.tx)}, which had not been requested yet.`,
-        balanceStep(observed),
+        `${formatBalanceSource(bank, observed)} balance ${observed.balance} for account ${bank.formatAccount(observed.account)}. That balance includes ${bank.formatTransfer(request.tx)}, which had not been requested yet.`,
+        balanceStep(bank, observed),
         step(`${request.client} requests ${request.tx} only afterward`, request.row),
       ]);
     }
@@ -57,8 +57,8 @@ function checkNotBeforeDecision(bank: MoneyContext, changes: ChangeIndex): void 
     const decision = firstCommitAction(transaction, isCoordinator ? 'vote' : 'commit');
     if (decision === undefined || decision.row < row) continue;
     reportWrongBalance(bank, observed, () => [
-      `${node} returned balance ${balance} for account ${account}. That balance includes ${bank.formatTransfer(transaction.tx)}, which could still be aborted.`,
-      balanceStep(observed),
+      `${node} returned balance ${balance} for account ${bank.formatAccount(account)}. That balance includes ${bank.formatTransfer(transaction.tx)}, which could still be aborted.`,
+      balanceStep(bank, observed),
       commitActionStep(decision, ' (too late)'),
     ]);
   }
@@ -143,7 +143,7 @@ function checkNotStale(bank: MoneyContext): void {
       const before = requestedAt < 0 ? undefined : known.findLast((one) => one.row < requestedAt);
       if (before !== undefined && levelOf(before) > level && !restartedBetween(node, before.row, row))
         reportWrongBalance(bank, observed, () => [
-          `${node} returned the stale balance ${format(observed)} for account ${account}. Before the request, it had already exposed the newer balance ${format(before)}.`,
+          `${node} returned the stale balance ${format(observed)} for account ${bank.formatAccount(account)}. Before the request, it had already exposed the newer balance ${format(before)}.`,
           step(`${node} exposes the newer balance ${format(before)}`, before.row),
           step(`${node} answers a later request with the older balance ${format(observed)}`, row),
         ]);

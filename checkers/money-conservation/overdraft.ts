@@ -14,8 +14,8 @@ export function checkSufficientFunds(
   if (max >= amount || !addIfAbsent(bank.reportedKeys, `overdraft ${tx}`)) return;
   const amountHeld = min === max ? `only ${max}` : `at most ${max}`;
   bank.report('overdraft', [], () => [
-    `${bank.formatTransfer(tx)} was applied, but account ${account} held ${amountHeld}${formatDecidingNode(bank, node)}.`,
-    step(`account ${account} holds ${amountHeld}`, before),
+    `${bank.formatTransfer(tx)} was applied, but account ${bank.formatAccount(account)} held ${amountHeld}${formatDecidingNode(bank, node)}.`,
+    step(`account ${bank.formatAccount(account)} holds ${amountHeld}`, before),
     step(`${node} applies ${tx}, which takes ${amount}`, row),
   ]);
 }
@@ -40,7 +40,7 @@ export function reportOverdrawnReplicas(
   for (const { node, account, balance, row } of firsts.values()) {
     if (bank.suspects.has(node)) continue;
     bank.count('overdrawn');
-    const message = `${node}'s replica of account ${account} fell to ${balance}`;
+    const message = `${node}'s replica of account ${bank.formatAccount(account)} fell to ${balance}`;
     const cause = 'withdrawals at different nodes each had enough funds, but together they overdrew the account';
     if (isStrict)
       bank.violation(
@@ -68,8 +68,8 @@ export function checkNotNegative(bank: MoneyContext, observations: readonly Obse
     )
       continue;
     bank.report('overdraft', [], () => [
-      `${node} returned the negative balance ${balance} for account ${account}, so a transfer took more than the account held.`,
-      step(`${node} returns balance ${balance} for account ${account}`, row),
+      `${node} returned the negative balance ${balance} for account ${bank.formatAccount(account)}, so a transfer took more than the account held.`,
+      step(`${node} returns balance ${balance} for account ${bank.formatAccount(account)}`, row),
     ]);
   }
 }

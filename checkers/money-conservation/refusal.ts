@@ -15,7 +15,7 @@ export function checkRefusal(bank: MoneyContext, { node, tx, account, amount, mi
   const held = min === max ? `held ${min}` : `held at least ${min}`;
   const reply = lastRepliesOf(bank.history).get(row);
   bank.report('refusal', [], () => [
-    `${bank.formatTransfer(tx)} was refused, but account ${account} ${held}${formatDecidingNode(bank, node)}, which is enough.`,
+    `${bank.formatTransfer(tx)} was refused, but account ${bank.formatAccount(account)} ${held}${formatDecidingNode(bank, node)}, which is enough.`,
     step(`${bank.requests.get(tx)?.client} requests ${tx}`, bank.requests.get(tx)?.row),
     step(`${reply?.node ?? node} replies that ${tx} is refused`, reply?.row, row),
   ]);
@@ -42,7 +42,7 @@ export function checkStaleRefusals(bank: MoneyContext): void {
     bank.lazyViolation('refusal', () =>
       withCause(
         explainStaleRead(history, row),
-        `${bank.formatTransfer(tx)} was refused on a stale balance of ${balance}. Account ${account} held at least ${min} from the request until the reply.`,
+        `${bank.formatTransfer(tx)} was refused on a stale balance of ${balance}. Account ${bank.formatAccount(account)} held at least ${min} from the request until the reply.`,
         step(`${bank.formatTransfer(credited.request?.tx ?? '')} is acknowledged`, credited.request?.applied),
         step(`${request.client} requests ${tx}`, requestedAt),
         step(`${tx} is refused`, row),

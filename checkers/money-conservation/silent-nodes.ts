@@ -55,7 +55,7 @@ export function checkSilentNodes(
       (isFinalRead ? fromRequests(observed) : (fromResults(observed) ?? fromFinalReads?.(observed)));
     if (expected !== undefined) checkObservedBalance(bank, observed, expected);
     else {
-      const why = `no client result shows which transfer created version ${version} of account ${account}, or the version before it`;
+      const why = `no client result shows which transfer created version ${version} of account ${bank.formatAccount(account)}, or the version before it`;
       bank.unjudged('balance', 'ambiguous', why);
       checkTransferDecision(bank, source, observed);
     }
@@ -82,7 +82,7 @@ function createExpectedFromResults(bank: MoneyContext, results: readonly Observe
     const known = getOrCreate(byVersion, `${account} ${version}`, () => ({ ...observed, change }));
     if (known.tx === tx) continue;
     bank.report('balance', [], () => [
-      `transfers ${known.tx} and ${tx} both claim to have created version ${version} of account ${account}.`,
+      `transfers ${known.tx} and ${tx} both claim to have created version ${version} of account ${bank.formatAccount(account)}.`,
       step(`${known.tx} returns balance ${known.balance} at version ${version}`, known.row),
       step(`${tx} returns balance ${balance} at version ${version}`, row),
     ]);
@@ -120,7 +120,7 @@ function createExpectedFromFinalReads({ history, settledAt }: MoneyContext): Exp
  * `acknowledgedBy`, only the transfers acknowledged by that event are certain.
  */
 export function createExpectedFromRequests(
-  { history, requests }: MoneyContext,
+  { history, requests, formatAccount }: MoneyContext,
   acknowledgedBy = Infinity,
 ): (observed: Pick<ObservedBalance, 'node' | 'account'>) => ExpectedBalance {
   const outcomes = transferOutcomesOf(history);
@@ -150,8 +150,8 @@ export function createExpectedFromRequests(
         const expected = expectedFor({ node, account });
         if (expected.uncertain!.length === 0 && balance - expected.balance === amount)
           return [
-            `Account ${account} holds ${amount} more than expected.`,
-            step(`${node} returns balance ${balance} for account ${account}`, row),
+            `Account ${formatAccount(account)} holds ${amount} more than expected.`,
+            step(`${node} returns balance ${balance} for account ${formatAccount(account)}`, row),
           ];
       }
     }

@@ -34,8 +34,11 @@ export function checkFinalTotals(bank: MoneyContext): void {
   for (const { node, duplicate } of dumps) {
     if (duplicate === undefined || bank.suspects.has(node)) continue;
     const { account, balances, row } = duplicate;
-    const summary = `the final read of ${node} lists account ${account} twice, with balances ${balances.join(' and ')}.`;
-    bank.report('balance', [node], () => [summary, step(`${node} lists account ${account} again`, row)]);
+    const summary = `the final read of ${node} lists account ${bank.formatAccount(account)} twice, with balances ${balances.join(' and ')}.`;
+    bank.report('balance', [node], () => [
+      summary,
+      step(`${node} lists account ${bank.formatAccount(account)} again`, row),
+    ]);
   }
   const isSpread = transit !== undefined || bank.ownership.names.length > 1;
   if (isSpread) checkGrandTotal(bank, dumps);
@@ -71,7 +74,7 @@ function checkReplicaTotals(bank: MoneyContext, dumps: readonly FinalDump[]): vo
     if (isRight || bank.suspects.has(node)) continue;
     // In an active system, a transfer may be applied between two pages, or be partly held.
     if (missing.length === 0 && hasEndedUnsettled(bank.history) && (rows.length > 1 || held.length > 0)) {
-      bank.unjudged('total', 'incomplete-history', NOT_SETTLED);
+      bank.unjudged('total', 'incomplete-history', NOT_SETTLED, 'not-settled');
       continue;
     }
     bank.lazyViolation('total', () => [
@@ -176,7 +179,7 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   const summary = formatFinalTotal(finalTotal);
   if (unread.length > 0) bank.unjudged('grand-total', ...whyNoFinalBalances(bank, dumps, unread));
   else if (settledAt < 0 && (unaccounted !== 0 || missing.length > 0 || history.header.spec.transit !== undefined))
-    bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED);
+    bank.unjudged('grand-total', 'incomplete-history', NOT_SETTLED, 'not-settled');
   else if (missing.length > 0)
     bank.lazyViolation('grand-total', () => [
       `the final reads of all nodes are missing ${formatMissing(bank, missing)}.`,
@@ -198,7 +201,9 @@ function checkGrandTotal(bank: MoneyContext, dumps: readonly FinalDump[]): void 
   else if (unaccounted !== 0)
     bank.lazyViolation('grand-total', () => [
       `${summary}.`,
-      ...[...listed].map(([account, { balance, row }]) => step(`account ${account} ends with balance ${balance}`, row)),
+      ...[...listed].map(([account, { balance, row }]) =>
+        step(`account ${bank.formatAccount(account)} ends with balance ${balance}`, row),
+      ),
     ]);
 }
 
@@ -223,13 +228,13 @@ function checkDuplicatedAccounts(bank: MoneyContext, complete: readonly FinalDum
     const ownerDump = findOwnerDump(bank, complete, dump, account)!;
     const still = ownership.movesOf(account).length > 0 ? 'still ' : '';
     bank.report('grand-total', [dump.node], () => [
-      `the final read of ${dump.node} ${still}lists account ${account}, which ${ownership.names[ownership.ofAccount(account)]} owns. Its money exists twice.`,
+      `the final read of ${dump.node} ${still}lists account ${bank.formatAccount(account)}, which ${ownership.names[ownership.ofAccount(account)]} owns. Its money exists twice.`,
       step(
-        `account ${account} moves to ${ownership.names[ownership.ofAccount(account)]}`,
+        `account ${bank.formatAccount(account)} moves to ${ownership.names[ownership.ofAccount(account)]}`,
         ownership.movesOf(account).at(-1)?.row,
       ),
       ...[dump, ownerDump].map(({ node, accounts }) =>
-        step(`${node} lists account ${account}`, accounts.get(account)!.row),
+        step(`${node} lists account ${bank.formatAccount(account)}`, accounts.get(account)!.row),
       ),
     ]);
   }

@@ -134,7 +134,7 @@ function checkHeldChanges(bank: MoneyContext): void {
       const request = bank.requests.get(tx);
       if (request === undefined || [change, undefined].includes(balanceChangeOf(request, account))) continue;
       bank.report('changed-amount', [node], () => [
-        `at the end of the run, ${node} holds a pending change of ${change} to account ${account} for ${bank.formatTransfer(tx)}. Expected ${balanceChangeOf(request, account)}.`,
+        `at the end of the run, ${node} holds a pending change of ${change} to account ${bank.formatAccount(account)} for ${bank.formatTransfer(tx)}. Expected ${balanceChangeOf(request, account)}.`,
         step(`${request.client} requests ${tx}`, request.row),
         step(`${node} lists the pending change in its final read`, ...rows),
       ]);
@@ -215,9 +215,9 @@ function checkAccounts(bank: MoneyContext, { tx, request, debits, sends, credits
     : [credits.includes(misplaced as ReportedPosting) ? 'credited' : 'sent', 'to'];
   const { node, account, row } = misplaced;
   bank.report(isDebit ? 'debit' : 'credit', [node, account], () => [
-    `${node} ${verb} ${bank.formatTransfer(tx)} ${preposition} account ${account}. Expected account ${isDebit ? request.account : request.to}.`,
+    `${node} ${verb} ${bank.formatTransfer(tx)} ${preposition} account ${bank.formatAccount(account)}. Expected account ${bank.formatAccount(isDebit ? request.account : request.to)}.`,
     step(`${request.client} requests ${tx}`, request.row),
-    step(`${node} ${PRESENT_TENSE[verb]} ${tx} ${preposition} account ${account}`, row),
+    step(`${node} ${PRESENT_TENSE[verb]} ${tx} ${preposition} account ${bank.formatAccount(account)}`, row),
   ]);
 }
 
@@ -230,9 +230,9 @@ function checkGroups(bank: MoneyContext, { tx, request, debits, credits }: Trans
   if (misplaced === undefined) return;
   const { node, account, isDebit, row } = misplaced;
   bank.report(isDebit ? 'debit' : 'credit', [node], () => [
-    `${node} in cluster ${names[ofNode(node)]} ${isDebit ? 'debited' : 'credited'} ${bank.formatTransfer(tx)}, but cluster ${names[ownerOf(misplaced)]} owns account ${account}.`,
+    `${node} in cluster ${names[ofNode(node)]} ${isDebit ? 'debited' : 'credited'} ${bank.formatTransfer(tx)}, but cluster ${names[ownerOf(misplaced)]} owns account ${bank.formatAccount(account)}.`,
     step(`${request.client} requests ${tx}`, request.row),
-    step(`${node} changes account ${account}`, row),
+    step(`${node} changes account ${bank.formatAccount(account)}`, row),
   ]);
 }
 

@@ -35,7 +35,7 @@ export function checkUnsettledBalances(bank: MoneyContext): void {
     for (const [account, { balance, version }] of accounts) {
       const { balance: expected, uncertain = [], versions = [0] } = expectedFor({ node, account });
       if (hasSubsetSum(balance - expected, uncertain) && !(version < versions[0])) continue;
-      const why = `the system did not settle, and ${node}'s final balance of account ${account} does not match the acknowledged transfers. ${node} may still have been catching up`;
+      const why = `the system did not settle, and ${node}'s final balance of account ${bank.formatAccount(account)} does not match the acknowledged transfers. ${node} may still have been catching up`;
       return bank.unjudged('balance', 'incomplete-history', why);
     }
   }

@@ -114,8 +114,8 @@ function reportNeverApplied(bank: MoneyContext, observed: ObservedBalance): void
   reportWrongBalance(bank, observed, () =>
     withCause(
       explainStuckTransaction(bank.history, tx),
-      `${bank.formatTransfer(tx)} was acknowledged with balance ${balance} for account ${account}, but ${group} never applied that change.`,
-      step(`${tx} is acknowledged with balance ${balance} for account ${account}`, row),
+      `${bank.formatTransfer(tx)} was acknowledged with balance ${balance} for account ${bank.formatAccount(account)}, but ${group} never applied that change.`,
+      step(`${tx} is acknowledged with balance ${balance} for account ${bank.formatAccount(account)}`, row),
     ),
   );
 }
@@ -135,9 +135,12 @@ function checkRequestedAccount(bank: MoneyContext): void {
       continue;
     if (!addIfAbsent(bank.reportedKeys, `asked ${node} ${expected}`)) continue;
     bank.report('balance', [node], () => [
-      `${operations.client(operation)} asked ${node} for account ${expected}, but got the balance of account ${result.account}.`,
-      step(`${operations.client(operation)} asks for account ${expected}`, operations.invoke[operation]),
-      step(`${node} returns the balance of account ${result.account}`, row),
+      `${operations.client(operation)} asked ${node} for account ${bank.formatAccount(expected)}, but got the balance of account ${bank.formatAccount(result.account)}.`,
+      step(
+        `${operations.client(operation)} asks for account ${bank.formatAccount(expected)}`,
+        operations.invoke[operation],
+      ),
+      step(`${node} returns the balance of account ${bank.formatAccount(result.account)}`, row),
     ]);
   }
 }
@@ -153,7 +156,7 @@ function checkPreviousVersions(bank: MoneyContext): void {
       if (!Number.isInteger(previous) || !Number.isInteger(version) || previous === version - 1) continue;
       if (bank.suspects.has(node) || !addIfAbsent(bank.reportedKeys, `previous ${account}`)) continue;
       bank.report('balance', [], () => [
-        `the result of ${bank.formatTransfer(request.tx)} takes account ${account} from version ${previous} to version ${version}. Expected consecutive versions.`,
+        `the result of ${bank.formatTransfer(request.tx)} takes account ${bank.formatAccount(account)} from version ${previous} to version ${version}. Expected consecutive versions.`,
         step(`${request.tx} returns version ${version} and previous version ${previous}`, row),
       ]);
     }
@@ -325,7 +328,12 @@ function moveAccount(bank: MoneyContext, replicas: Replicas, { account, from, to
   const { reporting } = reportedPostingsOf(history);
   const isSilent = (group: number) => !ownership.nodes[group].some((node) => reporting.has(node));
   const hasGap = source.hasGap || (isSilent(from) && !isSilent(to));
-  if (hasGap) bank.unjudged('balance', 'unsupported', `account ${account} came from a cluster that reports no changes`);
+  if (hasGap)
+    bank.unjudged(
+      'balance',
+      'unsupported',
+      `account ${bank.formatAccount(account)} came from a cluster that reports no changes`,
+    );
   for (const name of [ownership.names[to], ...ownership.nodes[to]]) {
     const replica = replicas.get(name)!;
     const own = replica.versionsOf(account);
@@ -360,8 +368,8 @@ function checkAgainstReplica(bank: MoneyContext, replica: Replica, observed: Obs
   replica.lastCorrect.set(account, version);
   if (source !== 'made' || createdBy === tx || !addIfAbsent(bank.reportedKeys, `made ${tx} ${account}`)) return;
   bank.report('balance', [], () => [
-    `${formatBalanceSource(bank, observed)} version ${version} of account ${account} for transfer ${tx}, but ${createdBy || 'no transfer'} created that version.`,
-    step(`${createdBy} creates version ${version} of account ${account}`, createdAt),
+    `${formatBalanceSource(bank, observed)} version ${version} of account ${bank.formatAccount(account)} for transfer ${tx}, but ${createdBy || 'no transfer'} created that version.`,
+    step(`${createdBy} creates version ${version} of account ${bank.formatAccount(account)}`, createdAt),
     step(`${tx} returns version ${version}`, row),
   ]);
 }

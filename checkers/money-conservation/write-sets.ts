@@ -132,8 +132,10 @@ function checkFinalBalances(bank: MoneyContext): void {
   }
   for (const { account, balance, expected, by } of wrong.values())
     bank.lazyViolation('balance', () => [
-      `the final read of ${by.map(({ node }) => node).join(', ')} returned balance ${balance} for account ${account}. Expected ${formatExpectedRange(expected)}, based on the acknowledged transfers.`,
-      ...by.map(({ node, row }) => step(`${node} returns balance ${balance} for account ${account}`, row)),
+      `the final read of ${by.map(({ node }) => node).join(', ')} returned balance ${balance} for account ${bank.formatAccount(account)}. Expected ${formatExpectedRange(expected)}, based on the acknowledged transfers.`,
+      ...by.map(({ node, row }) =>
+        step(`${node} returns balance ${balance} for account ${bank.formatAccount(account)}`, row),
+      ),
     ]);
   if (retries.length === 0) checkUnansweredTransfers(bank);
 }

@@ -1,4 +1,6 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import { isDefiniteError } from '../../src/history/error-codes.js';
+import type { History } from '../../src/history/history.js';
 import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation } from '../analysis/incarnations.js';
 import { clientOperationsOf } from '../analysis/operations.js';
@@ -25,7 +27,7 @@ export function checkContradictoryReplies(findings: FindingsBuilder): void {
     const before = first.get(request) ?? row;
     if (before < 0) continue;
     const [firstFacts, secondFacts] = [before, row].map((reply) =>
-      before === row ? undefined : factsIn(history.body(reply)),
+      before === row ? undefined : factsIn(history, history.body(reply)),
     );
     if (!firstFacts?.size) first.set(request, row);
     const subject =
@@ -56,7 +58,7 @@ export function checkContradictoryReplies(findings: FindingsBuilder): void {
 }
 
 /** Returns the definite facts in a reply, keyed by subject: the request, a transaction, or a version of an account. */
-function factsIn(body: Body): Map<string, string> {
+function factsIn(history: History, body: Body): Map<string, string> {
   const { type, code, result, outcome, tx, accounts = [body] } = body;
   const facts = new Map<string, string>();
   if (type === 'error' && isDefiniteError(code)) facts.set('the request', 'had no effect');
@@ -66,7 +68,8 @@ function factsIn(body: Body): Map<string, string> {
   for (const entry of Array.isArray(accounts) ? accounts : []) {
     const { account, version, balance } = (entry ?? {}) as Body;
     // Without a version, two balances may describe different states.
-    if (typeof version === 'number') facts.set(`version ${version} of account ${account}`, `has balance ${balance}`);
+    if (typeof version === 'number')
+      facts.set(`version ${version} of account ${formatAccount(history, account)}`, `has balance ${balance}`);
   }
   return facts;
 }

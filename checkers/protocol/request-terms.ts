@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { appendCompact } from '../../src/support/collections.js';
 import { rowsOfKind } from '../analysis/event-index.js';
@@ -74,7 +75,8 @@ function findWrongLegs(history: History, { tx, legs }: Body): string | undefined
   // If the nodes report that they changed exactly these accounts, the reply is accurate and the bank is wrong.
   if (named[0] !== named[1] && named.every((name) => postedOf(history).has(`${tx} ${name}`))) return undefined;
   const [{ account, to }] = terms;
-  return `its legs name accounts ${named.join(' and ')}, but ${tx} is a transfer from ${account} to ${to}`;
+  const nameOf = (leg: unknown) => formatAccount(history, leg);
+  return `its legs name accounts ${named.map(nameOf).join(' and ')}, but ${tx} is a transfer from ${nameOf(account)} to ${nameOf(to)}`;
 }
 
 /**
@@ -90,7 +92,10 @@ const wrongHoldsOf = oncePerHistory((history): ReadonlyMap<number, string> => {
     const terms = requestedOf(history).terms.get(tx) ?? [];
     const expected = terms.map((one) => balanceChangeOf(one, String(account)));
     if (typeof change !== 'number' || expected[0] === undefined || expected.includes(change)) continue;
-    wrong.set(row, `it holds a change of ${change} on account ${account}, but ${tx} changes it by ${expected[0]}`);
+    wrong.set(
+      row,
+      `it holds a change of ${change} on account ${formatAccount(history, account)}, but ${tx} changes it by ${expected[0]}`,
+    );
     changes.add(`${tx} ${account} ${change}`);
     if (Math.abs(change) !== terms[0].amount) amounts.add(`${tx} ${Math.abs(change)}`);
   }

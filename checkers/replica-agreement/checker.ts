@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate, groupByKey } from '../../src/support/collections.js';
 import { pluralize } from '../../src/support/pluralize.js';
@@ -160,7 +161,7 @@ function checkMissingEntries(
         ? ''
         : ` ${node} is also missing ${pluralize(others.length, entry.by === '' ? 'other block' : 'other write')}.`;
     findings.lazyViolation(rule, () => [
-      `${node} never applied ${request === undefined ? entry.tx : formatTransferRequest(request)}, but ${entry.node} did.${more}`,
+      `${node} never applied ${request === undefined ? entry.tx : formatTransferRequest(history, request)}, but ${entry.node} did.${more}`,
       step(`${entry.node} applies ${entry.tx} as ${entry.by === '' ? 'block' : 'write'} ${name}`, entry.row),
       step(`${node} returns a final write set without it`, finalSet?.row),
       step('the system settles', runMilestonesOf(history).settled),
@@ -235,9 +236,9 @@ function checkFinalBalances(
     if (difference === undefined) continue;
     const [a, b] = [first.accounts.get(difference), dump.accounts.get(difference)];
     const formatFinal = (one: typeof a) =>
-      `${one ? `a final balance of ${one.balance}` : 'no final balance'} for account ${difference}`;
+      `${one ? `a final balance of ${one.balance}` : 'no final balance'} for account ${formatAccount(history, difference)}`;
     findings.lazyViolation('final-balances', () => [
-      `the final balance of account ${difference} is ${a?.balance ?? 'missing'} on ${first.node} but ${b?.balance ?? 'missing'} on ${dump.node}.`,
+      `the final balance of account ${formatAccount(history, difference)} is ${a?.balance ?? 'missing'} on ${first.node} but ${b?.balance ?? 'missing'} on ${dump.node}.`,
       step(`${first.node} returns ${formatFinal(a)}`, a?.row ?? first.rows.at(-1)!),
       step(`${dump.node} returns ${formatFinal(b)}`, b?.row ?? dump.rows.at(-1)!),
     ]);
@@ -263,7 +264,7 @@ function checkBankConvergence(history: History): Findings {
     if (account === undefined) continue;
     findings.violation(
       'final-balances',
-      `the nodes did not converge: the final balance of account ${account} is ${expected.get(account) ?? 'missing'} on ${first.node} but ${balance} on ${read.node}.`,
+      `the nodes did not converge: the final balance of account ${formatAccount(history, account)} is ${expected.get(account) ?? 'missing'} on ${first.node} but ${balance} on ${read.node}.`,
       callStep(first),
       callStep(read),
     );

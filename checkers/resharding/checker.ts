@@ -3,7 +3,7 @@ import { type Checker, type Findings, livenessRules, safetyRules } from '../core
 import { createFindings, unsupportedFindings } from '../core/findings.js';
 import { checkFinalOwners } from './final-owners.js';
 import { checkLeftovers } from './leftovers.js';
-import { failureOf, hasTakenEffect, observedMigrationsOf } from './migrations.js';
+import { hasMigrationFailed, hasTakenEffect, observedMigrationsOf } from './migrations.js';
 import { checkMigrationOutcome, checkMovesRequested, checkSourcesOwned } from './outcomes.js';
 import { checkMovedState } from './state.js';
 import { checkFrozenAccounts, checkWritesByOwner } from './writes.js';
@@ -50,7 +50,7 @@ function check(history: History): Findings {
     checkFrozenAccounts(findings, migration);
     checkMovedState(findings, migration);
     const hasMoved = hasTakenEffect(migration);
-    counts[hasMoved ? 'moved' : failureOf(migration) ? 'failed' : 'undecided']++;
+    counts[hasMoved ? 'moved' : hasMigrationFailed(migration) ? 'failed' : 'undecided']++;
     if (hasMoved) counts.accounts += migration.accounts.size;
   }
   counts.decided = counts.moved + counts.failed;

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { type FinalDump, finalReadsOf } from '../analysis/final-reads.js';
@@ -8,7 +9,13 @@ import { untrackedAccountsOf } from '../analysis/unreported-moves.js';
 import { type FindingsBuilder, step } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import type { ViolationStep } from '../core/verdict.js';
-import { failureOf, migrationStep, migrationsByAccountOf, type ObservedMigration } from './migrations.js';
+import {
+  failureOf,
+  hasMigrationFailed,
+  migrationStep,
+  migrationsByAccountOf,
+  type ObservedMigration,
+} from './migrations.js';
 
 const RULES = ['single-owner', 'lost', 'rollback'];
 
@@ -44,7 +51,7 @@ export function checkFinalOwners(findings: FindingsBuilder): void {
       const row = accounts.get(account)?.row;
       return row === undefined
         ? []
-        : { node, group: ofNode(node), step: step(`${node} lists account ${account}`, row) };
+        : { node, group: ofNode(node), step: step(`${node} lists account ${formatAccount(history, account)}`, row) };
     });
     const [first] = listings;
     const second = listings.find(({ group }) => group !== first.group);
@@ -57,7 +64,7 @@ export function checkFinalOwners(findings: FindingsBuilder): void {
   for (const [migration, sides] of effects) {
     const [moved, stayed] = [sides.get(true), sides.get(false)];
     if (moved === undefined || stayed === undefined) continue;
-    const summary = `${formatMigration(migration)} moved account ${moved.account}, but not account ${stayed.account}. Only part of the migration took effect.`;
+    const summary = `${formatMigration(migration)} moved account ${formatAccount(history, moved.account)}, but not account ${formatAccount(history, stayed.account)}. Only part of the migration took effect.`;
     findings.violation('atomic', summary, moved.step, stayed.step);
   }
 }
@@ -66,21 +73,26 @@ export function checkFinalOwners(findings: FindingsBuilder): void {
 function lastMigrationOf(history: History, account: string): ObservedMigration {
   const migrations = migrationsByAccountOf(history).get(account)!;
   const tx = ownershipTimelineOf(history).lastMoveOf(account)?.tx;
-  return migrations.find((one) => one.tx === tx) ?? migrations.findLast((one) => !failureOf(one)) ?? migrations.at(-1)!;
+  return (
+    migrations.find((one) => one.tx === tx) ??
+    migrations.findLast((one) => !hasMigrationFailed(one)) ??
+    migrations.at(-1)!
+  );
 }
 
 /** Reports a cluster that lists an account only because of a migration that failed. Returns false if that is not so. */
 function reportKeptCopy(findings: FindingsBuilder, account: string, listing: Listing, rule: string): boolean {
   const { history, reportedKeys, violation } = findings;
   const { group, node } = listing;
-  const isRelated = (one: ObservedMigration) => one.target === group || (one.source === group && !failureOf(one));
+  const isRelated = (one: ObservedMigration) =>
+    one.target === group || (one.source === group && !hasMigrationFailed(one));
   const migration = migrationsByAccountOf(history).get(account)!.findLast(isRelated);
-  const failure = migration?.target === group && migration.moves.size === 0 ? failureOf(migration) : undefined;
+  const failure = migration?.target === group && migration.moves.size === 0 ? failureOf(history, migration) : undefined;
   if (migration === undefined || failure === undefined || mayOwn(history, account, group)) return false;
   if (addIfAbsent(reportedKeys, `${rule} ${migration.tx}`))
     violation(
       rule,
-      `the final read of ${node} lists account ${account} from ${formatMigration(migration)}, but ${failure.clause}.`,
+      `the final read of ${node} lists account ${formatAccount(history, account)} from ${formatMigration(migration)}, but ${failure.clause}.`,
       failure.step,
       listing.step,
     );
@@ -100,8 +112,8 @@ function reportTwoOwners(findings: FindingsBuilder, account: string, ...listings
   const [one, other] = listings.map(({ node, group }) => `${node} (${ownershipTimelineOf(history).names[group]})`);
   violation(
     'single-owner',
-    `account ${account} has two owners after ${formatMigration(migration)}: the final reads of ${one} and ${other} both list it.`,
-    migrationStep(migration.moves.get(account)),
+    `account ${formatAccount(history, account)} has two owners after ${formatMigration(migration)}: the final reads of ${one} and ${other} both list it.`,
+    migrationStep(history, migration.moves.get(account)),
     ...listings.map((listing) => listing.step),
   );
 }
@@ -116,11 +128,11 @@ function reportLost(findings: FindingsBuilder, account: string, dumps: readonly 
   );
   violation(
     'lost',
-    `account ${account} has no owner after ${formatMigration(migration)}: no final read lists it.`,
+    `account ${formatAccount(history, account)} has no owner after ${formatMigration(migration)}: no final read lists it.`,
     step(`${migration.client} requests ${migration.tx}`, migration.row),
-    migrationStep(migration.moves.get(account) ?? migration.rollback),
+    migrationStep(history, migration.moves.get(account) ?? migration.rollback),
     ...involved.map(({ node, rows }) =>
-      step(`${node} returns its final balances without account ${account}`, rows.at(-1)),
+      step(`${node} returns its final balances without account ${formatAccount(history, account)}`, rows.at(-1)),
     ),
   );
 }
@@ -134,8 +146,8 @@ function checkTrackedOwner(findings: FindingsBuilder, account: string, listing: 
   if (!addIfAbsent(reportedKeys, `single-owner ${migration.tx}`)) return;
   violation(
     'single-owner',
-    `the final read of ${listing.node} (${names[listing.group]}) lists account ${account}. Expected it in ${names[ofAccount(account)]}, based on the reported moves.`,
-    migrationStep(migration.moves.get(account)),
+    `the final read of ${listing.node} (${names[listing.group]}) lists account ${formatAccount(history, account)}. Expected it in ${names[ofAccount(account)]}, based on the reported moves.`,
+    migrationStep(history, migration.moves.get(account)),
     listing.step,
   );
 }
@@ -149,7 +161,7 @@ function possibleOwnersOf(history: History, account: string) {
   const { names, ofAccount } = ownershipTimelineOf(history);
   const migrations = migrationsByAccountOf(history).get(account)!;
   const applied = migrations.filter(({ success, moves }) => success !== undefined || moves.has(account));
-  const undecided = migrations.filter((one) => !one.success && !one.moves.has(account) && !failureOf(one));
+  const undecided = migrations.filter((one) => !one.success && !one.moves.has(account) && !hasMigrationFailed(one));
   const initial = ofAccount(account, -1);
   const ownerAfter = (all: readonly ObservedMigration[]) => {
     const entries = names.map((_, group) => Number(group === initial));
@@ -177,7 +189,11 @@ function checkUntrackedOwner(
   if (owners.includes(listing.group)) {
     const [only] = undecided;
     if (undecided.length > 1)
-      unjudged(['atomic', 'unapplied'], 'ambiguous', `several migrations of account ${account} have no known outcome`);
+      unjudged(
+        ['atomic', 'unapplied'],
+        'ambiguous',
+        `several migrations of account ${formatAccount(history, account)} have no known outcome`,
+      );
     else if (only !== undefined && owners[0] !== owners[1])
       getOrCreate(effects, only, () => new Map()).set(listing.group === owners[1], { ...listing, account });
     return;
@@ -185,14 +201,14 @@ function checkUntrackedOwner(
   if (reportKeptCopy(findings, account, listing, 'ghost')) return;
   const unapplied = applied.findLast(({ source, success }) => source === listing.group && success !== undefined);
   const migration = unapplied ?? lastMigrationOf(history, account);
-  const observation = `the final read of ${listing.node} lists account ${account}`;
+  const observation = `the final read of ${listing.node} lists account ${formatAccount(history, account)}`;
   if (!addIfAbsent(reportedKeys, `${unapplied === undefined ? 'single-owner' : 'unapplied'} ${migration.tx}`)) return;
   if (unapplied?.success === undefined)
     violation('single-owner', `${observation}, but no order of its migrations takes it to that cluster.`, listing.step);
   else
     violation(
       'unapplied',
-      `${formatMigration(unapplied)} did not move account ${account}, but ${unapplied.success.clause}. The final read of ${listing.node} still lists the account.`,
+      `${formatMigration(unapplied)} did not move account ${formatAccount(history, account)}, but ${unapplied.success.clause}. The final read of ${listing.node} still lists the account.`,
       unapplied.success.step,
       listing.step,
     );

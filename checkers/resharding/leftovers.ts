@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { formatIncarnation, isAlive, lastRestoresOf, runMilestonesOf } from '../analysis/incarnations.js';
 import { formatMigration } from '../analysis/migration-requests.js';
@@ -5,7 +6,7 @@ import { type FindingsBuilder, step, withCause } from '../core/findings.js';
 import { whyNoFinalState, whyNoQuorum } from '../core/preconditions.js';
 import { explainStuckTransaction } from '../diagnosis/stuck-transaction.js';
 import {
-  failureOf,
+  hasMigrationFailed,
   hasTakenEffect,
   type MigrationEvent,
   migrationStep,
@@ -48,18 +49,21 @@ function reportLeftover(findings: FindingsBuilder, migration: ObservedMigration,
   const { history, lazyViolation, unjudged } = findings;
   const omitted = possibleEndsOf(migration).find((kind) => nodesOmittingStepsOf(history)[kind].has(open.node));
   if (omitted !== undefined) return unjudged('left', 'unsupported', `${open.node} does not report "${omitted}" events`);
-  const what = open.kind === 'freeze' ? `account ${open.account} frozen` : `a staged copy of account ${open.account}`;
+  const what =
+    open.kind === 'freeze'
+      ? `account ${formatAccount(history, open.account)} frozen`
+      : `a staged copy of account ${formatAccount(history, open.account)}`;
   const outcome = hasTakenEffect(migration)
     ? 'had committed'
-    : failureOf(migration)
+    : hasMigrationFailed(migration)
       ? 'had been rolled back'
       : 'was never decided';
   lazyViolation('left', () =>
     withCause(
       explainStuckTransaction(history, migration.tx),
       `${formatIncarnation(history, open.process)} still had ${what} for ${formatMigration(migration)} after the system settled. The migration ${outcome}.`,
-      migrationStep(open),
-      migrationStep(migration.events.find(isEnd)),
+      migrationStep(history, open),
+      migrationStep(history, migration.events.find(isEnd)),
       step('the system settles', runMilestonesOf(history).settled),
     ),
   );

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { getOrCreate } from '../../src/support/collections.js';
 import { rowsOfKind, txAt } from '../analysis/event-index.js';
@@ -145,10 +146,15 @@ export function reportsStep(history: History, group: number, kind: MigrationEven
   return ownershipTimelineOf(history).nodes[group]?.every((node) => !omitting.has(node)) ?? false;
 }
 
+export function hasMigrationFailed({ failure, rollback }: ObservedMigration): boolean {
+  return failure !== undefined || rollback !== undefined;
+}
+
 /** Returns the evidence that a migration did not take effect, if there is any. */
-export function failureOf({ failure, rollback }: ObservedMigration): OutcomeEvidence | undefined {
+export function failureOf(history: History, { failure, rollback }: ObservedMigration): OutcomeEvidence | undefined {
   return (
-    failure ?? (rollback && { clause: `${rollback.node} rolled the migration back`, step: migrationStep(rollback) })
+    failure ??
+    (rollback && { clause: `${rollback.node} rolled the migration back`, step: migrationStep(history, rollback) })
   );
 }
 
@@ -160,7 +166,7 @@ export function hasTakenEffect({ moves, success }: ObservedMigration): boolean {
 /** Returns the kinds of event that may end a migration, given what is known of its outcome. */
 export function possibleEndsOf(migration: ObservedMigration): ('move' | 'rollback')[] {
   if (hasTakenEffect(migration)) return ['move'];
-  return failureOf(migration) === undefined ? ['move', 'rollback'] : ['rollback'];
+  return hasMigrationFailed(migration) ? ['rollback'] : ['move', 'rollback'];
 }
 
 /** Returns the freeze that a node had on an account at the given event, if any. */
@@ -173,13 +179,13 @@ export function freezeHeldAt(history: History, node: string, account: string, ro
 }
 
 /** Formats an event as a violation step. Without an event the step is empty and gets dropped. */
-export function migrationStep(event: MigrationEvent | undefined): ViolationStep {
+export function migrationStep(history: History, event: MigrationEvent | undefined): ViolationStep {
   if (event === undefined) return step('', undefined);
   const { kind, tx, node, account, to, row } = event;
   const action = {
-    freeze: `freezes account ${account} for`,
-    stage: `stages account ${account} for`,
-    move: `moves account ${account} to ${to} for`,
+    freeze: `freezes account ${formatAccount(history, account)} for`,
+    stage: `stages account ${formatAccount(history, account)} for`,
+    move: `moves account ${formatAccount(history, account)} to ${to} for`,
     rollback: 'rolls back',
   }[kind];
   return step(`${node} ${action} ${tx}`, row);

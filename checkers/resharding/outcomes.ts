@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import { addIfAbsent } from '../../src/support/collections.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { formatMigration } from '../analysis/migration-requests.js';
@@ -20,9 +21,9 @@ export function checkMovesRequested({ history, reportedKeys, violation }: Findin
     if (move.kind !== 'move' || !addIfAbsent(reportedKeys, `unrequested ${move.tx}`)) return;
     violation(
       'unrequested',
-      `${move.node} moved account ${move.account} to ${move.to} for ${move.tx}, but ${problem}.`,
+      `${move.node} moved account ${formatAccount(history, move.account)} to ${move.to} for ${move.tx}, but ${problem}.`,
       step(`${migration?.client} requests ${move.tx}`, migration?.row),
-      migrationStep(move),
+      migrationStep(history, move),
     );
   };
   for (const event of unrequested) report(event, 'no client requested that migration');
@@ -45,14 +46,14 @@ export function checkMigrationOutcome(findings: FindingsBuilder, migration: Obse
   if (move !== undefined && rollback !== undefined)
     return violation(
       'atomic',
-      `${move.node} moved account ${move.account} for ${name}, but ${rollback.node} rolled the migration back.`,
-      ...[move, rollback].sort((a, b) => a.row - b.row).map(migrationStep),
+      `${move.node} moved account ${formatAccount(history, move.account)} for ${name}, but ${rollback.node} rolled the migration back.`,
+      ...[move, rollback].sort((a, b) => a.row - b.row).map((event) => migrationStep(history, event)),
     );
   if (move !== undefined && failure !== undefined)
     return violation(
       'ghost',
-      `${move.node} moved account ${move.account} for ${name}, but ${failure.clause}.`,
-      migrationStep(move),
+      `${move.node} moved account ${formatAccount(history, move.account)} for ${name}, but ${failure.clause}.`,
+      migrationStep(history, move),
       failure.step,
     );
   // The final read need not report the same contradiction again.
@@ -62,7 +63,7 @@ export function checkMigrationOutcome(findings: FindingsBuilder, migration: Obse
     return violation(
       'unapplied',
       `${rollback.node} rolled back ${name}, but ${success.clause}.`,
-      migrationStep(rollback),
+      migrationStep(history, rollback),
       success.step,
     );
   if (success !== undefined && failure !== undefined)
@@ -86,7 +87,10 @@ function reportUnmoved(findings: FindingsBuilder, migration: ObservedMigration, 
   const notFinal = whyNoFinalState(history) ?? whyNoQuorum(history);
   if (notFinal !== undefined) return unjudged(rule, ...notFinal);
   const name = formatMigration(migration);
-  const settled = step(`the system settles without account ${account} moving`, runMilestonesOf(history).settled);
+  const settled = step(
+    `the system settles without account ${formatAccount(history, account)} moving`,
+    runMilestonesOf(history).settled,
+  );
   if (move === undefined)
     return violation(
       rule,
@@ -96,8 +100,8 @@ function reportUnmoved(findings: FindingsBuilder, migration: ObservedMigration, 
     );
   violation(
     rule,
-    `${name} moved account ${move.account}, but not account ${account}. Only part of the migration took effect.`,
-    migrationStep(move),
+    `${name} moved account ${formatAccount(history, move.account)}, but not account ${formatAccount(history, account)}. Only part of the migration took effect.`,
+    migrationStep(history, move),
     settled,
   );
 }
@@ -113,9 +117,9 @@ export function checkSourcesOwned({ history, reportedKeys, violation }: Findings
     reportedKeys.add(`owner ${account}`);
     violation(
       'single-owner',
-      `${formatMigration(migration)} moved account ${account}, which belonged to ${names[from] ?? 'no cluster'} at that time.`,
-      step(`account ${account} moves to ${names[from]}`, lastMoveOf(account, row - 1)?.row),
-      migrationStep(migration.moves.get(account)),
+      `${formatMigration(migration)} moved account ${formatAccount(history, account)}, which belonged to ${names[from] ?? 'no cluster'} at that time.`,
+      step(`account ${formatAccount(history, account)} moves to ${names[from]}`, lastMoveOf(account, row - 1)?.row),
+      migrationStep(history, migration.moves.get(account)),
     );
   }
 }

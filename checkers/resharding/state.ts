@@ -1,3 +1,4 @@
+import { formatAccount } from '../../src/history/account-names.js';
 import type { History } from '../../src/history/history.js';
 import { groupByKey } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
@@ -49,8 +50,10 @@ export function checkMovedState(findings: FindingsBuilder, migration: ObservedMi
       const [was, became] = [first, other].map((state) => format(`${state.past} it`, state));
       return violation(
         'state',
-        `account ${account} did not keep its state in ${formatMigration(migration)}: ${was}, but ${became}.`,
-        ...[first, other].map((state) => step(format(`${state.present} account ${account}`, state), state.row)),
+        `account ${formatAccount(history, account)} did not keep its state in ${formatMigration(migration)}: ${was}, but ${became}.`,
+        ...[first, other].map((state) =>
+          step(format(`${state.present} account ${formatAccount(history, account)}`, state), state.row),
+        ),
       );
     }
     const hasMoved = move !== undefined || migration.success !== undefined;
@@ -61,7 +64,7 @@ export function checkMovedState(findings: FindingsBuilder, migration: ObservedMi
       unjudged(
         'state',
         'unsupported',
-        `the history does not show account ${account} both before and after ${migration.tx}`,
+        `the history does not show account ${formatAccount(history, account)} both before and after ${migration.tx}`,
       );
   }
 }

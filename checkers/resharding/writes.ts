@@ -1,3 +1,5 @@
+import { formatAccount } from '../../src/history/account-names.js';
+import type { History } from '../../src/history/history.js';
 import { addIfAbsent, getOrCreate } from '../../src/support/collections.js';
 import { firstAbove } from '../../src/support/numbers.js';
 import { formatMigration } from '../analysis/migration-requests.js';
@@ -18,12 +20,15 @@ import {
   reportsStep,
 } from './migrations.js';
 
-function formatChange({ node, action, account, tx }: AccountChange): string {
-  return `${node} ${action === 'hold' ? 'locked' : 'changed'} account ${account} for ${tx}`;
+function formatChange(history: History, { node, action, account, tx }: AccountChange): string {
+  return `${node} ${action === 'hold' ? 'locked' : 'changed'} account ${formatAccount(history, account)} for ${tx}`;
 }
 
-function changeStep({ node, action, account, tx, row }: AccountChange): ViolationStep {
-  return step(`${node} ${action === 'hold' ? 'locks' : 'changes'} account ${account} for ${tx}`, row);
+function changeStep(history: History, { node, action, account, tx, row }: AccountChange): ViolationStep {
+  return step(
+    `${node} ${action === 'hold' ? 'locks' : 'changes'} account ${formatAccount(history, account)} for ${tx}`,
+    row,
+  );
 }
 
 /** Only the cluster that owns an account may lock or change it. Reports each account once. */
@@ -32,7 +37,11 @@ export function checkWritesByOwner(findings: FindingsBuilder): void {
   const { ofAccount, names } = ownershipTimelineOf(history);
   for (const [account, { changes }] of firstChangesOf(history)) {
     if (untrackedAccountsOf(history).has(account)) {
-      unjudged('non-owner', 'unsupported', `the nodes do not report when account ${account} moves`);
+      unjudged(
+        'non-owner',
+        'unsupported',
+        `the nodes do not report when account ${formatAccount(history, account)} moves`,
+      );
       continue;
     }
     const isForeign = ({ group, row }: AccountChange) => group !== ofAccount(account, row);
@@ -55,25 +64,32 @@ function reportForeignWrite({ history, lazyViolation }: FindingsBuilder, change:
       (one) =>
         one.row < row && (one.target === group || (one.source === group && (one.moves.get(account)?.row ?? row) < row)),
     );
-  const observation = `${formatChange(change)}, but ${names[ofAccount(account, row)]} owned the account.`;
-  const failure = migration?.target === group ? failureOf(migration) : undefined;
+  const observation = `${formatChange(history, change)}, but ${names[ofAccount(account, row)]} owned the account.`;
+  const failure = migration?.target === group ? failureOf(history, migration) : undefined;
   lazyViolation(failure === undefined ? 'non-owner' : 'rollback', () => {
-    if (migration === undefined) return [observation, changeStep(change)];
+    if (migration === undefined) return [observation, changeStep(history, change)];
     const name = formatMigration(migration);
     if (migration.source === group)
       return [
         `${observation} ${names[group]} had given it up in ${name}.`,
-        migrationStep(migration.moves.get(account)),
-        changeStep(change),
+        migrationStep(history, migration.moves.get(account)),
+        changeStep(history, change),
       ];
-    const staged = migrationStep(migration.events.find((one) => one.kind === 'stage' && one.account === account));
+    const staged = migrationStep(
+      history,
+      migration.events.find((one) => one.kind === 'stage' && one.account === account),
+    );
     return failure === undefined
-      ? [`${observation} ${names[group]} used its copy before ${name} had committed.`, staged, changeStep(change)]
+      ? [
+          `${observation} ${names[group]} used its copy before ${name} had committed.`,
+          staged,
+          changeStep(history, change),
+        ]
       : [
           `${observation} ${names[group]} used its copy from ${name}, but ${failure.clause}.`,
           staged,
           failure.step,
-          changeStep(change),
+          changeStep(history, change),
         ];
   });
 }
@@ -100,10 +116,10 @@ export function checkFrozenAccounts(findings: FindingsBuilder, migration: Observ
     else if (addIfAbsent(reportedKeys, `frozen ${tx}`))
       violation(
         'frozen',
-        `${formatChange(change)} while it was frozen for ${formatMigration(migration)}.`,
-        migrationStep(freeze),
-        changeStep(change),
-        migrationStep(end),
+        `${formatChange(history, change)} while it was frozen for ${formatMigration(migration)}.`,
+        migrationStep(history, freeze),
+        changeStep(history, change),
+        migrationStep(history, end),
       );
   }
 }

@@ -256,7 +256,7 @@ export function formatChannelTransfer(
 ): string {
   const tx = history.txName(history.tx[sent[index]]);
   const name = tx === '' ? `at event ${sent[index]}` : tx;
-  return formatTransferTerms({
+  return formatTransferTerms(history, {
     operation: 'transfer',
     tx: name,
     account: from.name,

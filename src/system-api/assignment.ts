@@ -21,8 +21,6 @@ export interface AssignmentInput extends ClusterSetup {
   commands: AssignmentCommand[];
   /** Something in the input that is allowed, but may be a mistake. */
   warning?: string;
-  /** Rewrites a message of the run, if the input has other names for the accounts than the nodes do. */
-  renameAccounts?(message: string): string;
 }
 
 /** Valid configuration values that take precedence over what an assignment input implies. */

@@ -1,3 +1,4 @@
+import { formatAccount } from '../../../src/history/account-names.js';
 import { addIfAbsent } from '../../../src/support/collections.js';
 import type { Findings } from '../../core/checker.js';
 import { createFindings } from '../../core/findings.js';
@@ -49,13 +50,13 @@ export function sessionNodeOf({ history }: SessionAnalysis, { at }: SessionStep)
 }
 
 /** Formats a step's request: `deposit c3-4 (amount 50)`, `transfer c1-1 (amount 4, to account b)`. */
-export function formatSessionRequest({ operations }: SessionAnalysis, { operation }: SessionStep): string {
+export function formatSessionRequest({ history, operations }: SessionAnalysis, { operation }: SessionStep): string {
   const { do: operationName, tx, amount, to } = operations.args(operation);
   const name = typeof operationName === 'string' ? operationNoun(operationName) : 'operation';
   const id = typeof tx === 'string' ? ` ${tx}` : '';
   const details = [
     ...(typeof amount === 'number' ? [`amount ${amount}`] : []),
-    ...(typeof to === 'string' ? [`to account ${to}`] : []),
+    ...(typeof to === 'string' ? [`to account ${formatAccount(history, to)}`] : []),
   ];
   return `${name}${id}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
 }
@@ -64,7 +65,7 @@ export function formatSessionRequest({ operations }: SessionAnalysis, { operatio
 export function formatSessionResult({ history, operations }: SessionAnalysis, { operation }: SessionStep): string {
   const { balance, version, account } = operations.result(operation);
   const isOnlyAccount = Object.keys(history.header.accounts).length < 2;
-  const where = typeof account === 'string' && !isOnlyAccount ? ` for account ${account}` : '';
+  const where = typeof account === 'string' && !isOnlyAccount ? ` for account ${formatAccount(history, account)}` : '';
   const observed = typeof balance === 'number' ? `balance ${balance}` : 'a state';
   return typeof version === 'number' ? `${observed}${where} (version ${version})` : `${observed}${where}`;
 }
@@ -76,7 +77,10 @@ export function describeSessionWrite(log: SessionAnalysis, write: WriteId, step:
   const writer = writerOf(log, write, step);
   if (writer === undefined) {
     const stream = log.streams[write.stream];
-    const name = log.model === 'set' ? `write ${stream}:${write.seq}` : `version ${write.seq} of account ${stream}`;
+    const name =
+      log.model === 'set'
+        ? `write ${stream}:${write.seq}`
+        : `version ${write.seq} of account ${formatAccount(log.history, stream)}`;
     return { name, row: -1, node: '', client: '' };
   }
   const row = log.operations.end[writer.operation];

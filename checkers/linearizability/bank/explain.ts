@@ -1,3 +1,4 @@
+import { formatAccount } from '../../../src/history/account-names.js';
 import type { History } from '../../../src/history/history.js';
 import { sum } from '../../../src/support/numbers.js';
 import { pluralize } from '../../../src/support/pluralize.js';
@@ -25,7 +26,7 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
   const { accounts, tasks } = group;
   const stepOf = ({ op, invoke, end, line }: BankTask) =>
     step(
-      `${nodeAt(history, invoke)} ${formatBankOp(op)}${end === undefined ? ', with an unknown result' : ''}${formatLine(line)}`,
+      `${nodeAt(history, invoke)} ${formatBankOp(history, op)}${end === undefined ? ', with an unknown result' : ''}${formatLine(line)}`,
       invoke,
       end,
     );
@@ -67,15 +68,17 @@ export function explainBankRefutation(refutation: BankRefutation, group: Account
     );
   if (refutation.is === 'violation') {
     const result =
-      op.is === 'read' ? `a read returned ${formatBalances(op.balances)}` : `${formatTransferOp(op)} was refused`;
+      op.is === 'read'
+        ? `a read returned ${formatBalances(history, op.balances)}`
+        : `${formatTransferOp(history, op)} was refused`;
     return conclude(`no order of the transfers explains this result together with the earlier ones: ${result}.`);
   }
   const [account] = involved;
   const balanceIn = (read: BankOp) => read.is === 'read' && read.balances.find(([name]) => name === account)![1];
   const observed =
     op.is === 'read'
-      ? `a read of account ${account} returned ${balanceIn(op)}, but the balance`
-      : `${formatTransferOp(op)} was refused, but the balance of account ${account}`;
+      ? `a read of account ${formatAccount(history, account)} returned ${balanceIn(op)}, but the balance`
+      : `${formatTransferOp(history, op)} was refused, but the balance of account ${formatAccount(history, account)}`;
   const origin = base === undefined ? 'the initial balance' : `an earlier read of ${balanceIn(base.op)}`;
   const since = pluralize(transfers.length, 'transfer');
   return conclude(
@@ -122,7 +125,7 @@ export function explainBankFailure(
   const buildExplanation = (account: string, summary: string, last: string) => {
     const steps = transfersTouching(account).map((transfer) =>
       step(
-        `${nodeAt(history, transfer.invoke)} requests ${formatTransferOp(transfer.op as TransferOp)}${formatLine(transfer.line)}`,
+        `${nodeAt(history, transfer.invoke)} requests ${formatTransferOp(history, transfer.op as TransferOp)}${formatLine(transfer.line)}`,
         transfer.invoke,
         transfer.end,
       ),
@@ -140,7 +143,7 @@ export function explainBankFailure(
     const balances = formatAlternatives(balancesIn(states, op.from));
     return buildExplanation(
       op.from,
-      `${formatTransferOp(op)} was ${outcome}, but the balance of account ${op.from} was ${balances} at that point.`,
+      `${formatTransferOp(history, op)} was ${outcome}, but the balance of account ${formatAccount(history, op.from)} was ${balances} at that point.`,
       `${client} receives the result "${outcome}"`,
     );
   }
@@ -154,11 +157,11 @@ export function explainBankFailure(
   const best = states.filter((state) => mismatchesIn(state).length === fewest);
   const [account, observed] = mismatchesIn(best[0])[0];
   const { at, read: kind } = clientOperationsOf(history).args(task.operation);
-  const read = `a read of account ${account}${typeof at === 'string' ? ` at ${at}` : ''} returned ${observed}`;
+  const read = `a read of account ${formatAccount(history, account)}${typeof at === 'string' ? ` at ${at}` : ''} returned ${observed}`;
   const allBalances = balancesIn(seen, account);
   const expectedBalances = balancesIn(best, account).filter((balance) => balance !== observed);
   const wrongTotal = describeWrongTotal(op.balances, best[0]);
-  const last = `${client} reads ${observed} from account ${account}`;
+  const last = `${client} reads ${observed} from account ${formatAccount(history, account)}`;
   if (balancesIn(states, account).includes(observed))
     return buildExplanation(
       account,
@@ -168,7 +171,7 @@ export function explainBankFailure(
   const summary =
     kind === 'eventual' && !allBalances.includes(observed)
       ? `${read}, but the account never had that balance. Its balance was ${formatAlternatives(allBalances)}.`
-      : `${read}, but the balance was ${formatAlternatives(expectedBalances)}. ${wrongTotal ?? guessCause(account, observed, expectedBalances.filter(isExactBalance), transfersTouching(account))}`;
+      : `${read}, but the balance was ${formatAlternatives(expectedBalances)}. ${wrongTotal ?? guessCause(history, account, observed, expectedBalances.filter(isExactBalance), transfersTouching(account))}`;
   return buildExplanation(account, summary, last);
 }
 
@@ -185,6 +188,7 @@ const MAX_TRANSFERS_SHOWN = 4;
 
 /** Returns a sentence about the transfer that would account for a wrong balance, or else about the last transfer. */
 function guessCause(
+  history: History,
   account: string,
   observed: number,
   expectedBalances: readonly number[],
@@ -197,37 +201,38 @@ function guessCause(
       const change = op.to === account ? op.amount : -op.amount;
       const isRefused = op.result === 'refused';
       if (observed - balance === change)
-        return `The read is consistent with ${formatTransferOp(op)} being applied ${isRefused ? 'although it was refused' : 'twice'}.`;
-      if (balance - observed === change && !isRefused) return `The read appears to miss ${formatTransferOp(op)}.`;
+        return `The read is consistent with ${formatTransferOp(history, op)} being applied ${isRefused ? 'although it was refused' : 'twice'}.`;
+      if (balance - observed === change && !isRefused)
+        return `The read appears to miss ${formatTransferOp(history, op)}.`;
     }
   }
   const [last] = relevant;
   return last
-    ? `The last change to the account was ${formatTransferOp(last)}.`
+    ? `The last change to the account was ${formatTransferOp(history, last)}.`
     : 'No transfer had involved the account.';
 }
 
-export function formatBankOp(op: BankOp): string {
-  if (op.is === 'read') return `reads ${formatBalances(op.balances)}`;
-  return `requests ${formatTransferOp(op)}${op.result === 'refused' ? ', which is refused' : ''}`;
+export function formatBankOp(history: History, op: BankOp): string {
+  if (op.is === 'read') return `reads ${formatBalances(history, op.balances)}`;
+  return `requests ${formatTransferOp(history, op)}${op.result === 'refused' ? ', which is refused' : ''}`;
 }
 
 /** A form of `formatBankOp` that fits on a bar in a picture. */
-export function formatBankOpBriefly(op: BankOp): string {
-  if (op.is === 'read') return formatBankOp(op);
-  return `sends ${op.amount} (${op.from} → ${op.to})${op.result === 'refused' ? ', refused' : ''}`;
+export function formatBankOpBriefly(history: History, op: BankOp): string {
+  if (op.is === 'read') return formatBankOp(history, op);
+  return `sends ${op.amount} (${formatAccount(history, op.from)} → ${formatAccount(history, op.to)})${op.result === 'refused' ? ', refused' : ''}`;
 }
 
 export function formatBankState(accounts: readonly string[], balances: BalanceVector): string {
   return accounts.map((account, i) => `${account}=${isExactBalance(balances[i]) ? balances[i] : '?'}`).join(', ');
 }
 
-function formatBalances(balances: readonly (readonly [string, number])[]): string {
-  return balances.map(([account, balance]) => `${account}=${balance}`).join(', ');
+function formatBalances(history: History, balances: readonly (readonly [string, number])[]): string {
+  return balances.map(([account, balance]) => `${formatAccount(history, account)}=${balance}`).join(', ');
 }
 
-function formatTransferOp({ from, to, amount }: TransferOp): string {
-  return `a transfer (amount ${amount}, account ${from} → ${to})`;
+function formatTransferOp(history: History, { from, to, amount }: TransferOp): string {
+  return `a transfer (amount ${amount}, account ${formatAccount(history, from)} → ${formatAccount(history, to)})`;
 }
 
 function formatAlternatives(balances: readonly Balance[]): string {

@@ -65,11 +65,11 @@ export function createBankPartition(history: History, group: AccountGroup): Sear
     model: createBankModel(accounts, [initial], allowsOverdraft),
     tasks: [...tasks],
     explain: (stuck) => explainBankFailure(stuck, accounts, tasks, history),
-    format: ({ op }) => formatBankOp(op),
+    format: ({ op }) => formatBankOp(history, op),
   });
   return {
     ...general,
-    format: ({ op }) => formatBankOpBriefly(op),
+    format: ({ op }) => formatBankOpBriefly(history, op),
     formatState: (balances) => formatBankState(accounts, balances),
     *search() {
       const result = yield* searchBank(group, general.search, (why) => explainBankRefutation(why, group, history));

@@ -22,7 +22,7 @@ export function selectHolderBalances(
   account: string,
   { clusterOf, staleSpanOf, hasCurrentNode, findMissingNode }: NodeAvailability,
   owners: PossibleOwners,
-  { reportError, reportUnreadable }: OutputHistoryBuilder,
+  { reportError, reportUnreadable, accountName }: OutputHistoryBuilder,
   initialBalance: number,
 ): ReplicaBalance[] {
   /** Whether a program might print this for a node that does not hold the account. */
@@ -44,7 +44,7 @@ export function selectHolderBalances(
   const mayBeRenumbered = entries.every(({ cluster }) => cluster === 0) && !owners.ever(account).includes(0);
   if (foreign !== undefined && !mayBeRenumbered)
     reportError(
-      `n${foreign.node} shows balance ${foreign.balance} for account ${account}, which belongs to another cluster (${names})`,
+      `n${foreign.node} shows balance ${foreign.balance} for account ${accountName(account)}, which belongs to another cluster (${names})`,
       foreign.line,
     );
 
@@ -54,7 +54,7 @@ export function selectHolderBalances(
   // The entries of a cluster that is entirely behind can be absent, and it may be the owner.
   if (holders.length === 0 && possible.every(hasCurrentNode))
     reportUnreadable(
-      `cannot find the balance of account ${account} on its owner (${names}) in the output for PrintBalance on line ${printed[0].line}`,
+      `cannot find the balance of account ${accountName(account)} on its owner (${names}) in the output for PrintBalance on line ${printed[0].line}`,
     );
   const answering = possible.length === 1 && candidates.length > 0 ? possible : holders;
   const missing = findMissingNode(answering, new Set(entries.map(({ node }) => node)));

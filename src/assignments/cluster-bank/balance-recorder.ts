@@ -44,7 +44,7 @@ export function createBalanceRecorder(
   progress: ReplicaProgress,
   history: OutputHistoryBuilder,
 ): BalanceRecorder {
-  const { tick, addOperation, reportError, reportUnreadable } = history;
+  const { tick, addOperation, reportError, reportUnreadable, accountName } = history;
   const touched = sets.flatMap(({ commands }) => commands.map(accountsOfCommand));
   const used = [...new Set(touched.flat())].filter((account) => accountExists(account, bank));
   const isUsed = new Set(used);
@@ -77,7 +77,7 @@ export function createBalanceRecorder(
     else {
       const [earlier, later] = [before[changed], balances[changed]];
       reportError(
-        `${at} was disconnected, but its balance for account ${changed} changes from ${earlier} to ${later}`,
+        `${at} was disconnected, but its balance for account ${accountName(changed)} changes from ${earlier} to ${later}`,
         line,
       );
     }
@@ -115,7 +115,7 @@ export function createBalanceRecorder(
     const own = used.filter((name) => isComparable(name) && ownsAccount(name));
     const foreign = balances.find(([name]) => !(isStale ? owners.ever : owners.now)(name).includes(cluster));
     if (foreign !== undefined)
-      reportError(`n${node} lists account ${foreign[0]}, which belongs to another cluster`, printed.line);
+      reportError(`n${node} lists account ${accountName(foreign[0])}, which belongs to another cluster`, printed.line);
     const valid = balances.filter((balance) => balance !== foreign && isComparable(balance[0]));
     return {
       ...Object.fromEntries(own.map((name) => [name, bank.initialBalance])),
@@ -139,7 +139,7 @@ export function createBalanceRecorder(
         progress.addBalance({ node, account, balance, line, lag: availability.lagOf(node), downSince: span?.[1] });
       if (!isUsed.has(account) && balance !== bank.initialBalance)
         reportError(
-          `${at} shows balance ${balance} for account ${account}, but no transfer involves that account`,
+          `${at} shows balance ${balance} for account ${accountName(account)}, but no transfer involves that account`,
           line,
         );
       else if (span === undefined && isUsed.has(account)) {

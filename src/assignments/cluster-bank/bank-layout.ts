@@ -11,7 +11,7 @@ const LETTER_LAYOUT = { nodes: 5, items: 10 };
 /** The nodes and configuration of the bank that an assignment input is for. */
 export interface BankLayout {
   nodes: string[];
-  config: { clusters: number; items: number };
+  config: { clusters: number; items: number; accountLetters?: boolean };
   initialBalance: number;
   /** Whether the input is of the edition that names accounts by letters. Its balances carry over from set to set. */
   hasLetters: boolean;
@@ -41,7 +41,7 @@ export function inferBankLayout(
   const items = given.items ?? used.reduce((a, b) => Math.max(a, b), hasLetters ? LETTER_LAYOUT.items : usualItems);
   const bank = {
     nodes: numberedNodes(clusters * size),
-    config: { ...settings, clusters, items },
+    config: { ...settings, clusters, items, ...(hasLetters && { accountLetters: true }) },
     initialBalance: given.initialBalance ?? INITIAL_BALANCE,
     hasLetters,
   };
@@ -91,19 +91,6 @@ export function warnOfUnknownAccount(
       return `line ${command.line} of the input names account ${account}, but the last account is ${items}. If the bank has more, pass --config items=N`;
   }
   return undefined;
-}
-
-/** The account numbers in a message: after the word "account", or the first two numbers of a transfer. */
-const ACCOUNT_IN_MESSAGE = /(?<=\baccounts?\s+(?:\d+(?:\s+(?:→|or|and)\s+|\.\.))?|\btransfer \((?:\d+, )?)\d+/g;
-
-/** Names the accounts in a message by their letters. */
-export function withAccountLetters(message: string): string {
-  return message.replace(ACCOUNT_IN_MESSAGE, letterOfAccount);
-}
-
-/** Account 1 is A. An account beyond Z keeps its number. */
-export function letterOfAccount(account: string): string {
-  return 'ABCDEFGHIJKLMNOPQRSTUVWXYZ'[Number(account) - 1] ?? account;
 }
 
 /** Returns `bank`. Throws AssignmentInputError if a command fails or recovers a node that the bank does not have. */

@@ -1,4 +1,4 @@
-import { letterOfAccount, withAccountLetters } from './bank-layout.js';
+import { displayNameOfAccount } from '../../history/account-names.js';
 
 /** Builds a history of client operations from an assignment output. Times are logical: only their order matters. */
 export interface OutputHistoryBuilder {
@@ -15,16 +15,25 @@ export interface OutputHistoryBuilder {
   reportError(why: string, line: number): void;
   /** Reports that the response to a command is missing or cannot be parsed. The verdict is then unknown. */
   reportUnreadable(why: string): void;
+  /** Returns the name that the input has for an account. */
+  accountName(account: string): string;
   clients(): string[];
   lines(): string[];
 }
 
-/** Accounts are numbers up to here. With `hasLetters`, the history and its messages name them as the input does. */
+/** Accounts are numbers up to here. With `hasLetters`, the history names them as the input does. */
 export function createOutputHistoryBuilder(hasLetters: boolean): OutputHistoryBuilder {
   const events: { at: number; event: object }[] = [];
   const clients = new Set<string>();
   let now = 0;
   const tick = () => ++now;
+  const accountName = (account: string) => displayNameOfAccount({ accountLetters: hasLetters }, account);
+
+  function withLetters(key: string, value: unknown): unknown {
+    if (key === 'from' || key === 'to' || key === 'account') return accountName(value as string);
+    if (key !== 'balances') return value;
+    return Object.fromEntries(Object.entries(value as object).map(([name, balance]) => [accountName(name), balance]));
+  }
 
   const addOperation: OutputHistoryBuilder['addOperation'] = (client, [from, to], request, response) => {
     clients.add(client);
@@ -35,6 +44,7 @@ export function createOutputHistoryBuilder(hasLetters: boolean): OutputHistoryBu
   return {
     tick,
     addOperation,
+    accountName,
     reportError: (why, line) =>
       void events.push({ at: tick(), event: { v: 'run', k: 'misprint', why, body: { line } } }),
     reportUnreadable: (why) => addOperation('reader', [tick(), tick()], { do: 'balance' }, { unread: why }),
@@ -44,11 +54,4 @@ export function createOutputHistoryBuilder(hasLetters: boolean): OutputHistoryBu
         .sort((a, b) => a.at - b.at)
         .map(({ event }) => JSON.stringify(event, hasLetters ? withLetters : undefined)),
   };
-}
-
-function withLetters(key: string, value: unknown): unknown {
-  if (key === 'from' || key === 'to' || key === 'account') return letterOfAccount(value as string);
-  if (key === 'why' || key === 'unread') return withAccountLetters(value as string);
-  if (key !== 'balances') return value;
-  return Object.fromEntries(Object.entries(value as object).map(([name, balance]) => [letterOfAccount(name), balance]));
 }

@@ -12,7 +12,6 @@ import {
   clusterIndexOf,
   inferBankLayout,
   warnOfUnknownAccount,
-  withAccountLetters,
 } from './bank-layout.js';
 import {
   type InputCommand,
@@ -22,7 +21,7 @@ import {
   parseTransferSets,
   type TransferSet,
 } from './input-parser.js';
-import { EXECUTE_RESHARD, SET_SUMMARY, USE_LETTERS } from './printer.js';
+import { EXECUTE_RESHARD, SET_SUMMARY } from './printer.js';
 import { createProbePlanner, type InputOperation } from './recovery-probes.js';
 
 /** The differences between the assignment inputs of paxos-bank and shard-bank. */
@@ -71,7 +70,6 @@ export function createClusterInputReader(
         config: bank.config,
         commands: [...run.flatMap(translateSet), ...translateProbes(run.at(-1)!)],
         ...(warning !== undefined && { warning }),
-        ...(bank.hasLetters && { renameAccounts: withAccountLetters }),
       };
     });
   };
@@ -114,7 +112,6 @@ export function createClusterTranslator(variant: AssignmentVariant, bank: BankLa
   function translateSet(set: TransferSet): AssignmentCommand[] {
     const { line } = set;
     const commands = [
-      ...(bank.hasLetters ? [{ print: USE_LETTERS, line }] : []),
       { print: `Set ${set.name}`, line },
       ...outages.startSet(set.live, line),
       ...translateCommands(set),

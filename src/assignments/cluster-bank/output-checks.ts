@@ -18,7 +18,7 @@ export function checkPrintedSet(
   requested: ReadonlySet<string>,
   bank: BankLayout,
   { clusterOf }: NodeAvailability,
-  { reportError }: OutputHistoryBuilder,
+  { reportError, accountName }: OutputHistoryBuilder,
 ): void {
   const transfers = printed.filter((entry) => entry.kind === 'transfer');
   const done = transfers.filter(({ result }) => result === 'done').length;
@@ -36,7 +36,7 @@ export function checkPrintedSet(
     const unrequested = entry.kind === 'log' ? entry.entries.find((transfer) => !isRequested(transfer)) : undefined;
     if (entry.kind === 'log' && unrequested !== undefined)
       reportError(
-        `n${entry.node} has ${formatTransferTuple(unrequested)} in its log, but the input never requested it`,
+        `n${entry.node} has ${formatTransferTuple(unrequested, accountName)} in its log, but the input never requested it`,
         entry.line,
       );
   }
@@ -44,9 +44,9 @@ export function checkPrintedSet(
   const conflict = findLogConflict(logs, clusterOf);
   if (conflict !== undefined) {
     const { log, entry, other } = conflict;
-    const has = `n${log.node} shows ${formatTransferTuple(entry)} as committed in slot ${entry.number}`;
+    const has = `n${log.node} shows ${formatTransferTuple(entry, accountName)} as committed in slot ${entry.number}`;
     reportError(
-      `${has}, but n${other.node} shows ${formatTransferTuple(other.entry)} as committed in that slot`,
+      `${has}, but n${other.node} shows ${formatTransferTuple(other.entry, accountName)} as committed in that slot`,
       log.line,
     );
   }
@@ -69,7 +69,7 @@ export function checkPrintedLogs(
   availability: NodeAvailability,
   owners: PossibleOwners,
   { findMissingNode }: BalanceRecorder,
-  { reportUnreadable }: OutputHistoryBuilder,
+  { reportUnreadable, accountName }: OutputHistoryBuilder,
 ): void {
   const isNumbered = what === 'PrintLog';
   const hasExpectedFormat = ({ entries }: LogLine) =>
@@ -102,7 +102,7 @@ export function checkPrintedLogs(
     );
     if (lacking !== undefined)
       return reportUnreadable(
-        `${formatTransferTuple(transfer)} is shown as applied, but it is not in the log of n${lacking.node} printed for ${request}`,
+        `${formatTransferTuple(transfer, accountName)} is shown as applied, but it is not in the log of n${lacking.node} printed for ${request}`,
       );
   }
 }

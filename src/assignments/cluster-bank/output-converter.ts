@@ -30,7 +30,7 @@ export function createOutputConverter(
   { resetsBetweenSets, hasLetters, printsReads, reshardPrints, warn }: ConverterOptions,
 ) {
   const history = createOutputHistoryBuilder(hasLetters);
-  const { tick, addOperation, reportError, reportUnreadable } = history;
+  const { tick, addOperation, reportError, reportUnreadable, accountName } = history;
   const availability = createNodeAvailability(bank);
   const owners = createPossibleOwners(bank);
   const progress = createReplicaProgress(history, bank.initialBalance);
@@ -61,8 +61,10 @@ export function createOutputConverter(
         entry.line,
       );
     else if (printsReads && accountExists(account, bank) && owners.now(account).every(availability.hasMajority)) {
-      const request = `the read of account ${account} on line ${line} of the input`;
-      reportUnreadable(`found no output for ${request}: expected a line such as "Balance(${account}) = 10"`);
+      const request = `the read of account ${accountName(account)} on line ${line} of the input`;
+      reportUnreadable(
+        `found no output for ${request}: expected a line such as "Balance(${accountName(account)}) = 10"`,
+      );
     }
   }
 
@@ -112,7 +114,7 @@ export function createOutputConverter(
     if (entry.kind === 'table-row') balances.recordTableRow(entry, table);
     else if (entry.kind === 'transfer' && entry.result !== 'unclear')
       reportError(
-        `the output shows ${formatTransferTuple(entry)}, but the input has no such transfer at that point`,
+        `the output shows ${formatTransferTuple(entry, accountName)}, but the input has no such transfer at that point`,
         entry.line,
       );
   }
@@ -152,7 +154,7 @@ export function createOutputConverter(
     if (transfer !== undefined && requiresOutcomes) {
       const example = `"${transfer.from}→${transfer.to}: ${transfer.amount} ok"`;
       reportUnreadable(
-        `the output does not show whether ${formatTransferTuple(transfer)} was applied: expected a status mark or word, as in ${example}`,
+        `the output does not show whether ${formatTransferTuple(transfer, accountName)} was applied: expected a status mark or word, as in ${example}`,
       );
     }
     transfers.abandonLateCommits();

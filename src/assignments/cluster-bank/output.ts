@@ -1,15 +1,10 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import { type AssignmentFile, AssignmentInputError, type InputSettings } from '../../system-api/assignment.js';
 import { readSystemSpec } from '../../systems/spec-file.js';
 import { createOutputHeader } from '../output-header.js';
 import { rejectOverlappingOutputs } from '../overlapping-outputs.js';
 import { historyOfUnreadLines, type UnreadLine } from '../unread-lines.js';
-import {
-  accountsOfCommand,
-  type BankLayout,
-  inferBankLayout,
-  letterOfAccount,
-  warnOfUnknownAccount,
-} from './bank-layout.js';
+import { accountsOfCommand, type BankLayout, inferBankLayout, warnOfUnknownAccount } from './bank-layout.js';
 import type { OutputContext } from './grammar/tokens.js';
 import { type AssignmentVariant, parseAssignmentInput } from './input.js';
 import { type InputCommand, isReshardCommand, type TransferSet } from './input-parser.js';
@@ -68,7 +63,7 @@ export function createClusterOutputReader(
       unmatched.set(entry, why),
     );
     const hasSetHeadings = printed.some(({ kind }) => kind === 'set');
-    for (const [entry, why] of findUnmatchedLines(sets, printedBySet, hasSetHeadings)) unmatched.set(entry, why);
+    for (const [entry, why] of findUnmatchedLines(sets, printedBySet, hasSetHeadings, bank)) unmatched.set(entry, why);
     // Line numbers order a commit and a print only within one file.
     for (const entry of outputs.length > 1 ? printed : [])
       if (entry.kind === 'transfer' && (entry.commitLine !== undefined || (entry.wasQueued && entry.result === 'done')))
@@ -150,7 +145,7 @@ function formatHeader(
   // An output has no local events, so the system's guarantees cannot be checked and are left out.
   const spec = { ...readSystemSpec(system), promises: [] };
   const accounts = Object.fromEntries(
-    [...used].map((account) => [hasLetters ? letterOfAccount(account) : account, initialBalance]),
+    [...used].map((account) => [displayNameOfAccount({ accountLetters: hasLetters }, account), initialBalance]),
   );
   return JSON.stringify(createOutputHeader({ spec, accounts, nodes: [], clients, checks }));
 }

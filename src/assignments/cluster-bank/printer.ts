@@ -1,3 +1,4 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import type { EventLine } from '../../history/event.js';
 import type { Header } from '../../history/header.js';
 import type {
@@ -7,7 +8,6 @@ import type {
   RecordedEvents,
 } from '../../system-api/assignment.js';
 import { type ClusterBankConfig, createClusterLookup } from '../../systems/cluster-bank/config.js';
-import { letterOfAccount, withAccountLetters } from './bank-layout.js';
 import { createLateCommitTracker } from './late-commits.js';
 import { createLogPrinter } from './log-printer.js';
 import { createPerformanceMeter, formatCountersPerNode } from './performance.js';
@@ -17,8 +17,6 @@ import { createReshardPrinter } from './reshard-printer.js';
 export const EXECUTE_RESHARD = 'ExecuteReshard';
 /** The internal print command that prints a set's counts of done, failed and queued transfers. */
 export const SET_SUMMARY = 'summary';
-/** The internal print command after which accounts are printed as letters. */
-export const USE_LETTERS = 'letters';
 
 interface TransferArguments {
   from: string;
@@ -38,8 +36,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
     const clusterOf = resharding.ownerOf;
     /** Keyed by node and account. A restarted node reports all of its changes again. Null if given away. */
     const balances = new Map<string, Map<string, number | null>>(nodes.map((node) => [node, new Map()]));
-    let hasLetters = false;
-    const accountName = (account: string) => (hasLetters ? letterOfAccount(account) : account);
+    const accountName = (account: string) => displayNameOfAccount(config, account);
     const logs = createLogPrinter(config, nodePrefix, clusterOf, accountName);
     const lateCommits = createLateCommitTracker(accountName);
     const meter = createPerformanceMeter();
@@ -52,7 +49,7 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
       if ('result' in reply) return reply;
       if (reply.isOpen && noQuorumAt !== undefined)
         return { ...reply, why: `the cluster of ${displayName(noQuorumAt)} has no majority` };
-      return hasLetters ? { ...reply, why: withAccountLetters(reply.why) } : reply;
+      return reply;
     }
 
     function formatTransferResult({ from, to, amount }: TransferArguments, reply: AssignmentReply): string {
@@ -136,10 +133,6 @@ export function createClusterPrinter(nodePrefix: 'n' | 'S') {
     }
 
     function formatCommand(command: string, recorded?: RecordedEvents, isTyped?: boolean): string[] {
-      if (command === USE_LETTERS) {
-        hasLetters = true;
-        return [];
-      }
       if (command.startsWith('Set ')) counts = { done: 0, failed: 0, queued: 0 };
       if (command === SET_SUMMARY) {
         const { done, failed, queued } = counts;

@@ -82,7 +82,8 @@ function createReader(
         start() {
           const isFresh = (variant.resetsBetweenSets && !hasLetters) || !hasStarted;
           hasStarted = true;
-          const action = isFresh ? restart({ nodes, config: { ...cluster.config, ...config } }, hasLetters) : {};
+          const { accountLetters: _ofEarlierInput, ...earlier } = cluster.config;
+          const action = isFresh ? restart({ nodes, config: { ...earlier, ...config } }, hasLetters) : {};
           return { ...action, commands: translator.translateSet(set) };
         },
       }));

@@ -49,7 +49,10 @@ const MAX_ALTERNATIVES = 64;
  * the node's failure. This adds that the node never returns to an earlier state, and that it catches up. It allows
  * any order within a batch, even one that overdraws an account, so it never accuses a correct node.
  */
-export function createReplicaProgress({ reportError, reportUnreadable }: OutputHistoryBuilder, initialBalance: number) {
+export function createReplicaProgress(
+  { reportError, reportUnreadable, accountName }: OutputHistoryBuilder,
+  initialBalance: number,
+) {
   const initial: Range = [initialBalance, initialBalance];
   const effects = new Map<string, BatchEffect[]>();
   /** The accounts of pending transfers, which can change at any time. */
@@ -104,7 +107,7 @@ export function createReplicaProgress({ reportError, reportUnreadable }: OutputH
       }
       // A balance that the account never had is left to the history, which explains it better.
       if (advance(createFrontier(), print) === undefined) return;
-      const shows = `n${node} shows balance ${print.balance} for account ${print.account} on line ${print.line}`;
+      const shows = `n${node} shows balance ${print.balance} for account ${accountName(print.account)} on line ${print.line}`;
       const why = `${shows}, which is older than the state that it shows on line ${frontier.line}. A node must not lose transfers that it has applied`;
       return reportError(why, print.line);
     }
@@ -126,7 +129,7 @@ export function createReplicaProgress({ reportError, reportUnreadable }: OutputH
     const behind = new Set<number>();
     for (const { node, account, balance, line, lag, batches } of shown) {
       if (lag === undefined || lag.is === 'any' || contains(rangeBefore(account, batches), balance)) continue;
-      const shows = `n${node} shows the old balance ${balance} for account ${account} on line ${line}`;
+      const shows = `n${node} shows the old balance ${balance} for account ${accountName(account)} on line ${line}`;
       if (lag.is === 'overdue' && catchesUp(node, batches, line)) continue;
       if (lag.is === 'overdue')
         return reportUnreadable(

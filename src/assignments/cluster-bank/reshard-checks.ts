@@ -54,7 +54,7 @@ export function createReshardChecker(
   bank: BankLayout,
   owners: PossibleOwners,
   availability: NodeAvailability,
-  { reportError, reportUnreadable }: OutputHistoryBuilder,
+  { reportError, reportUnreadable, accountName }: OutputHistoryBuilder,
   warn: (text: string) => void,
 ) {
   /** The transfers of all sets so far, and those that were not shown to fail. */
@@ -67,12 +67,12 @@ export function createReshardChecker(
 
   function findInvalidMove({ account, from, to }: PrintedMove): string | undefined {
     const { clusters } = bank.config;
-    if (!accountExists(account, bank)) return `there is no account ${account}`;
+    if (!accountExists(account, bank)) return `there is no account ${accountName(account)}`;
     if (Math.max(from, to) >= clusters)
       return `there is no cluster c${Math.max(from, to) + 1}: the bank has ${pluralize(clusters, 'cluster')}`;
     const possible = owners.now(account);
     if (!possible.includes(from))
-      return `account ${account} is in ${possible.map((cluster) => `c${cluster + 1}`).join(' or ')}`;
+      return `account ${accountName(account)} is in ${possible.map((cluster) => `c${cluster + 1}`).join(' or ')}`;
     return from === to ? 'the source and the target are the same cluster' : undefined;
   }
 
@@ -84,7 +84,9 @@ export function createReshardChecker(
       const earlier = valid.get(move.account);
       if (mayHoldTwoLists && earlier?.from === move.from && earlier.to === move.to) continue;
       const why =
-        earlier === undefined ? findInvalidMove(move) : `line ${earlier.line} already moves account ${move.account}`;
+        earlier === undefined
+          ? findInvalidMove(move)
+          : `line ${earlier.line} already moves account ${accountName(move.account)}`;
       if (why === undefined) valid.set(move.account, move);
       else {
         reportError(

@@ -25,7 +25,7 @@ const MIN_FRUITLESS_CROSSINGS = 3;
  */
 export function createStallDetector(
   progress: ReplicaProgress,
-  { reportUnreadable }: OutputHistoryBuilder,
+  { reportUnreadable, accountName }: OutputHistoryBuilder,
   initialBalance: number,
 ) {
   /** For each cluster, the first transfer that was queued without a reason since the cluster last applied one. */
@@ -38,7 +38,7 @@ export function createStallDetector(
   let firstAbort: AttemptedTransfer | undefined;
 
   const describe = (transfer: AttemptedTransfer) =>
-    `${formatTransferTuple(transfer)}${transfer.line === undefined ? '' : ` on line ${transfer.line}`}`;
+    `${formatTransferTuple(transfer, accountName)}${transfer.line === undefined ? '' : ` on line ${transfer.line}`}`;
 
   /** A transfer that lost a lock conflict needs a rival that held the lock. */
   function findAbortWithoutRival(batch: readonly AttemptedTransfer[]): AttemptedTransfer | undefined {

@@ -56,7 +56,7 @@ export function createTransferRecorder(
   history: OutputHistoryBuilder,
   onTransfer: (transfer: TransferTuple, hasFailed: boolean) => void,
 ): TransferRecorder {
-  const { tick, addOperation, reportError } = history;
+  const { tick, addOperation, reportError, accountName } = history;
   const stalls = createStallDetector(progress, history, bank.initialBalance);
   /** The accounts of cross-cluster transfers since the last pause. Their clusters may still hold the locks. */
   const settling = new Set<string>();
@@ -114,7 +114,7 @@ export function createTransferRecorder(
         if (missing !== undefined) {
           if (result === 'done')
             reportError(
-              `${formatTransferTuple(transfer)} is shown as applied, but there is no account ${missing}`,
+              `${formatTransferTuple(transfer, accountName)} is shown as applied, but there is no account ${accountName(missing)}`,
               printedLine!.line,
             );
           continue;
@@ -130,7 +130,7 @@ export function createTransferRecorder(
         if (result === 'done') applied.push(transfer);
         if (result === 'done' && !hasQuorum)
           reportError(
-            `${formatTransferTuple(transfer)} is shown as applied, but one of its clusters had no quorum`,
+            `${formatTransferTuple(transfer, accountName)} is shown as applied, but one of its clusters had no quorum`,
             printedLine!.line,
           );
         const isUnclear = hasQuorum && (result === undefined || result === 'unclear');

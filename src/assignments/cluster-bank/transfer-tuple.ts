@@ -5,8 +5,11 @@ export interface TransferTuple {
   amount: number;
 }
 
-export function formatTransferTuple({ from, to, amount }: TransferTuple): string {
-  return `transfer (${from}, ${to}, ${amount})`;
+export function formatTransferTuple(
+  { from, to, amount }: TransferTuple,
+  accountName: (account: string) => string,
+): string {
+  return `transfer (${accountName(from)}, ${accountName(to)}, ${amount})`;
 }
 
 export function isSameTransferTuple(tuple: TransferTuple, { from, to, amount }: TransferTuple): boolean {

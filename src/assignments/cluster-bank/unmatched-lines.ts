@@ -1,4 +1,6 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import { getOrCreate } from '../../support/collections.js';
+import type { BankLayout } from './bank-layout.js';
 import type { TransferSet } from './input-parser.js';
 import type { ClusterOutputLine } from './output-line.js';
 import { transferTupleKey } from './transfer-tuple.js';
@@ -11,6 +13,7 @@ export function findUnmatchedLines(
   sets: readonly TransferSet[],
   printedBySet: readonly (readonly ClusterOutputLine[])[],
   hasSetHeadings: boolean,
+  { config }: BankLayout,
 ): UnmatchedLine[] {
   const printed = printedBySet.flat();
   const replicas = printed.find(({ kind }) => kind === 'replicas');
@@ -18,7 +21,7 @@ export function findUnmatchedLines(
     return [[replicas, 'shows balances, but not of which set']];
   return sets.flatMap((set, i) => [
     ...findUnrequestedReads(set, printedBySet[i]),
-    ...findUnmatchedPrints(set, printedBySet[i]),
+    ...findUnmatchedPrints(set, printedBySet[i], (account) => displayNameOfAccount(config, account)),
     ...findPrintsWithinBatches(set, printedBySet[i]),
   ]);
 }
@@ -67,7 +70,11 @@ function findUnrequestedReads({ commands }: TransferSet, printed: readonly Clust
  * Prints are matched with the set's PrintBalance commands by their order, so one that names an account must name the
  * command's. Any further prints must name their accounts.
  */
-function findUnmatchedPrints({ commands }: TransferSet, printed: readonly ClusterOutputLine[]): UnmatchedLine[] {
+function findUnmatchedPrints(
+  { commands }: TransferSet,
+  printed: readonly ClusterOutputLine[],
+  accountName: (account: string) => string,
+): UnmatchedLine[] {
   const requested = commands.flatMap((command) =>
     command.kind === 'print' ? (/^PrintBalance\((\d+)\)$/.exec(command.what)?.[1] ?? []) : [],
   );
@@ -82,7 +89,10 @@ function findUnmatchedPrints({ commands }: TransferSet, printed: readonly Cluste
       if (entry.account === undefined && expected === undefined)
         unmatched.push([entry, 'lists balances, but no account is named']);
       else if (entry.account !== undefined && expected !== undefined && entry.account !== expected)
-        unmatched.push([entry, `shows account ${entry.account}, but the input has PrintBalance(${expected}) there`]);
+        unmatched.push([
+          entry,
+          `shows account ${accountName(entry.account)}, but the input has PrintBalance(${accountName(expected)}) there`,
+        ]);
     }
     for (const [node] of entry.balances) nodes.add(node);
   }

@@ -100,7 +100,7 @@ interface PartCluster {
 
 async function openPartCluster(
   { system, request, reports, console, signal }: InputStream,
-  { nodes, config, renameAccounts }: AssignmentInput,
+  { nodes, config }: AssignmentInput,
   index: number,
   print: (line: string) => void,
 ): Promise<PartCluster> {
@@ -124,8 +124,7 @@ async function openPartCluster(
       isClosed = true;
       const source = ['--system', system.name, '--input', '-', ...formatOptions(request.flags, ['config'])];
       const { report, history } = await cluster.close(() => rerunArguments(planned, request, source));
-      const text = renderTerminalReport(report, history, layoutFor(console, 'err'));
-      console.err(renameAccounts?.(text) ?? text);
+      console.err(renderTerminalReport(report, history, layoutFor(console, 'err')));
       reports.add(report, history);
     },
   };

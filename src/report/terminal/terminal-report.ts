@@ -1,6 +1,7 @@
 import { matchesExpectedVerdict, violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { endSentence } from '../../../checkers/core/findings.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
+import { formatAccount } from '../../history/account-names.js';
 import type { History } from '../../history/history.js';
 import { traitsOf } from '../../history/traits.js';
 import { joinWithAnd } from '../../support/format-text.js';
@@ -167,9 +168,14 @@ export function formatStatistics(history: History, layout: TextLayout): string[]
   const span = history.header.host === 'import' ? '' : ` in ${formatElapsed(stats.duration)}`;
   const events = `${pluralize(stats.events, 'event')}${span}`;
   const messages = `${pluralize(stats.messages, 'message')}${undelivered.length > 0 ? ` (${undelivered.join(', ')})` : ''}`;
+  const formatRange = (range: string) =>
+    range
+      .split('..')
+      .map((end) => formatAccount(history, end))
+      .join('..');
   const clusters = Object.entries(history.header.groups ?? {}).map(
     ([name, { nodes, accounts }]) =>
-      `${name} (${nodes.join(', ')}) holds accounts ${accounts.slice(0, 3).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
+      `${name} (${nodes.join(', ')}) holds accounts ${accounts.slice(0, 3).map(formatRange).join(', ')}${accounts.length > 3 ? ' and more' : ''}`,
   );
   const lines = [
     ...(clusters.length === 0 ? [] : [escapeTerminal(clusters.join('; '))]),

@@ -1,3 +1,4 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import type { Group } from '../../history/header.js';
 import type { EventFields } from '../../node-api/message.js';
 import type { SearchSetup } from '../../system-api/system.js';
@@ -15,6 +16,8 @@ export interface ClusterBankConfig {
   patienceMs: number;
   /** Minimum number of log entries between checkpoints. */
   checkpointEvery: number;
+  /** Whether messages name the accounts by letters. */
+  accountLetters?: boolean;
 }
 
 const DEFAULTS = { items: 9000, initialBalance: 10, heartbeatMs: 50, patienceMs: 250, checkpointEvery: 100 };
@@ -56,6 +59,11 @@ export const CLUSTER_BANK_CONFIG_SCHEMA = {
       1,
       1e6,
     ),
+    accountLetters: {
+      description:
+        'Whether reports call the accounts A, B and so on. Requests and events still use numbers. An assignment input with letters sets this.',
+      type: 'boolean',
+    },
   },
 };
 
@@ -141,12 +149,12 @@ export function createRequestValidator(id: string, config: ClusterBankConfig) {
       if (typeof tx !== 'string' || tx === '') return 'a transfer requires a tx';
       if (!Number.isSafeInteger(amount) || Number(amount) <= 0) return 'the amount must be a positive integer';
       const unknown = [from, to].find((account) => clusterOf(String(account)) === undefined);
-      if (unknown !== undefined) return `there is no account ${unknown}`;
+      if (unknown !== undefined) return `there is no account ${displayNameOfAccount(config, unknown)}`;
       return from === to ? 'the sender and the receiver must be different accounts' : undefined;
     },
     checkAccount(account: unknown): string | undefined {
       const isLocal = config.groups[clusterOf(String(account)) ?? '']?.nodes.includes(id) === true;
-      return isLocal ? undefined : `account ${account} is not in the cluster of ${id}`;
+      return isLocal ? undefined : `account ${displayNameOfAccount(config, account)} is not in the cluster of ${id}`;
     },
   };
 }

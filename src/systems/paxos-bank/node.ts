@@ -1,4 +1,5 @@
 import { MIGRATION_FEATURE } from '../../clients/migration.js';
+import { displayNameOfAccount } from '../../history/account-names.js';
 import { errorBody } from '../../node-api/errors.js';
 import type { Body, Message } from '../../node-api/message.js';
 import type { Handlers, NodeProgram } from '../../node-api/program.js';
@@ -29,6 +30,7 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
   const validator = createRequestValidator(node.id, config);
   /** Requests that are waiting for the result of a transfer or migration, by tx. A client that retries has several. */
   const waiting = new Map<string, ClientRequest[]>();
+  const nameOf = (account: string) => displayNameOfAccount(config, account);
   /** Requests that this node has forwarded to a leader, as "client msg_id". */
   const forwarded = new Set<string>();
   /**
@@ -103,7 +105,7 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
 
   /** Replies to a request for an account that this cluster does not own. */
   function redirect(request: ClientRequest, account: string, isConfirmed = false): void {
-    const error = errorBody('temporarilyUnavailable', `account ${account} has moved or is moving`);
+    const error = errorBody('temporarilyUnavailable', `account ${nameOf(account)} has moved or is moving`);
     if (migration.hasMoved(account)) reply(request, { ...error, ...migration.redirectFor(account) });
     else if (isConfirmed) reply(request, errorBody('malformedRequest', validator.checkAccount(account)!));
     // Error 12 is final, and a deposed leader may not know that the account has moved here.
@@ -116,13 +118,13 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
     const earlierResult = state.outcomes.replyTo(tx, outcome(tx));
     if (earlierResult !== undefined) return reply(request, earlierResult);
     const moving = log.isInProgress(tx) ? undefined : [from, to].find(migration.isMoving);
-    if (moving !== undefined) return reply(request, errorBody('txnConflict', `account ${moving} is moving`));
+    if (moving !== undefined) return reply(request, errorBody('txnConflict', `account ${nameOf(moving)} is moving`));
     const pair = [accounts.cluster, migration.ownerOf(to)] as const;
     const clusters = pair[0] === pair[1] ? {} : { clusters: pair };
     waiting.set(tx, [...(waiting.get(tx) ?? []), request]);
     if (begin({ tx, from, to, amount, ...clusters })) return;
     waiting.delete(tx);
-    reply(request, errorBody('txnConflict', `another transfer has locked account ${from} or ${to}`));
+    reply(request, errorBody('txnConflict', `another transfer has locked account ${nameOf(from)} or ${nameOf(to)}`));
   });
 
   const migrate = onLeader((request) => {

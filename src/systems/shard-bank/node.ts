@@ -1,3 +1,4 @@
+import { displayNameOfAccount } from '../../history/account-names.js';
 import { errorBody } from '../../node-api/errors.js';
 import type { Body, Message } from '../../node-api/message.js';
 import type { Handlers, NodeProgram } from '../../node-api/program.js';
@@ -213,7 +214,10 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
         log.confirmLeadership(() => {
           // The other cluster may already have committed and acknowledged a transfer that is only prepared here.
           if (!accounts.held().some((hold) => hold.account === account)) return replyWithBalance();
-          node.reply(message, errorBody('txnConflict', `a transfer has locked account ${account}`));
+          node.reply(
+            message,
+            errorBody('txnConflict', `a transfer has locked account ${displayNameOfAccount(config, account)}`),
+          );
         }),
       );
     },

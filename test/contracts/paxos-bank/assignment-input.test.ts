@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assignmentInputToScenario } from '../../../src/app/live/input-scenario.js';
-import { withAccountLetters } from '../../../src/assignments/cluster-bank/bank-layout.js';
 import { paxosBank } from '../../../src/catalog/paxos-bank.js';
 import { shardBank } from '../../../src/catalog/shard-bank.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
@@ -48,10 +47,18 @@ describe('the edition with letters', () => {
     expect(code).toBe(0);
   });
 
-  test('has letters in violations', () => {
-    expect(withAccountLetters('transfer c1-1 (amount 1, account 1 → 2) left account\n  3 with 4')).toBe(
-      'transfer c1-1 (amount 1, account A → B) left account\n  C with 4',
-    );
+  test('has letters in the errors of nodes', async () => {
+    expect((await run('1,"(A, K, 1)"', config('items=10'))).out).toContain('there is no account K');
+  });
+
+  test('has letters in violations', async () => {
+    const [input] = paxosBank.readInput!('1,"(A, B, 10)"', 'input.csv');
+    const nodes = { count: input!.nodes.length, run: { mutant: 'exact-balance-refused' } };
+    const scenario = JSON.stringify({ ...assignmentInputToScenario('paxos-bank', input!, 'letters'), nodes });
+    const { code, out } = await runCli(['run', save('letters.yaml', scenario), '--sim', '--out', folder]);
+    expect(out).toContain('(amount 10, account A → B)');
+    expect(out).not.toMatch(/account\s+\d/);
+    expect(code).toBe(1);
   });
 
   test('is not chosen because of a note', () => {

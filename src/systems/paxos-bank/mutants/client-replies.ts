@@ -57,7 +57,7 @@ export const CLIENT_REPLY_BUGS: Record<string, MutantDefinition> = {
     diff: `
       src/systems/paxos-bank/node.ts
       - waiting.delete(tx);
-      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${from} or \${to}\`));
+      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${nameOf(from)} or \${nameOf(to)}\`));
       + waiting.delete(tx);
       + blockedReads.push(() => node.after(0, () => log.isServing && !outcome(tx) && begin({ tx, from, to, amount, ...clusters })));
       + reply(request, errorBody('txnConflict', 'another transfer has locked an account'));`,

@@ -148,7 +148,7 @@ export const PAXOS_BANK_COMMIT_BUGS: Record<string, MutantDefinition> = {
       src/systems/paxos-bank/node.ts
       - if (begin({ tx, from, to, amount, ...clusters })) return;
       - waiting.delete(tx);
-      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${from} or \${to}\`));
+      - reply(request, errorBody('txnConflict', \`another transfer has locked account \${nameOf(from)} or \${nameOf(to)}\`));
       + begin({ tx, from, to, amount, ...clusters });`,
     kills: ['progress/unanswered'],
   },
