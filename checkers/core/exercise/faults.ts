@@ -2,7 +2,7 @@ import type { History } from '../../../src/history/history.js';
 import { getOrCreate } from '../../../src/support/collections.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
-import { createTouchTest, type FaultInstance } from './fault-touch.js';
+import { createTouchTest, FAULT_TARGETS, type FaultInstance } from './fault-touch.js';
 
 /** What one fault of the scenario did. `random` has one of these for each kind of fault that it injected. */
 export interface FaultExercise {
@@ -25,8 +25,10 @@ export interface ScenarioFault {
   step?: number;
 }
 
-/** Keys that say when a fault fires, or that are options of one. The remaining key of a fault is its kind. */
-const OTHER_KEYS = 'at for when only stream after every interval drop overtake copies by bits probability'.split(' ');
+const GENERATORS = ['random', 'nemesis'];
+
+/** One key of a fault's entry is its kind. The others are options, or say when it fires. */
+const KINDS = [...Object.keys(FAULT_TARGETS), 'command', ...GENERATORS];
 
 /** Returns the faults of the recorded scenario, in the order of their numbers. */
 export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
@@ -34,15 +36,13 @@ export function scenarioFaultsOf({ header }: History): ScenarioFault[] {
   const listIn = (value: unknown): (Fields | null)[] => (Array.isArray(value) ? value : []);
   const withKind = (value: unknown) => {
     const entry = (value ?? {}) as Fields;
-    return { kind: Object.keys(entry).find((key) => !OTHER_KEYS.includes(key)) ?? 'unknown', entry };
+    return { kind: Object.keys(entry).find((key) => KINDS.includes(key)) ?? 'unknown', entry };
   };
   return [
     ...listIn(faults).map(withKind),
     ...listIn(steps).flatMap((step, i) => (step?.fault === undefined ? [] : { ...withKind(step.fault), step: i + 1 })),
   ];
 }
-
-const GENERATORS = ['random', 'nemesis'];
 
 /**
  * Returns what each fault did. Of the faults that touched the system, `firstEnd` is the event at which the first one
