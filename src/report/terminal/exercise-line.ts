@@ -6,11 +6,13 @@ export function formatExerciseLine(exercise: RunExercise): string | undefined {
   const { operations, overlapping, faults, afterFaults, finalReads } = exercise;
   if (operations.due === 0) return undefined;
   const [fired, touched] = (['fired', 'touched'] as const).map((key) => faults.reduce((sum, one) => sum + one[key], 0));
+  const unfired = faults.filter((one) => one.fired === 0).length;
   const parts = [
     `${formatThousands(operations.tookEffect)} took effect`,
     `${formatThousands(overlapping)} overlapped`,
-    faults.length > 0 && `${formatThousands(touched!)} of ${pluralize(fired!, 'fault')} hit`,
+    fired! > 0 && `${formatThousands(touched!)} of ${pluralize(fired!, 'fault')} hit`,
     afterFaults && `${formatThousands(afterFaults.operations)} answered after the last`,
+    unfired > 0 && `${pluralize(unfired, 'fault')} never fired`,
     finalReads && formatFinalReads(finalReads),
   ];
   return `exercised: ${parts.filter((part) => typeof part === 'string').join(', ')}`;
