@@ -1,6 +1,7 @@
 import { SystemFileError } from '../../clients/system-file-error.js';
 import type { SystemSpec } from '../../history/header.js';
-import type { System } from '../../system-api/system.js';
+import type { EndedOperation, SetupRequest, System } from '../../system-api/system.js';
+import { distinctKeys } from '../../systems/maelstrom/key-pool.js';
 import type { GrammarSchema } from '../schema/definitions.js';
 import type { FieldPath } from '../validate/field-error.js';
 import type { SystemDocument } from './definition.js';
@@ -21,19 +22,29 @@ export function compileFinalRead(
   if (!spec.open)
     source.report({ path: ['finalRead'], key: true, message: 'the extended system has its own final read' });
   const names = [finalRead].flat();
+  const isKeyed = names.length === 1 && requiredArgumentsOf(operations[names[0]!]).join() === 'key';
+  if (isKeyed) return { operations: names, requestsFor: (ended) => readUsedKeys(names[0]!, ended) };
   for (const [i, name] of names.entries()) {
     const path = typeof finalRead === 'string' ? ['finalRead'] : ['finalRead', i];
     if (!requireKnownName(source, 'operation', name, Object.keys(operations), path)) continue;
-    const { required = [] } = operations[name]!.arguments as { required?: string[] };
+    const required = requiredArgumentsOf(operations[name]);
     if (required.length > 0)
       source.report({
         path,
         message: `a final read gets no arguments, but ${name} needs ${required.join(' and ')}`,
-        expected: 'an operation that returns the whole state',
+        expected: 'operations that return the whole state, or a single one whose only argument is "key"',
       });
   }
   // Replicas of a set may list the same elements in different orders.
   return { operations: names, ...(spec.checks.includes('set') && { comparable: withSortedLists }) };
+}
+
+function requiredArgumentsOf(operation: Operations[string] | undefined): string[] {
+  return (operation?.arguments as { required?: string[] } | undefined)?.required ?? [];
+}
+
+function readUsedKeys(operation: string, ended: readonly EndedOperation[]): SetupRequest[] {
+  return distinctKeys(ended.map(({ arguments: { key } }) => key)).map((key) => ({ operation, arguments: { key } }));
 }
 
 function withSortedLists(result: Record<string, unknown>): unknown {
