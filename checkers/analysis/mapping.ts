@@ -1,10 +1,12 @@
 import type { CheckRequest, Header, SystemSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
+import { groupByKey } from '../../src/support/collections.js';
 import type { Checker, Findings } from '../core/checker.js';
 import { unsupportedFindings } from '../core/findings.js';
 import { operationsReadBy } from './operation-fields.js';
-import { findUnreadFields, type MappedCall, readMappedCalls } from './unread-fields.js';
+import { isShownReadOnly } from './read-only-operations.js';
+import { describeIgnoredRename, findUnreadFields, type MappedCall, readMappedCalls } from './unread-fields.js';
 
 /**
  * Runs `check` so that a node is not blamed for the user's system file. A checker knows operations and fields only by
@@ -26,13 +28,20 @@ export function checkWithMapping(
   const hasFailed = findings.violations.length > 0;
   const all = readMappedCalls(history, known, hasFailed ? Number.POSITIVE_INFINITY : SAMPLED_OPERATIONS);
   const calls = all.filter(({ fields }) => fields !== undefined);
-  const problem = findMissingField(calls) ?? (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
+  const isUnclear = hasFailed || (findings.unjudged ?? []).length > 0;
+  const problem =
+    findMissingField(calls) ??
+    (isUnclear ? findIgnoredArgument(calls) : undefined) ??
+    (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
   if (problem !== undefined) return unsupportedFindings(checker, problem);
 
   const unread = findUnreadFields(history, checker.name, calls);
-  const suspects = hasFailed ? unread.reinterpretations.slice(0, MAX_RECHECKS) : [];
+  const suspects = (hasFailed ? unread.reinterpretations : [])
+    .toSorted((a, b) => Number(b.isPlausible) - Number(a.isPlausible))
+    .slice(0, MAX_RECHECKS);
   const cause = suspects.find(({ view }) => check(view()).violations.length === 0);
-  if (cause !== undefined) return unsupportedFindings(checker, cause.why);
+  if (cause?.isPlausible) return unsupportedFindings(checker, cause.why);
+  if (cause !== undefined) return withWarnings(findings, [cause.why]);
   // A system's own checkers may read any field.
   return withWarnings(findings, header.custom?.checkers.length ? [] : unread.warnings);
 }
@@ -81,17 +90,35 @@ function findMissingField(calls: readonly MappedCall[]): string | undefined {
       return `${named[0].place}: "${name}" has no argument "${missing}", only ${[...given].join(', ')}. Call it "${missing}", and map it to your name, as in "rename: {${missing}: ${spare[0]}}"`;
     const results = named.flatMap(({ result }) => (result === undefined || result.ok === false ? [] : [result]));
     const returned = [...new Set(results.flatMap(Object.keys))].filter((field) => field !== 'ok');
-    if (returns.length > 0 && returned.length > 0 && !returns.some((field) => returned.includes(field)))
-      return `${named[0].place}: "${name}" returned no "${returns[0]}", only ${returned.join(', ')}. Map the right field, as in "rename: {${returns[0]}: ${returned[0]}}"`;
+    if (returns.length === 0 || returned.length === 0 || returns.some((field) => returned.includes(field))) continue;
+    const { place, rename } = named[0];
+    const field = returns.find((one) => Object.hasOwn(rename, one)) ?? returns[0];
+    return `${place}: "${name}" returned no "${rename[field] ?? field}", only ${returned.join(', ')}. Map the right field, as in "rename: {${field}: ${returned[0]}}"`;
   }
   return undefined;
 }
 
-/** These checkers skip other operations, although one such as `remove` or `reset` would explain any read. */
+/** Finds a renamed argument of which no read shows a trace. Only the node knows whether its name is spelled right. */
+function findIgnoredArgument(calls: readonly MappedCall[]): string | undefined {
+  const values = calls.flatMap(({ fields, result }) => (result && fields!.returns?.map((name) => result[name])) ?? []);
+  if (values.length === 0 || values.flat().some(Boolean)) return undefined;
+  for (const call of calls) {
+    const field = call.fields!.args?.find((name) => Object.hasOwn(call.rename, name));
+    if (field !== undefined) return describeIgnoredRename(call, field, 'no read returned any data');
+  }
+  return undefined;
+}
+
+/**
+ * These checkers skip other operations, although one such as `remove` or `reset` would explain any read. One that the
+ * reads show to be read-only, such as `size`, explains nothing.
+ */
 function findUnknownUpdate({ name }: Checker, header: Header, calls: readonly MappedCall[]): string | undefined {
   if (name !== 'set' && name !== 'counter') return undefined;
   const isRead = (operation: string) => header.checks.some((check) => operationsReadBy(check).has(operation));
-  const unknown = calls.find((call) => call.fields === undefined && !call.isHarness && !isRead(call.name));
+  const others = calls.filter((call) => call.fields === undefined && !call.isHarness && !isRead(call.name));
+  const [unknown] =
+    [...groupByKey(others, (call) => call.name).values()].find((own) => !isShownReadOnly(name, own, calls)) ?? [];
   return (
     unknown &&
     `${unknown.place}: no check knows the operation "${unknown.name}", which may have changed the ${name}. Give it "weight: 0" to leave it out`

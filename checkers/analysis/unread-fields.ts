@@ -12,6 +12,9 @@ export interface MappedCall {
   place: string;
   /** What the checker reads of it, or undefined if the checker does not know it. */
   fields: OperationFields | undefined;
+  /** The names of its fields in the node's messages, where they differ. */
+  rename: Readonly<Record<string, string>>;
+  node: unknown;
   args: Fields;
   /** Undefined unless the operation succeeded. */
   result: Fields | undefined;
@@ -23,17 +26,19 @@ export interface MappedCall {
 /** Reads at most `max` operations, half of them from the end of the history, where the final reads are. */
 export function readMappedCalls(history: History, known: ReadonlyMap<string, OperationFields>, max: number) {
   const { count, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
-  const { definedAt = {}, name: system } = history.header.spec;
+  const { definedAt = {}, renames = {}, name: system } = history.header.spec;
   const calls: MappedCall[] = [];
   for (let index = 0; index < count; index++) {
     if (ending[index] === ENDED_FAIL || Math.min(index, count - index) > max / 2) continue;
     // These are the fields that Touchstone adds to an invocation.
-    const { do: operation, at: _at, intended: _intended, tx: _tx, final: _final, ...own } = args(index);
+    const { do: operation, at: node, intended: _intended, tx: _tx, final: _final, ...own } = args(index);
     const name = String(operation);
     calls.push({
       name,
       place: definedAt[`operations.${name}`] ?? system,
       fields: known.get(name),
+      rename: renames[name] ?? {},
+      node,
       args: own,
       result: ending[index] === ENDED_OK ? result(index) : undefined,
       invoke: invoke[index],
@@ -47,12 +52,15 @@ export function readMappedCalls(history: History, known: ReadonlyMap<string, Ope
 /** A meaning that unread fields may have. `view` returns the history as a system file with that mapping would record it. */
 interface Reinterpretation {
   why: string;
+  /** False if nothing but a coincidence suggests this meaning. It then does not excuse a violation. */
+  isPlausible: boolean;
   view(): History;
 }
 
 /** The changes that a meaning makes: new bodies by event, and the completions that become failures. */
 interface Meaning {
   why: string;
+  isPlausible: boolean;
   bodies: [row: number, changed: Fields][];
   failures: number[];
 }
@@ -68,7 +76,7 @@ export function findUnreadFields(
     ({ name, values }) => values.size <= MAX_STATUS_VALUES && !(name === 'ok' && readsOk(checker, calls)),
   );
   const keyCandidates = [...args.map((one) => [one]), ...(args.length > 1 ? [args] : [])];
-  const keys = keyCandidates.flatMap((fields) => meaningAsKey(checker, calls, fields));
+  const keys = [...keyCandidates.flatMap((fields) => meaningAsKey(checker, calls, fields)), ...meaningAsLostKey(calls)];
   const refusals = results.flatMap((field) => meaningsAsRefusal(history, checker, calls, field));
   const combined = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
   const meanings = [...[...keys, ...refusals].map((one) => [one]), ...combined];
@@ -81,6 +89,7 @@ export function findUnreadFields(
     ],
     reinterpretations: meanings.map((parts) => ({
       why: parts.map(({ why }) => why).join('. '),
+      isPlausible: parts.every(({ isPlausible }) => isPlausible),
       view: () => applyMeanings(history, parts),
     })),
   };
@@ -135,7 +144,34 @@ function meaningAsKey(checker: string, calls: readonly MappedCall[], fields: rea
   const unread = fields.map((field) => describeUnread(checker, 'argument', field)).join('. ');
   const remedy = `Call it "key", and map it to your name, as in "rename: {key: ${fields[0].name}}"`;
   const why = `${unread}. If it selects the object, the history has no violation. ${remedy}`;
-  return [{ why, bodies: calls.map(({ invoke }, i) => [invoke, { key: JSON.stringify(keys[i]) }]), failures: [] }];
+  const texts = keys.map((key) => JSON.stringify(key));
+  // An argument that never repeats, such as a trace ID, would give each operation an object of its own.
+  const isPlausible = new Set(texts).size < texts.length;
+  return [{ why, isPlausible, bodies: calls.map(({ invoke }, i) => [invoke, { key: texts[i] }]), failures: [] }];
+}
+
+/** A node that gets the key under a name that it does not know uses one object for all keys. */
+function meaningAsLostKey(calls: readonly MappedCall[]): Meaning[] {
+  const renamed = calls.find(({ args, rename }) => 'key' in args && rename.key !== undefined);
+  if (renamed === undefined) return [];
+  const why = describeIgnoredRename(renamed, 'key', 'the node acts as if all keys were the same');
+  return [{ why, isPlausible: true, bodies: calls.map(({ invoke }) => [invoke, { key: 0 }]), failures: [] }];
+}
+
+export function describeIgnoredRename({ place, name, rename }: MappedCall, field: string, symptom: string): string {
+  return `${place}: "rename" sends the "${field}" of "${name}" as "${rename[field]}", and ${symptom}. Check that the node reads "${rename[field]}"`;
+}
+
+/** These operations have a precondition, so their replies must say somehow whether it held. */
+const CONDITIONAL_OPERATIONS = ['cas', 'acquire', 'release', 'txn'];
+
+/** For any other update, the field or its value must have a word that begins like one for an outcome. */
+const OUTCOME_WORD =
+  /\b(ok|succe|fail|err|stat|res|outcome|code|reason|done|appl|accept|ack|reject|refus|den[iy]|declin|commit|abort|conflict|stor|sav|persist|writ|wrote|put|set|add|insert|creat|updat|chang|modif|delet|remov|enq|queue|full|busy|retry|dup|exist|leader|redirect|skip|ignor|drop|valid|invalid|unavail)/;
+
+function maySignalRefusal(field: string, json: string, refused: readonly MappedCall[]): boolean {
+  const words = `${field} ${json}`.replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+  return OUTCOME_WORD.test(words) || refused.every(({ name }) => CONDITIONAL_OPERATIONS.includes(name));
 }
 
 function meaningsAsRefusal(
@@ -160,9 +196,10 @@ function meaningsAsRefusal(
         : `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}`;
     const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
     const ends = refused.map(({ end }) => end);
+    const isPlausible = maySignalRefusal(name, json, refused);
     return isOkRead
-      ? [{ why, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
-      : [{ why, bodies: [], failures: ends }];
+      ? [{ why, isPlausible, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
+      : [{ why, isPlausible, bodies: [], failures: ends }];
   });
 }
 

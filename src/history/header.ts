@@ -9,7 +9,8 @@ export const GROUPED_HISTORY_FORMAT = 2;
  * The revision of the workloads. Raise it when a scenario starts to produce other operations for the same seed, and keep
  * the old behavior for the replay of histories with a lower one.
  *
- * 2: random gaps between paced operations, final reads of every key, and lin-kv leaves a key after some operations.
+ * 2: random gaps between paced operations, final reads of every key and of committed offsets, and lin-kv leaves a key
+ * after some operations.
  */
 export const WORKLOAD_REVISION = 2;
 
@@ -127,6 +128,8 @@ export interface SystemSpec {
   checkOptions?: Record<string, Record<string, unknown>>;
   /** For a system file: the `FILE:LINE` of each of its sections, and of each operation as `operations.NAME`. */
   definedAt?: Record<string, string>;
+  /** For a system file: the `rename` of each operation that has one. */
+  renames?: Record<string, Record<string, string>>;
   /**
    * The properties that the system guarantees. Histories of built-in systems omit them.
    */

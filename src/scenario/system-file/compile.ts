@@ -94,6 +94,9 @@ function compileSpec(
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
   ];
+  const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.rename ? [[name, one.rename] as const] : [],
+  );
   const spec: SystemSpec = {
     observation: 'balance-only',
     background: [],
@@ -102,6 +105,7 @@ function compileSpec(
     ...Object.fromEntries(sections),
     name: document.name,
     definedAt: Object.fromEntries(paths.map((path) => [path.join('.'), source.locate(path)])),
+    ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },
     tolerates: { ...NO_FAULTS, ...base?.tolerates, ...document.tolerates },

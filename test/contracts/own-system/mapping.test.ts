@@ -187,3 +187,71 @@ test.each([
 ])('%s is refused', (rename, args, message) =>
   expect(() => simulate(keyed(args, rename), REGISTER, store('b.name'))).toThrow(message),
 );
+
+const COUNTER = ['add: {args: {delta: {int: [1, 3]}}}', 'read: {}'];
+const COUNTER_CHECK = "finalRead: 'read', checks: ['counter']";
+const setWith = (other: string, isKept = 'true') =>
+  `(b, data) => b.type === 'read' ? {value: [...data.keys()]} : b.type === 'add' ? (${isKept} && data.set(b.element), {}) : ${other}`;
+const counterWith = (other: string, isKept = 'true') =>
+  `(b, data) => b.type === 'read' ? {value: data.get(0) ?? 0} : b.type === 'add' ? (${isKept} && data.set(0, (data.get(0) ?? 0) + b.delta), {}) : ${other}`;
+const ELEMENT = '{args: {element: {int: [1, 40]}}}';
+
+test.each<[string, string[], string, string]>([
+  ['the size of a set', [...SET, 'size: {}'], SET_CHECK, setWith('{size: data.size}', 'b.element % 3')],
+  ['a membership test', [...SET, `has: ${ELEMENT}`], SET_CHECK, setWith('{is: data.has(b.element)}', 'b.element % 3')],
+  [
+    'a ping of a counter',
+    [...COUNTER.with(1, 'read: {weight: 3}'), 'ping: {}'],
+    COUNTER_CHECK,
+    counterWith('{}', 'b.delta < 3'),
+  ],
+  [
+    'a result that coincides',
+    keyed('key: 0'),
+    REGISTER,
+    store('0', 'b.value !== 2').replace('{})', '{cached: b.value !== 2})'),
+  ],
+  [
+    'a label that coincides',
+    SET,
+    SET_CHECK,
+    setWith('0', 'b.element % 3').replace('{})', "{tier: b.element % 3 ? 'hot' : 'cold'})"),
+  ],
+  ['a trace ID', keyed("trace: 'unique'"), REGISTER, store('0', 'false')],
+])('lost writes fail in spite of %s', (_, operations, rest, handle) =>
+  expect(simulate(operations, rest, handle).verdict).toBe('fail'),
+);
+
+test.each<[string, string[], string, string]>([
+  ['pop', [...SET, 'pop: {}'], SET_CHECK, setWith('{is: data.delete([...data.keys()].pop())}')],
+  ['remove', [...SET, `remove: ${ELEMENT}`], SET_CHECK, setWith('(data.delete(b.element), {})')],
+  ['fill', [...SET, 'fill: {}'], SET_CHECK, setWith('(data.set(-1 - data.size), {})')],
+  ['decrement', [...COUNTER, 'decrement: {}'], COUNTER_CHECK, counterWith('(data.set(0, (data.get(0) ?? 0) - 1), {})')],
+])('a correct node is not blamed for the effect of %s', (name, operations, rest, handle) =>
+  expect(simulate(operations, rest, handle)).toMatchObject({
+    verdict: 'unknown',
+    why: expect.stringContaining(`"${name}"`),
+  }),
+);
+
+test.each<[string, string[], string, string]>([
+  [
+    'amout',
+    COUNTER.with(0, "add: {args: {delta: 2}, rename: {delta: 'amout'}}"),
+    COUNTER_CHECK,
+    counterWith('0', 'b.amount'),
+  ],
+  [
+    'itme',
+    SET.with(0, "add: {args: {element: 'unique'}, rename: {element: 'itme'}}"),
+    SET_CHECK,
+    setWith('0', 'b.item'),
+  ],
+  ['nmae', keyed(`key: ${INT}`, "rename: {key: 'nmae'}"), REGISTER, store('b.name')],
+  ['itmes', SET.with(1, "read: {rename: {value: 'itmes'}}"), SET_CHECK, setWith('0').replace('value:', 'items:')],
+])('the misspelled name %s in a rename is reported', (name, operations, rest, handle) =>
+  expect(simulate(operations, rest, handle)).toMatchObject({
+    verdict: 'unknown',
+    why: expect.stringMatching(new RegExp(`^system.cjs:[23]: .*"${name}"`)),
+  }),
+);
