@@ -120,7 +120,7 @@ export interface FinalRead {
    */
   isComplete?(result: Record<string, unknown>, ended: readonly EndedOperation[]): boolean;
   /** For a state that takes many requests to read. Each node gets its own reader, which chooses the arguments. */
-  createCatchUpReader?(ended: readonly EndedOperation[]): CatchUpReader;
+  createCatchUpReader?(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader;
   /** For a state of independent keys: returns requests that read every key that was used. Nodes need not agree on them. */
   requestsFor?(ended: readonly EndedOperation[]): SetupRequest[];
 }

@@ -1,3 +1,4 @@
+import { FAULTS } from '../../../src/faults/registry.js';
 import type { EventLine } from '../../../src/history/event.js';
 import type { Header } from '../../../src/history/header.js';
 import { historyFromEvents } from '../../../src/history/io/hand-written.js';
@@ -127,4 +128,31 @@ test('says of each fault how often it fired and how often it touched the system'
     'fault 2 (loss) of the scenario did not affect any message',
     'fault 1 (torn-write) of the scenario did not affect any write or sync',
   ]);
+});
+
+test.each(Object.entries(FAULTS))('recognizes a %s fault whose options come first', (kind, { siblings = {} }) => {
+  const entry = { at: '1s', futureOption: 1, ...siblings, [kind]: 1 };
+  expect(assess([], { scenario: { faults: [entry] } }).faults).toEqual([{ fault: 1, kind, fired: 0, touched: 0 }]);
+});
+
+test.each([[WRITE(0)], [{ do: 'enqueue', value: 1 }]])('warns if nothing reads %j after the recovery time', (write) => {
+  const gapsWith = (recovery: string) =>
+    assess([...perform(write), HEALED], { scenario: { limits: { recovery } } }).gaps;
+  expect([gapsWith('10s'), gapsWith('0s')]).toEqual([['recovery warning'], []]);
+});
+
+const transact = (...ops: unknown[][]) => perform({ do: 'txn', ops }, 'ok', { ops });
+const list = (offsets: object) => perform({ do: 'list_committed_offsets', keys: ['k'] }, 'ok', { offsets });
+const COMMIT = perform({ do: 'commit_offsets', offsets: { k: 3 } });
+
+test.each([
+  ['a register', transact(['w', 0, 1], ['r', 0, 1]), transact(['r', 0, null]), transact(['r', 0, 1])],
+  ['a list', transact(['append', 0, 1], ['r', 0, [1]]), transact(['r', 0, []]), transact(['r', 0, [1]])],
+  ['an omitted offset', COMMIT, list({}), list({ k: 3 })],
+  ['an offset of 0', COMMIT, list({ k: 0 }), list({ k: 2 })],
+])('reads of %s must see some write', (_, write, miss, hit) => {
+  expect(assess([...write, ...repeat(9, miss)]).gaps).toEqual(['effects warning']);
+  expect(assess([...write, ...repeat(10, miss)]).gaps).toEqual(['effects undecided']);
+  expect(assess([...write, ...repeat(10, miss), ...hit]).gaps).toEqual([]);
+  expect(assess([...repeat(10, miss), ...write]).gaps).toEqual([]);
 });

@@ -1,10 +1,12 @@
 import type { History } from '../../../src/history/history.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
+import { runMilestonesOf } from '../../analysis/incarnations.js';
 import { DECLINED, operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
 import { type FaultExercise, faultImpactOf } from './faults.js';
 import { type FinalReadCoverage, measureFinalReads } from './final-state.js';
+import { findUnseenWrites, type UnseenWrites } from './unseen-writes.js';
 
 /** What a run exercised. gaps.ts compares it with what the scenario asked for. */
 export interface RunExercise {
@@ -17,6 +19,10 @@ export interface RunExercise {
   faults: FaultExercise[];
   /** What was answered after the last fault or restart that touched the system. Absent if none did. */
   afterFaults?: AnsweredCounts;
+  /** What was answered after the wait of `limits.recovery`. Absent if the run had no such wait. */
+  afterRecovery?: AnsweredCounts;
+  /** Absent unless reads followed some kind of write, and none of them saw one. */
+  unseenWrites?: UnseenWrites;
   /** Absent if the run had neither final reads nor keys that were written before a fault. */
   finalReads?: FinalReadCoverage;
   /** True if fewer than half of the operations that were due got an answer. */
@@ -46,16 +52,30 @@ export function measureExercise(history: History, planned?: number): RunExercise
   const skipped = findSkippedOperations(history).reduce((sum, { operations }) => sum + operations, 0);
   const due = Math.max(started + skipped, planned ?? 0);
   const { faults, lastEnd } = faultImpactOf(history);
-  const finalReads = measureFinalReads(history, lastEnd);
+  const recovery = findRecoveryStart(history);
+  const finalReads = measureFinalReads(history, Math.max(lastEnd, recovery));
+  const kinds = countKinds(history);
+  const unseenWrites = findUnseenWrites(
+    history,
+    kinds.map(({ kind }) => kind),
+  );
   return {
     operations: { due, tookEffect, declined, unanswered, neverStarted: due - started },
-    kinds: countKinds(history),
+    kinds,
     overlapping: countOverlapping(history),
     faults,
     ...(lastEnd >= 0 && { afterFaults: countAnsweredAfter(history, lastEnd) }),
+    ...(recovery >= 0 && { afterRecovery: countAnsweredAfter(history, recovery) }),
+    ...(unseenWrites && { unseenWrites }),
     ...(finalReads && { finalReads }),
     starved: 2 * (tookEffect + declined) < due,
   };
+}
+
+/** Returns the event at which the wait of `limits.recovery` began, or -1. Nothing is invoked during that wait. */
+function findRecoveryStart(history: History): number {
+  const { limits } = (history.header.scenario ?? {}) as { limits?: { recovery?: unknown } };
+  return Number.parseFloat(String(limits?.recovery)) > 0 ? runMilestonesOf(history).healed : -1;
 }
 
 /** Returns what a timed workload has recorded as skipped. The backlog of its warm-up does not matter. */

@@ -20,7 +20,7 @@ export interface FinalReadCoverage {
 
 type Fields = Record<string, unknown>;
 
-/** `lastFault` is the event at which the last fault ended, or -1. */
+/** `lastFault` is the event at which the last fault ended or the recovery time began, or -1. */
 export function measureFinalReads(history: History, lastFault: number): FinalReadCoverage | undefined {
   const { header } = history;
   const { healed } = runMilestonesOf(history);
@@ -51,7 +51,7 @@ function measureKeys(history: History, by: FinalReadCoverage['by'], row: number)
       continue;
     }
     const { reads, writes } = accessedKeys(args(i));
-    const isOfWholeState = isHarness(i) && reads.length + writes.length === 0;
+    const isOfWholeState = isHarness(i) && reads.length + writes.length === 0 && !('keys' in args(i));
     hasWholeStateRead ||= isOfWholeState;
     if (effects[i] === UNANSWERED) continue;
     isWholeStateRead ||= isOfWholeState;

@@ -45,9 +45,11 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
     ...unanswered,
     ...findLowLoad(history, exercise),
     ...(unanswered.length > 0 ? [] : findMissingEffects(history, exercise)),
+    ...findBlindReads(history, exercise),
     ...findNoConcurrency(history, exercise),
     ...warnAboutFaults(history).map((warning) => ({ about: 'faults' as const, isDecisive: false, ...warning })),
     ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
+    ...findUnobservedWait(exercise),
     ...findUnreadState(history, exercise),
   ];
 }
@@ -168,6 +170,16 @@ function isAlwaysCollectedEarly(history: History, { kind, invoked, failed }: Kin
   return end.every((row, i) => args(i).do !== kind || history.body(row).code !== ERROR_CODES.notSupported.code);
 }
 
+function findBlindReads(history: History, { unseenWrites }: RunExercise): ExerciseGap[] {
+  if (unseenWrites === undefined || hasExpectations(history)) return [];
+  const { of, reads, finalReads } = unseenWrites;
+  const group =
+    of === 'transactions' ? "no read saw another transaction's write" : 'no listing returned a committed offset';
+  const text = `${group}, although ${pluralize(reads, 'read')} followed one. A node that stores none would give the same results`;
+  // A final read comes after the system has settled, so it does not miss a write by bad luck.
+  return [gap('effects', reads >= MIN_ATTEMPTS || finalReads > 0, text, group)];
+}
+
 function findNoConcurrency({ header }: History, { operations, overlapping }: RunExercise): ExerciseGap[] {
   const isAsked =
     (header.scenario as { workload?: unknown } | null)?.workload !== undefined && header.clients.length > 1;
@@ -192,7 +204,14 @@ function findNoRecovery(history: History, { afterFaults, operations, starved }: 
   return [gap('recovery', isDecisive, text)];
 }
 
-function findUnreadState(history: History, { finalReads, operations }: RunExercise): ExerciseGap[] {
+function findUnobservedWait({ afterRecovery, finalReads }: RunExercise): ExerciseGap[] {
+  if (afterRecovery === undefined || afterRecovery.finalReads > 0 || finalReads?.by === 'harness') return [];
+  const text =
+    'nothing was read after "limits.recovery", so data lost in that time would go unnoticed. Give the system a "finalRead"';
+  return [gap('recovery', false, text)];
+}
+
+function findUnreadState(history: History, { afterRecovery, finalReads, operations }: RunExercise): ExerciseGap[] {
   const isUnsettled = runMilestonesOf(history).unsettled >= 0 && operations.due > operations.neverStarted;
   const gaps = isUnsettled
     ? [gap('final-state', false, 'the system never settled, so its final state could not be fully checked')]
@@ -204,6 +223,8 @@ function findUnreadState(history: History, { finalReads, operations }: RunExerci
     ...gaps,
     gap('final-state', isDecisive, text, group),
   ];
+  // No client runs after the recovery time, and findUnobservedWait reports that.
+  if (by === 'clients' && afterRecovery !== undefined) return gaps;
   if (by === 'clients')
     return add(false, `after the last fault, nothing read ${unread}`, 'some keys were not read after the last fault');
   if (unit === 'key') return add(true, `no final read returned ${unread}`, 'the final reads did not cover every key');

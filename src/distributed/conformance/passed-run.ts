@@ -71,6 +71,8 @@ const EXERCISE_SCHEMA = closedRecord(
   },
   {
     afterFaults: closedRecord(countsOf('operations', 'finalReads')),
+    afterRecovery: closedRecord(countsOf('operations', 'finalReads')),
+    unseenWrites: closedRecord({ of: { enum: ['transactions', 'offsets'] }, ...countsOf('reads', 'finalReads') }),
     finalReads: closedRecord(
       {
         unit: { enum: ['account', 'key', 'state'] },

@@ -40,7 +40,11 @@ export function createRoundReader(
   if (requestsFor !== undefined)
     return readEveryKey(workloadRevision === 1 ? [] : requestsFor(ended), nodes, limits, maxStandstill);
   if (createCatchUpReader === undefined) return readUntilAgreed(run, components, finalRead, isSettled);
-  return readUntilCaughtUp(new Map(nodes.map((node) => [node, createCatchUpReader(ended)])), limits, maxStandstill);
+  return readUntilCaughtUp(
+    new Map(nodes.map((node) => [node, createCatchUpReader(ended, workloadRevision)])),
+    limits,
+    maxStandstill,
+  );
 }
 
 /** Reads every node until they agree. Checkers use the last round as the final state. */

@@ -3,7 +3,7 @@ import type { CatchUpReader, EndedOperation } from '../../system-api/system.js';
 export type Offsets = Readonly<Record<string, number>>;
 
 /** A run can have thousands of keys, and a node may need a round trip to a service for each message. */
-const KEYS_PER_POLL = 16;
+const KEYS_PER_REQUEST = 16;
 
 /** Returns the highest offset of each key in the `msgs` of a reply, which may have any shape. */
 export function highestOffsetsOf(msgs: unknown): Map<string, number> {
@@ -13,12 +13,18 @@ export function highestOffsetsOf(msgs: unknown): Map<string, number> {
   return highest;
 }
 
-/** Polls one node from offset 0 until it has returned the last message that any client knows of, for every key. */
-export function createFinalPoller(ended: readonly EndedOperation[]): CatchUpReader {
+/**
+ * Polls one node from offset 0 until it has returned the last message that any client knows of, for every key. The first
+ * round also lists the committed offsets, which the clients of a short run may never do after a commit.
+ */
+export function createFinalPoller(ended: readonly EndedOperation[], workloadRevision?: number): CatchUpReader {
+  const unlisted = new Set<string>();
   const targets = new Map<string, number>();
   const positions = new Map<string, number>();
   for (const { name, arguments: args, kind, result } of ended) {
     if (kind !== 'ok') continue;
+    const committed = name === 'commit_offsets' ? args.offsets : result.committed;
+    if (workloadRevision !== 1) for (const key of Object.keys(committed ?? {})) unlisted.add(key);
     if (name === 'send') raiseOffset(targets, String(args.key), result.offset);
     if (name === 'poll') for (const [key, offset] of highestOffsetsOf(result.msgs)) raiseOffset(targets, key, offset);
   }
@@ -26,11 +32,16 @@ export function createFinalPoller(ended: readonly EndedOperation[]): CatchUpRead
 
   return {
     requests(isLast) {
-      const unread = [...positions];
-      return Array.from({ length: Math.ceil(unread.length / KEYS_PER_POLL) }, (_, batch) => {
-        const offsets = Object.fromEntries(unread.slice(batch * KEYS_PER_POLL, (batch + 1) * KEYS_PER_POLL));
-        return { operation: 'poll', arguments: { offsets, ...(isLast && { final: true }) } };
-      });
+      const polls = inBatches([...positions]).map((batch) => ({
+        operation: 'poll',
+        arguments: { offsets: Object.fromEntries(batch), ...(isLast && { final: true }) },
+      }));
+      const listings = inBatches([...unlisted]).map((keys) => ({
+        operation: 'list_committed_offsets',
+        arguments: { keys },
+      }));
+      unlisted.clear();
+      return [...polls, ...listings];
     },
     advance({ msgs }) {
       let hasAdvanced = false;
@@ -43,6 +54,12 @@ export function createFinalPoller(ended: readonly EndedOperation[]): CatchUpRead
       return hasAdvanced;
     },
   };
+}
+
+function inBatches<Item>(items: readonly Item[]): Item[][] {
+  return Array.from({ length: Math.ceil(items.length / KEYS_PER_REQUEST) }, (_, batch) =>
+    items.slice(batch * KEYS_PER_REQUEST, (batch + 1) * KEYS_PER_REQUEST),
+  );
 }
 
 function raiseOffset(offsets: Map<string, number>, key: string, offset: unknown): void {

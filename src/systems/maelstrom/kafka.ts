@@ -89,7 +89,7 @@ export const kafkaSystem = defineMaelstromSystem({
   },
   // One operation in 64 is an assignment.
   defaultMix: { send: 63, poll: 63, assign: 2 },
-  finalRead: { operations: ['poll'], createCatchUpReader: createFinalPoller },
+  finalRead: { operations: ['poll', 'list_committed_offsets'], createCatchUpReader: createFinalPoller },
   property: {
     says: 'every acknowledged message keeps its offset, and polls return all messages in order',
     rules: Object.keys(messageLog.rules).map((rule) => `message-log/${rule}`),

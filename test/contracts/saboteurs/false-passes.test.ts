@@ -157,6 +157,22 @@ describe('IDs that are counted in memory', () => {
   });
 });
 
+test.each([
+  [{}, { code: 0, remarks: [expect.stringContaining('nothing was read after "limits.recovery"')] }],
+  [{ finalRead: 'read' }, failure('linearizability/no-order')],
+])('a store that loses its keys during the recovery time, with %j', async (finalRead, expected) => {
+  const code = `const values = new Map(); setTimeout(() => values.clear(), 5000);
+const on = { read: ({ key }) => ({ value: values.get(key) ?? null }), write: ({ key, value }) => (values.set(key, value), {}) };`;
+  const key = { int: [0, 2] };
+  const system = saveSystem(code, {
+    operations: { read: { args: { key } }, write: { args: { key, value: 'unique' } } },
+    checks: [{ linearizability: { model: 'register' } }],
+    ...finalRead,
+  });
+  const scenario = { system, nodes: { count: 1 }, workload: { operations: 30 }, limits: { recovery: '10s' } };
+  expect(await runScenario(scenario, '--sim')).toMatchObject(expected);
+});
+
 describe('an argument that looks like a flag', () => {
   const withArguments = (...args: string[]) =>
     runCli(['maelstrom', 'test', '--print-scenario', '--bin', process.execPath, ...args]);

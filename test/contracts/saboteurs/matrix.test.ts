@@ -9,7 +9,13 @@ import { parseScenario } from '../../../src/scenario/parse.js';
 import type { System } from '../../../src/system-api/system.js';
 import { MAELSTROM_SYSTEMS } from '../../../src/systems/maelstrom/workloads.js';
 import { correctNodeOf } from '../../support/saboteurs/correct-nodes.js';
-import { SABOTEURS, type Saboteur, sabotageProgram } from '../../support/saboteurs/saboteurs.js';
+import {
+  discardsRequests,
+  SABOTEURS,
+  type Saboteur,
+  sabotageProgram,
+  storesNothing,
+} from '../../support/saboteurs/saboteurs.js';
 
 // Every saboteur runs against every system with default settings. None may pass, unless LEGAL says why it should.
 
@@ -42,6 +48,9 @@ const LEGAL: Record<keyof typeof SABOTEURS, Record<string, string>> = {
   },
 };
 
+/** These allow reads of any age. */
+const WEAK_MODELS = ['read-uncommitted', 'read-committed'];
+
 const SEEDS = [1, 2];
 
 const DEFAULTS = { nodes: { count: 3 }, workload: {} };
@@ -70,9 +79,9 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
   const system: System = SYSTEMS[name]!;
   const correct = correctNodeOf(system);
 
-  function verdictsOf(saboteur: Saboteur): string[] {
+  function verdictsOf(saboteur: Saboteur, overrides = {}): string[] {
     if (correct === undefined) throw new Error(`${name} has no correct node. Add one to correct-nodes.ts.`);
-    const text = JSON.stringify({ scenario: name, system: name, ...document });
+    const text = JSON.stringify({ scenario: name, system: name, ...document, ...overrides });
     const definition = { ...system, program: correct as NodeProgram<unknown> };
     const scenario = parseScenario(text, name, SCENARIO_CONTEXT, definition);
     const { operations, rate, duration } = scenario.workload!;
@@ -87,6 +96,23 @@ describe.each(COLUMNS)('%s with the defaults of %s', (name, _, document) => {
   test('the correct node passes', () => {
     expect(verdictsOf(() => (request) => request.execute())).toEqual(SEEDS.map(() => 'pass'));
   });
+
+  const acknowledged = Object.values(system.spec.messages).flatMap(({ answers, body }) =>
+    (body as { required?: string[] }).required?.length === 0 && Object.hasOwn(system.operations, answers!)
+      ? [answers!]
+      : [],
+  );
+  for (const type of acknowledged.filter((type) => type !== 'topology'))
+    test(`a node that discards every ${type} does not pass`, () =>
+      expect(verdictsOf(discardsRequests(type))).not.toContain('pass'));
+
+  for (const model of system.spec.checks.includes('serializability') && name in MAELSTROM_SYSTEMS ? WEAK_MODELS : [])
+    test(`a node that stores nothing does not pass ${model}`, () => {
+      // With one node, no request can arrive between a write and the loss of it.
+      const overrides = { nodes: { count: 1 }, config: { consistencyModels: [model] } };
+      expect(verdictsOf(() => (request) => request.execute(), overrides)).toEqual(SEEDS.map(() => 'pass'));
+      expect(verdictsOf(storesNothing, overrides)).not.toContain('pass');
+    });
 
   for (const [behavior, saboteur] of Object.entries<Saboteur>(SABOTEURS)) {
     const reason = LEGAL[behavior as keyof typeof SABOTEURS][name];

@@ -97,6 +97,20 @@ export const SABOTEURS = {
   },
 } satisfies Record<string, Saboteur>;
 
+/** Forgets each request as soon as it has replied. Only a check that allows reads of any age can miss this. */
+export const storesNothing: Saboteur = () => (request) =>
+  request.execute((reply) => {
+    request.reply(reply);
+    request.wipeCluster();
+  });
+
+/** Acknowledges every request of one type, whose reply must have no fields, and executes none of them. */
+export const discardsRequests =
+  (type: string): Saboteur =>
+  () =>
+  (request) =>
+    request.body.type === type ? request.reply({ type: `${type}_ok` }) : request.execute();
+
 const UNAVAILABLE = { type: 'error', code: ERROR_CODES.temporarilyUnavailable.code };
 
 /** Removes the last entry of each list or map in a reply. A reply without any loses its last field. */
