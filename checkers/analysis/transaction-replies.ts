@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../src/history/history.js';
+import { isConvertedLog } from '../../src/history/transactions/from-history.js';
+import { hasTxnOperations } from '../../src/history/transactions/from-txn-operations.js';
 import { pluralize } from '../../src/support/pluralize.js';
 import { oncePerHistory } from './once-per-history.js';
 import { clientOperationsOf } from './operations.js';
@@ -12,12 +14,17 @@ export interface MismatchedReply {
 }
 
 /**
- * Compares the reply of each transaction in a recorded run with its request. The isolation checkers read only the reply,
- * so they would overlook a step that it omits or alters.
+ * Compares the reply of each transaction with its request. The isolation checkers read only the reply,
+ * so they would overlook a step that it omits or alters. The importers of other tools' formats make this comparison while
+ * they parse, and their bodies are not worth parsing again.
  */
 export const mismatchedRepliesOf = oncePerHistory((history: History): MismatchedReply[] => {
   const { host, spec, custom } = history.header;
-  if (host === 'import' || (spec.messages.txn === undefined && !custom?.operations.includes('txn'))) return [];
+  const hasTransactions =
+    host === 'import'
+      ? !isConvertedLog(history) && hasTxnOperations(history)
+      : spec.messages.txn !== undefined || custom?.operations.includes('txn');
+  if (!hasTransactions) return [];
   const { count, args, result } = clientOperationsOf(history);
   const mismatched: MismatchedReply[] = [];
   for (let operation = 0; operation < count; operation++) {
@@ -29,6 +36,14 @@ export const mismatchedRepliesOf = oncePerHistory((history: History): Mismatched
   }
   return mismatched;
 });
+
+/** Returns why the transactions of a history cannot be checked, if a reply differs from its request. */
+export function describeMismatchedReply(history: History): string | undefined {
+  const [first] = mismatchedRepliesOf(history);
+  if (first === undefined) return undefined;
+  const event = clientOperationsOf(history).end[first.operation];
+  return `a reply does not match its transaction: ${first.difference} (event ${event})`;
+}
 
 function describeDifference(requested: readonly unknown[], returned: readonly unknown[]): string | undefined {
   if (returned.length !== requested.length)

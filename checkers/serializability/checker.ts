@@ -2,7 +2,7 @@ import type { History } from '../../src/history/history.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
 import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
 import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
-import { mismatchedRepliesOf } from '../analysis/transaction-replies.js';
+import { describeMismatchedReply } from '../analysis/transaction-replies.js';
 import type { Checker, Findings, TimeBudget } from '../core/checker.js';
 import { createFindings, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
 import { createSearchBudget, type SearchBudget } from '../core/search-budget.js';
@@ -62,13 +62,8 @@ export const serializability: Checker = {
 };
 
 function check(history: History, options: Record<string, unknown>, timeLimit?: TimeBudget): Findings {
-  const [mismatch] = mismatchedRepliesOf(history);
-  if (mismatch !== undefined)
-    return uncheckedFindings(
-      serializability,
-      'bad-evidence',
-      `a reply does not match its transaction: ${mismatch.difference}`,
-    );
+  const mismatch = describeMismatchedReply(history);
+  if (mismatch !== undefined) return uncheckedFindings(serializability, 'bad-evidence', mismatch);
   const transactions = transactionsOf(history);
   if ('unsupported' in transactions) return unsupportedFindings(serializability, transactions.unsupported);
   const requested = LEVEL_ALIASES[String(options.level ?? 'serializable')] ?? 'serializable';

@@ -7,6 +7,7 @@ import type { Transactions, UnsupportedTransactions } from './model.js';
 type TransactionsSource = Transactions | UnsupportedTransactions | (() => Transactions);
 
 const cache = new WeakMap<History, TransactionsSource>();
+const converted = new WeakSet<History>();
 
 /**
  * Returns the client operations of a history as transactions. The result is cached. There are three sources:
@@ -28,6 +29,12 @@ export function transactionsOf(history: History): Transactions | UnsupportedTran
 /** Attaches the transactions that an importer extracted to its history, or the reason why it has none. */
 export function setTransactions(history: History, transactions: TransactionsSource): void {
   cache.set(history, transactions);
+  converted.add(history);
+}
+
+/** Whether an importer supplied the transactions, so that they do not come from `txn` operations. */
+export function isConvertedLog(history: History): boolean {
+  return converted.has(history);
 }
 
 function extractTransactions(history: History): Transactions | UnsupportedTransactions {
