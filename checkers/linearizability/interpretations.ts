@@ -3,7 +3,8 @@ import type { Findings } from '../core/checker.js';
 
 /**
  * Checks a log that may depend on unstated facts, such as the start value. It passes only under the strictest
- * interpretation, and fails only if it also fails under the weakest. In between, the verdict is unknown.
+ * interpretation, and fails only if it also fails under the weakest. In between, the verdict is unknown. A rival
+ * reading must give the same verdict.
  *
  *     read 7, write 8            unknown: the register may have held 7 before the log began
  *     write 8, then read 7       a violation, whatever the register held before
@@ -12,8 +13,15 @@ export function checkInterpretations<Log extends Interpretation<Log>>(
   log: Log,
   check: (log: Log) => Findings,
 ): Findings {
-  const { alternatives = [], inconclusive } = log;
+  const { alternatives = [], inconclusive, rival } = log;
   const strict = check(log);
+  if (rival !== undefined) {
+    const other = check(rival.log());
+    if (strict.violations.length > 0 && other.violations.length > 0) return other;
+    if (strict.violations.length > 0 || other.violations.length > 0)
+      return asUnknown({ ...strict, violations: [], counts: { ...strict.counts, violations: 0 } }, rival.question);
+    if (!isPass(other)) return other;
+  }
   if (strict.violations.length === 0) return inconclusive === undefined ? strict : asUnknown(strict, inconclusive);
   const weakest = alternatives.at(-1);
   if (weakest === undefined) return strict;

@@ -42,6 +42,8 @@ export interface Alternative<Log> {
 export interface Interpretation<Log> {
   /** The last alternative allows everything that the others allow. */
   alternatives?: readonly Alternative<Log>[];
+  /** Another reading that is neither weaker nor stricter. `question` says how the user can rule out one of the two. */
+  rival?: { question: string; log(): Log };
   /** Why the log must not pass even if it is linearizable. */
   inconclusive?: string;
 }

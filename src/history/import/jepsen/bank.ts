@@ -24,6 +24,7 @@ import type { LogSource } from '../source.js';
 import { readClientOperations } from './clients.js';
 import { NO_TOKEN, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
+import { watchUnusedArguments } from './unused-arguments.js';
 
 /**
  * Reads a log of Jepsen's bank workload. A transfer is `:f :transfer :value {:from 0 :to 1 :amount 5}`. The `ok` of a
@@ -33,6 +34,7 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
   const tokens = createTokenTable();
   const lexer = createEdnLexer(source.bytes, source.size, isJson, tokens);
   const skipped: SkippedOperations = new Map();
+  const unusedArguments = watchUnusedArguments(lexer);
   function isIncluded(op: OperationMap): boolean {
     if (bankOperationOf(tokens, op.f) !== undefined) return true;
     countSkippedOperation(skipped, op);
@@ -43,7 +45,8 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
     isJson,
     tokens,
     isIncluded,
-    ({ f, value, openInvoke }, outcome, completion, resultOffset, events) => {
+    (client, outcome, completion, resultOffset, events) => {
+      const { f, value, openInvoke } = client;
       if (bankOperationOf(tokens, f) === 'read') {
         if (outcome !== TX_OUTCOME.ok) return;
         if (resultOffset < 0)
@@ -54,6 +57,7 @@ export function readJepsenBank(source: LogSource, isJson: boolean, options: Jeps
           );
         lexer.at = resultOffset;
         validateBalances(lexer);
+        unusedArguments.add(client, resultOffset);
       } else if (value < 0 || source.bytes[value] !== 123) {
         const problem = 'the :value of a transfer is not a map';
         throw new LogFormatError(events.start[openInvoke]!, problem, 'expected :value {:from 0 :to 1 :amount 5}');

@@ -187,6 +187,14 @@ function validateCompletion(client: JepsenClient, op: OperationMap, tokens: Toke
       'a completion must have the same :f as its invoke',
     );
   }
+  if (client.key !== NO_TOKEN && op.key !== NO_TOKEN) validateSameKey(tokens, client.key, op.key, op.start);
+}
+
+/** Throws LogFormatError if the completion at a byte offset has another key than its invoke. NaN stands for no key. */
+export function validateSameKey(tokens: TokenTable, invoked: number, completed: number, at: number): void {
+  if (invoked === completed || Number.isNaN(invoked) || Number.isNaN(completed)) return;
+  const problem = `completion has the key ${formatToken(tokens, completed)}, but its invoke has ${formatToken(tokens, invoked)}`;
+  throw new LogFormatError(at, problem, 'a completion must have the same key as its invoke');
 }
 
 /** A completion without an invoke: the name of its process and its byte offset. */

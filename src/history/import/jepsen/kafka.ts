@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../history.js';
 import { parseExactInteger, parseExactJson } from '../../json/exact-json.js';
 import { LogFormatError } from '../log-format-error.js';
@@ -35,7 +36,14 @@ export function readJepsenKafka(source: LogSource, isJson: boolean): History {
     if (invoke.f === 'subscribe' || invoke.f === 'txn') throw namedWorkloadError(at, `kafka with :${invoke.f}`);
     if (invoke.f === 'send') {
       const [, key, msg] = onlyStepOf(invoke, 'send', at);
-      const placed = ok && onlyStepOf(ok, 'send', at)[2];
+      const [, placedKey, placed] = ok === undefined ? [] : onlyStepOf(ok, 'send', at);
+      const sent = Array.isArray(placed) && placed.length > 1 ? placed[1] : msg;
+      if (ok !== undefined && !isDeepStrictEqual([placedKey, sent], [key, msg]))
+        throw new LogFormatError(
+          at,
+          'the completion of this :send has another key or message',
+          'a completion must repeat both, as in [[:send "3" [0 7]]] after [[:send "3" 7]]',
+        );
       return {
         request: { do: 'send', key, msg },
         result: { offset: Array.isArray(placed) ? exactInteger(placed[0]) : null },

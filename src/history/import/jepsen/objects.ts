@@ -5,21 +5,24 @@ import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog, setObjectLog 
 import { setTransactions } from '../../transactions/from-history.js';
 import { TX_OUTCOME } from '../../transactions/model.js';
 import { createTokenTable, type TokenTable, tokenText, type ValueToken } from '../../transactions/tokens.js';
-import { createEdnLexer, type EdnLexer, enterList } from '../edn/lexer.js';
+import { createEdnLexer, type EdnLexer, enterList, lexerText } from '../edn/lexer.js';
 import { ednMapToObject } from '../edn/to-js.js';
 import { readEdnValue } from '../edn/values.js';
 import { assembleImportedHistory, type ImportedEvents } from '../imported-events.js';
+import { LogFormatError } from '../log-format-error.js';
 import type { ImportOptions, JepsenOptions } from '../options.js';
 import { type LogSource, lineNumberAt } from '../source.js';
 import { quoteStartValue, readStartToken } from '../start-value.js';
 import { addImportWarning, setSkippedWrite } from '../warnings.js';
-import { type JepsenClient, type OnOperationEnd, readClientOperations } from './clients.js';
+import { type JepsenClient, type OnOperationEnd, readClientOperations, validateSameKey } from './clients.js';
 import { type Argument, hasIndependentKeys, isKeyOnlyAt } from './independent-keys.js';
 import { interpretLog } from './interpret.js';
+import { interpretLockValues } from './lock-values.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
 import { countSkippedOperation, reportSkippedObjectOperations, type SkippedOperations } from './skipped-operations.js';
 import { namedWorkloadError } from './unsupported.js';
-import { isCollectionAt, isNilAt, readElementsAt } from './value-shapes.js';
+import { watchUnusedArguments } from './unused-arguments.js';
+import { isCollectionAt, isNilAt, readElementsAt, splitPairAt } from './value-shapes.js';
 
 /** Returns the kind of object that has this `:f`. Returns undefined for names that several workloads have. */
 export function objectKindOf(tokens: TokenTable, f: ValueToken): ObjectKind | undefined {
@@ -35,6 +38,8 @@ const ARGUMENTS = new Map<number, Argument>([
   [OBJECT_OP.enqueue, 'value'],
   [OBJECT_OP.cas, 'pair'],
 ]);
+
+const CONDITIONAL_UPDATES: readonly number[] = [OBJECT_OP.cas, OBJECT_OP.acquire, OBJECT_OP.release, OBJECT_OP.enqueue];
 
 /**
  * Reads a log of registers, string maps, locks or queues. Its operations look like `:write 5`, `:cas [5 6]`,
@@ -65,6 +70,9 @@ export function readJepsenObjects(
   /** The first operation that may have changed an object but names no key, and the first drain that timed out. */
   let keyless: string | undefined;
   let crashedDrain: string | undefined;
+  const unusedArguments = watchUnusedArguments(lexer);
+  /** The byte offsets of the arguments of updates, in a log without pairs. */
+  const written: number[] = [];
   const locate = ({ f, at }: JepsenClient, detail: string) =>
     `:${nameOf(f)} ${detail} on line ${lineNumberAt(source, at)}`;
 
@@ -89,6 +97,8 @@ export function readJepsenObjects(
     // A result of plain nil does not repeat the key.
     const { key, at } =
       resultOffset >= 0 ? splitKey(client, resultOffset) : { ...splitKey(client, client.value), at: -1 };
+    if (hasPairs && resultOffset >= 0) validateSameKey(tokens, splitKey(client, client.value).key, key, resultOffset);
+    if (!hasPairs && end >= 0) unusedArguments.add(client, resultOffset);
     if (nameOf(client.f) !== 'drain')
       draft.add(key, operation, readValueAt(lexer, at), Number.NaN, client.openInvoke, end);
     else if (end < 0) crashedDrain ??= locate(client, 'with an unknown outcome');
@@ -102,6 +112,9 @@ export function readJepsenObjects(
   function addUpdate(client: JepsenClient, operation: number, end: number): ValueToken {
     const { key, at } = splitKey(client, client.value);
     const isCas = at >= 0 && (operation === OBJECT_OP.cas || operation === OBJECT_OP['failed-cas']);
+    if (isCas && isCollectionAt(lexer, at) && splitPairAt(lexer, at) === undefined)
+      throw new LogFormatError(at, 'the argument of :cas is not a pair', 'expected [old new], or [key [old new]]');
+    if (!hasPairs) written.push(at);
     lexer.at = at;
     if (isCas) enterList(lexer, 'an [old new] pair for :cas');
     const value = readValueAt(lexer, lexer.at);
@@ -109,11 +122,25 @@ export function readJepsenObjects(
     return key;
   }
 
+  /** Only the type of a completion says whether an update took effect, so its value must not say the opposite. */
+  function rejectRefusal(client: JepsenClient, resultOffset: number): void {
+    const isFalseAt = (at: number) => at >= 0 && lexerText(lexer, at, Math.min(at + 5, lexer.end)) === 'false';
+    if (resultOffset < 0 || source.bytes[resultOffset] !== 102) return;
+    if (!isFalseAt(resultOffset) || isFalseAt(client.value)) return;
+    const problem = `:${nameOf(client.f)} completes as :ok with the value false`;
+    throw new LogFormatError(
+      resultOffset,
+      problem,
+      'if it had no effect, log it as :fail; otherwise repeat its argument',
+    );
+  }
+
   const onEnd: OnOperationEnd = (client, outcome, completion, resultOffset) => {
     const operation = functions.get(nameOf(client.f))!;
     // An unsuccessful read has no effect, but a dequeue with an unknown outcome may have removed an element.
     if (operation === OBJECT_OP.read && outcome !== TX_OUTCOME.ok) return;
     if (outcome === TX_OUTCOME.fail && !(operation === OBJECT_OP.cas && options.isConsoleOutput)) return;
+    if (outcome === TX_OUTCOME.ok && CONDITIONAL_UPDATES.includes(operation)) rejectRefusal(client, resultOffset);
     const end = outcome === TX_OUTCOME.info ? -1 : completion;
     const key =
       operation === OBJECT_OP.read || operation === OBJECT_OP.dequeue
@@ -122,6 +149,7 @@ export function readJepsenObjects(
     if (operation !== OBJECT_OP.read && Number.isNaN(key)) keyless ??= locate(client, 'without a key');
   };
   const events = readClientOperations(source, isJson, tokens, isIncluded, onEnd);
+  unusedArguments.compareWithWrites(written);
   const checks: CheckRequest[] = [{ name: 'linearizability', options: { model: kind }, named: true }];
   const history = assembleImportedHistory(events, {
     header: { run: source.name, system: `jepsen ${kind}`, checks },
@@ -137,7 +165,12 @@ export function readJepsenObjects(
       history,
       'each value is a pair, and its first element is taken as the key of a lock. If there is only one lock, log nil instead',
     );
-  const log = kind === 'register' || kind === 'map' ? interpretObjectLog(history, recorded, options) : recorded;
+  const log =
+    kind === 'mutex'
+      ? interpretLockValues(recorded)
+      : kind === 'queue'
+        ? recorded
+        : interpretObjectLog(history, recorded, options);
   const skippedRead = reportSkippedObjectOperations(history, skipped, source, tokens, `${kind} operations`);
   setObjectLog(history, skippedRead === undefined ? log : { ...log, inconclusive: skippedRead });
   const unknownEffect = crashedDrain ?? (log.keys.length > 1 ? keyless : undefined);

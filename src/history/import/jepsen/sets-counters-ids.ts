@@ -14,6 +14,7 @@ import { type Argument, hasIndependentKeys } from './independent-keys.js';
 import { displayedFields, functionNameOf, NO_TOKEN, type OperationMap } from './operation-map.js';
 import { convertSetToTransactions, whySetIsNotTransactions } from './sets.js';
 import { countSkippedOperation, reportSkippedOperations, type SkippedOperations } from './skipped-operations.js';
+import { watchUnusedArguments } from './unused-arguments.js';
 import { isCollectionAt, isNilAt, readElementsAt, splitPairAt } from './value-shapes.js';
 
 const FUNCTIONS: ReadonlyMap<string, WorkloadOperation['f']> = new Map([
@@ -60,6 +61,8 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
     return true;
   }
 
+  const hasPairs = hasIndependentKeys(source, isJson, argumentOf, { readsNoPairs: true });
+  const unusedArguments = watchUnusedArguments(lexer);
   const unparsed: UnparsedOperation[] = [];
   const events = readClientOperations(source, isJson, tokens, isIncluded, (client, outcome, end, result) => {
     const operation: WorkloadOperation = {
@@ -71,10 +74,13 @@ export function readJepsenSetCounterOrIds(source: LogSource, isJson: boolean, op
       value: Number.NaN,
       isMarkedFinal: finalInvokes.has(client.at),
     };
+    if (!hasPairs && operation.f !== 'add' && operation.outcome === 'ok') unusedArguments.add(client, result);
     unparsed.push({ operation, argument: client.value, result: operation.outcome === 'ok' ? result : -1 });
   });
-  if (hasIndependentKeys(source, isJson, argumentOf, { readsNoPairs: true }))
-    for (const one of unparsed) takeKey(lexer, one);
+  if (hasPairs) for (const one of unparsed) takeKey(lexer, one);
+  unusedArguments.compareWithWrites(
+    unparsed.filter(({ operation }) => operation.f === 'add').map((one) => one.argument),
+  );
   const kind = detectKind(lexer, unparsed, names);
   const operations = unparsed.map((one) => parseValue(lexer, one, kind));
 

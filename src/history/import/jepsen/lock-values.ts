@@ -1,0 +1,24 @@
+import { createObjectDraft } from '../../object-draft.js';
+import type { ObjectLog } from '../../object-log.js';
+
+const QUESTION =
+  'the verdict depends on whether the values of the lock operations name different locks. If they do, log each as [name nil] or in :key. If there is one lock, log nil';
+
+/**
+ * In `:acquire :a`, the value may be the name of a lock, or the owner of the only lock. A log without keys that has
+ * several such values is therefore checked both ways.
+ */
+export function interpretLockValues(log: ObjectLog): ObjectLog {
+  const { keys, operation, value, invoke, end } = log;
+  const names = new Set(value);
+  const hasUnnamed = names.delete(Number.NaN);
+  if (names.size < 2 || !keys.every(Number.isNaN)) return log;
+  function splitByName(): ObjectLog {
+    const draft = createObjectDraft(log.kind, log.tokens);
+    // An operation without a name could be on any lock, so it could explain any result. Nothing is left to check then.
+    for (let i = 0; i < log.count && !hasUnnamed; i++)
+      draft.add(value[i]!, operation[i]!, Number.NaN, Number.NaN, invoke[i]!, end[i]!);
+    return draft.done();
+  }
+  return { ...log, rival: { question: QUESTION, log: splitByName } };
+}
