@@ -1,13 +1,14 @@
-import { type CallLog, callLogOf } from '../../src/history/call-log.js';
+import { type CallLog, callLogOf, type RegisterAccess } from '../../src/history/call-log.js';
 import type { History } from '../../src/history/history.js';
-import { OBJECT_KINDS, OBJECT_OP, type ObjectKind, type ObjectLog, objectLogOf } from '../../src/history/object-log.js';
+import { OBJECT_KINDS, type ObjectKind, type ObjectLog, objectLogOf } from '../../src/history/object-log.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { transactionsOf } from '../../src/history/transactions/from-history.js';
-import { TX_OUTCOME } from '../../src/history/transactions/model.js';
+import { MICRO_OP, TX_OUTCOME, UNKNOWN_VERSION } from '../../src/history/transactions/model.js';
 import { describeAmbiguousInitialValue } from '../../src/history/transactions/preloaded.js';
 import { isOpenBank } from '../analysis/open-bank/calls.js';
+import { describeMismatchedReply } from '../analysis/transaction-replies.js';
 import { type Checker, type Findings, safetyRules, type TimeBudget } from '../core/checker.js';
-import { createFindings, type FindingsBuilder, unsupportedFindings } from '../core/findings.js';
+import { createFindings, type FindingsBuilder, uncheckedFindings, unsupportedFindings } from '../core/findings.js';
 import { createSearchBudget } from '../core/search-budget.js';
 import { reportAnomaly } from '../serializability/report-anomaly.js';
 import { checkUnknownOrder } from '../serializability/unknown-order/check.js';
@@ -17,6 +18,7 @@ import { checkOpenBankOrder } from './bank/open-bank.js';
 import { partitionBankOperations } from './bank/partitions.js';
 import { checkInterpretations } from './interpretations.js';
 import { checkMultiRegisterCalls } from './multi-register.js';
+import { requireObjectObservation, requireObservation } from './observations.js';
 import { partitionQueueLog } from './queue/partitions.js';
 import { readRecordedObjects } from './recorded-objects.js';
 import { partitionRegisterLog } from './registers/partitions.js';
@@ -83,7 +85,8 @@ function check(history: History, { model }: Record<string, unknown>, timeLimit?:
   }
   if (model !== undefined && model !== log.kind)
     return unsupportedFindings(linearizability, `the history has operations on a ${log.kind}, not on a ${model}`);
-  return checkInterpretations(log, (interpreted) => checkObjectLog(history, interpreted, timeLimit));
+  const checked = checkInterpretations(log, (interpreted) => checkObjectLog(history, interpreted, timeLimit));
+  return requireObjectObservation(checked, log);
 }
 
 function checkRecordedObjects(history: History, kind: ObjectKind, timeLimit?: TimeBudget): Findings {
@@ -91,15 +94,8 @@ function checkRecordedObjects(history: History, kind: ObjectKind, timeLimit?: Ti
   if ('unsupported' in log) return unsupportedFindings(linearizability, log.unsupported);
   // The verifier reads objects only from imported logs, so it could not check a certificate.
   const { certificate: _, ...findings } = checkObjectLog(history, log, timeLimit);
-  const constrainsOrder = (operation: number, index: number) =>
-    log.end[index] >= 0 && !BLIND_WRITES.includes(operation);
-  return log.operation.some(constrainsOrder)
-    ? findings
-    : { ...findings, counts: { ...findings.counts, operations: 0 } };
+  return requireObjectObservation(findings, log);
 }
-
-/** These are valid in any order, so a run that has no other operations shows nothing. */
-const BLIND_WRITES: readonly number[] = [OBJECT_OP.write, OBJECT_OP.append, OBJECT_OP.enqueue];
 
 function checkObjectLog(history: History, log: ObjectLog, timeLimit?: TimeBudget): Findings {
   const findings = createFindings(history);
@@ -122,11 +118,17 @@ function checkMultiRegister(findings: FindingsBuilder, timeLimit?: TimeBudget): 
     timeLimit?.isOver,
   );
   const { history } = findings;
+  const mismatch = describeMismatchedReply(history);
+  if (mismatch !== undefined) return uncheckedFindings(linearizability, 'bad-evidence', mismatch);
   const log = transactionsOf(history);
   // A read does not identify its writer if a value is written twice, or may also be the initial value.
   const calls = callLogOf(history);
   const checkCalls = (all: CallLog) =>
-    checkInterpretations(all, (interpreted) => checkMultiRegisterCalls(history, interpreted, timeLimit));
+    requireObservation(
+      checkInterpretations(all, (interpreted) => checkMultiRegisterCalls(history, interpreted, timeLimit)),
+      all.calls.some(({ input }) => (input as RegisterAccess[]).some(([action]) => action === 'r')),
+      'read',
+    );
   if (calls !== undefined && ('unsupported' in log || calls.start.is === 'free')) return checkCalls(calls);
   const why = 'unsupported' in log ? log.unsupported : 'the transactions append to lists';
   if ('unsupported' in log || log.model === 'append')
@@ -154,5 +156,6 @@ function checkMultiRegister(findings: FindingsBuilder, timeLimit?: TimeBudget): 
     });
   if (unknown !== undefined) findings.unjudged('no-order', unknown.reason, unknown.why);
   const operations = log.outcome.reduce((count, outcome) => count + Number(outcome === TX_OUTCOME.ok), 0);
-  return findings.done({ operations, objects: log.keys });
+  const hasRead = log.micro.some((micro, op) => micro === MICRO_OP.read && log.version[op] !== UNKNOWN_VERSION);
+  return requireObservation(findings.done({ operations, objects: log.keys }), hasRead, 'read');
 }

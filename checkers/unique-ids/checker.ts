@@ -21,6 +21,7 @@ function check(history: History): Findings {
   if (generators === undefined) return unsupportedFindings(uniqueIds, 'the history has no requests for IDs');
   const findings = createFindings(history);
   let ids = 0;
+  let hasComparison = false;
   for (const { log, operations, ofKey } of generators) {
     const firstById = new Map<ValueToken, WorkloadOperation>();
     for (const request of operations) {
@@ -30,6 +31,7 @@ function check(history: History): Findings {
         continue;
       }
       ids++;
+      hasComparison ||= firstById.size > 0;
       const first = firstById.get(request.value);
       if (first === undefined) {
         firstById.set(request.value, request);
@@ -46,5 +48,7 @@ function check(history: History): Findings {
       });
     }
   }
+  if (ids > 0 && !hasComparison)
+    findings.unjudged('duplicate', 'vacuous', 'no generator returned more than one ID, so none could be a duplicate');
   return findings.done({ ids });
 }

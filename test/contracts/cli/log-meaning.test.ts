@@ -7,6 +7,7 @@ import { adaptCustomModel } from '../../../src/app/custom-model.js';
 import type { CustomModel } from '../../../src/app/guard-model.js';
 import { readJepsen } from '../../../src/history/import/jepsen/read.js';
 import { createLogSource } from '../../../src/history/import/source.js';
+import { minimalHeader } from '../../../src/history/io/hand-written.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { runCli } from '../../support/cli/run-cli.js';
 
@@ -158,6 +159,86 @@ describe.each(Object.entries(KINDS))('%s', (name, [model, result, ...variations]
   test.each(logs.map(([log, expected], i) => [i, log!, expected] as const))('log %d', async (_, log, expected) => {
     expect([await check(log), await check(log, '--model', model)]).toEqual([expected, expected]);
   });
+});
+
+const [INFO, FAIL] = [{ type: 'info' }, { type: 'fail' }];
+const KEY_A = { extra: ', :key "a"' };
+
+async function expectResult(model: string, log: string, expected: unknown): Promise<void> {
+  expect([await check(log), await check(log, '--model', model)]).toEqual([expected, expected]);
+}
+
+test.each([
+  ['register', each('write', '1', '2') + call('read', 'nil', 'nil', INFO), 'unknown'],
+  ['register', each('write', '[:a 1]', '[:b 2]') + call('cas', '[:a [1 2]]', '[:a [1 2]]', FAIL), 'unknown'],
+  ['register', each('write', '[:a 1]', '[:b 2]') + call('read', '[:a nil]', '[:a 1]'), 'pass'],
+  ['register', each('write', '1') + each('cas', '[1 2]'), 'pass'],
+  ['queue', each('enqueue', '1', '2') + call('drain', 'nil', 'nil', FAIL), 'unknown'],
+  ['queue', each('enqueue', '1') + call('dequeue', 'nil', 'nil', INFO), 'unknown'],
+  ['kv', call('put', '"x"', '"x"', KEY_A) + call('append', '"y"', '"y"', KEY_A), 'unknown'],
+  ['mutex', each('acquire', 'nil'), 'pass'],
+  ['multi-register', each('txn', '[[:w 1 1]]', '[[:w 1 2]]') + call('txn', '[[:r 1 nil]]', 'nil', INFO), 'unknown'],
+  ['counter', each('add', '1') + call('read', 'nil', 'nil', FAIL), 'unknown'],
+  ['kafka', SENDS, 'unknown'],
+  ['unique-ids', call('generate', 'nil', '1'), 'unknown'],
+  ['unique-ids', call('generate', '[:a nil]', '[:a 1]') + call('generate', '[:b nil]', '[:b 1]'), 'unknown'],
+])('a %s log passes only if something was observed: %#', expectResult);
+
+test('repeated register transactions need a read too', async () => {
+  expect(await check(each('txn', '[[:w 1 1]]', '[[:w 1 1]]'), '--model', 'multi-register')).toBe('unknown');
+});
+
+test.each([
+  [each('acquire', ':a', ':b') + each('release', ':a', ':b'), 'unknown'],
+  [each('lock', '"x"') + each('unlock', '"y"'), 'unknown'],
+  [each('acquire', '1', '2') + each('release', 'nil'), 'unknown'],
+  [each('acquire', ':a', ':b', ':a'), 'fail no-order'],
+  [each('acquire', ':a', ':a'), 'fail no-order'],
+  [each('acquire', ':a') + each('release', ':a') + each('acquire', ':b'), 'pass'],
+])('lock values may be names or owners, and both readings must agree: %#', (log, expected) =>
+  expectResult('mutex', log, expected),
+);
+
+test.each([
+  ['register', each('write', '1') + call('read', ':a', '1') + call('read', ':b', '2'), ':read has the argument :a'],
+  ['queue', each('enqueue', '[:a 1]', '[:b 2]') + call('dequeue', ':b', '2'), ':dequeue has the argument :b'],
+  ['set', each('add', '[:a 1]', '[:b 2]') + call('read', ':a', '#{1}'), ':read has the argument :a'],
+  ['unique-ids', call('generate', ':a', '1') + call('generate', ':b', '1'), ':generate has the argument :a'],
+  ['bank', call('read', '[0]', '{0 5}') + call('read', '[1]', '{1 7}') + each('transfer', '{}'), 'argument [0]'],
+  ['register', each('write', '1') + each('cas', '[7 1 2]'), 'the argument of :cas is not a pair'],
+  ['mutex', call('acquire', 'nil', 'true') + call('acquire', 'nil', 'false'), 'log it as :fail'],
+  ['register', each('write', '1') + call('cas', '[2 3]', 'false'), 'log it as :fail'],
+  ['register', each('write', '[:a 1]', '[:b 2]') + call('read', '[:a nil]', '[:b 2]'), 'has the key :b'],
+  ['kv', call('get', 'nil', '""', KEY_A).replace(/"a"}\n$/, '"b"}'), 'has the key b'],
+  ['kafka', call('send', '[[:send "a" 1]]', '[[:send "a" [0 2]]]'), 'another key or message'],
+  ['kafka', call('send', '[[:send "a" 1]]', '[[:send "b" [0 1]]]'), 'another key or message'],
+])('a %s log is refused if the model would ignore part of an operation: %#', (model, log, message) =>
+  expectResult(model, log, expect.stringContaining(message)),
+);
+
+test.each([
+  each('write', '1') + each('read', '1') + each('write', '2') + each('read', '2'),
+  each('write', '1') + call('read', '0', '1') + each('write', '2') + call('read', '0', '2'),
+])('the invoke of a read may hold its result or a placeholder: %#', (log) => expectResult('register', log, 'pass'));
+
+test.each([
+  ['[["w","x",1],["r","y",null]]', '[["w","x",1],["r","y",null]]', 'pass'],
+  ['[["w","x",1],["r","y",null]]', '[["w","x",1]]', 'unknown'],
+  ['[["w","x",2]]', '[["w","x",1]]', 'unknown'],
+])("a log in Touchstone's format that requests %s and returns %s", async (request, reply, expected) => {
+  const transaction = (node: string, ops: string, result: string) => [
+    { v: 'client', k: 'invoke', node, body: { do: 'txn', ops: JSON.parse(ops) } },
+    { v: 'client', k: 'ok', node, body: { ops: JSON.parse(result) } },
+  ];
+  const log = [
+    { ...minimalHeader(), clients: ['c1', 'c2'] },
+    ...transaction('c1', request, reply),
+    ...transaction('c2', '[["r","x",null]]', '[["r","x",1]]'),
+  ]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('');
+  expect(await check(log, '--level', 'serializable')).toBe(expected);
+  expect(await check(log, '--model', 'multi-register')).toBe(expected);
 });
 
 test('every file is tested', () => {
