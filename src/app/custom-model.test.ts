@@ -96,3 +96,12 @@ test('never loads a model that a history names', async () => {
     err: expect.stringContaining('"model" of checker linearizability must be'),
   });
 });
+
+test("a user's model passes only if something was observed", () => {
+  const lock: Model<boolean> = { init: () => false, step: (isHeld, { f }) => [isHeld !== (f === 'acquire'), !isHeld] };
+  const unobserved = expect.stringMatching(/^unknown: .*nothing observed the state/);
+  expect(verdictOf(pushes, stack)).toEqual(unobserved);
+  expect(verdictOf([...pushes, ...call(1, 'pop', null, 'info')], stack)).toEqual(unobserved);
+  expect(verdictOf(call(1, 'pop', null), stack)).toBe('pass: ');
+  expect(verdictOf(call(1, 'acquire', null), lock)).toBe('pass: ');
+});

@@ -1,15 +1,17 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Checker, Findings, TimeBudget } from '../../checkers/core/checker.js';
 import { createFindings, uncheckedFindings, unsupportedFindings } from '../../checkers/core/findings.js';
 import { BudgetExhaustedError } from '../../checkers/core/search-budget.js';
 import { linearizability } from '../../checkers/linearizability/checker.js';
 import { explainWithStates, withGeneralSearch } from '../../checkers/linearizability/general-partition.js';
+import { requireObservation } from '../../checkers/linearizability/observations.js';
 import { checkPartitions } from '../../checkers/linearizability/report-partitions.js';
-import type { TimedOp } from '../../checkers/linearizability/search.js';
+import type { SequentialModel, TimedOp } from '../../checkers/linearizability/search.js';
 import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
 import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
-import { withoutProcessExit } from '../support/user-code-guards.js';
+import { runUserCheck } from '../support/user-code-guards.js';
 import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, type ModelCall } from './guard-model.js';
 import { UsageError } from './usage-error.js';
 
@@ -32,7 +34,7 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
     ...checker,
     check(history, _options, timeLimit) {
       try {
-        return withoutProcessExit(() => checkCustomModel(history, candidate as CustomModel, timeLimit));
+        return runUserCheck(() => checkCustomModel(history, candidate as CustomModel, timeLimit));
       } catch (error) {
         if (error instanceof BudgetExhaustedError)
           return { ...uncheckedFindings(checker, 'budget', error.message), needs: {} };
@@ -55,6 +57,17 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
     if (timeLimit?.isOver())
       throw new BudgetExhaustedError("the budget ran out during the calls of the model's functions");
   });
+  const completed = log.calls.filter(({ outcome }) => outcome === 'ok');
+  let hasObservation = completed.some(({ input, output }) => output !== null && !isDeepStrictEqual(input, output));
+  const watched: typeof sequential = {
+    ...sequential,
+    step(state, call) {
+      const next = sequential.step(state, call);
+      hasObservation ||=
+        call.output !== undefined && (next.length === 0 || canReject(sequential, state, next[0], call));
+      return next;
+    },
+  };
   const tasksByKey = new Map<string, TimedOp<ModelCall>[]>();
   for (const task of log.calls.filter(({ outcome }) => outcome !== 'fail').map(toTask))
     getOrCreate(tasksByKey, partitionOf(task.op), () => []).push(task);
@@ -62,7 +75,7 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
     const subject = key === '' ? 'the state' : `the state of ${abbreviateValue(key)}`;
     return withGeneralSearch(history, {
       subject,
-      model: sequential,
+      model: watched,
       tasks,
       format: formatCall,
       explain: ({ task, states }) =>
@@ -71,8 +84,28 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
   });
   const findings = createFindings(history);
   checkPartitions(partitions, findings, timeLimit);
-  const operations = log.calls.filter(({ outcome }) => outcome === 'ok').length;
-  return findings.done({ operations, objects: partitions.length });
+  const result = findings.done({ operations: completed.length, objects: partitions.length });
+  return requireObservation(result, hasObservation, 'operation with a result that the model checks');
+}
+
+/**
+ * A completion that only repeats its argument or nil may still be an observation, such as a read of nil or the acquire of
+ * a lock. The model shows that by rejecting another result, or the same call once more.
+ */
+function canReject(
+  model: SequentialModel<unknown, ModelCall>,
+  before: unknown,
+  after: unknown,
+  call: ModelCall,
+): boolean {
+  const other = { ...call, output: call.output === 0 ? 1 : 0 };
+  try {
+    return model.step(before, other).length === 0 || model.step(after, call).length === 0;
+  } catch (error) {
+    // These calls are not in the log, so the model need not expect them.
+    if (error instanceof BrokenModelError) return true;
+    throw error;
+  }
 }
 
 function toTask({ f, key, process, input, output, invoke, end }: Call, operation: number): TimedOp<ModelCall> {

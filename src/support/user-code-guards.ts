@@ -20,16 +20,20 @@ function refuseExit(code?: unknown): never {
   throw error;
 }
 
-/** Calls a user's checker. It cannot end the process, and Ctrl-C stops it even in an endless loop. */
+/** Calls a user's checker or model. It cannot end the process, and Ctrl-C stops it even in an endless loop. */
 export function runUserCheck<Result>(check: () => Result): Result {
   try {
     return withoutProcessExit(() => runInterruptibly(check, { breakOnSigint: true }));
   } catch (error) {
     // Stopping the code has consumed the signal, which the rest of the program must see too.
-    const isInterrupted = (error as NodeJS.ErrnoException)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
-    if (isInterrupted && !process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
+    if (isInterruption(error) && !process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
     throw error;
   }
+}
+
+/** Whether `runUserCheck` threw this error because of Ctrl-C. */
+export function isInterruption(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException)?.code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED';
 }
 
 let caller: { script: Script; context: { action?: () => unknown } } | undefined;

@@ -11,6 +11,7 @@ import { deriveReportOutcome } from '../../report/outcome.js';
 import type { Report } from '../../report/report.js';
 import { renderTerminalReport } from '../../report/terminal/terminal-report.js';
 import type { CheckOverrides } from '../../run/check-run.js';
+import { isInterruption } from '../../support/user-code-guards.js';
 import { areSubmissions, checkSubmissions } from '../assignment/check-submissions.js';
 import { type CliConsole, createProgressLine } from '../console.js';
 import { handleCliError } from '../error-handler.js';
@@ -43,6 +44,8 @@ export function checkAllInputs(
         writeCertificate(options.certificate, report.checks, { history, name, flags: options }, console);
       reports.add(report, history);
     } catch (error) {
+      // The process survives the signal if a user's module listens for it.
+      if (isInterruption(error)) return EXIT.interrupted;
       const code = handleCliError(error, console);
       // Without a row for this input, the report files would show only the inputs that could be read.
       const why = userErrorMessage(error) ?? `internal error: ${String(error)}`;

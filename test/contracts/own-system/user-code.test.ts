@@ -70,6 +70,23 @@ test('Ctrl-C stops a checker that never returns', () => {
 }, 60_000);
 
 test.each([
+  ['a listener that exits', 'process.exit(130)', 'init: () => 0, step: loop'],
+  ['a listener that does nothing', '', 'init: loop, step: () => [false]'],
+])(
+  'Ctrl-C stops a model that never returns, despite %s',
+  (_, listener, functions) => {
+    const files = {
+      'model.cjs': `process.on('SIGINT', () => { ${listener} });
+        const loop = () => { process.kill(process.pid, 'SIGINT'); for (;;); };
+        module.exports = {${functions}};`,
+      'log.edn': '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 1}\n',
+    };
+    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs').code).toBe(130);
+  },
+  60_000,
+);
+
+test.each([
   ['^(\\w+\\s?)*$', "'a perfectly ordinary sentence with several longer words in it!'"],
   ['a*a*a*a*a*b', "'a'.repeat(2000)"],
 ])(
