@@ -88,7 +88,11 @@ const CASES: [name: string, calls: string[][], expected: string, ...flags: strin
   ['the same after a pause', [at(1, broadcast('40')), at(11, read('[]')), at(11, read('[40]', 2))], 'set fail lost'],
   ['a repeated ID', [generate('"east-1"'), generate('"east-1"')], 'unique-ids fail duplicate'],
   ['IDs that are pairs', [generate('["n1" 1]'), generate('["n2" 1]')], 'unique-ids pass', '--model', 'unique-ids'],
-  ['IDs by key', [generate('[:a 1]', '[:a nil]'), generate('[:b 1]', '[:b nil]')], 'unique-ids pass'],
+  [
+    'IDs by key',
+    [generate('[:a 1]', '[:a nil]'), generate('[:b 1]', '[:b nil]'), generate('[:b 2]', '[:b nil]')],
+    'unique-ids pass',
+  ],
   ['a model that does not fit', [add('4'), read('4')], 'set unknown', '--model', 'set'],
   [
     'a dirty read',
