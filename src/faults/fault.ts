@@ -28,6 +28,8 @@ export interface FaultDecision {
   delay?: number;
   /** The number of extra copies to deliver. */
   copies?: number;
+  /** How much later than the original the copies arrive, in ns. Later messages overtake them. */
+  copyDelay?: number;
   /** The message is exempt from its link's FIFO order. */
   overtake?: boolean;
 }
@@ -178,8 +180,11 @@ export interface PlannedFault {
  */
 export type FaultTrigger = { at: number } | { when: FaultCondition } | { step: true; when?: FaultCondition };
 
-/** The value of `when`. The fault begins `after` ns later, and by default at once. */
-export type FaultCondition = (TriggerPattern | (DiskPattern & { nth?: number })) & { after?: number };
+/**
+ * The value of `when`. The fault begins `after` ns later, and by default at once. Matches in the first `since` ns of the
+ * workload do not count.
+ */
+export type FaultCondition = (TriggerPattern | (DiskPattern & { nth?: number })) & { after?: number; since?: number };
 
 /** Matches messages or local events. With `nth`, only that match counts. The first is 1. */
 export type TriggerPattern = (MessagePattern | EventPattern) & { nth?: number };

@@ -40,6 +40,7 @@ test('loss and duplicate fire with their probability', () => {
   expect(breaks(loss, 0)).toEqual({ loss: false });
   expect(breaks(loss, 0.1)).toEqual({ loss: true });
   expect(breaks(duplicate, 1)).toEqual({ duplication: true });
+  expect(breaks(duplicate, 1, { by: '5ms' })).toEqual({ duplication: true, reordering: true });
   expect(() => loss.resolve(1.5, {}, targets)).toThrow('expected a probability from 0 to 1');
 });
 

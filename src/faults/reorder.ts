@@ -14,13 +14,10 @@ export const reorder: Fault<{ probability: number; by: DurationDistribution }> =
   schema: { type: 'number', minimum: 0, maximum: 1 },
   siblings: { by: DISTRIBUTION_SCHEMA },
   lasting: false,
-  resolve(value, siblings) {
-    const by = siblings.by === undefined ? DEFAULT_DELAY : parseDistribution(siblings.by);
-    if (by === undefined) {
-      throw new FaultError('expected a duration such as 80ms, {uniform: [1ms, 9ms]} or {exponential: 5ms}', ['by']);
-    }
-    return { probability: parseProbability(value, 'reorder'), by };
-  },
+  resolve: (value, { by }) => ({
+    probability: parseProbability(value, 'reorder'),
+    by: by === undefined ? DEFAULT_DELAY : parseLateness(by),
+  }),
   sample: () => ({ reorder: 0.3 }),
   decide({ probability, by }, _message, random) {
     if (random('reorder') >= probability) return undefined;
@@ -30,3 +27,10 @@ export const reorder: Fault<{ probability: number; by: DurationDistribution }> =
 };
 
 const DEFAULT_DELAY: DurationDistribution = { uniform: [0, 10e6] };
+
+/** Parses the option `by` of a fault that makes messages late. Throws FaultError. */
+export function parseLateness(value: unknown): DurationDistribution {
+  const by = parseDistribution(value);
+  if (by !== undefined) return by;
+  throw new FaultError('expected a duration such as 80ms, {uniform: [1ms, 9ms]} or {exponential: 5ms}', ['by']);
+}

@@ -194,6 +194,15 @@ test('"after" delays a fault, which still knows the ends of its trigger', () => 
   expect(trace).toEqual(['3ms begin 1', '3ms kill n2 immediately', '8ms end 1', '8ms start n2']);
 });
 
+test('"since" ignores earlier matches, also in the count for "nth"', () => {
+  const fault = planned({ when: { message: 'PING', since: 2e6, nth: 2 } }, 'crash', 'sender', 1e6);
+  const { injector, at, run, trace } = setup([fault]);
+  injector.start();
+  for (const ms of [0, 1, 2, 3, 6]) at(ms, () => injector.onSend(ping));
+  run();
+  expect(trace).toEqual(['3ms begin 1', '3ms kill n1 immediately', '4ms end 1', '4ms start n1']);
+});
+
 test('a delayed fault is missed if the faults heal first', () => {
   const { injector, run, trace } = setup([planned({ when: { message: 'PING', after: 3e6 } }, 'crash', 'sender', 5e6)]);
   injector.onSend(ping);

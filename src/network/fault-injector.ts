@@ -92,7 +92,7 @@ export function createFaultInjector(
   const nodes = new Set(ports.targets.nodes);
   const clients = new Set(ports.targets.clients);
   let generatedCount = 0;
-  let isStarted = false;
+  let startTime: number | undefined;
   let isHealed = false;
 
   /** Begins a fault whose `when` has matched, now or after its delay. */
@@ -274,7 +274,8 @@ export function createFaultInjector(
     } else end(plan);
   }
 
-  function countMatch(plan: KeyedFault, { nth }: { nth?: number }): boolean {
+  function countMatch(plan: KeyedFault, { nth, since }: FaultCondition): boolean {
+    if (since !== undefined && ports.now() < (startTime ?? Infinity) + since) return false;
     const count = (matchCounts.get(plan) ?? 0) + 1;
     matchCounts.set(plan, count);
     return nth === undefined || nth === count;
@@ -282,8 +283,7 @@ export function createFaultInjector(
 
   return {
     start() {
-      isStarted = true;
-      const startTime = ports.now();
+      startTime = ports.now();
       for (const plan of plans) {
         const { trigger } = plan;
         if (!('at' in trigger)) continue;
@@ -331,7 +331,7 @@ export function createFaultInjector(
       }
     },
     onDiskCall(node, call) {
-      if (!isStarted || isHealed) return;
+      if (startTime === undefined || isHealed) return;
       for (const plan of plans) {
         const when = pendingTrigger(plan);
         const isMatch = when !== undefined && 'disk' in when && when.disk === call && (when.node ?? node) === node;

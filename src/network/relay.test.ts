@@ -125,6 +125,15 @@ describe('faults', () => {
     expect(relay.inFlight()).toBe(0);
   });
 
+  test('a late duplicate arrives after later messages, and does not hold them up', () => {
+    const late = fault(1, { trigger: { at: 0 } }, 'duplicate', 1, { by: '10ms' });
+    const { relay, send, run, at, delivered } = setup({ faults: [late] });
+    relay.startFaults();
+    for (const n of [1, 2]) at(n, () => send('n1', 'n2', { type: 'X', n }));
+    run();
+    expect(delivered).toEqual(['1ms n2 X1', '2ms n2 X2', '11ms n2 X1', '12ms n2 X2']);
+  });
+
   test('a partition with "drop" loses messages until it heals', () => {
     const cut = fault(1, { trigger: { at: 0 } }, 'partition', [['n1'], ['n2']], { drop: true });
     const { relay, send, run, at, delivered, events } = setup({ faults: [cut] });

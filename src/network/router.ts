@@ -85,9 +85,14 @@ export function createPacketRouter(options: PacketRouterOptions): PacketRouter {
     if (outcome.held !== undefined) receivers.recordHold(packet, outcome.held);
     packet.due += outcome.delay;
     packet.overtakes = outcome.overtake;
-    latestDue = Math.max(latestDue, packet.due);
+    const { copies, copyDelay } = outcome;
+    latestDue = Math.max(latestDue, packet.due + copyDelay);
     links.send(packet, link.queue);
-    for (let copy = 1; copy <= outcome.copies; copy++) links.send({ ...packet, copy }, link.queue);
+    for (let copy = 1; copy <= copies; copy++)
+      links.send(
+        { ...packet, copy, ...(copyDelay > 0 && { due: packet.due + copyDelay, overtakes: true }) },
+        link.queue,
+      );
   }
 
   /** Consults the faults again on arrival, because a partition also affects the packets that are already in flight. */

@@ -132,10 +132,12 @@ export function removeInterval(timeline: FailureTimeline, from: number, to: numb
 function moveFault({ entry, from, to }: TimedFault, move: (time: number) => number): TimedFault {
   const moved: Record<string, unknown> = { ...entry };
   const [at, lasts] = [entry.at, entry.for].map(parseDuration);
-  const when = entry.when as { nth?: number } | undefined;
+  const when = entry.when as { nth?: number; since?: string } | undefined;
   if (at !== undefined) {
     moved.at = formatScenarioDuration(move(at));
     if (lasts !== undefined) moved.for = formatScenarioDuration(Math.max(1, move(at + lasts) - move(at)));
+  } else if (when?.since !== undefined) {
+    moved.when = { ...when, since: formatScenarioDuration(move(parseDuration(when.since)!)) };
   } else if (when?.nth !== undefined && from > 0) {
     // This assumes that the matches are spread evenly over time.
     moved.when = { ...when, nth: Math.max(1, Math.ceil((when.nth * move(from)) / from)) };

@@ -73,10 +73,12 @@ function resolveCondition(
   when: RawMap,
   path: FieldPath,
 ): FaultCondition {
-  const after = when.after !== undefined && { after: resolveDuration(document, [...path, 'after'], when.after) };
-  if (when.disk === undefined) return { ...resolveTriggerPattern(document, names, when, path), ...after };
+  const timeAt = (key: 'after' | 'since') =>
+    when[key] !== undefined && { [key]: resolveDuration(document, [...path, key], when[key]) };
+  const times = { ...timeAt('after'), ...timeAt('since') };
+  if (when.disk === undefined) return { ...resolveTriggerPattern(document, names, when, path), ...times };
   rejectKeys(document, when, path, 'disk', ['event', 'message', 'from', 'to']);
-  return { disk: when.disk as DiskCall, ...resolveNodeAndNth(document, names, when, path), ...after };
+  return { disk: when.disk as DiskCall, ...resolveNodeAndNth(document, names, when, path), ...times };
 }
 
 /** Resolves a pattern that matches messages or local events, as in an `until` step. */

@@ -19,6 +19,10 @@ const conditionKeys: Record<string, GrammarSchema> = {
       'Triggers just after a node makes this call to its simulated disk. A sync has then begun, but not finished.',
   },
   after: { ...schemaRef('duration'), description: 'Starts the fault this long after the match. Default: at once.' },
+  since: {
+    ...schemaRef('duration'),
+    description: 'Ignores the matches before this time after the start of the workload.',
+  },
 };
 
 /** Returns the schema of a pattern that matches messages or local events. `byDefault` says which matches count. */
