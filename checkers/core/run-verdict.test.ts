@@ -77,6 +77,7 @@ test('an unknown check that was requested by name makes the run unknown', () => 
     verdict: 'unknown',
     because: 'the verdict of hash-chain is unknown (vacuous)',
     groupKey: 'the verdict of hash-chain is unknown (vacuous)',
+    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
@@ -97,12 +98,14 @@ test('a run does not pass unless a safety check passes', () => {
   expect(computeRunVerdict([verdict('progress', 'pass')], [request('progress', true)], RUN)).toEqual({
     verdict: 'unknown',
     because,
+    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
   expect(computeRunVerdict([], [], RUN)).toEqual({
     verdict: 'unknown',
     because,
+    lacksExercise: true,
     notExercised: [],
     ...NO_WARNINGS,
   });
