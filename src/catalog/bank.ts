@@ -7,6 +7,8 @@ import { BANK_OPERATIONS } from '../systems/bank/operations.js';
 import { defineMutants } from '../systems/mutant.js';
 import { readSystemSpec } from '../systems/spec-file.js';
 
+const SEARCH_LOAD = { mix: { transfer: 3, balance: 1, read: 2 }, anyNode: true };
+
 const LEVELS: Record<string, BankGuarantees> = BANK_LEVELS;
 
 /** Any bank. The specification covers only its replies to clients, so nodes may use a protocol of their own. */
@@ -20,12 +22,12 @@ export const bank: System<BankConfig> = {
   program,
   mutants: defineMutants('bank', RAFT_BANK_MUTANTS),
   operations: BANK_OPERATIONS,
-  searchSetups: [{ nodes: 3, weight: 3 }, { nodes: 5 }].map((size) => ({
-    ...size,
-    config: { initialBalance: 40 },
-    mix: { transfer: 3, balance: 1, read: 2 },
-    anyNode: true,
-  })),
+  searchSetups: [
+    // A lost or repeated transfer always shows if none is refused and no two have the same amount.
+    { ...SEARCH_LOAD, nodes: 3, weight: 6, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+    { ...SEARCH_LOAD, nodes: 5, weight: 2, config: { initialBalance: 1_000_000 }, amount: [1, 10_000] },
+    { ...SEARCH_LOAD, nodes: 3, config: { initialBalance: 200 }, amount: [1, 100] },
+  ],
   standardMix: { read: 'balance', others: { transfer: 1 } },
   // Enough to overlap on five accounts, and few enough for the search for a linearization.
   defaultClients: 5,

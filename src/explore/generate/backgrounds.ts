@@ -32,9 +32,20 @@ export const BACKGROUNDS: readonly Ingredient[] = [
   },
   {
     name: 'duplicates',
-    weight: 2,
     applies: ({ tolerates }) => tolerates.duplication,
     create: throughout(({ draw }) => ({ duplicate: draw.pick([0.1, 0.3, 0.7]) })),
+  },
+  {
+    // The originals arrive in time, so the nodes keep working while old messages reach them.
+    name: 'late duplicates',
+    weight: 4,
+    applies: ({ tolerates }) => tolerates.duplication && tolerates.reordering,
+    create: throughout(({ draw, scale, profile }) => {
+      const by = { uniform: ['0ms', toDuration(scale * draw.pick([2, 5, 10]))] };
+      return isNonEmpty(profile.messages) && draw.chance(0.6)
+        ? { duplicate: 1, by, only: { message: pickRare(draw, profile.messages) } }
+        : { duplicate: draw.pick([0.2, 0.5]), by };
+    }),
   },
   {
     name: 'loss',

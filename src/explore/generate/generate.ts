@@ -6,7 +6,7 @@ import type { SearchSetup, System } from '../../system-api/system.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, type Draws, toDuration } from './draws.js';
 import type { FaultContext, FaultEntry, Ingredient, Tolerances } from './ingredient.js';
-import { OUTAGES } from './outages.js';
+import { AIMED_FAULTS, OUTAGES } from './outages.js';
 import type { SystemProfile } from './profile.js';
 import { deriveScenario } from './setups.js';
 
@@ -34,7 +34,13 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
   const config = system.configure(setup.config ?? {}, nodes);
   const { scaleMs: scale, startupMs: start } = profile;
   const end = start + scale * draw.pick(LENGTHS);
-  const { workload, limits, isPatient } = drawWorkload(createDraws(seed, 'workload'), pilot, setup, scale, end + scale);
+  const { workload, limits, isPatient } = drawWorkload(
+    createDraws(seed, 'workload'),
+    pilot,
+    setup,
+    profile,
+    end + scale,
+  );
   const context = {
     ...{ scale, start, end, nodes, profile },
     leaders: leadersOf({ definition: system, config, nodes: nodes.map((id) => ({ id })) }, profile),
@@ -47,7 +53,7 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
       count,
       ({ weight = 1 }) => weight,
     );
-  const outages = choose(OUTAGES, draw.pick(OUTAGE_COUNTS));
+  const outages = [...choose(OUTAGES, draw.pick(OUTAGE_COUNTS)), ...choose(AIMED_FAULTS, draw.pick(AIMED_COUNTS))];
   const chosen = [...choose(BACKGROUNDS, draw.pick(BACKGROUND_COUNTS)), ...outages];
   const faults = chosen.flatMap(({ name, create }) =>
     create({ ...context, draw: createDraws(seed, name), crowding: outages.length } satisfies FaultContext),
@@ -67,9 +73,10 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
 }
 
 /** How long faults go on, in multiples of the time scale. */
-const LENGTHS = [8, 12, 16];
-const OUTAGE_COUNTS = [1, 1, 2, 2, 3];
-const BACKGROUND_COUNTS = [0, 1, 1, 2, 2, 3];
+const LENGTHS = [12, 18, 24];
+const OUTAGE_COUNTS = [1, 1, 2];
+const AIMED_COUNTS = [0, 1, 1];
+const BACKGROUND_COUNTS = [0, 1, 1, 1, 2, 2];
 
 /** Returns the targets that stand for a leader: the roles that the nodes report, or else the busiest node. */
 export function leadersOf(
@@ -102,36 +109,34 @@ function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCa
 }
 
 /**
- * A client that waits for a reply sends nothing to a deposed leader or to its successor. Clients therefore either give up
- * after about one time scale, or are so many that some are always free. Only the second kind can show a missing reply.
+ * A client that waits for a reply sends nothing to a deposed leader or to its successor. Clients are therefore many, and
+ * give up after about one failover. Only patient clients can show a missing reply, and they suit nodes that never fail over.
  */
-function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, scale: number, duration: number) {
-  const isPatient = draw.chance(0.3);
-  const operations = draw.pick([50, 80, 120]);
+function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, duration: number) {
+  const { scaleMs: scale, failsOver } = profile;
+  const isPatient = draw.chance(failsOver ? 0.15 : 0.8);
+  const clients = setup.nodes * draw.pick(failsOver ? [2, 3, 4] : [1, 2]);
   const weights = setup.mix ?? pilot.workload!.mix;
-  const common = {
+  const workload = {
+    clients,
     duration: toDuration(duration),
+    think: { uniform: ['0ms', toDuration((2 * clients * scale) / draw.pick(OPERATIONS_PER_SCALE))] },
     mix: Object.fromEntries(Object.entries(weights).map(([name, weight]) => [name, weight * draw.pick([1, 1, 3])])),
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
   };
-  if (isPatient) {
-    const rate = Math.max(0.1, Math.round((1e4 * operations) / duration) / 10);
-    const timeout = toDuration(Math.max(10_000, 20 * scale));
-    return { isPatient, workload: { clients: 4 * setup.nodes, ...common, rate }, limits: { timeout } };
-  }
-  const clients = setup.nodes + draw.integer(0, 3);
-  const think = { uniform: ['0ms', toDuration((2 * clients * duration) / operations)] };
-  return {
-    isPatient,
-    workload: { clients, ...common, think },
-    limits: { timeout: toDuration(scale * draw.pick([1.5, 3])) },
-  };
+  const timeout = isPatient ? Math.max(MIN_PATIENT_TIMEOUT_MS, 20 * scale) : scale * draw.pick([2, 4]);
+  return { isPatient, workload, limits: { timeout: toDuration(timeout) } };
 }
+
+/** The load on a system that answers at once. */
+const OPERATIONS_PER_SCALE = [4, 8, 16];
+const MIN_PATIENT_TIMEOUT_MS = 10_000;
 
 function drawDelay(draw: Draws, scale: number): unknown {
   return draw.pick([
     { exponential: toDuration(scale / 200) },
+    { exponential: toDuration(scale / 40) },
     { exponential: toDuration(scale / 40) },
     { uniform: ['0ms', toDuration(scale / 6)] },
   ]);

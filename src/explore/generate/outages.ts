@@ -1,7 +1,7 @@
 import { toDuration } from './draws.js';
 import { type FaultContext, type FaultEntry, type Ingredient, isNonEmpty, pickRare } from './ingredient.js';
 
-/** Faults that strike again and again, and that the nodes must recover from each time. */
+/** Faults that begin again and again, and that the nodes must recover from each time. */
 export const OUTAGES: readonly Ingredient[] = [
   {
     name: 'partitions',
@@ -41,12 +41,12 @@ export const OUTAGES: readonly Ingredient[] = [
     applies: hasPeers,
     create: repeat((context) => {
       const { draw, scale, leaders } = context;
-      const [leader, length] = [draw.pick(leaders), scale * draw.between(1.5, 3)];
+      const [leader, length] = [draw.pick(leaders), scale * draw.between(2, 3.5)];
       return [
         cut(context, { isolate: leader }, length + scale * draw.between(0.1, 0.5)),
         { for: toDuration(length), pause: leader },
       ];
-    }, 1.5),
+    }, 1.3),
   },
   {
     name: 'isolated leaders and restarts',
@@ -84,35 +84,40 @@ export const OUTAGES: readonly Ingredient[] = [
         ...restart(context, client),
       })),
   },
+];
+
+/** Faults that wait for the nodes to do something. They join the outages, which provoke the rare messages and events. */
+export const AIMED_FAULTS: readonly Ingredient[] = [
   {
+    // Each leader leaves entries behind that few others have seen.
     name: 'isolation after an event',
-    weight: 2,
+    weight: 3,
     applies: (context) => hasPeers(context) && isNonEmpty(context.profile.events),
-    create: trigger('event', (context) => cutOff(context, 'sender')),
+    create: trigger('event', (context) => cutOff(context, 'sender'), 1),
   },
   {
     name: 'isolation after a message',
     applies: (context) => hasPeers(context) && isNonEmpty(context.profile.messages),
-    create: trigger('message', (context) => cutOff(context, context.draw.pick(['sender', 'receiver']))),
+    create: trigger('message', (context) => cutOff(context, context.draw.pick(['sender', 'receiver'])), 1.5),
   },
   {
     name: 'restarts after an event',
     applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.events),
-    create: trigger('event', (context) => restart(context, 'sender')),
+    create: trigger('event', (context) => restart(context, 'sender'), 1),
   },
   {
     name: 'restarts after a message',
-    weight: 2,
+    weight: 3,
     applies: ({ tolerates, profile }) => tolerates.crashes && isNonEmpty(profile.messages),
-    create: trigger('message', (context) => restart(context, 'sender'), 2),
+    create: trigger('message', (context) => restart(context, 'sender'), 0.5),
   },
   {
     name: 'crashes between disk calls',
-    weight: 2,
+    weight: 3,
     applies: ({ tolerates }) => tolerates.diskFaults,
     create: (context) => [
       ...(context.draw.chance(0.5) ? [{ at: '0ms', for: toDuration(context.end), 'torn-write': context.nodes }] : []),
-      ...trigger('disk', () => restart(context, context.draw.chance(0.25) ? context.nodes : 'sender'), 2)(context),
+      ...trigger('disk', () => restart(context, context.draw.chance(0.25) ? context.nodes : 'sender'), 0.6)(context),
     ],
   },
 ];
@@ -121,56 +126,48 @@ function hasPeers({ nodes }: Pick<FaultContext, 'nodes'>): boolean {
   return nodes.length > 1;
 }
 
-/** Repeats a group of faults that begin together. `spacing` stretches the time between two groups. */
-function repeat(create: (context: FaultContext) => FaultEntry[], spacing = 1): Ingredient['create'] {
-  return (context) => {
-    const { draw, scale, start, end, crowding } = context;
-    const gap = scale * spacing * draw.between(1.5, 3) * Math.sqrt(crowding);
-    const faults: FaultEntry[] = [];
-    for (let at = start + draw.between(0, gap); at < end; at += gap * draw.between(0.3, 1.7))
-      faults.push(...create(context).map((fault) => ({ at: toDuration(at), ...fault })));
-    return faults;
-  };
+/** Returns the times at which an ingredient acts. `spacing` stretches the gaps between them. */
+function drawTimes({ draw, scale, start, end, crowding }: FaultContext, spacing: number): number[] {
+  const gap = scale * spacing * draw.between(2, 3.5) * Math.sqrt(crowding);
+  const times: number[] = [];
+  for (let at = start + draw.between(0, gap); at < end; at += gap * draw.between(0.3, 1.7)) times.push(at);
+  return times;
 }
 
-/** The number of occurrences at which one ingredient strikes. */
-const TRIGGERS = 4;
+/** Repeats a group of faults that begin together. */
+function repeat(create: (context: FaultContext) => FaultEntry[], spacing = 1): Ingredient['create'] {
+  return (context) =>
+    drawTimes(context, spacing).flatMap((at) => create(context).map((fault) => ({ at: toDuration(at), ...fault })));
+}
 
-/** Begins a fault at some occurrences of one message type, event kind or disk call: at once, or a moment later. */
+/** Repeats a fault that waits for one message type, event kind or disk call, and begins at once or a moment later. */
 function trigger(
   key: 'message' | 'event' | 'disk',
   create: (context: FaultContext) => FaultEntry,
-  frequency = 1,
+  spacing: number,
 ): Ingredient['create'] {
   return (context) => {
     const { draw, scale, profile } = context;
-    const counts: Record<string, number> = {
-      message: profile.messages,
-      event: profile.events,
-      disk: profile.diskCalls,
-    }[key];
-    const name = pickRare(draw, counts);
-    const strikes = TRIGGERS * frequency;
-    // The faults themselves make a rare occurrence, such as an election, more frequent.
-    const occurrences = Array.from({ length: Math.max(counts[name]!, 2 * strikes) }, (_, i) => i + 1);
-    const maxDelay = scale * draw.pick([0, 0.02, 0.2]);
-    return draw
-      .sample(occurrences.slice(0, MAX_NTH), strikes)
-      .sort((a, b) => a - b)
-      .map((nth) => ({
-        when: { [key]: name, nth, ...(maxDelay > 0 && { after: toDuration(draw.between(0, maxDelay)) }) },
-        ...create(context),
-      }));
+    const name = pickRare(draw, { message: profile.messages, event: profile.events, disk: profile.diskCalls }[key]);
+    const maxDelay = scale * draw.pick([0, 0, 0.02, 0.2]);
+    return [0, ...drawTimes(context, spacing)].map((since) => ({
+      when: {
+        [key]: name,
+        ...(since > 0 && { since: toDuration(since) }),
+        // Occurrences come in bursts, as the calls that replace a file do.
+        nth: draw.pick([1, 1, 1, 2, 2, 3]),
+        ...(maxDelay > 0 && { after: toDuration(draw.between(0, maxDelay)) }),
+      },
+      ...create(context),
+    }));
   };
 }
-
-const MAX_NTH = 1000;
 
 /** A partition that lasts long enough for the other side to react. */
 function cut(
   { draw, scale, tolerates }: FaultContext,
   shape: unknown,
-  length = scale * draw.between(1, 3),
+  length = scale * draw.between(1.3, 3.3),
 ): FaultEntry {
   return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.7) };
 }

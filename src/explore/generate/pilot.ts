@@ -20,7 +20,7 @@ const MIN_SCALE_MS = 20;
 const RETRIES_PER_SCALE = 3;
 const OPERATIONS_PER_SCALE = 5;
 /** Runs under faults show the rare messages, such as those of elections and state transfers. */
-const STORM_SEEDS = [1, 2, 3];
+const STORM_SEEDS = [1, 2, 3, 4];
 
 /**
  * Measures a system's nodes with a few simulated runs: a calm one, one in which the leader is isolated, and some under
@@ -32,6 +32,7 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   const { startupMs, latencyMs } = measureOperations(calm);
   const profile = {
     scaleMs: MIN_SCALE_MS,
+    failsOver: false,
     startupMs: Math.round(startupMs),
     features: findCommonFeatures(calm),
     ...countTriggers([calm]),
@@ -44,6 +45,7 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   const scaled = {
     ...profile,
     scaleMs: Math.round(Math.min(longest, MAX_SCALE_MS)),
+    failsOver: failoverMs > 0,
     ...countTriggers([calm, isolation]),
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };

@@ -9,6 +9,8 @@ import { groupByKey } from '../../support/collections.js';
 export interface SystemProfile {
   /** How long the nodes take to react to a lost peer, such as an election timeout. Fault durations are multiples of it. */
   scaleMs: number;
+  /** Whether the nodes turn to each other when they lose a peer, instead of waiting for it. */
+  failsOver: boolean;
   /** The time from the start of the workload to the first successful operation. */
   startupMs: number;
   /** The optional features that the nodes support. */
