@@ -90,6 +90,9 @@ export const REMEDY_BY_REASON: Partial<Record<UnknownReason, string>> = {
   'missing-checker': 'name the file that defines the checker: --system FILE',
 };
 
+export const UNTOLERATED_FAULT_REMEDY =
+  'if the system is meant to survive such faults, list them under "tolerates" in its system file; otherwise remove them';
+
 /** A run that was aborted before its first request does not show which operations the system has. */
 function hasEndedBeforeWorkload(history: History): boolean {
   return runMilestonesOf(history).unsettled >= 0 && rowsOfKind(history, 'client', 'invoke').length === 0;
@@ -107,6 +110,7 @@ function remedyFor(
   // Its `why` says what the output must show.
   if (isUnreadOutput(header, reason)) return undefined;
   if (host === 'import' && code === 'not-settled') return 'add the event {"v":"run","k":"settled"} before the dumps';
+  if (code === 'untolerated-fault') return UNTOLERATED_FAULT_REMEDY;
   if (code === 'memory-limit') return 'use a history with fewer concurrent clients or fewer timeouts';
   if (reason === 'vacuous' || REMEDY_BY_REASON[reason] !== undefined) return REMEDY_BY_REASON[reason];
   if (reason === 'bad-evidence') return undefined;

@@ -9,7 +9,7 @@ import { measureExercise, type RunExercise } from './exercise/exercise.js';
 import { asksForEffects, type ExerciseGap, findExerciseGaps } from './exercise/gaps.js';
 import { violatedRules } from './expected-verdict.js';
 import { endSentence } from './findings.js';
-import { HISTORY_TRUNCATED, REMEDY_BY_REASON } from './run-checker.js';
+import { HISTORY_TRUNCATED, REMEDY_BY_REASON, UNTOLERATED_FAULT_REMEDY } from './run-checker.js';
 import { type CheckerRequest, findChecker } from './run-checkers.js';
 import type { UncheckedRule, Verdict } from './verdict.js';
 import { isLikelyRootCause, violationsInReportOrder } from './violation-order.js';
@@ -177,7 +177,7 @@ function formatDecisiveGap(gaps: readonly ExerciseGap[]): RunReason | undefined 
 /** A property that the run exercised but that could not be checked, and the evidence that would be needed. */
 type UncheckedProperty = Pick<PromiseSpec, 'says' | 'evidence'> & MissingEvidence & { lacksFunds?: boolean };
 
-interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
+interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why' | 'code'> {
   /**
    * True if the problem is visible from outside, as missing replies or missing money. Black-box mode never excuses
    * that.
@@ -189,7 +189,10 @@ interface MissingEvidence extends Pick<UncheckedRule, 'reason' | 'why'> {
 function formatUnchecked([first, ...others]: readonly UncheckedProperty[]): RunReason | undefined {
   if (first === undefined) return undefined;
   const evidence = first.reason === 'bad-evidence' ? 'nodes report each such event, as specified' : first.evidence;
-  const remedy = REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`;
+  const remedy =
+    first.code === 'untolerated-fault'
+      ? UNTOLERATED_FAULT_REMEDY
+      : (REMEDY_BY_REASON[first.reason] ?? `this could be checked if ${evidence}`);
   const more = others.length === 0 ? '' : `. Also not checked: ${others.map(({ says }) => says).join('; ')}`;
   const groupKey = `could not check that ${first.says}`;
   const because = `${groupKey}: ${first.why}. ${remedy[0].toUpperCase()}${remedy.slice(1)}${more}`;

@@ -101,4 +101,10 @@ export interface UncheckedRule {
 export type UncheckedCode = (typeof UNCHECKED_CODES)[number];
 
 /** The special cases of a reason that need other advice. specs/verdict.schema.json defines them. */
-export const UNCHECKED_CODES = ['memory-limit', 'unstated-assumption', 'unread-line', 'not-settled'] as const;
+export const UNCHECKED_CODES = [
+  'memory-limit',
+  'unstated-assumption',
+  'unread-line',
+  'not-settled',
+  'untolerated-fault',
+] as const;

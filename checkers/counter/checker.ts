@@ -2,7 +2,8 @@ import type { History } from '../../src/history/history.js';
 import type { WorkloadOperation } from '../../src/history/workload-log.js';
 import { sum } from '../../src/support/numbers.js';
 import { pluralize } from '../../src/support/pluralize.js';
-import { nodeAt } from '../analysis/incarnations.js';
+import { finalReadsOf } from '../analysis/final-reads.js';
+import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import {
   type FinalPhase,
   findFinalPhase,
@@ -12,6 +13,7 @@ import {
 import { type WorkloadObject, workloadOf } from '../analysis/workloads/objects.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
 import { createFindings, type Explanation, type FindingsBuilder, step, unsupportedFindings } from '../core/findings.js';
+import type { UncheckedCode } from '../core/verdict.js';
 import { type CounterRange, createReadBounds, isInRange } from './bounds.js';
 import { findReachableSums } from './final-values.js';
 
@@ -28,7 +30,7 @@ export const counter: Checker = {
     'final-value': 'a final read is the sum of all acknowledged adds and some of the indefinite ones',
     diverged: 'the final reads of all clients return the same value',
   }),
-  needs: { reads: 'a read that follows an acknowledged add' },
+  needs: { reads: 'a read that follows an acknowledged add other than 0' },
   evidence: 'the test waited for the system to converge, and then every client read the counter',
   options: {
     type: 'object',
@@ -54,8 +56,7 @@ function check(history: History, { consistency }: Record<string, unknown>): Find
   const objects = workloadOf(history, 'counter');
   if (objects === undefined) return unsupportedFindings(counter, 'the history has no operations on a counter');
   const findings = createFindings(history);
-  const isMarked = objects.some(({ operations }) => hasMarkedFinalRead(operations));
-  const isStrong = consistency === undefined ? !isMarked : consistency === 'strong';
+  const isStrong = consistency === undefined ? !isMeantToConverge(history, objects) : consistency === 'strong';
   const counts = { counters: objects.length, adds: 0, reads: 0, 'final reads': 0 };
   for (const object of objects) {
     const adds = object.operations.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail');
@@ -73,6 +74,13 @@ function check(history: History, { consistency }: Record<string, unknown>): Find
   return findings.done(counts);
 }
 
+/** A run's final reads are not marked after an untolerated fault, and may be missing if it did not settle. */
+function isMeantToConverge(history: History, objects: readonly WorkloadObject[]): boolean {
+  if (objects.some(({ operations }) => hasMarkedFinalRead(operations))) return true;
+  if (history.header.host === 'import') return false;
+  return finalReadsOf(history).operations.length > 0 || runMilestonesOf(history).settled < 0;
+}
+
 function whyUncheckable({ log, ofKey }: WorkloadObject, adds: readonly WorkloadOperation[]): string | undefined {
   if (log.isPreloaded) return 'only counters that start at 0 can be checked';
   if (adds.some(({ value }) => !Number.isInteger(value))) return `an add${ofKey} has no integer amount below 2^53`;
@@ -85,7 +93,7 @@ function checkBounds(object: Counter, reported: ReadonlySet<WorkloadOperation>, 
   const { adds, operations, ofKey, isStrong } = object;
   const boundsOf = createReadBounds(adds);
   const firstAck = adds.reduce(
-    (first, { outcome, end }) => (outcome === 'ok' ? Math.min(first, end) : first),
+    (first, { outcome, end, value }) => (outcome === 'ok' && value !== 0 ? Math.min(first, end) : first),
     Infinity,
   );
   let count = 0;
@@ -113,10 +121,10 @@ function checkFinalReads(object: Counter, phase: FinalPhase, findings: FindingsB
   const { adds, ofKey, isStrong } = object;
   const wrong = new Set<WorkloadOperation>();
   // With strong consistency every read is bounded, so the verdict does not depend on final reads.
-  const markUnconverged = (why: string) => {
-    if (!isStrong && adds.length > 0) findings.unjudged('final-value', 'ambiguous', why);
+  const markUnconverged = (why: string, code?: UncheckedCode) => {
+    if (!isStrong && adds.length > 0) findings.unjudged('final-value', 'ambiguous', why, code);
   };
-  if (phase.gap !== undefined) markUnconverged(phase.gap);
+  if (phase.gap !== undefined) markUnconverged(phase.gap, phase.gapCode);
   const reads = phase.reads.filter(({ value }) => Number.isInteger(value));
   if (reads.length < phase.reads.length) markUnconverged(`a final read${ofKey} did not return an integer`);
   if (reads.length === 0) return wrong;

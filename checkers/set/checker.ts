@@ -83,9 +83,9 @@ function checkFinalReads(
   findings: FindingsBuilder,
 ): Set<WorkloadOperation> {
   const { history } = findings;
-  const { reads, hadTime, gap } = findFinalPhase(history, set);
+  const { reads, hadTime, gap, gapCode } = findFinalPhase(history, set);
   // With strong consistency every read is checked in full, so the verdict does not depend on final reads.
-  if (gap !== undefined && !isStrong && index.proven.length > 0) findings.unjudged('lost', 'ambiguous', gap);
+  if (gap !== undefined && !isStrong && index.proven.length > 0) findings.unjudged('lost', 'ambiguous', gap, gapCode);
   const lastRead = reads.at(-1);
   for (const read of reads) {
     const lost = findMissingElements(index, read, read.invoke);

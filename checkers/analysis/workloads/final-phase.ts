@@ -2,7 +2,8 @@ import { harnessOf } from '../../../src/history/event.js';
 import type { History } from '../../../src/history/history.js';
 import { traitsOf } from '../../../src/history/traits.js';
 import type { WorkloadOperation } from '../../../src/history/workload-log.js';
-import { whyNoFinalState } from '../../core/preconditions.js';
+import { whyFaultsNotTolerated, whyNoFinalState } from '../../core/preconditions.js';
+import type { UncheckedCode } from '../../core/verdict.js';
 import { nodeAt } from '../incarnations.js';
 import type { WorkloadObject } from './objects.js';
 
@@ -17,6 +18,7 @@ export interface FinalPhase {
   hadTime: 'yes' | 'no' | 'assumed';
   /** Why the final state is not fully known. */
   gap?: string;
+  gapCode?: UncheckedCode;
 }
 
 /** A pause of this length after the last add is the test's wait for convergence. Maelstrom waits for 10 seconds. */
@@ -37,6 +39,8 @@ export function findFinalPhase(history: History, { log, operations, ofKey }: Wor
     candidates = candidates.filter(({ isMarkedFinal }) => isMarkedFinal);
     hadTime = 'yes';
   } else if (!traitsOf(history.header.spec).hasStandardFinalRead) {
+    const untolerated = whyFaultsNotTolerated(history.header);
+    if (untolerated !== undefined) return { reads: [], hadTime: 'no', gap: untolerated, gapCode: 'untolerated-fault' };
     // In a run of an open system, only the harness waits for convergence before it reads.
     const gap = whyNoFinalState(history)?.[1] ?? 'the system has no "finalRead", so its final state was not read';
     return { reads: [], hadTime: 'no', gap };
