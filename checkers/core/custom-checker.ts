@@ -39,7 +39,7 @@ export function adaptCustomChecker(candidate: unknown, label: string): Checker {
     ...(evidence !== undefined && { evidence }),
     check(history, options, budget) {
       try {
-        const findings = runUserCheck(() => custom.check(history, options, budget));
+        const findings = runUserCheck(`the checker "${name}"`, () => custom.check(history, options, budget));
         const problem = validateFindings(custom, history, findings);
         return problem === undefined
           ? normalizeFindings(history, findings)

@@ -34,7 +34,7 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
     ...checker,
     check(history, _options, timeLimit) {
       try {
-        return runUserCheck(() => checkCustomModel(history, candidate as CustomModel, timeLimit));
+        return runUserCheck('the model', () => checkCustomModel(history, candidate as CustomModel, timeLimit));
       } catch (error) {
         if (error instanceof BudgetExhaustedError)
           return { ...uncheckedFindings(checker, 'budget', error.message), needs: {} };

@@ -1,6 +1,9 @@
 #!/usr/bin/env node
 import { realpathSync } from 'node:fs';
+import { formatThrown } from '../../checkers/core/custom-checker.js';
 import { EXIT } from '../app/exit-code.js';
+import { escapeTerminal } from '../report/escape.js';
+import { runningUserCheck } from '../support/user-code-guards.js';
 import type { CliConsole } from './console.js';
 import { handleCliError, translateExitCode } from './error-handler.js';
 import { detectInvocation } from './invocation.js';
@@ -36,8 +39,8 @@ const args = process.argv.slice(2);
 const reportError = (error: unknown): number => translateExitCode(args, handleCliError(error, console));
 
 process.on('exit', reportEarlyExit);
-process.on('uncaughtException', (error) => exit(reportError(error)));
-process.on('unhandledRejection', (error) => exit(reportError(error)));
+process.on('uncaughtException', (error) => exit(reportUncaught(error)));
+process.on('unhandledRejection', (error) => exit(reportUncaught(error)));
 
 const code = refuseUnsupportedPlatform() ?? (await runCommandLine(args, console));
 process.exitCode = code;
@@ -48,6 +51,17 @@ exit(writeError === undefined ? code : reportError(writeError));
 function exit(code: number): never {
   process.off('exit', reportEarlyExit);
   return process.exit(code);
+}
+
+/** A timer or promise that a user's checker left behind can fail after the verdict was printed. */
+function reportUncaught(error: unknown): number {
+  const label = runningUserCheck.getStore();
+  if (label === undefined) return reportError(error);
+  console.err(
+    `There is no valid verdict, because ${label} threw ${escapeTerminal(formatThrown(error))} after it had returned. ` +
+      'It must be synchronous: remove its timers and promises.\n',
+  );
+  return translateExitCode(args, EXIT.undecided);
 }
 
 /** A user's module can end the process in ways that no guard around its calls sees, such as from a timer. */

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createContext, Script } from 'node:vm';
 
 /**
@@ -20,10 +21,15 @@ function refuseExit(code?: unknown): never {
   throw error;
 }
 
+/** Names the user's checker or model that started the current timer or promise, if any did. */
+export const runningUserCheck = new AsyncLocalStorage<string>();
+
 /** Calls a user's checker or model. It cannot end the process, and Ctrl-C stops it even in an endless loop. */
-export function runUserCheck<Result>(check: () => Result): Result {
+export function runUserCheck<Result>(label: string, check: () => Result): Result {
   try {
-    return withoutProcessExit(() => runInterruptibly(check, { breakOnSigint: true }));
+    return runningUserCheck.run(label, () =>
+      withoutProcessExit(() => runInterruptibly(check, { breakOnSigint: true })),
+    );
   } catch (error) {
     // Stopping the code has consumed the signal, which the rest of the program must see too.
     if (isInterruption(error) && !process.emit('SIGINT', 'SIGINT')) process.kill(process.pid, 'SIGINT');
