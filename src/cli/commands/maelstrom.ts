@@ -16,7 +16,7 @@ import { parseBinFlag } from '../maelstrom/node-flags.js';
 import { printRequestedLogs } from '../maelstrom/print-logs.js';
 import { checkNodeArguments } from '../maelstrom/stray-arguments.js';
 import { addMaelstromFlags, type MaelstromFlags } from '../maelstrom/test-flags.js';
-import { buildMaelstromScenario } from '../maelstrom/test-scenario.js';
+import { buildMaelstromScenario, noteOmittedPartitions } from '../maelstrom/test-scenario.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { runScenarios } from '../output/run-results.js';
 
@@ -87,8 +87,10 @@ async function runMaelstromTest(args: readonly string[], flags: Flags, console: 
   const [planned] = planRuns([{ ...parsed, file }], request, console);
   const review = (run: FinishedRun): FinishedRun => {
     printRequestedLogs(run, flags, console);
+    const remarks = [...(run.report.remarks ?? []), ...noteOmittedPartitions(flags, document)];
     // A node that does not start also violates the protocol, but Maelstrom counts that as a test that did not complete.
-    return run.report.broken === undefined ? run : { ...run, code: EXIT.broken };
+    const code = run.report.broken === undefined ? run.code : EXIT.broken;
+    return { ...run, code, report: { ...run.report, remarks } };
   };
   return runScenarios(planSeeds(planned, testCount), request, reports, console, {
     review,

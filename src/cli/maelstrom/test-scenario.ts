@@ -97,6 +97,13 @@ function buildFaults({ nemesis = '', nemesisInterval }: MaelstromFlags, nodeCoun
     .map((fault) => ({ nemesis: fault, interval }));
 }
 
+/** Returns a note if the scenario lacks the partitions that the flags ask for. The run itself cannot know of them. */
+export function noteOmittedPartitions({ nemesis = '' }: MaelstromFlags, { faults = [] }: ScenarioFields): string[] {
+  const isKept = (faults as ScenarioFields[]).some((fault) => fault.nemesis === 'partition');
+  if (isKept || !splitList(nemesis).includes('partition')) return [];
+  return ['the partition nemesis never fired, because a single node cannot be partitioned'];
+}
+
 function parseAvailability(text: string): number {
   const share = text === 'total' ? 1 : parseDecimal(text);
   if (share <= 1) return share;

@@ -118,6 +118,12 @@ const on = { keep, read: () => ({ value: [...all] }), add({ element }) {
   );
 });
 
+test('a partition nemesis on a single node gets a note', async () => {
+  const code = 'let count = 0; const on = { generate: () => ({ id: count++ }) };';
+  const run = await maelstromTest(code, '-w unique-ids --node-count 1 --time-limit 1 --nemesis partition');
+  expect(run).toMatchObject({ code: 0, remarks: [expect.stringContaining('partition nemesis never fired')] });
+});
+
 describe('IDs that are counted in memory', () => {
   const code = 'let count = 0; const on = { generate: () => ({ id: self + count++ }) };';
 
