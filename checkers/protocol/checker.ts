@@ -187,7 +187,7 @@ function onMessage(state: State, row: number, node: string): void {
     const summary = `${node} sent ${to} a message of type "${type}", which the ${spec.name} contract does not define.`;
     return violation(
       'unknown-type',
-      summary,
+      `${summary}${describeExpectedReply(history, row)}`,
       step(`${node} sends "${type}" (known types: ${Object.keys(spec.messages).join(', ')})`, row),
     );
   }
@@ -227,6 +227,15 @@ function onMaelstromMessage(state: State, row: number, node: string): void {
   if (isUnreadableBody(history, row, message!.body))
     noteDefect(state, row, `a malformed "${type}" message`, () => ({ messages: [type] }));
   report('malformed', `${to} a malformed ${type} message: ${problem}`);
+}
+
+/** The mistake may as well be in the user's system file, so this says what the file expects, and where. */
+function describeExpectedReply({ header: { spec }, ref, type, types }: History, row: number): string {
+  if (spec.definedAt === undefined || ref[row] < 0) return '';
+  const request = types[type[ref[row]]];
+  const expected = Object.keys(spec.messages).find((name) => request && spec.messages[name].answers === request);
+  const place = spec.definedAt[`replyType.${expected}`];
+  return expected ? ` The reply to ${request} must have the type "${expected}"${place ? ` (${place})` : ''}.` : '';
 }
 
 function onEvent(state: State, row: number, node: string, kind: string): void {

@@ -126,7 +126,7 @@ export interface SystemSpec {
   checks: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */
   checkOptions?: Record<string, Record<string, unknown>>;
-  /** For a system file: the `FILE:LINE` of each of its sections, and of each operation as `operations.NAME`. */
+  /** For a system file: the `FILE:LINE` of each section, operation (`operations.NAME`) and `replyType.TYPE`. */
   definedAt?: Record<string, string>;
   /** For a system file: the `rename` of each operation that has one. */
   renames?: Record<string, Record<string, string>>;

@@ -50,7 +50,7 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
       expected: 'a path relative to the system file',
     });
   const finalRead = compileFinalRead(source, document, operations, { ...spec, ...checks });
-  const setup = compileSetup(source, document, operations);
+  const setup = compileSetup(source, document, operations, checks);
   return defineSystem({
     ...base,
     ...compileConfiguration(source, document, base),
@@ -94,6 +94,9 @@ function compileSpec(
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
   ];
+  const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.replyType ? [[`replyType.${one.replyType}`, source.locate(['operations', name, 'replyType'])]] : [],
+  );
   const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.rename ? [[name, one.rename] as const] : [],
   );
@@ -104,7 +107,7 @@ function compileSpec(
     ...base,
     ...Object.fromEntries(sections),
     name: document.name,
-    definedAt: Object.fromEntries(paths.map((path) => [path.join('.'), source.locate(path)])),
+    definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
     ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },

@@ -1,3 +1,5 @@
+import { operationsReadBy } from '../../../checkers/analysis/operation-fields.js';
+import { isUpdate } from '../../../checkers/core/exercise/updates.js';
 import { SystemFileError } from '../../clients/system-file-error.js';
 import type { SystemSpec } from '../../history/header.js';
 import type { EndedOperation, SetupRequest, System } from '../../system-api/system.js';
@@ -10,6 +12,7 @@ import type { SystemFileSource } from './source.js';
 import { guardUserFunction, SETUP_REQUESTS } from './user-code.js';
 
 type Operations = System['operations'];
+type Checks = Pick<SystemSpec, 'checks' | 'checkOptions'>;
 
 /** Compiles `finalRead`. Returns undefined if the document has none. */
 export function compileFinalRead(
@@ -57,6 +60,7 @@ export function compileSetup(
   source: SystemFileSource,
   { setup }: SystemDocument,
   operations: Operations,
+  checks: Checks,
 ): System['setup'] {
   if (setup === undefined) return undefined;
   if (typeof setup === 'function') return guardSetup(source.file, setup, operations);
@@ -72,9 +76,25 @@ export function compileSetup(
         });
       else source.validate(operations[operation]!.arguments as GrammarSchema, args, [...path, operation]);
     }
+    const misled = findMisledCheck(checks, operation, args);
+    if (misled !== undefined)
+      source.report({
+        path,
+        message: `${misled} does not see the effect of this ${operation}, and would blame the node for it`,
+        expected: `a setup that leaves the checked state alone; let a step of the scenario perform the ${operation}`,
+      });
     return { operation, arguments: args };
   });
   return () => requests;
+}
+
+/** Finds a check whose initial state the request changes. One with a `key` may write a key that no client uses. */
+function findMisledCheck({ checks, checkOptions }: Checks, operation: string, args: object): string | undefined {
+  if ('key' in args || !isUpdate({ ...args, do: operation })) return undefined;
+  return checks.find((name) => {
+    const options = checkOptions?.[name] ?? {};
+    return !('initial' in options) && operationsReadBy({ name, options }).get(operation)?.args !== undefined;
+  });
 }
 
 /** Wraps a user's `setup` function, so that an exception or an unusable request becomes a SystemFileError. */
