@@ -20,7 +20,6 @@ export function checkWithMapping(
 ): Findings {
   const { header } = history;
   if (header.spec.definedAt === undefined) return check(history);
-  if (checker.name === 'protocol') return withWarnings(check(history), describeUnusedSections(header));
   const known = operationsReadBy({ name: checker.name, options });
   if (known.size === 0 || !traitsOf(header.spec).hasOwnOperations) return check(history);
 
@@ -68,10 +67,11 @@ const SECTION_READERS: Partial<Record<keyof SystemSpec, readonly string[]>> = {
   changes: ['money-conservation', 'exactly-once', 'linearizability'],
 };
 
-function describeUnusedSections({ spec, checks }: Header): string[] {
+/** Describes the sections of a system file that none of the run's checks reads. */
+export function describeUnusedSections({ spec, checks }: Header): string[] {
   const isListed = (reader: string) => spec.checks.includes(reader) || checks.some(({ name }) => name === reader);
   return Object.entries(SECTION_READERS)
-    .filter(([section, readers]) => spec.definedAt![section] !== undefined && !readers.some(isListed))
+    .filter(([section, readers]) => spec.definedAt?.[section] !== undefined && !readers.some(isListed))
     .map(
       ([section, [reader]]) =>
         `${spec.definedAt![section]}: no check reads the section "${section}", so it was not tested. Add ${reader} to "checks"`,

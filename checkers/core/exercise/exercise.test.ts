@@ -156,3 +156,27 @@ test.each([
   expect(assess([...write, ...repeat(10, miss), ...hit]).gaps).toEqual([]);
   expect(assess([...repeat(10, miss), ...write]).gaps).toEqual([]);
 });
+
+test('warns if updates overlap only with reads', () => {
+  const gapsWith = (inner: object) =>
+    assess(repeat(5, [invoke('c1', WRITE(0)), ...perform(inner, 'ok', {}, 'c2'), complete('c1')]), {
+      scenario: { workload: {} },
+    }).gaps;
+  const others = [READ(0), { do: 'txn', ops: [['r', 0, null]] }, WRITE(0)];
+  expect(others.map(gapsWith)).toEqual([['concurrency warning'], ['concurrency warning'], []]);
+});
+
+test.each([
+  [
+    { do: 'add', delta: 0 },
+    { do: 'add', delta: -1 },
+  ],
+  [
+    { do: 'cas', from: 1, to: 1 },
+    { do: 'cas', from: 1, to: 2 },
+  ],
+])('%j changes nothing, so it is no effect', (empty, effective) => {
+  const lines = [...perform(READ(0)), ...repeat(10, perform(empty))];
+  expect(assess(lines).gaps).toEqual(['effects undecided']);
+  expect(assess([...lines, ...perform(effective)]).gaps).toEqual([]);
+});

@@ -1,12 +1,13 @@
 import type { History } from '../../../src/history/history.js';
 import { rowsOfKind } from '../../analysis/event-index.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
-import { DECLINED, operationEffectsOf, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
+import { DECLINED, TOOK_EFFECT, UNANSWERED } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_FAIL } from '../../analysis/operations.js';
 import { isBetweenGroups } from '../../analysis/transfer-groups.js';
 import { type FaultExercise, faultImpactOf } from './faults.js';
 import { type FinalReadCoverage, measureFinalReads } from './final-state.js';
 import { findUnseenWrites, type UnseenWrites } from './unseen-writes.js';
+import { isUpdate, observableEffectsOf } from './updates.js';
 
 /** What a run exercised. gaps.ts compares it with what the scenario asked for. */
 export interface RunExercise {
@@ -16,6 +17,8 @@ export interface RunExercise {
   kinds: KindExercise[];
   /** The operations that were in progress at the same time as another one. */
   overlapping: number;
+  /** The updates that overlapped another update. Absent for an imported log, and with fewer than two updates. */
+  overlappingUpdates?: number;
   faults: FaultExercise[];
   /** What was answered after the last fault or restart that touched the system. Absent if none did. */
   afterFaults?: AnsweredCounts;
@@ -43,10 +46,12 @@ export type AnsweredCounts = Record<'operations' | 'finalReads', number>;
 
 /** `planned` is the number of operations that the clients had to perform, if the history does not record it. */
 export function measureExercise(history: History, planned?: number): RunExercise {
-  const { count, isHarness } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
+  const { invoke, args, isHarness } = clientOperationsOf(history);
+  const effects = observableEffectsOf(history);
+  const byClients = invoke.map((_, i) => i).filter((i) => !isHarness(i));
+  const updates = byClients.filter((i) => history.header.host !== 'import' && isUpdate(args(i)));
   const counts = [0, 0, 0];
-  for (let i = 0; i < count; i++) if (!isHarness(i)) counts[effects[i]]++;
+  for (const i of byClients) counts[effects[i]]++;
   const [tookEffect, declined, unanswered] = [counts[TOOK_EFFECT], counts[DECLINED], counts[UNANSWERED]];
   const started = tookEffect + declined + unanswered;
   const skipped = findSkippedOperations(history).reduce((sum, { operations }) => sum + operations, 0);
@@ -62,7 +67,8 @@ export function measureExercise(history: History, planned?: number): RunExercise
   return {
     operations: { due, tookEffect, declined, unanswered, neverStarted: due - started },
     kinds,
-    overlapping: countOverlapping(history),
+    overlapping: countOverlapping(history, byClients),
+    ...(updates.length > 1 && { overlappingUpdates: countOverlapping(history, updates) }),
     faults,
     ...(lastEnd >= 0 && { afterFaults: countAnsweredAfter(history, lastEnd) }),
     ...(recovery >= 0 && { afterRecovery: countAnsweredAfter(history, recovery) }),
@@ -89,7 +95,7 @@ export function findSkippedOperations(history: History): { operations: number; w
 /** Counts the answered operations that were invoked after an event. */
 export function countAnsweredAfter(history: History, row: number): AnsweredCounts {
   const { count, invoke, isHarness } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
+  const effects = observableEffectsOf(history);
   const counts = { operations: 0, finalReads: 0 };
   for (let i = count - 1; i >= 0 && invoke[i] > row; i--)
     if (effects[i] !== UNANSWERED) counts[isHarness(i) ? 'finalReads' : 'operations']++;
@@ -112,7 +118,7 @@ const LOG_OPERATIONS_COUNTED = 2000;
 
 function countKinds(history: History): KindExercise[] {
   const { count, ending, isHarness } = clientOperationsOf(history);
-  const effects = operationEffectsOf(history);
+  const effects = observableEffectsOf(history);
   const limit = history.header.host === 'import' ? LOG_OPERATIONS_COUNTED : count;
   const kinds = new Map<string, KindExercise>();
   let ineffective = 0;
@@ -132,13 +138,12 @@ function countKinds(history: History): KindExercise[] {
   return [...kinds.values()];
 }
 
-function countOverlapping(history: History): number {
-  const { count, invoke, end, isHarness } = clientOperationsOf(history);
+function countOverlapping(history: History, operations: Int32Array): number {
+  const { invoke, end } = clientOperationsOf(history);
   let overlapping = 0;
   // Operations that overlap, directly or through others, form a run. Each one in a run of several overlaps another.
   let [size, busyUntil] = [0, -1];
-  for (let i = 0; i < count; i++) {
-    if (isHarness(i)) continue;
+  for (const i of operations) {
     size = invoke[i] < busyUntil ? size + 1 : 1;
     if (size > 1) overlapping += size === 2 ? 2 : 1;
     busyUntil = Math.max(busyUntil, end[i] < 0 ? history.length : end[i]);

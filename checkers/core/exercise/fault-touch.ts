@@ -5,7 +5,7 @@ import { rowsOfKind } from '../../analysis/event-index.js';
 import { nodeAt } from '../../analysis/incarnations.js';
 import { oncePerHistory } from '../../analysis/once-per-history.js';
 
-/** One activation of a fault. `begin` and `end` are events, and are equal if it struck a single message. */
+/** One activation of a fault. `begin` and `end` are events, and are equal if it applied to a single message. */
 export interface FaultInstance {
   fault: number;
   kind: string;

@@ -10,7 +10,7 @@ export interface FaultExercise {
   fault: number;
   /** The kind of fault that was injected, such as `partition`, or else the kind that the scenario names. */
   kind: string;
-  /** How many times it began, or struck a message. */
+  /** How many times it began. A fault that applies to single messages counts once for each. */
   fired: number;
   /** How many of those times it affected a message, a process, a disk or a connection of the system under test. */
   touched: number;

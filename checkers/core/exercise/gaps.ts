@@ -4,6 +4,8 @@ import { getOrCreate } from '../../../src/support/collections.js';
 import { pluralize } from '../../../src/support/pluralize.js';
 import { finalReadsOf, hasEndedUnsettled } from '../../analysis/final-reads.js';
 import { runMilestonesOf } from '../../analysis/incarnations.js';
+import { describeUnusedSections } from '../../analysis/mapping.js';
+import { operationEffectsOf, TOOK_EFFECT } from '../../analysis/operation-effects.js';
 import { clientOperationsOf, ENDED_OK } from '../../analysis/operations.js';
 import { clientRepliesOf } from '../../analysis/replies.js';
 import { formatGaveUp } from '../../diagnosis/gave-up.js';
@@ -19,6 +21,7 @@ import {
 } from './exercise.js';
 import { warnAboutFaults } from './fault-gaps.js';
 import { faultImpactOf } from './faults.js';
+import { READ_KINDS } from './updates.js';
 
 /**
  * A gap is something that the scenario asked for and that did not happen. There is one rule: a gap is a warning, unless
@@ -29,7 +32,7 @@ import { faultImpactOf } from './faults.js';
  * fast, or need no messages between its nodes.
  */
 export interface ExerciseGap {
-  about: 'answers' | 'effects' | 'load' | 'concurrency' | 'faults' | 'recovery' | 'final-state';
+  about: 'answers' | 'effects' | 'load' | 'concurrency' | 'faults' | 'recovery' | 'final-state' | 'checks';
   isDecisive: boolean;
   text: string;
   /** What a summary of many runs counts, by a key that omits what varies between seeds. The default is the text itself. */
@@ -51,6 +54,7 @@ export function findExerciseGaps(history: History, exercise: RunExercise): Exerc
     ...(unanswered.length > 0 ? [] : findNoRecovery(history, exercise)),
     ...findUnobservedWait(exercise),
     ...findUnreadState(history, exercise),
+    ...describeUnusedSections(history.header).map((text) => gap('checks', false, text)),
   ];
 }
 
@@ -129,8 +133,6 @@ function findLowLoad(history: History, { operations }: RunExercise): ExerciseGap
   return [gap('load', false, few, 'fewer than half of the operations succeeded'), ...gaps];
 }
 
-const READ_KINDS = ['read', 'get', 'poll', 'balance'];
-
 function findMissingEffects(history: History, { kinds, operations }: RunExercise): ExerciseGap[] {
   const isLog = history.header.host === 'import';
   if (!isLog && !asksForEffects(history)) return [];
@@ -152,6 +154,13 @@ function findMissingEffects(history: History, { kinds, operations }: RunExercise
 }
 
 function describeNoEffect(history: History, { kind, declined }: KindExercise): string {
+  const { isHarness } = clientOperationsOf(history);
+  if (
+    operationEffectsOf(history).some(
+      (effect, i) => effect === TOOK_EFFECT && !isHarness(i) && kindOfOperation(history, i) === kind,
+    )
+  )
+    return 'never took effect, because those that succeeded change nothing, like an add of 0';
   if (declined > 0) return `never took effect, because every answer was a refusal or an error`;
   const wasResultSent = clientRepliesOf(history).some(
     ({ row, operation }) =>
@@ -180,13 +189,16 @@ function findBlindReads(history: History, { unseenWrites }: RunExercise): Exerci
   return [gap('effects', reads >= MIN_ATTEMPTS || finalReads > 0, text, group)];
 }
 
-function findNoConcurrency({ header }: History, { operations, overlapping }: RunExercise): ExerciseGap[] {
+function findNoConcurrency(
+  { header }: History,
+  { operations, overlapping, overlappingUpdates }: RunExercise,
+): ExerciseGap[] {
   const isAsked =
     (header.scenario as { workload?: unknown } | null)?.workload !== undefined && header.clients.length > 1;
-  if (!isAsked || overlapping > 0 || operations.due - operations.neverStarted < MIN_ATTEMPTS) return [];
-  return [
-    gap('concurrency', false, 'no two operations overlapped, so no race was tested. Raise the rate or the latency'),
-  ];
+  if (!isAsked || (overlappingUpdates ?? overlapping) > 0 || operations.due - operations.neverStarted < MIN_ATTEMPTS)
+    return [];
+  const missing = overlapping > 0 ? 'updates overlapped, so no race between them' : 'operations overlapped, so no race';
+  return [gap('concurrency', false, `no two ${missing} was tested. Raise the rate or the latency`)];
 }
 
 function findNoRecovery(history: History, { afterFaults, operations, starved }: RunExercise): ExerciseGap[] {

@@ -70,6 +70,7 @@ const EXERCISE_SCHEMA = closedRecord(
     starved: { type: 'boolean' },
   },
   {
+    overlappingUpdates: COUNT,
     afterFaults: closedRecord(countsOf('operations', 'finalReads')),
     afterRecovery: closedRecord(countsOf('operations', 'finalReads')),
     unseenWrites: closedRecord({ of: { enum: ['transactions', 'offsets'] }, ...countsOf('reads', 'finalReads') }),

@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), 'mapping-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
-function simulate(operations: string[], rest: string, handle: string) {
+function simulate(operations: string[], rest: string, handle: string, faults: object[] = []) {
   const own = mkdtempSync(join(folder, 'system-'));
   writeFileSync(
     join(own, 'system.cjs'),
@@ -25,13 +25,16 @@ function simulate(operations: string[], rest: string, handle: string) {
     system: './system.cjs',
     nodes: { count: 1 },
     workload: { clients: 3, operations: 80 },
+    faults,
   };
   writeFileSync(join(own, 'scenario.yaml'), JSON.stringify(scenario));
   const { verdict, checks } = runInSimulation(openScenario(join(own, 'scenario.yaml')));
   return {
     verdict: verdict.verdict,
+    because: verdict.because,
     rules: violatedRules(checks),
     why: checks.flatMap((check) => (check.verdict === 'unknown' ? [check.why] : [])).join('\n'),
+    remarks: verdict.remarks,
     warnings: checks.flatMap(({ coverage }) => coverage.warnings).filter((text) => text.startsWith('system.cjs')),
   };
 }
@@ -175,9 +178,44 @@ test.each([
   ['lamportClock', "{ticks: ['in']}", 'lamport-clock'],
 ])('the section %s is reported if no check reads it', (section, value, check) => {
   const rest = `events: ['in', 'out'], checks: ['unique-ids'],\n${section}: ${value}`;
-  expect(simulate(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})').warnings).toEqual([
-    `system.cjs:4: no check reads the section "${section}", so it was not tested. Add ${check} to "checks"`,
-  ]);
+  expect(simulate(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})')).toMatchObject({
+    warnings: [],
+    remarks: [`system.cjs:4: no check reads the section "${section}", so it was not tested. Add ${check} to "checks"`],
+  });
+});
+
+test.each([
+  ['add: {args: {delta: 5}}', 'counter'],
+  ['add: {args: {element: 5}}', 'set'],
+])('a setup that performs %s is refused', (add, check) => {
+  expect(() => simulate([add, 'read: {}'], `setup: ['add'], checks: ['${check}']`, '() => ({})')).toThrow(
+    `${check} does not see the effect of this add`,
+  );
+});
+
+test('a reply of another type names the expected type and its line', () => {
+  const { because } = simulate(
+    ['read: {}', "generate: {replyType: 'genrate_ok'}"],
+    "checks: ['unique-ids']",
+    '() => ({id: 1})',
+  );
+  expect(because).toContain('The reply to generate must have the type "genrate_ok" (system.cjs:3).');
+});
+
+test('a counter whose adds are all 0 is undecided', () => {
+  const run = simulate(
+    ['add: {args: {delta: 0}}', 'read: {}'],
+    "finalRead: 'read', checks: ['counter']",
+    '() => ({value: 0})',
+  );
+  expect(run).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('change nothing') });
+});
+
+test('an untolerated fault does not make a counter strongly consistent', () => {
+  const operations = ['add: {args: {delta: 1}}', 'read: {}'];
+  const faults = [{ at: '5ms', for: '1ms', crash: 'n1' }];
+  const run = simulate(operations, "finalRead: 'read', checks: ['counter']", '() => ({value: 0})', faults);
+  expect(run).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('"tolerates"') });
 });
 
 test.each([
