@@ -5,14 +5,33 @@
  * failure.
  */
 export function ddmin<Item>(items: readonly Item[], fails: (rest: Item[]) => boolean): Item[] {
+  const search = proposeDeletions(items);
+  let next = search.next();
+  while (!next.done) next = search.next(fails(next.value));
+  return next.value;
+}
+
+/** Like `ddmin`, for an asynchronous test. */
+export async function ddminAsync<Item>(
+  items: readonly Item[],
+  fails: (rest: Item[]) => Promise<boolean>,
+): Promise<Item[]> {
+  const search = proposeDeletions(items);
+  let next = search.next();
+  while (!next.done) next = search.next(await fails(next.value));
+  return next.value;
+}
+
+/** Yields each list to test, and receives whether it fails. */
+function* proposeDeletions<Item>(items: readonly Item[]): Generator<Item[], Item[], boolean> {
   let kept = [...items];
-  if (kept.length > 0 && fails([])) return [];
+  if (kept.length > 0 && (yield [])) return [];
   let size = Math.max(1, kept.length >> 1);
   for (;;) {
     let deleted = false;
     for (let at = 0; at < kept.length; ) {
       const rest = [...kept.slice(0, at), ...kept.slice(at + size)];
-      if (rest.length > 0 && fails(rest)) {
+      if (rest.length > 0 && (yield rest)) {
         kept = rest;
         deleted = true;
       } else at += size;

@@ -57,7 +57,7 @@ async function shrinkFailures(name: string, tally: SeedTally): Promise<CampaignA
   for (const failure of failures(name, tally)) {
     const { rule, scenario } = failure;
     tried.push(`seed ${scenario.seed} of "${scenario.name}" for ${rule}`);
-    const shrunk = shrink(scenario, rule);
+    const shrunk = await shrink(scenario, rule);
     if (shrunk !== undefined && (best === undefined || excessOf(shrunk) < excessOf(best.shrunk)))
       best = { ...failure, shrunk };
     if ((best !== undefined && excessOf(best.shrunk) === 0) || tried.length === MAX_SHRINK_ATTEMPTS) break;

@@ -135,7 +135,8 @@ export async function testConformance(
   const suggestsSearch =
     canSearch && !interrupted && (results.search === undefined ? code === EXIT.asExpected : search !== undefined);
   const nextStep = suggestsSearch ? formatLongerSearch(nameOrPath, request, context.program) : '';
-  return { ...results, conclusion, shrunk, nextStep, code: interrupted ? EXIT.interrupted : code };
+  const isInterrupted = interrupted || shrunk.some((file) => 'interrupted' in file);
+  return { ...results, conclusion, shrunk, nextStep, code: isInterrupted ? EXIT.interrupted : code };
 }
 
 interface Suite {

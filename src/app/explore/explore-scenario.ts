@@ -105,7 +105,10 @@ export async function explorePlanned(
       const failures = withoutHungSeed(exploration.tally.rules[rule]?.seeds ?? [], stop).map((seed) =>
         scenarioOfSeed(scenario, seed),
       );
-      report.shrunk.push(await shrinkFailure(failures, rule, request, context, hooks));
+      const file = await shrinkFailure(failures, rule, request, context, hooks);
+      report.shrunk.push(file);
+      exploration.interrupted = 'interrupted' in file;
+      if (exploration.interrupted) return;
     }
   });
   if (stop?.reason === 'not-simulable')

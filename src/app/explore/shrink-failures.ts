@@ -26,10 +26,15 @@ export async function shrinkFailure(
 ): Promise<ShrunkFile> {
   const progress = context.openProgress({ logIntervalMs: PROGRESS_INTERVAL_MS });
   observer.onShrinkStart?.(rule);
-  const file = await shrinkToFile(failures, rule, out, {
-    timeoutMs: shrinkTimeout,
-    onProgress: (text) => progress.show('shrinking', text),
-  }).finally(progress.clear);
+  const file = await context
+    .interruptible((signal) =>
+      shrinkToFile(failures, rule, out, {
+        timeoutMs: shrinkTimeout,
+        signal,
+        onProgress: (text) => progress.show('shrinking', text),
+      }),
+    )
+    .finally(progress.clear);
   observer.onShrunk?.(file);
   return file;
 }

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
@@ -17,15 +18,15 @@ export interface CandidateTester {
   /** Whether the candidate is a valid scenario. */
   isValid(candidate: ShrinkCandidate): boolean;
   /** Returns the run if the candidate violates the rule, or undefined if it does not or is invalid. */
-  fails(candidate: ShrinkCandidate): FailingRun | undefined;
+  fails(candidate: ShrinkCandidate): Promise<FailingRun | undefined>;
   /** Whether the candidate has violated the rule by the end of its workload. This is a cheap filter for `fails`. */
-  failsBeforeSettling(candidate: ShrinkCandidate): boolean;
+  failsBeforeSettling(candidate: ShrinkCandidate): Promise<boolean>;
   /**
    * Looks for a seed with which the candidate violates the rule: first its own, then 1 to `seeds`. Returns the candidate
    * with that seed. Other seeds are worth trying because, in a smaller candidate, the same random numbers apply to
    * different messages. Candidates with long runs get fewer seeds.
    */
-  search(candidate: ShrinkCandidate, seeds: number): ShrinkCandidate | undefined;
+  search(candidate: ShrinkCandidate, seeds: number): Promise<ShrinkCandidate | undefined>;
   /** The cost of all runs so far, in events. */
   spent(): number;
   /** Whether the budget or the time is used up. No candidate fails from then on. */
@@ -124,9 +125,16 @@ export function createCandidateTester(
 
   const isExhausted = (): boolean => spent > budget || isOutOfTime();
 
-  function violates(scenario: Scenario, candidate: ShrinkCandidate): FailingRun | undefined {
-    if (isExhausted()) return undefined;
+  /** Returns false if no more runs are allowed. A simulation blocks the event loop, so an abort can arrive only here. */
+  async function beginRun(): Promise<boolean> {
+    await setImmediate();
+    if (isExhausted()) return false;
     onRun(lastFailing);
+    return true;
+  }
+
+  async function violates(scenario: Scenario, candidate: ShrinkCandidate): Promise<FailingRun | undefined> {
+    if (!(await beginRun())) return undefined;
     const result = run(scenario);
     if (result === undefined || !isFairToReference(scenario)) return undefined;
     eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.log.length * maxGrowth));
@@ -136,23 +144,22 @@ export function createCandidateTester(
 
   return {
     isValid: (candidate) => tryParse(candidate) !== undefined,
-    fails(candidate) {
+    async fails(candidate) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
       return scenario && violates(scenario, candidate);
     },
-    failsBeforeSettling(candidate) {
+    async failsBeforeSettling(candidate) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
-      if (scenario === undefined) return false;
-      onRun(lastFailing);
+      if (scenario === undefined || !(await beginRun())) return false;
       return run(scenario, checkWorkloadInSimulation) !== undefined;
     },
-    search(candidate, seeds) {
+    async search(candidate, seeds) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
       if (scenario === undefined) return undefined;
-      if (violates(scenario, candidate)) return candidate;
+      if (await violates(scenario, candidate)) return candidate;
       const spentBefore = spent;
       for (let seed = 1; seed <= seeds && spent - spentBefore < seeds * MAX_COST_PER_SEED; seed++) {
-        if (violates(withSeed(scenario, seed), candidate)) return { ...candidate, seed };
+        if (await violates(withSeed(scenario, seed), candidate)) return { ...candidate, seed };
       }
       return undefined;
     },

@@ -59,13 +59,19 @@ export interface ScenarioFileResult {
 }
 
 /** Runs the file twice, each time in a new process. Returns true if both runs violate `rule` with identical histories. */
-export async function isReproducible(path: string, rule: string, client?: Scenario['client']): Promise<boolean> {
+export async function isReproducible(
+  path: string,
+  rule: string,
+  client?: Scenario['client'],
+  signal?: AbortSignal,
+): Promise<boolean> {
   const results: ScenarioFileResult[] = [];
   for (let attempt = 0; attempt < 2; attempt++) {
     const work = [{ path, client }];
     await runWorkerPool<ScenarioFileTask, ScenarioFileResult>({
       entry: 'src/explore/shrink/confirm-worker.ts',
       jobs: 1,
+      ...(signal && { signal }),
       next: () => work.shift(),
       onResult: (result) => void results.push(result),
     });
@@ -82,7 +88,10 @@ export function runScenarioFile({ path, client }: ScenarioFileTask): ScenarioFil
 }
 
 /** A shrunk scenario and its path, or the reason why shrinking failed. */
-export type ShrunkFile = { rule: string } & ({ path: string; shrunk: ShrunkScenario } | { problem: string });
+export type ShrunkFile = { rule: string } & (
+  | { path: string; shrunk: ShrunkScenario }
+  | { problem: string; interrupted?: true }
+);
 
 /**
  * Shrinks the first of `failures` that can be shrunk, writes the result to `folder` and confirms it in new processes.
@@ -97,18 +106,21 @@ export async function shrinkToFile(
   const deadline = performance.now() + (options.timeoutMs ?? Infinity);
   let problem = 'no seed violated it';
   for (const [attempt, failing] of failures.entries()) {
+    if (options.signal?.aborted) break;
     const timeoutMs = attempt === 0 ? (options.timeoutMs ?? Infinity) : Math.round(deadline - performance.now());
-    const shrunk = shrink(failing, rule, { ...options, timeoutMs });
+    const shrunk = await shrink(failing, rule, { ...options, timeoutMs });
     if (shrunk === undefined) {
       problem = `the run with seed ${failing.seed} cannot be expressed as explicit steps`;
       continue;
     }
     const path = writeShrunkScenario(shrunk, failing, folder);
     options.onProgress?.('confirming the failure');
-    if (await isReproducible(path, rule, failing.client)) return { rule, path, shrunk };
+    if (await isReproducible(path, rule, failing.client, options.signal)) return { rule, path, shrunk };
     problem = `${path} did not reproduce the failure in a separate process`;
   }
-  return { rule, problem };
+  return options.signal?.aborted
+    ? { rule, problem: 'shrinking was interrupted', interrupted: true }
+    : { rule, problem };
 }
 
 function slug(text: string): string {

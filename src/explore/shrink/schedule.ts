@@ -1,4 +1,4 @@
-import { ddmin } from '../../support/ddmin.js';
+import { ddminAsync } from '../../support/ddmin.js';
 import type { ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 import { freezeMessageOutcomes, selectNodeFaults } from './freeze.js';
@@ -18,12 +18,15 @@ const MAX_FROZEN_FAULTS = 300;
  * Replaces network randomness with explicit faults on individual messages. Other seeds may fail with fewer faults, so
  * this tries several failing seeds, and several base delays for each, and returns the candidate with the fewest faults.
  */
-export function freezeSchedule(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+export async function freezeSchedule(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
   if (candidate.network.inbox !== '0ms' || isAlreadyExplicit(candidate)) return undefined;
   let smallest: ShrinkCandidate | undefined;
   let frozenCount = 0;
   for (let seed = 0; seed <= MAX_SEEDS && frozenCount < MAX_SCHEDULES; seed++) {
-    const reduced = freezeAndMinimize(seed === 0 ? candidate : { ...candidate, seed }, tester);
+    const reduced = await freezeAndMinimize(seed === 0 ? candidate : { ...candidate, seed }, tester);
     if (reduced === undefined) continue;
     frozenCount++;
     if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
@@ -39,8 +42,11 @@ function isAlreadyExplicit({ network, faults }: ShrinkCandidate): boolean {
   return typeof delay === 'string' && Object.keys(rest).length === 0 && faults.length <= FEW_FAULTS;
 }
 
-function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
-  const result = tester.fails(candidate);
+async function freezeAndMinimize(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
+  const result = await tester.fails(candidate);
   if (result === undefined) return undefined;
   const order = candidate.network.order === undefined ? {} : { order: candidate.network.order };
   let smallest: ShrinkCandidate | undefined;
@@ -48,9 +54,9 @@ function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester):
     const network = { ...(baseDelayMs > 0 && { delay: `${baseDelayMs}ms` }), inbox: '0ms', ...order };
     const faults = [...selectNodeFaults(candidate.faults), ...freezeMessageOutcomes(result.log, baseDelayMs * 1e6)];
     const frozen = { ...candidate, network, faults };
-    if (faults.length > MAX_FROZEN_FAULTS || !tester.fails(frozen)) continue;
-    const fewer = minimizeFaults(frozen, tester);
-    const reduced = fewer.faults.length > FEW_FAULTS ? mergeFaults(fewer, tester) : fewer;
+    if (faults.length > MAX_FROZEN_FAULTS || !(await tester.fails(frozen))) continue;
+    const fewer = await minimizeFaults(frozen, tester);
+    const reduced = fewer.faults.length > FEW_FAULTS ? await mergeFaults(fewer, tester) : fewer;
     if (smallest === undefined || reduced.faults.length < smallest.faults.length) smallest = reduced;
   }
   return smallest;
@@ -59,13 +65,13 @@ function freezeAndMinimize(candidate: ShrinkCandidate, tester: CandidateTester):
 /**
  * Replaces several single-message faults with one broader fault, such as one on a whole link, if the run still fails.
  */
-function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+async function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
   let best = candidate;
   for (const fault of candidate.faults) {
     for (const broader of best.faults.length > 1 && best.faults.includes(fault) ? broadenFault(fault) : []) {
       const faults = best.faults.map((other) => (other === fault ? broader : other));
-      if (!tester.fails({ ...best, faults })) continue;
-      const fewer = minimizeFaults({ ...best, faults }, tester);
+      if (!(await tester.fails({ ...best, faults }))) continue;
+      const fewer = await minimizeFaults({ ...best, faults }, tester);
       if (fewer.faults.length < best.faults.length) best = fewer;
     }
   }
@@ -73,7 +79,7 @@ function mergeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Shrin
 }
 
 /** Removes the faults that the failure does not need. */
-export function minimizeFaults(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
-  const fails = (faults: ScenarioFields[]): boolean => tester.fails({ ...candidate, faults }) !== undefined;
-  return { ...candidate, faults: ddmin(candidate.faults, fails) };
+export async function minimizeFaults(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  const fails = async (faults: ScenarioFields[]) => (await tester.fails({ ...candidate, faults })) !== undefined;
+  return { ...candidate, faults: await ddminAsync(candidate.faults, fails) };
 }

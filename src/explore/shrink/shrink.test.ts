@@ -16,7 +16,7 @@ import {
   type ShrinkCandidate,
 } from './candidate.js';
 import { extractOperations, freezeMessageOutcomes, freezeRandomFaults } from './freeze.js';
-import { formatShrunkScenario } from './scenario-file.js';
+import { formatShrunkScenario, shrinkToFile } from './scenario-file.js';
 import { shrink } from './shrink.js';
 
 const open = (name: string): Scenario => openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger', `${name}.yaml`));
@@ -150,9 +150,9 @@ describe('shrinking', () => {
     ['reference-retried-transfer', 'retry-applied-again', 'exactly-once/twice', 1, 1],
   ])(
     'shrinks %s with the mutant %s to a small scenario that still violates %s',
-    (name, mutant, rule, operations, faults) => {
+    async (name, mutant, rule, operations, faults) => {
       const scenario = firstFailing(name, mutant, rule);
-      const shrunk = shrink(scenario, rule)!;
+      const shrunk = (await shrink(scenario, rule))!;
       expect(shrunk.operations).toBeLessThanOrEqual(operations + 1);
       expect(shrunk.faults).toBeLessThanOrEqual(faults);
       expect(shrunk.originalOperations).toBeGreaterThanOrEqual(40);
@@ -164,7 +164,7 @@ describe('shrinking', () => {
     },
   );
 
-  test('shrinks a run that deliberately names an unknown node', () => {
+  test('shrinks a run that deliberately names an unknown node', async () => {
     const text = `scenario: unknown recipient
 system: snapshot-bank
 nodes: {count: 2, run: {mutant: funds-unchecked}}
@@ -174,23 +174,25 @@ steps:
   - {client: c1, at: n1, do: {send: {to: n2, amount: 11}}}
 `;
     const scenario = parseScenario(text, 'unknown-recipient.yaml', SCENARIO_CONTEXT);
-    expect(shrink(scenario, 'money-conservation/overdraft')).toMatchObject({
+    expect(await shrink(scenario, 'money-conservation/overdraft')).toMatchObject({
       originalOperations: 2,
       operations: 1,
       faults: 0,
     });
   });
 
-  test('is deterministic', () => {
+  test('is deterministic', async () => {
     const scenario = firstFailing('reference-original-example', 'stale-replies', 'mutual-exclusion/stale-reply');
-    expect(shrink(scenario, 'mutual-exclusion/stale-reply')).toEqual(shrink(scenario, 'mutual-exclusion/stale-reply'));
+    expect(await shrink(scenario, 'mutual-exclusion/stale-reply')).toEqual(
+      await shrink(scenario, 'mutual-exclusion/stale-reply'),
+    );
   });
 
-  test("shrinks a mutant's failure to a scenario that the reference passes", () => {
+  test("shrinks a mutant's failure to a scenario that the reference passes", async () => {
     const inherited = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/reference-inherited-balance.yaml'));
     const nodesOf = (run: NodeRun) => inherited.nodes.map(({ id }) => ({ id, run }));
     const rule = 'serializability/G-single-realtime';
-    const shrunk = shrink({ ...inherited, nodes: nodesOf({ mutant: 'refused-by-old-balance' }) }, rule)!;
+    const shrunk = (await shrink({ ...inherited, nodes: nodesOf({ mutant: 'refused-by-old-balance' }) }, rule))!;
     const small = parseScenario(formatShrunkScenario(shrunk, inherited), 'small.yaml', SCENARIO_CONTEXT);
     const nodes = small.nodes.map(({ id }) => ({ id, run: { reference: true as const } }));
     expect(checkInSimulation(small).asExpected).toBe(true);
@@ -198,9 +200,9 @@ steps:
     expect(checkInSimulation({ ...small, nodes }).verdict.verdict).toBe('pass');
   });
 
-  test('keeps the final wait if a fault must outlast the last operation', () => {
+  test('keeps the final wait if a fault must outlast the last operation', async () => {
     const late = openScenario(join(PACKAGE_ROOT, 'scenarios/paxos-bank/mutant-too-late-by-own-clock.yaml'));
-    const shrunk = shrink(late, 'exactly-once/everywhere')!;
+    const shrunk = (await shrink(late, 'exactly-once/everywhere'))!;
     expect((shrunk.document.steps as ScenarioFields[]).at(-1)).toEqual({ wait: '3000ms' });
     expect(
       checkInSimulation(parseScenario(formatShrunkScenario(shrunk, late), 'small.yaml', SCENARIO_CONTEXT)).asExpected,
@@ -210,11 +212,11 @@ steps:
   test.each([
     ['before the first candidate', 1, 60],
     ['after some progress', 120, 59],
-  ])('returns a scenario that still fails if time runs out %s', (_, timeoutMs, maxOperations) => {
+  ])('returns a scenario that still fails if time runs out %s', async (_, timeoutMs, maxOperations) => {
     const rule = 'replica-agreement/fork';
     const scenario = firstFailing('reference-contention', 'fork-relinked', rule);
     let clock = 0;
-    const shrunk = shrink(scenario, rule, { timeoutMs, now: () => clock++ })!;
+    const shrunk = (await shrink(scenario, rule, { timeoutMs, now: () => clock++ }))!;
     const { checks } = checkInSimulation(
       parseScenario(formatShrunkScenario(shrunk, scenario), 'a.yaml', SCENARIO_CONTEXT),
     );
@@ -223,8 +225,23 @@ steps:
     expect(violatedRules(checks)).toContain(rule);
   });
 
-  test('returns undefined for a run that does not violate the rule', () => {
-    expect(shrink(open('reference-original-example'), 'mutual-exclusion/overlap')).toBeUndefined();
+  test('stops before the next run when its signal is aborted', async () => {
+    const rule = 'replica-agreement/fork';
+    const controller = new AbortController();
+    // The abort comes from the event loop, as that of a timer or of Ctrl-C does.
+    let runs = 0;
+    const onProgress = () => {
+      runs++;
+      setImmediate(() => controller.abort());
+    };
+    const failures = [firstFailing('reference-contention', 'fork-relinked', rule)];
+    const file = await shrinkToFile(failures, rule, 'unused', { signal: controller.signal, onProgress });
+    expect(file).toEqual({ rule, problem: 'shrinking was interrupted', interrupted: true });
+    expect(runs).toBe(1);
+  });
+
+  test('returns undefined for a run that does not violate the rule', async () => {
+    expect(await shrink(open('reference-original-example'), 'mutual-exclusion/overlap')).toBeUndefined();
   });
 });
 

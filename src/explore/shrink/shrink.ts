@@ -1,7 +1,7 @@
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
-import { ddmin } from '../../support/ddmin.js';
+import { ddminAsync } from '../../support/ddmin.js';
 import { pluralize } from '../../support/pluralize.js';
 import { hasUserPrograms, withReferencePrograms } from '../user-programs.js';
 import {
@@ -65,6 +65,8 @@ export interface ShrunkScenario {
 export interface ShrinkOptions {
   /** The real time after which the smallest scenario so far is returned. By default there is no limit. */
   timeoutMs?: number;
+  /** Stops shrinking before the next run, without a result. */
+  signal?: AbortSignal;
   onProgress?(text: string): void;
   /** The clock for `timeoutMs`. */
   now?(): number;
@@ -106,19 +108,20 @@ const STEP_FAULT_DELAYS_NS = [0, 2e6, 5e6, 20e6, 100e6];
  * 4. Simplifies the remaining values and names.
  *
  * A change is kept only if the same rule is still violated. Shrinking is deterministic unless it times out. Returns
- * undefined if the scenario's seed does not violate the rule, or if the run cannot be expressed as explicit steps.
+ * undefined if the scenario's seed does not violate the rule, if the run cannot be expressed as explicit steps, or
+ * if the signal is aborted.
  */
-export function shrink(
+export async function shrink(
   original: Scenario,
   rule: string,
-  { timeoutMs = Infinity, onProgress, now = () => performance.now() }: ShrinkOptions = {},
-): ShrunkScenario | undefined {
+  { timeoutMs = Infinity, signal, onProgress, now = () => performance.now() }: ShrinkOptions = {},
+): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
   let timedOut = false;
   const deadlineAt = (share: number) => (): boolean => {
     const isOver = now() - startedAt > timeoutMs * share;
     timedOut ||= isOver;
-    return isOver;
+    return isOver || signal?.aborted === true;
   };
   const isUserProgram = hasUserPrograms(original);
   // A correct node of a user may need longer to settle than the reference does, so a short timeout could accuse it.
@@ -157,15 +160,17 @@ export function shrink(
     maxGrowth: 2,
     isOutOfTime: deadlineAt(1 - CLEANUP_TIME_SHARE),
   });
-  const frozen = toCandidate(failure, tester);
+  const frozen = await toCandidate(failure, tester);
   if (frozen === undefined) {
-    if (!timedOut) return undefined;
+    if (!timedOut || signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
     const document = { ...(original.source as ScenarioFields), host: 'sim' };
     return { rule, document, summary: violation.summary, ...size, runs, timedOut };
   }
-  const small = REDUCTION_PASSES.reduce((candidate, pass) => pass(candidate, tester) ?? candidate, frozen);
-  const best = cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
+  let small = frozen;
+  for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
+  const best = await cleanUp(small, testerWithin({ ...CLEANUP_LIMITS, isOutOfTime: deadlineAt(1) }));
+  if (signal?.aborted) return undefined;
   const shrunk = candidateToScenario(base, best);
   const result = checkInSimulation(isUserProgram ? withCheckerOf(rule, shrunk) : shrunk);
   const remaining = findRuleViolation(result.checks, rule);
@@ -227,7 +232,7 @@ function withShortSettle(scenario: Scenario): Scenario {
  * Converts the run to a failing candidate. Tries a short prefix without faults, then the operations before the
  * violation, then all operations. Other seeds come last, because they are unlikely to fail.
  */
-function toCandidate(failure: Failure, tester: CandidateTester): ShrinkCandidate | undefined {
+async function toCandidate(failure: Failure, tester: CandidateTester): Promise<ShrinkCandidate | undefined> {
   const { scenario, log, violation } = failure;
   const end = (violation.events.at(-1) ?? log.length) + 1;
   const source = scenario.source as ScenarioFields;
@@ -254,24 +259,28 @@ function toCandidate(failure: Failure, tester: CandidateTester): ShrinkCandidate
   const before = operations.slice(0, Math.max(1, extractOperations(log, end).length));
   const faults = freezeRandomFaults(declaredFaults, log, end);
   const tailNs = measureTailNs(log);
-  function searchWithStepFaults(): ShrinkCandidate | undefined {
+  async function searchWithStepFaults(): Promise<ShrinkCandidate | undefined> {
     if (scenario.steps === undefined || faults.length === 0) return undefined;
     for (const laterNs of STEP_FAULT_DELAYS_NS) {
       const later = freezeRandomFaults(declaredFaults, log, end, laterNs);
-      const found = tester.search({ ...whole, operations: before, faults: later }, 0);
+      const found = await tester.search({ ...whole, operations: before, faults: later }, 0);
       if (found !== undefined) return found;
     }
     return undefined;
   }
   return (
-    findFailingPrefix({ ...whole, operations, faults: [] }, tester, faults.length > FEW_FAULTS ? 0 : FEW_SEEDS) ??
-    searchWithStepFaults() ??
-    tester.search({ ...whole, operations: before, faults }, 0) ??
-    tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0) ??
-    tester.search({ ...whole, operations, tailNs }, 0) ??
-    tester.search({ ...whole, operations: before, faults }, MANY_SEEDS) ??
-    tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log) }, MANY_SEEDS) ??
-    tester.search({ ...whole, operations }, MANY_SEEDS)
+    (await findFailingPrefix(
+      { ...whole, operations, faults: [] },
+      tester,
+      faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
+    )) ??
+    (await searchWithStepFaults()) ??
+    (await tester.search({ ...whole, operations: before, faults }, 0)) ??
+    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??
+    (await tester.search({ ...whole, operations, tailNs }, 0)) ??
+    (await tester.search({ ...whole, operations: before, faults }, MANY_SEEDS)) ??
+    (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log) }, MANY_SEEDS)) ??
+    (await tester.search({ ...whole, operations }, MANY_SEEDS))
   );
 }
 
@@ -279,7 +288,7 @@ function toCandidate(failure: Failure, tester: CandidateTester): ShrinkCandidate
 const REDUCTION_PASSES: readonly ((
   candidate: ShrinkCandidate,
   tester: CandidateTester,
-) => ShrinkCandidate | undefined)[] = [
+) => Promise<ShrinkCandidate | undefined>)[] = [
   searchSlices,
   (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
   minimizeMigrations,
@@ -292,65 +301,70 @@ const REDUCTION_PASSES: readonly ((
 ];
 
 /** Makes the candidate easier to read: rounds numbers, renumbers clients, and drops settings that are not needed. */
-function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+async function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
   const simplifications = [
     ...streamSimplifications(candidate),
     ...valueSimplifications(candidate),
     sortOperations,
     renumberClients,
   ];
-  const best = applySimplifications(candidate, simplifications, tester, 0);
+  const best = await applySimplifications(candidate, simplifications, tester, 0);
   return applySimplifications(best, configSimplifications(best), tester, 0);
 }
 
 /** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */
-function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
-  let best = minimizeOperations(minimizeFaults(candidate, tester), tester);
-  best = removeUnusedNodes(best, tester) ?? best;
-  best = applySimplifications(best, operationSimplifications(best), tester, 0);
+async function reduceToFixpoint(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  let best = await minimizeOperations(await minimizeFaults(candidate, tester), tester);
+  best = (await removeUnusedNodes(best, tester)) ?? best;
+  best = await applySimplifications(best, operationSimplifications(best), tester, 0);
   return countParts(best) < countParts(candidate) ? reduceToFixpoint(best, tester) : best;
 }
 
 /** Applies the simplifications in order, keeping each one after which the candidate still fails. */
-function applySimplifications(
+async function applySimplifications(
   candidate: ShrinkCandidate,
   simplifications: readonly Simplification[],
   tester: CandidateTester,
   seeds: number,
-): ShrinkCandidate {
-  return simplifications.reduce((best, simplify) => {
+): Promise<ShrinkCandidate> {
+  let best = candidate;
+  for (const simplify of simplifications) {
     const simpler = simplify(best);
-    return JSON.stringify(simpler) === JSON.stringify(best) ? best : (tester.search(simpler, seeds) ?? best);
-  }, candidate);
+    if (JSON.stringify(simpler) !== JSON.stringify(best)) best = (await tester.search(simpler, seeds)) ?? best;
+  }
+  return best;
 }
 
 /** Returns the shortest failing prefix of the operations, trying lengths 1, 2, 4 and so on. */
-function findFailingPrefix(
+async function findFailingPrefix(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
   seeds: number,
-): ShrinkCandidate | undefined {
+): Promise<ShrinkCandidate | undefined> {
   for (let count = 1; count <= candidate.operations.length && count <= MAX_PREFIX_LENGTH; count *= 2) {
-    const found = tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, seeds);
+    const found = await tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, seeds);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
 /** Removes the operations that the failure does not need. */
-function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
-  const fails = (operations: PlannedOperation[]): boolean =>
-    operations.length > 0 && tester.fails({ ...candidate, operations }) !== undefined;
-  return { ...candidate, operations: ddmin(candidate.operations, fails) };
+async function minimizeOperations(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
+  const fails = async (operations: PlannedOperation[]) =>
+    operations.length > 0 && (await tester.fails({ ...candidate, operations })) !== undefined;
+  return { ...candidate, operations: await ddminAsync(candidate.operations, fails) };
 }
 
 /** Tries a network without randomness: constant delay, immediate consumption, and no faults on messages. */
-function removeRandomness(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+async function removeRandomness(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
   for (const faults of [[], selectNodeFaults(candidate.faults)]) {
     for (const network of [{ inbox: '0ms' }, { delay: '1ms', inbox: '0ms' }]) {
       const quiet = { ...candidate, network, faults, seed: 1 };
-      if (tester.fails(quiet)) return quiet;
+      if (await tester.fails(quiet)) return quiet;
     }
   }
-  return tester.search({ ...candidate, network: { ...candidate.network, inbox: '0ms' } }, MANY_SEEDS);
+  return await tester.search({ ...candidate, network: { ...candidate.network, inbox: '0ms' } }, MANY_SEEDS);
 }

@@ -1,4 +1,4 @@
-import { ddmin } from '../../support/ddmin.js';
+import { ddminAsync } from '../../support/ddmin.js';
 import type { PlannedOperation, ScenarioFields, ShrinkCandidate } from './candidate.js';
 import type { CandidateTester } from './candidate-tester.js';
 
@@ -83,13 +83,16 @@ export function renumberClients({ operations, faults, ...rest }: ShrinkCandidate
 }
 
 /** Removes the accounts that the failure does not need from each migration. */
-export function minimizeMigrations(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+export async function minimizeMigrations(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate> {
   let best = candidate;
   for (const [index, { isMigration, arguments: args }] of candidate.operations.entries()) {
     if (!isMigration) continue;
-    ddmin(args.accounts as string[], (accounts) => {
+    await ddminAsync(args.accounts as string[], async (accounts) => {
       const smaller = updateOperation(best, index, { arguments: { ...args, accounts } });
-      const found = accounts.length === 0 ? undefined : tester.search(smaller, 2);
+      const found = accounts.length === 0 ? undefined : await tester.search(smaller, 2);
       best = found ?? best;
       return found !== undefined;
     });
@@ -98,11 +101,11 @@ export function minimizeMigrations(candidate: ShrinkCandidate, tester: Candidate
 }
 
 /** Tries the candidate on at most half as many nodes, each of which takes the place of several original ones. */
-export function foldOntoFewerNodes(
+export async function foldOntoFewerNodes(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
   seeds: number,
-): ShrinkCandidate | undefined {
+): Promise<ShrinkCandidate | undefined> {
   for (let count = 1; count <= candidate.nodes.length / 2; count++) {
     const nodes = candidate.nodes.slice(0, count);
     const names = new Map(candidate.nodes.map(({ id }, i) => [id, nodes[i % count]!.id]));
@@ -113,18 +116,21 @@ export function foldOntoFewerNodes(
       operations: substituteNames(operations, names),
       faults: substituteNames(faults, names),
     };
-    const found = tester.search(smaller, seeds);
+    const found = await tester.search(smaller, seeds);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
 /** Removes nodes that no request is sent to and no fault targets, and renumbers the rest. */
-export function removeUnusedNodes(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate | undefined {
+export async function removeUnusedNodes(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
   let best: ShrinkCandidate | undefined;
   for (let index = candidate.nodes.length - 1; index >= 0 && (best ?? candidate).nodes.length > 1; index--) {
     const smaller = withoutNode(best ?? candidate, index);
-    const found = smaller && tester.search(smaller, 4);
+    const found = smaller && (await tester.search(smaller, 4));
     if (found !== undefined) best = found;
   }
   return best;

@@ -26,12 +26,12 @@ faults:
   - {when: {event: lead, nth: 99}, for: 50ms, crash: sender}
 `;
 
-test('shrinks a failure under many faults to a few operations and faults that fail again', () => {
+test('shrinks a failure under many faults to a few operations and faults that fail again', async () => {
   const storm = parseScenario(STORM, 'storm.yaml', SCENARIO_CONTEXT);
   const failing = Array.from({ length: 20 }, (_, i) => withSeed(storm, i + 1)).find((scenario) =>
     findRuleViolation(checkInSimulation(scenario).checks, RULE),
   )!;
-  const shrunk = shrink(failing, RULE)!;
+  const shrunk = (await shrink(failing, RULE))!;
   expect(shrunk.originalOperations).toBeGreaterThan(50);
   expect(shrunk.operations).toBeLessThanOrEqual(4);
   expect(shrunk.faults).toBeLessThanOrEqual(2);

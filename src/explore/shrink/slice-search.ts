@@ -17,25 +17,25 @@ const MAX_LENGTH_SHARE = 0.8;
  * wrong: without one request, every later message gets another delay, and another node wins the next election. A slice
  * that has everything the bug needs fails only with some probability, so no single run rules a slice out.
  */
-export function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester): ShrinkCandidate {
+export async function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester): Promise<ShrinkCandidate> {
   const random = randomSequence(keyedRandom(candidate.seed, 'slices', String(tester.spent())));
   const tried = new Set<string>();
   let skipsSettling = false;
 
-  function test(slice: ShrinkCandidate): FailureTimeline | undefined {
-    if (skipsSettling && !tester.failsBeforeSettling(slice)) return undefined;
-    const run = tester.fails(slice);
+  async function test(slice: ShrinkCandidate): Promise<FailureTimeline | undefined> {
+    if (skipsSettling && !(await tester.failsBeforeSettling(slice))) return undefined;
+    const run = await tester.fails(slice);
     if (run === undefined) return undefined;
     const timeline = readFailureTimeline(slice, run);
     // Some rules cite only early events, but are checked only in a complete run.
-    skipsSettling = timeline.endedBy !== 'settling' && (skipsSettling || tester.failsBeforeSettling(slice));
+    skipsSettling = timeline.endedBy !== 'settling' && (skipsSettling || (await tester.failsBeforeSettling(slice)));
     return timeline;
   }
 
   /** Every slicer gets the same share of the events, so those that yield short runs get more attempts. */
-  function findSmaller(timeline: FailureTimeline): FailureTimeline | undefined {
+  async function findSmaller(timeline: FailureTimeline): Promise<FailureTimeline | undefined> {
     const whole = timelineToCandidate(timeline);
-    const cut = countParts(whole) < countParts(timeline.candidate) ? test(whole) : undefined;
+    const cut = countParts(whole) < countParts(timeline.candidate) ? await test(whole) : undefined;
     if (cut !== undefined) return cut;
     const costs = SLICERS.map(() => 0);
     const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length);
@@ -43,7 +43,9 @@ export function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester
       const index = costs.indexOf(Math.min(...costs));
       const sliced = SLICERS[index]!(timeline, random);
       const spentBefore = tester.spent();
-      const found = isWorthRunning(sliced, timeline) ? test(withUntriedSeed(timelineToCandidate(sliced))) : undefined;
+      const found = isWorthRunning(sliced, timeline)
+        ? await test(withUntriedSeed(timelineToCandidate(sliced)))
+        : undefined;
       if (found !== undefined) return found;
       // A slicer that found nothing to run goes to the back of the line.
       costs[index] =
@@ -58,7 +60,7 @@ export function searchSlices(candidate: ShrinkCandidate, tester: CandidateTester
   }
 
   let best = candidate;
-  for (let timeline = test(candidate); timeline !== undefined; timeline = findSmaller(timeline))
+  for (let timeline = await test(candidate); timeline !== undefined; timeline = await findSmaller(timeline))
     best = timeline.candidate;
   return best;
 }

@@ -29,8 +29,10 @@ test('"finally" is compared with the final reads, also from the history alone', 
   expect(checkRecordedExpectations(log!, 'history')).toMatchObject({ unmet: [{ summary: unmet[0]!.summary }] });
 });
 
-test('shrinking keeps the consistency level', () => {
+test('shrinking keeps the consistency level', async () => {
   const scenario = scenarioWith('');
   const { checker, violations } = runInSimulation(scenario).checks.find(({ verdict }) => verdict === 'fail')!;
-  expect(shrink(scenario, `${checker}/${violations[0]!.rule}`)?.document.config).toEqual({ consistency: 'eventual' });
+  expect((await shrink(scenario, `${checker}/${violations[0]!.rule}`))?.document.config).toEqual({
+    consistency: 'eventual',
+  });
 });
