@@ -1,5 +1,5 @@
 import { rowsOfKind } from '../../checkers/analysis/event-index.js';
-import type { Checker } from '../../checkers/core/checker.js';
+import type { Checker, TimeBudget } from '../../checkers/core/checker.js';
 import { measureExercise } from '../../checkers/core/exercise/exercise.js';
 import { matchesExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import { createCheckerRequest, runCheckers, withInvariantsCheck } from '../../checkers/core/run-checkers.js';
@@ -26,6 +26,7 @@ export function checkRun(
   stopped = stallReason(history),
   { blackBox, minOk, checkers = [] }: CheckOverrides = {},
   onProgress?: (text: string) => void,
+  budget?: TimeBudget,
 ): Pick<RunResult, 'checks' | 'unmet' | 'verdict' | 'asExpected'> {
   const own = ownCheckersOf(scenario.definition);
   const listed = [
@@ -39,7 +40,7 @@ export function checkRun(
       .map((one) => createCheckerRequest(one)),
   ];
   const requests = withInvariantsCheck(listed, history);
-  const checks = runCheckers(history, requests, onProgress);
+  const checks = runCheckers(history, requests, onProgress, budget);
   const unmet = [
     ...findUnmetExpectations(scenario, history, stopped !== undefined),
     ...checkMinOk(history, minOk, stopped === undefined ? scenario : undefined),

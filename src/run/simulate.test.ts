@@ -4,7 +4,7 @@ import type { HistorySink } from '../history/recorder.js';
 import { withSeed } from '../scenario/overrides.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
 import { openScenario } from './open-scenario.js';
-import { checkInSimulation, checkWorkloadInSimulation, runInSimulation, simulate } from './simulate.js';
+import { checkInSimulation, runInSimulation, simulate } from './simulate.js';
 
 const contention = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/reference-contention.yaml'));
 const historyBytes = (seed: number): Buffer => {
@@ -19,7 +19,10 @@ test('produces identical bytes for the same seed, and a different run for anothe
 });
 
 test('a run of only the workload ends early, and does not pass', () => {
-  const [whole, workload] = [checkInSimulation(contention), checkWorkloadInSimulation(contention)];
+  const [whole, workload] = [
+    checkInSimulation(contention),
+    checkInSimulation(contention, Infinity, undefined, { skipsSettling: true }),
+  ];
   expect(workload.log!.length).toBeLessThan(whole.log!.length);
   expect([whole.verdict.verdict, workload.verdict.verdict]).toEqual(['pass', 'unknown']);
 });

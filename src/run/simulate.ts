@@ -1,3 +1,4 @@
+import type { TimeBudget } from '../../checkers/core/checker.js';
 import type { Header } from '../history/header.js';
 import { parseHistory } from '../history/io/read.js';
 import { createMemoryRecorder, type MemoryRecorder } from '../history/io/recorder/memory-recorder.js';
@@ -35,40 +36,35 @@ export class EventLimitError extends Error {
   override name = 'EventLimitError';
 }
 
+/** Ways to save time for a caller that only looks for violations. A run that takes one can fail, but it cannot pass. */
+export interface Shortcuts {
+  /** Aborts the run when its workload ends, which saves the wait for settling and the final reads. */
+  skipsSettling?: boolean;
+  /** Limits the checkers' searches. */
+  budget?: TimeBudget | undefined;
+}
+
 /**
  * Like runInSimulation, but faster for callers that run many seeds, because the history is never serialized or parsed.
  * Throws EventLimitError if the run records more than `maxEvents` events.
  */
-export function checkInSimulation(scenario: Scenario, maxEvents = Infinity, overrides?: CheckOverrides): RunResult {
-  return checkInMemory(scenario, maxEvents, overrides);
-}
-
-/**
- * Like checkInSimulation, but aborts the run when its workload ends, which saves the wait for settling and the final
- * reads. Such a run can fail, but it cannot pass.
- */
-export function checkWorkloadInSimulation(scenario: Scenario, maxEvents = Infinity): RunResult {
-  return checkInMemory(scenario, maxEvents, undefined, (runner) => {
-    if (runner.phase() === 'settling') runner.abort('only the workload was simulated');
-  });
-}
-
-function checkInMemory(
+export function checkInSimulation(
   scenario: Scenario,
-  maxEvents: number,
-  overrides: CheckOverrides | undefined,
-  beforeStep?: (runner: Simulation['runner']) => void,
+  maxEvents = Infinity,
+  overrides?: CheckOverrides,
+  { skipsSettling, budget }: Shortcuts = {},
 ): RunResult {
   let recorder: MemoryRecorder;
   const simulation = startSimulation(scenario, (header) => (now) => (recorder = createMemoryRecorder(header, now)));
   simulation.advance(() => {
     if (recorder.count > maxEvents) throw new EventLimitError(`more than ${maxEvents} events`);
-    beforeStep?.(simulation.runner);
+    if (skipsSettling && simulation.runner.phase() === 'settling')
+      simulation.runner.abort('only the workload was simulated');
     return false;
   });
   const outcome = simulation.outcome();
   const log = recorder!.history();
-  const checked = checkRun(scenario, log, outcome.broken ?? outcome.silent, overrides);
+  const checked = checkRun(scenario, log, outcome.broken ?? outcome.silent, overrides, undefined, budget);
   return { scenario, seed: scenario.seed, host: 'sim', log, ...outcome, ...checked };
 }
 

@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
+import type { TimeBudget } from '../../../checkers/core/checker.js';
 import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import type { RunResult } from '../../run/result.js';
-import { checkInSimulation, checkWorkloadInSimulation, EventLimitError } from '../../run/simulate.js';
+import { checkInSimulation, EventLimitError } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ScenarioError } from '../../scenario/scenario-error.js';
@@ -84,12 +85,14 @@ export interface ShrinkLimits {
    */
   maxGrowth: number;
   isOutOfTime(): boolean;
+  /** Returns the time limit for checking one run. */
+  createCheckBudget(): TimeBudget | undefined;
 }
 
 export function createCandidateTester(
   base: CandidateBase,
   { rule, reference }: ShrinkTarget,
-  { budget, maxEventsPerRun, maxGrowth, isOutOfTime }: ShrinkLimits,
+  { budget, maxEventsPerRun, maxGrowth, isOutOfTime, createCheckBudget }: ShrinkLimits,
   /** Called before each run with the most recent failing candidate. */
   onRun: (lastFailing: ShrinkCandidate | undefined) => void,
 ): CandidateTester {
@@ -106,12 +109,22 @@ export function createCandidateTester(
     }
   }
 
+  function runWithinLimit(scenario: Scenario, maxEvents: number, skipsSettling = false): RunResult | undefined {
+    try {
+      return checkInSimulation(scenario, maxEvents, undefined, { skipsSettling, budget: createCheckBudget() });
+    } catch (error) {
+      // A candidate can lead a user's node to code that cannot be simulated, which the original run never reached.
+      if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;
+      return undefined;
+    }
+  }
+
   /** Returns the run only if it violates the rule. */
-  function run(scenario: Scenario, check = checkInSimulation): FailingRun | undefined {
-    const result = runWithinLimit(withCheckerOf(rule, scenario), eventLimit, check);
+  function run(scenario: Scenario, skipsSettling = false): FailingRun | undefined {
+    const result = runWithinLimit(withCheckerOf(rule, scenario), eventLimit, skipsSettling);
     spent += costOfRun(scenario, result?.log ?? { length: eventLimit, processes: [] });
     // A run without settling is always aborted.
-    if (result === undefined || (result.broken !== undefined && check === checkInSimulation)) return undefined;
+    if (result === undefined || (result.broken !== undefined && !skipsSettling)) return undefined;
     const violation = findRuleViolation(result.checks, rule);
     return violation && { log: result.log!, violation };
   }
@@ -151,7 +164,7 @@ export function createCandidateTester(
     async failsBeforeSettling(candidate) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
       if (scenario === undefined || !(await beginRun())) return false;
-      return run(scenario, checkWorkloadInSimulation) !== undefined;
+      return run(scenario, true) !== undefined;
     },
     async search(candidate, seeds) {
       const scenario = isExhausted() ? undefined : tryParse(candidate);
@@ -173,14 +186,4 @@ function costOfRun(scenario: Scenario, { length, processes }: Pick<History, 'len
   const restarts = Math.max(0, processes.filter(({ role }) => role === 'node').length - scenario.nodes.length);
   const restartCost = hasUserPrograms(scenario) ? restarts * RESTART_COST : 0;
   return RUN_OVERHEAD + restartCost + length * (1 + scenario.faults.length / 100);
-}
-
-function runWithinLimit(scenario: Scenario, eventLimit: number, check = checkInSimulation): RunResult | undefined {
-  try {
-    return check(scenario, eventLimit);
-  } catch (error) {
-    // A candidate can lead a user's node to code that cannot be simulated, which the original run never reached.
-    if (!(error instanceof EventLimitError || error instanceof NotSimulableError)) throw error;
-    return undefined;
-  }
 }

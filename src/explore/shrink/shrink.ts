@@ -1,3 +1,4 @@
+import type { TimeBudget } from '../../../checkers/core/checker.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
@@ -83,6 +84,8 @@ const MIN_RUNS = 250;
 const CLEANUP_LIMITS = { budget: 200_000, maxEventsPerRun: 50_000, maxGrowth: Infinity };
 /** The share of the time that is left for that work. */
 const CLEANUP_TIME_SHARE = 0.15;
+/** The share of the time that a checker may search one history. A few histories would otherwise take all of it. */
+const CHECK_TIME_SHARE = 0.04;
 /** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
 const MANY_SEEDS = 60;
 const FEW_SEEDS = 8;
@@ -118,15 +121,25 @@ export async function shrink(
 ): Promise<ShrunkScenario | undefined> {
   const startedAt = now();
   let timedOut = false;
-  const deadlineAt = (share: number) => (): boolean => {
-    const isOver = now() - startedAt > timeoutMs * share;
+  const hasPassed = (deadline: number): boolean => {
+    const isOver = now() > deadline;
     timedOut ||= isOver;
     return isOver || signal?.aborted === true;
   };
+  const deadlineAt = (share: number) => () => hasPassed(startedAt + timeoutMs * share);
+  function createCheckBudget(): TimeBudget | undefined {
+    if (timeoutMs === Infinity) return undefined;
+    // The search asks first when it has begun, so the simulation before it does not count.
+    let deadline: number | undefined;
+    return { isOver: () => hasPassed((deadline ??= now() + timeoutMs * CHECK_TIME_SHARE)) };
+  }
   const isUserProgram = hasUserPrograms(original);
   // A correct node of a user may need longer to settle than the reference does, so a short timeout could accuse it.
-  const quickFailure = isUserProgram ? undefined : reproduceFailure(withShortSettle(original), rule);
-  const failure = quickFailure?.reference === 'obeys-rule' ? quickFailure : reproduceFailure(original, rule);
+  const quickFailure = isUserProgram
+    ? undefined
+    : reproduceFailure(withShortSettle(original), rule, createCheckBudget());
+  const failure =
+    quickFailure?.reference === 'obeys-rule' ? quickFailure : reproduceFailure(original, rule, createCheckBudget());
   if (failure === undefined) return undefined;
   const { scenario, log, violation, reference } = failure;
   const { checks: requestedChecks } = scenario.source as ScenarioFields;
@@ -142,10 +155,11 @@ export async function shrink(
   const originalFaults = freezeRandomFaults(declaredFaults, log).length;
   let runs = 0;
   let smallest: ShrinkCandidate | undefined;
-  const testerWithin = (limits: ShrinkLimits): CandidateTester =>
-    createCandidateTester(base, { rule, reference }, limits, (last) => {
+  const testerWithin = (limits: Omit<ShrinkLimits, 'createCheckBudget'>): CandidateTester =>
+    createCandidateTester(base, { rule, reference }, { ...limits, createCheckBudget }, (last) => {
       runs++;
-      smallest = last ?? smallest;
+      // A candidate with a fault for every message is only an intermediate step.
+      if (last !== undefined && (smallest === undefined || countParts(last) <= countParts(smallest))) smallest = last;
       const operations = smallest?.operations.length ?? originalOperations;
       const faults = smallest?.faults.length ?? originalFaults;
       const time = timeoutMs === Infinity ? '' : `, ${Math.round((now() - startedAt) / 1000)} of ${timeoutMs / 1000} s`;
@@ -197,18 +211,22 @@ interface Failure extends FailingRun {
 }
 
 /** Runs the scenario. Returns undefined if it does not violate the rule. */
-function reproduceFailure(scenario: Scenario, rule: string): Failure | undefined {
+function reproduceFailure(
+  scenario: Scenario,
+  rule: string,
+  referenceBudget: TimeBudget | undefined,
+): Failure | undefined {
   const { log, checks } = checkInSimulation(withCheckerOf(rule, scenario));
   const violation = findRuleViolation(checks, rule);
   if (violation === undefined) return undefined;
-  return { scenario, log: log!, violation, reference: observeReference(scenario, rule) };
+  return { scenario, log: log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
 }
 
 /** Finds out how the reference implementation does in the failing scenario. It must do as well in every candidate. */
-function observeReference(scenario: Scenario, rule: string): ShrinkTarget['reference'] {
+function observeReference(scenario: Scenario, rule: string, budget: TimeBudget | undefined): ShrinkTarget['reference'] {
   const correct = withReferencePrograms(scenario);
   if (correct === undefined) return 'any';
-  const { checks, verdict } = checkInSimulation(correct);
+  const { checks, verdict } = checkInSimulation(correct, Infinity, undefined, { budget });
   if (findRuleViolation(checks, rule) !== undefined) return 'any';
   // Only a user's shrunk scenario expects to pass.
   return hasUserPrograms(scenario) && verdict.verdict === 'pass' ? 'passes' : 'obeys-rule';
