@@ -98,7 +98,7 @@ export function createCandidateTester(
 ): CandidateTester {
   let eventLimit = maxEventsPerRun;
   let spent = 0;
-  let lastFailing: ShrinkCandidate | undefined;
+  let lastFailing: { candidate: ShrinkCandidate; run: FailingRun } | undefined;
 
   function tryParse(candidate: ShrinkCandidate): Scenario | undefined {
     try {
@@ -142,7 +142,7 @@ export function createCandidateTester(
   async function beginRun(): Promise<boolean> {
     await setImmediate();
     if (isExhausted()) return false;
-    onRun(lastFailing);
+    onRun(lastFailing?.candidate);
     return true;
   }
 
@@ -151,13 +151,15 @@ export function createCandidateTester(
     const result = run(scenario);
     if (result === undefined || !isFairToReference(scenario)) return undefined;
     eventLimit = Math.min(eventLimit, Math.max(ALWAYS_ALLOWED_EVENTS, result.log.length * maxGrowth));
-    lastFailing = candidate;
+    lastFailing = { candidate, run: result };
     return result;
   }
 
   return {
     isValid: (candidate) => tryParse(candidate) !== undefined,
     async fails(candidate) {
+      // A pass begins with the candidate that the previous one has just run.
+      if (candidate === lastFailing?.candidate) return lastFailing.run;
       const scenario = isExhausted() ? undefined : tryParse(candidate);
       return scenario && violates(scenario, candidate);
     },
@@ -172,7 +174,8 @@ export function createCandidateTester(
       if (await violates(scenario, candidate)) return candidate;
       const spentBefore = spent;
       for (let seed = 1; seed <= seeds && spent - spentBefore < seeds * MAX_COST_PER_SEED; seed++) {
-        if (await violates(withSeed(scenario, seed), candidate)) return { ...candidate, seed };
+        const reseeded = { ...candidate, seed };
+        if (await violates(withSeed(scenario, seed), reseeded)) return reseeded;
       }
       return undefined;
     },

@@ -21,6 +21,8 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
   const random = randomSequence(keyedRandom(candidate.seed, 'slices', String(tester.spent())));
   const tried = new Set<string>();
   let skipsSettling = false;
+  /** The slicers take turns across successes. Otherwise one that gains little each time would always go first. */
+  const slicers = [...SLICERS];
 
   async function test(slice: ShrinkCandidate): Promise<FailureTimeline | undefined> {
     if (skipsSettling && !(await tester.failsBeforeSettling(slice))) return undefined;
@@ -41,12 +43,15 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
     const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length);
     for (let attempt = 0; attempt < attempts && !tester.isExhausted(); attempt++) {
       const index = costs.indexOf(Math.min(...costs));
-      const sliced = SLICERS[index]!(timeline, random);
+      const sliced = withSomeOperation(slicers[index]!(timeline, random), timeline);
       const spentBefore = tester.spent();
       const found = isWorthRunning(sliced, timeline)
         ? await test(withUntriedSeed(timelineToCandidate(sliced)))
         : undefined;
-      if (found !== undefined) return found;
+      if (found !== undefined) {
+        slicers.push(...slicers.splice(0, index + 1));
+        return found;
+      }
       // A slicer that found nothing to run goes to the back of the line.
       costs[index] =
         tester.spent() > spentBefore ? costs[index]! + tester.spent() - spentBefore : Math.max(...costs) + 1;
@@ -65,7 +70,13 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
   return best;
 }
 
+/** A candidate needs an operation, even if the bug needs none. One at the start disturbs the least. */
+function withSomeOperation(slice: FailureTimeline, whole: FailureTimeline): FailureTimeline {
+  if (slice.operations.length > 0) return slice;
+  return { ...slice, operations: [{ planned: { ...whole.operations[0]!.planned, after: 0 }, isWitness: false }] };
+}
+
 function isWorthRunning(slice: FailureTimeline, whole: FailureTimeline): boolean {
   const size = ({ operations, faults }: FailureTimeline): number => operations.length + faults.length;
-  return slice.operations.length > 0 && (size(slice) < size(whole) || slice.end < whole.end * MAX_LENGTH_SHARE);
+  return size(slice) < size(whole) || slice.end < whole.end * MAX_LENGTH_SHARE;
 }
