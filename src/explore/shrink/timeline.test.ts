@@ -1,5 +1,6 @@
 import type { Violation } from '../../../checkers/core/verdict.js';
 import { SYSTEMS } from '../../catalog/registry.js';
+import type { EventSourceName } from '../../history/event.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import { candidateToScenario, type ShrinkCandidate } from './candidate.js';
 import { type FailureTimeline, readFailureTimeline, removeInterval, timelineToCandidate } from './timeline.js';
@@ -29,7 +30,7 @@ const candidate: ShrinkCandidate = {
 const log = checkInSimulation(candidateToScenario({ name: 'four', system: SYSTEMS['mutex-ledger']! }, candidate)).log!;
 
 /** Returns the timeline of a violation that cites only the nth event of a kind, counted from 1. */
-function timelineCiting(source: string, kind: string, nth: number): FailureTimeline {
+function timelineCiting(source: EventSourceName, kind: string, nth: number): FailureTimeline {
   const rows = [...log.kind.keys()].filter((row) => log.kind[row] === log.kindOf(source, kind));
   return readFailureTimeline(candidate, { log, violation: { events: [rows[nth - 1]!] } as Violation });
 }
