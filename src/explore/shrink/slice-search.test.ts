@@ -1,7 +1,9 @@
-import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
+import { join } from 'node:path';
+import { openScenario, SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import { withSeed } from '../../scenario/overrides.js';
 import { parseScenario } from '../../scenario/parse.js';
+import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { findRuleViolation } from './candidate-tester.js';
 import { formatShrunkScenario } from './scenario-file.js';
 import { shrink } from './shrink.js';
@@ -37,4 +39,12 @@ test('shrinks a failure under many faults to a few operations and faults that fa
   expect(shrunk.faults).toBeLessThanOrEqual(2);
   const small = parseScenario(formatShrunkScenario(shrunk, failing), 'small.yaml', SCENARIO_CONTEXT);
   expect(checkInSimulation(small).asExpected).toBe(true);
+});
+
+test('does not spend its budget on slices that fail as late as the whole run', async () => {
+  const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/mutex-ledger/mutant-abort-keeps-request.yaml'));
+  const [rule] = (scenario.expect as { fail: string[] }).fail;
+  const shrunk = (await shrink(scenario, rule!))!;
+  expect(shrunk.document.nodes).toMatchObject({ count: 2 });
+  expect(shrunk.runs).toBeLessThan(250);
 });

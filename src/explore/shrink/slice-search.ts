@@ -5,9 +5,9 @@ import type { CandidateTester } from './candidate-tester.js';
 import { SLICERS, sampleSeed } from './slices.js';
 import { type FailureTimeline, readFailureTimeline, timelineToCandidate } from './timeline.js';
 
-/** The search ends after this many slices in a row that do not fail, for each remaining operation and fault. */
+/** The search ends after this many slices in a row that do not fail, for each part that could still be removed. */
 const ATTEMPTS_PER_PART = 12;
-/** A slice that removes nothing but time must be at most this share of the length to be worth a run. */
+/** A slice that removes nothing but time counts as smaller if it is at most this share of the length. */
 const MAX_LENGTH_SHARE = 0.8;
 
 /**
@@ -40,15 +40,14 @@ export async function searchSlices(candidate: ShrinkCandidate, tester: Candidate
     const cut = countParts(whole) < countParts(timeline.candidate) ? await test(whole) : undefined;
     if (cut !== undefined) return cut;
     const costs = SLICERS.map(() => 0);
-    const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length);
+    const attempts = ATTEMPTS_PER_PART * (whole.operations.length + whole.faults.length - 1);
     for (let attempt = 0; attempt < attempts && !tester.isExhausted(); attempt++) {
       const index = costs.indexOf(Math.min(...costs));
       const sliced = withSomeOperation(slicers[index]!(timeline, random), timeline);
       const spentBefore = tester.spent();
-      const found = isWorthRunning(sliced, timeline)
-        ? await test(withUntriedSeed(timelineToCandidate(sliced)))
-        : undefined;
-      if (found !== undefined) {
+      const found = isSmaller(sliced, timeline) ? await test(withUntriedSeed(timelineToCandidate(sliced))) : undefined;
+      // A violation that follows a timeout comes as late as before, however much time the slice leaves out.
+      if (found !== undefined && isSmaller(found, timeline)) {
         slicers.push(...slicers.splice(0, index + 1));
         return found;
       }
@@ -76,7 +75,7 @@ function withSomeOperation(slice: FailureTimeline, whole: FailureTimeline): Fail
   return { ...slice, operations: [{ planned: { ...whole.operations[0]!.planned, after: 0 }, isWitness: false }] };
 }
 
-function isWorthRunning(slice: FailureTimeline, whole: FailureTimeline): boolean {
+function isSmaller(slice: FailureTimeline, whole: FailureTimeline): boolean {
   const size = ({ operations, faults }: FailureTimeline): number => operations.length + faults.length;
   return size(slice) < size(whole) || slice.end < whole.end * MAX_LENGTH_SHARE;
 }
