@@ -1,5 +1,5 @@
 import { createObjectDraft } from '../../object-draft.js';
-import type { ObjectLog } from '../../object-log.js';
+import { OBJECT_OP, type ObjectLog } from '../../object-log.js';
 
 const QUESTION =
   'the verdict depends on whether the values of the lock operations name different locks. If they do, log each as [name nil] or in :key. If there is one lock, log nil';
@@ -13,6 +13,9 @@ export function interpretLockValues(log: ObjectLog): ObjectLog {
   const names = new Set(value);
   const hasUnnamed = names.delete(Number.NaN);
   if (names.size < 2 || !keys.every(Number.isNaN)) return log;
+  // A value that is released but never acquired, such as the ID of a request, is not the name of a lock.
+  const acquired = new Set(value.filter((_, i) => operation[i] === OBJECT_OP.acquire));
+  if ([...names].some((name) => !acquired.has(name))) return log;
   function splitByName(): ObjectLog {
     const draft = createObjectDraft(log.kind, log.tokens);
     // An operation without a name could be on any lock, so it could explain any result. Nothing is left to check then.
