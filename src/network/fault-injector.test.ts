@@ -203,6 +203,20 @@ test('"since" ignores earlier matches, also in the count for "nth"', () => {
   expect(trace).toEqual(['3ms begin 1', '3ms kill n1 immediately', '4ms end 1', '4ms start n1']);
 });
 
+test('"until" ends a fault at the event that begins it again, and "for" limits each turn', () => {
+  const fault = { ...planned({ when: { event: 'tick' } }, 'pause', 'sender', 5e6), until: { event: 'tick' } };
+  const { injector, at, run, trace } = setup([fault]);
+  injector.onReport('n1', 'tick');
+  at(3, () => injector.onReport('n2', 'tick'));
+  run();
+  expect(trace.filter((line) => /begin|end/.test(line))).toEqual([
+    '0ms begin 1',
+    '3ms end 1',
+    '3ms begin 1',
+    '8ms end 1',
+  ]);
+});
+
 test('a delayed fault is missed if the faults heal first', () => {
   const { injector, run, trace } = setup([planned({ when: { message: 'PING', after: 3e6 } }, 'crash', 'sender', 5e6)]);
   injector.onSend(ping);

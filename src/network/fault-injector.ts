@@ -54,7 +54,7 @@ export interface FaultInjector {
   onSend(message: MessageInfo): AttributedDecision[];
   /** Returns the decisions of active lasting faults, such as partitions, on a message that is about to arrive. */
   onArrival(message: MessageInfo): AttributedDecision[];
-  /** Begins the faults that a local event triggers, and retries those that wait for a role holder. */
+  /** Ends and begins the faults that a local event triggers, and retries those that wait for a role holder. */
   onReport(node: string, kind: string): void;
   /** Begins the faults that a call to a node's disk triggers. Calls before `start` do not count. */
   onDiskCall(node: string, call: DiskCall): void;
@@ -144,7 +144,12 @@ export function createFaultInjector(
   }
 
   function scheduleEnd(plan: KeyedFault): void {
-    if (plan.lasts !== undefined) ports.schedule(ports.now() + plan.lasts, () => end(plan));
+    if (plan.lasts === undefined) return;
+    const count = startCounts.get(plan);
+    // `until` may have ended the fault, and its trigger may have begun it again.
+    ports.schedule(ports.now() + plan.lasts, () => {
+      if (startCounts.get(plan) === count) end(plan);
+    });
   }
 
   /** The duration counts from when the fault is in effect. */
@@ -323,6 +328,7 @@ export function createFaultInjector(
     },
     onReport(node, kind) {
       if (isHealed) return;
+      for (const plan of [...active.keys()]) if (plan.until && matchesEvent(plan.until, node, kind)) end(plan);
       for (const plan of [...awaitingRole]) begin(plan, true);
       for (const plan of plans) {
         const when = pendingTrigger(plan);

@@ -1,12 +1,18 @@
 import { BUSIEST } from '../../faults/dynamic-targets.js';
-import { type Fault, FaultError, type PlannedFault } from '../../faults/fault.js';
+import { type EventPattern, type Fault, FaultError, type PlannedFault } from '../../faults/fault.js';
 import type { ScenarioDocument } from '../document.js';
 import { isSpanSchema } from '../schema/definitions.js';
 import { FAULT_TIMING_SCHEMAS } from '../schema/faults.js';
 import type { FieldPath } from '../validate/field-error.js';
 import { suggestionField } from '../validate/unknown-name.js';
 import { resolvePositiveDuration, resolveSpan } from './durations.js';
-import { type KnownNames, resolveMessagePattern, resolveStepTrigger, resolveTrigger } from './triggers.js';
+import {
+  type KnownNames,
+  resolveMessagePattern,
+  resolveStepTrigger,
+  resolveTrigger,
+  resolveTriggerPattern,
+} from './triggers.js';
 
 type RawMap = Record<string, unknown>;
 
@@ -66,6 +72,10 @@ function resolveFault(
     entry.only === undefined
       ? undefined
       : resolveMessagePattern(document, names, entry.only as RawMap, [...path, 'only']);
+  const until =
+    entry.until === undefined
+      ? undefined
+      : (resolveTriggerPattern(document, names, entry.until as RawMap, [...path, 'until']) as EventPattern);
   const options = resolveOptions(document, fault, name, entry, withDynamicTargets(names, entry), path);
   if (trigger === undefined || options === undefined) return undefined;
   const why = fault.unsupported?.(options.value)[names.host as 'sim'];
@@ -79,6 +89,7 @@ function resolveFault(
     options: options.value,
     trigger,
     ...(lasts !== undefined && { lasts }),
+    ...(until && { until }),
     ...(only && { only }),
     ...(stream !== undefined && { stream: stream as number }),
     ...(isFromStep && { entry: withoutTiming }),
@@ -101,6 +112,10 @@ function checkScope(document: ScenarioDocument, fault: Fault, entry: RawMap, pat
   if (entry.only !== undefined && (fault.actions ?? fault.generator ?? fault.outside) !== undefined) {
     const message = `"only" has no effect on ${name}, which does not act on messages`;
     document.report({ path: [...path, 'only'], key: true, message, expected: 'the fault without "only"' });
+  }
+  if (entry.until !== undefined && entry.for === undefined) {
+    const message = '"until" needs a limit, in case the event never comes';
+    document.report({ path: [...path, 'until'], key: true, message, expected: '"for: DURATION" next to "until"' });
   }
   if (entry.when === undefined || entry.for !== undefined || fault.lasting || path[0] === 'steps') return;
   const { event, after } = entry.when as RawMap;

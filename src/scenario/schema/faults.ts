@@ -75,11 +75,20 @@ const scopeKeys: Record<string, GrammarSchema> = {
   },
 };
 
+const until = recordSchema(
+  {
+    event: { title: 'local event', type: 'string', description: 'The kind of the event.' },
+    node: { title: 'node', type: 'string', description: 'The node that reports the event. Default: any node.' },
+  },
+  ['event'],
+  'Ends the fault at the next matching local event, if that comes before "for" has passed.',
+);
+
 /** Returns the schema of `faults`. Each entry has one trigger (`at` or `when`) and one fault with its options. */
 export function faultsSchema(registries: CompleteRegistries): GrammarSchema {
   const items = faultSchema(
     registries,
-    { ...triggerKeys, ...scopeKeys },
+    { ...triggerKeys, ...scopeKeys, until },
     '{at: 100ms, for: 50ms, partition: [[n1], [n2, n3]]}',
   );
   return {
