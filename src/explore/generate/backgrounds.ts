@@ -73,7 +73,7 @@ export const BACKGROUNDS: readonly Ingredient[] = [
     applies: ({ tolerates }) => tolerates.diskFaults,
     create: throughout(({ draw, nodes }) => ({
       'failed-sync': draw.sample(nodes, draw.integer(1, nodes.length)),
-      probability: draw.pick([0.02, 0.06]),
+      probability: draw.pick([0.005, 0.02]),
     })),
   },
   {

@@ -41,9 +41,10 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
     profile,
     end + scale,
   );
+  const meanDelay = scale * draw.pick(DELAYS);
   const context = {
-    ...{ scale, start, end, nodes, profile },
-    leaders: leadersOf({ definition: system, config, nodes: nodes.map((id) => ({ id })) }, profile),
+    ...{ scale, hop: meanDelay + HANDLING_MS, start, end, nodes, profile },
+    ...findLeadership({ definition: system, config, nodes: nodes.map((id) => ({ id })) }, profile),
     clients: Array.from({ length: workload.clients }, (_, i) => `c${i + 1}`),
     tolerates: tolerancesOf(system, setup, profile),
   };
@@ -58,7 +59,6 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
   const faults = chosen.flatMap(({ name, create }) =>
     create({ ...context, draw: createDraws(seed, name), crowding: outages.length } satisfies FaultContext),
   );
-  const delay = drawDelay(draw, scale);
   // An impatient client's timeout says nothing about the nodes. `progress` excuses timeouts while any fault is active.
   const all: FaultEntry[] = isPatient ? faults : [{ at: '0ms', delay: '1us' }, ...faults];
   return deriveScenario(pilot, setup.nodes, {
@@ -66,7 +66,7 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
     seed,
     config: setup.config,
     workload,
-    network: { delay },
+    network: { delay: { exponential: toDuration(meanDelay) } },
     ...(all.length > 0 && { faults: all }),
     limits,
   });
@@ -74,22 +74,28 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
 
 /** How long faults go on, in multiples of the time scale. */
 const LENGTHS = [12, 18, 24];
+/** The mean delay of a message, in the same unit. */
+const DELAYS = [1 / 200, 1 / 40, 1 / 40, 1 / 15];
+/** The simulator's own delays for an inbox and a sync. */
+const HANDLING_MS = 2;
 const OUTAGE_COUNTS = [1, 1, 2];
 const AIMED_COUNTS = [0, 1, 1];
 const BACKGROUND_COUNTS = [0, 1, 1, 1, 2, 2];
 
-/** Returns the targets that stand for a leader: the roles that the nodes report, or else the busiest node. */
-export function leadersOf(
+/** Finds the targets that stand for a leader: the roles that the nodes report, or else the busiest node. */
+export function findLeadership(
   { definition, config, nodes }: Pick<Scenario, 'definition' | 'config'> & { nodes: readonly { id: string }[] },
-  { events }: SystemProfile,
-): string[] {
+  { events, failoverMessages }: SystemProfile,
+): Pick<FaultContext, 'leaders' | 'elections'> {
   const groups = definition.groups?.(
     config,
     nodes.map(({ id }) => id),
   );
   const roles = Object.entries(rolesOf({ spec: definition.spec, ...(groups && { groups }) }));
-  const reported = roles.flatMap(([name, { gained }]) => (Object.hasOwn(events, gained) ? [name] : []));
-  return reported.length > 0 ? reported : [BUSIEST];
+  const reported = roles.filter(([, { gained }]) => Object.hasOwn(events, gained));
+  if (reported.length === 0)
+    return { leaders: [BUSIEST], elections: failoverMessages.slice(-1).map((message) => ({ message })) };
+  return { leaders: reported.map(([name]) => name), elections: reported.map(([, { gained }]) => ({ event: gained })) };
 }
 
 function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCalls }: SystemProfile): Tolerances {
@@ -113,7 +119,8 @@ function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCa
  * give up after about one failover. Only patient clients can show a missing reply, and they suit nodes that never fail over.
  */
 function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile: SystemProfile, duration: number) {
-  const { scaleMs: scale, failsOver } = profile;
+  const scale = profile.scaleMs;
+  const failsOver = profile.failoverMessages.length > 0;
   const isPatient = draw.chance(failsOver ? 0.15 : 0.8);
   const clients = setup.nodes * draw.pick(failsOver ? [2, 3, 4] : [1, 2]);
   const weights = setup.mix ?? pilot.workload!.mix;
@@ -132,12 +139,3 @@ function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile:
 /** The load on a system that answers at once. */
 const OPERATIONS_PER_SCALE = [4, 8, 16];
 const MIN_PATIENT_TIMEOUT_MS = 10_000;
-
-function drawDelay(draw: Draws, scale: number): unknown {
-  return draw.pick([
-    { exponential: toDuration(scale / 200) },
-    { exponential: toDuration(scale / 40) },
-    { exponential: toDuration(scale / 40) },
-    { uniform: ['0ms', toDuration(scale / 6)] },
-  ]);
-}

@@ -17,6 +17,8 @@ export interface FaultContext {
   draw: Draws;
   /** See `SystemProfile.scaleMs`. */
   scale: number;
+  /** About how long a message takes to arrive and be handled. */
+  hop: number;
   /** Faults begin between these times. */
   start: number;
   end: number;
@@ -26,6 +28,8 @@ export interface FaultContext {
   clients: readonly string[];
   /** The targets that stand for a leader. A sharded system has one per cluster. */
   leaders: readonly string[];
+  /** The signs of a new leader: an event that it reports, or else a message that it may receive last. */
+  elections: readonly { event?: string; message?: string }[];
   tolerates: Tolerances;
   profile: SystemProfile;
 }
@@ -42,7 +46,7 @@ export interface Ingredient {
 
 /** Picks a name from a profile's counts. Frequent names are picked less often, because every run exercises them anyway. */
 export function pickRare(draw: Draws, counts: Readonly<Record<string, number>>): string {
-  return draw.sample(Object.keys(counts), 1, (name) => 1 / Math.sqrt(Math.sqrt(counts[name]!)))[0]!;
+  return draw.sample(Object.keys(counts), 1, (name) => 1 / Math.sqrt(counts[name]!))[0]!;
 }
 
 export function isNonEmpty(counts: object): boolean {

@@ -26,6 +26,59 @@ export const OUTAGES: readonly Ingredient[] = [
     create: repeat((context) => [cutOff(context, context.draw.pick(context.leaders))]),
   },
   {
+    // Each leader leaves entries behind that few others have seen, and the next one must reconcile them.
+    name: 'short reigns',
+    weight: 4,
+    applies: (context) => hasPeers(context) && context.elections.length > 0,
+    create(context) {
+      const { draw, scale, start, end, leaders, hop } = context;
+      const { event, message } = draw.pick(context.elections);
+      const reigns = Array.from({ length: Math.ceil((end - start) / scale) }, (_, i) => leaders.length + i + 1);
+      const share = draw.pick([0.6, 0.9]);
+      // The deposed leader returns as soon as it has a successor, in time for the next election.
+      const depose = (target: string) =>
+        event === undefined
+          ? cutOff(context, target)
+          : { ...cutOff(context, target, scale * draw.between(3, 5)), until: { event } };
+      const deposeNew = (nth: number) =>
+        event === undefined
+          ? { when: { message, nth, ...drawReaction(context, 2 * hop) }, ...depose('receiver') }
+          : { when: { event, nth, ...drawReaction(context) }, ...depose('sender') };
+      return [
+        ...repeat(() => [depose(draw.pick(leaders))], 1.6)(context),
+        ...reigns.filter(() => draw.chance(share)).map(deposeNew),
+      ];
+    },
+  },
+  {
+    // Several candidates run at once, hear little of each other, and ask nodes that may have forgotten their vote.
+    name: 'contested elections',
+    weight: 3,
+    applies: ({ profile }) => profile.failoverMessages.length > 0,
+    create(context) {
+      const { draw, scale, end, nodes, leaders, tolerates, profile } = context;
+      const by = { uniform: ['0ms', toDuration(scale * draw.pick([0.5, 1, 2]))] };
+      const late = { at: '0ms', for: toDuration(end), only: { message: draw.pick(profile.failoverMessages) } };
+      const depose = () => [
+        tolerates.crashes
+          ? restart(context, draw.pick([nodes, draw.pick(leaders)]))
+          : cutOff(context, draw.pick(leaders)),
+        ...(nodes.length > 2 && draw.chance(0.6) ? [cut(context, { bridge: draw.pick(nodes) })] : []),
+      ];
+      const message = draw.pick(profile.failoverMessages);
+      const forget = (since: number) => ({
+        when: { message, since: toDuration(since), nth: 1 },
+        for: toDuration(scale / 200),
+        crash: 'sender',
+      });
+      return [
+        tolerates.reordering ? { ...late, reorder: 0.5, by } : { ...late, delay: by },
+        ...repeat(depose, 1.2)(context),
+        ...(tolerates.crashes && draw.chance(0.7) ? drawTimes(context, 0.3).map(forget) : []),
+      ];
+    },
+  },
+  {
     name: 'stopped leaders',
     create: repeat(({ draw, scale, leaders, tolerates }) => [
       {
@@ -89,9 +142,7 @@ export const OUTAGES: readonly Ingredient[] = [
 /** Faults that wait for the nodes to do something. They join the outages, which provoke the rare messages and events. */
 export const AIMED_FAULTS: readonly Ingredient[] = [
   {
-    // Each leader leaves entries behind that few others have seen.
     name: 'isolation after an event',
-    weight: 3,
     applies: (context) => hasPeers(context) && isNonEmpty(context.profile.events),
     create: trigger('event', (context) => cutOff(context, 'sender'), 1),
   },
@@ -113,7 +164,7 @@ export const AIMED_FAULTS: readonly Ingredient[] = [
   },
   {
     name: 'crashes between disk calls',
-    weight: 3,
+    weight: 4,
     applies: ({ tolerates }) => tolerates.diskFaults,
     create: (context) => [
       ...(context.draw.chance(0.5) ? [{ at: '0ms', for: toDuration(context.end), 'torn-write': context.nodes }] : []),
@@ -147,20 +198,25 @@ function trigger(
   spacing: number,
 ): Ingredient['create'] {
   return (context) => {
-    const { draw, scale, profile } = context;
+    const { draw, profile } = context;
     const name = pickRare(draw, { message: profile.messages, event: profile.events, disk: profile.diskCalls }[key]);
-    const maxDelay = scale * draw.pick([0, 0, 0.02, 0.2]);
     return [0, ...drawTimes(context, spacing)].map((since) => ({
       when: {
         [key]: name,
         ...(since > 0 && { since: toDuration(since) }),
         // Occurrences come in bursts, as the calls that replace a file do.
         nth: draw.pick([1, 1, 1, 2, 2, 3]),
-        ...(maxDelay > 0 && { after: toDuration(draw.between(0, maxDelay)) }),
+        ...drawReaction(context),
       },
       ...create(context),
     }));
   };
+}
+
+/** A fault comes before the next step of its trigger's node, or during the next few exchanges of messages. */
+function drawReaction({ draw, hop }: FaultContext, atLeast = 0): { after?: string } {
+  const after = atLeast + (draw.chance(0.5) ? 0 : hop * draw.between(0, 8));
+  return after === 0 ? {} : { after: toDuration(after) };
 }
 
 /** A partition that lasts long enough for the other side to react. */
@@ -169,13 +225,13 @@ function cut(
   shape: unknown,
   length = scale * draw.between(1.3, 3.3),
 ): FaultEntry {
-  return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.7) };
+  return { for: toDuration(length), partition: shape, drop: tolerates.loss && draw.chance(0.8) };
 }
 
 /** Separates a node from a majority, alone or with as many others as a minority can have. */
-function cutOff(context: FaultContext, target: string): FaultEntry {
+function cutOff(context: FaultContext, target: string, length?: number): FaultEntry {
   const canHaveCompany = context.nodes.length >= 5 && context.leaders.length === 1;
-  return cut(context, { [canHaveCompany && context.draw.chance(0.5) ? 'minority' : 'isolate']: target });
+  return cut(context, { [canHaveCompany && context.draw.chance(0.5) ? 'minority' : 'isolate']: target }, length);
 }
 
 function drawShape({ draw, nodes }: FaultContext): unknown {

@@ -3,7 +3,7 @@ import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { extractOperations } from '../shrink/freeze.js';
 import { toDuration } from './draws.js';
-import { generateScenario, leadersOf } from './generate.js';
+import { findLeadership, generateScenario } from './generate.js';
 import {
   countTriggers,
   findCommonFeatures,
@@ -32,7 +32,7 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   const { startupMs, latencyMs } = measureOperations(calm);
   const profile = {
     scaleMs: MIN_SCALE_MS,
-    failsOver: false,
+    failoverMessages: [],
     startupMs: Math.round(startupMs),
     features: findCommonFeatures(calm),
     ...countTriggers([calm]),
@@ -40,12 +40,12 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   // The search will report this failure, and further runs would only repeat it.
   if (broken !== undefined || hung) return profile;
   const isolation = pilot.nodes.length < 2 ? calm : simulate(createIsolationScenario(pilot, profile, calm));
-  const { failoverMs, retryMs } = measureReaction(isolation);
+  const { failoverMs, failoverMessages, retryMs } = measureReaction(isolation);
   const longest = Math.max(MIN_SCALE_MS, failoverMs, RETRIES_PER_SCALE * retryMs, OPERATIONS_PER_SCALE * latencyMs);
   const scaled = {
     ...profile,
     scaleMs: Math.round(Math.min(longest, MAX_SCALE_MS)),
-    failsOver: failoverMs > 0,
+    failoverMessages,
     ...countTriggers([calm, isolation]),
   };
   const { config } = pilot.source as { config?: Record<string, unknown> };
@@ -79,7 +79,12 @@ function createIsolationScenario(pilot: Scenario, profile: SystemProfile, calm: 
     config,
     steps: [
       { wait: toDuration(2 * profile.startupMs + 500) },
-      { fault: { partition: { isolate: leadersOf(pilot, profile)[0] }, drop: pilot.definition.spec.tolerates.loss } },
+      {
+        fault: {
+          partition: { isolate: findLeadership(pilot, profile).leaders[0] },
+          drop: pilot.definition.spec.tolerates.loss,
+        },
+      },
       { wait: toDuration(MAX_SCALE_MS) },
       ...(requests.length > 0 ? [{ together: requests }] : []),
     ],

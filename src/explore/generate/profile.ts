@@ -9,8 +9,8 @@ import { groupByKey } from '../../support/collections.js';
 export interface SystemProfile {
   /** How long the nodes take to react to a lost peer, such as an election timeout. Fault durations are multiples of it. */
   scaleMs: number;
-  /** Whether the nodes turn to each other when they lose a peer, instead of waiting for it. */
-  failsOver: boolean;
+  /** The types of message with which nodes replace a lost peer, such as votes. Empty if they wait for it instead. */
+  failoverMessages: string[];
   /** The time from the start of the workload to the first successful operation. */
   startupMs: number;
   /** The optional features that the nodes support. */
@@ -41,18 +41,23 @@ export function measureOperations(history: History): { startupMs: number; latenc
  * the other nodes of its cluster turned to each other, and `retryMs` the period at which messages were repeated across the
  * cut. Each is 0 if that never happened.
  */
-export function measureReaction(history: History): { failoverMs: number; retryMs: number } {
+export function measureReaction(history: History): { failoverMs: number; failoverMessages: string[]; retryMs: number } {
   const [cut] = rowsOfKind(history, 'fault', 'begin');
-  if (cut === undefined) return { failoverMs: 0, retryMs: 0 };
+  if (cut === undefined) return { failoverMs: 0, failoverMessages: [], retryMs: 0 };
   const [[isolated]] = (history.body(cut) as { options: { form: { groups: string[][] } } }).options.form.groups;
   const { ofNode } = holdersOf(history.header);
   const healed = rowsOfKind(history, 'fault', 'end')[0] ?? history.length;
   const firstRequest = rowsOfKind(history, 'client', 'invoke').find((row) => row > cut) ?? healed;
   const messages = listNodeMessages(history).filter(({ row }) => row > cut && row < healed);
-  const failover = messages.find(
+  const amongOthers = messages.filter(
     ({ row, from, to }) =>
       row < firstRequest && [from, to].every((node) => node !== isolated && ofNode(node) === ofNode(isolated!)),
   );
+  const [failover] = amongOthers;
+  // Heartbeats go on after the failover, so they make up most of these messages.
+  const failoverMessages = [...groupByKey(amongOthers, ({ type }) => type)]
+    .filter(([type, sent]) => type === failover!.type || sent.length <= MAX_FAILOVER_SHARE * amongOthers.length)
+    .map(([type]) => type);
   const crossing = messages.filter(({ from, to }) => from === isolated || to === isolated);
   const periods = [...groupByKey(crossing, ({ from, to, type }) => `${from} ${to} ${type}`).values()].flatMap(
     (sent) => {
@@ -65,12 +70,14 @@ export function measureReaction(history: History): { failoverMs: number; retryMs
   );
   return {
     failoverMs: failover === undefined ? 0 : (failover.time - history.time[cut]!) / MS,
+    failoverMessages,
     retryMs: periods.length === 0 ? 0 : Math.min(...periods) / MS,
   };
 }
 
 /** Fewer repetitions of a message may just be the clients' requests. */
 const MIN_RETRIES = 4;
+const MAX_FAILOVER_SHARE = 0.15;
 
 const CALLS_BY_DISK_EVENT: Readonly<Record<string, DiskCall>> = {
   append: 'write',
