@@ -1,5 +1,11 @@
-/** `npm test` sets this variable. Without it, as in `npm run test:full` or `npx jest PATTERN`, no file is left out. */
-export const IS_FAST_TIER = process.env.TOUCHSTONE_TEST_TIER === 'fast';
+/**
+ * Returns Jest's `testMatch`. `npm test` sets the tier to `fast`, and CI then runs the rest as `slow`. Without a tier, as in
+ * `npm run test:full` or `npx jest PATTERN`, no file is left out.
+ */
+export function matchTier(tier = process.env.TOUCHSTONE_TEST_TIER): string[] {
+  const slow = SLOW_TESTS.map((glob) => `**/${glob}.test.js`);
+  return tier === 'slow' ? slow : ['**/*.test.js', ...(tier === 'fast' ? slow.map((glob) => `!${glob}`) : [])];
+}
 
 /**
  * The test files that the fast tier leaves out, because each takes over three CPU seconds. It keeps a few such files: the
