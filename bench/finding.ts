@@ -1,50 +1,77 @@
-import { rulesInReportOrder } from '../checkers/core/violation-order.js';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { SYSTEMS } from '../src/catalog/registry.js';
-import { generateScenario } from '../src/explore/generate/generate.js';
 import { measureProfile } from '../src/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../src/explore/generate/setups.js';
-import { checkInSimulation, EventLimitError } from '../src/run/simulate.js';
+import { scenarioOfSeed } from '../src/explore/scenario-source.js';
+import { listViolatedRules } from '../src/explore/tally.js';
+import { searchPolicyOf, trySeeds } from '../src/explore/try-seeds.js';
+import { discardPooledProcesses } from '../src/hosts/sim/lockstep/pool.js';
+import { withNodeCommand } from '../src/scenario/overrides.js';
+import type { Scenario } from '../src/scenario/scenario.js';
+import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import type { System } from '../src/system-api/system.js';
+import { treeCpuSeconds } from './tree-cpu.js';
 
-/** A mutant that floods the network would otherwise use up the benchmark's time. Such a run counts as a miss. */
-const MAX_EVENTS = 200_000;
-
-/**
- * Searches for each built-in mutant with generated scenarios alone, and prints the seeds and CPU seconds to its first failure,
- * pilot runs included. `only` selects the mutants whose `system/name` starts with one of its words.
- */
-export async function benchFinding(only: readonly string[] = [], seeds = 200): Promise<void> {
-  const mutants = Object.values(SYSTEMS)
-    .flatMap((system) => Object.keys(system.mutants).map((mutant) => ({ system, mutant })))
-    .filter(
-      ({ system, mutant }) => only.length === 0 || only.some((word) => `${system.name}/${mutant}`.startsWith(word)),
-    );
-  let found = 0;
-  for (const { system, mutant } of mutants) {
-    const before = process.cpuUsage();
-    const failure = findFirstFailure(system, mutant, seeds);
-    const { user, system: kernel } = process.cpuUsage(before);
-    const result = failure === undefined ? 'not found' : `seed ${failure.seed}, ${failure.rule}`;
-    console.log(
-      `${`${system.name}/${mutant}`.padEnd(50)} ${((user + kernel) / 1e6).toFixed(1).padStart(6)} CPU s  ${result}`,
-    );
-    if (failure !== undefined) found++;
-  }
-  console.log(`found ${found} of ${mutants.length} mutants within ${seeds} seeds each`);
+interface PlantedBug {
+  /** The bugs of one group are counted together. */
+  group: string;
+  name: string;
+  system: System;
+  plant(reference: Scenario): Scenario;
 }
 
-function findFirstFailure(system: System, mutant: string, seeds: number): { seed: number; rule: string } | undefined {
-  const setups = searchSetupsOf(system);
-  const reference = createPilotScenario(system, setups[0]!);
-  const pilot = { ...reference, nodes: reference.nodes.map(({ id }) => ({ id, run: { mutant } })) };
-  const space = { pilot, setups, profile: measureProfile(pilot) };
-  for (let seed = 1; seed <= seeds; seed++) {
-    try {
-      const [rule] = rulesInReportOrder(checkInSimulation(generateScenario(space, seed), MAX_EVENTS).checks);
-      if (rule !== undefined) return { seed, rule };
-    } catch (error) {
-      if (!(error instanceof EventLimitError)) throw error;
-    }
+/**
+ * Searches for each planted bug and built-in mutant with generated scenarios alone, as `explore SYSTEM` does on one core.
+ * Prints the seeds and CPU seconds to the first failure, pilot runs included.
+ */
+export async function benchFinding({ only = [] as readonly string[], seed = 1, seeds = 200 }): Promise<void> {
+  if (process.platform !== 'linux') return console.log('  skipped: it reads the CPU time of processes from /proc');
+  const bugs = [...listRaftBugs('raft'), ...listRaftBugs('raft+facts', '--facts'), ...listMutants()].filter(
+    ({ name }) => only.length === 0 || only.some((word) => name.startsWith(word)),
+  );
+  const totals = new Map<string, { bugs: number; found: number; cpu: number }>();
+  for (const bug of bugs) {
+    const before = treeCpuSeconds();
+    const { runs, finding } = search(bug, seed, seeds);
+    const cpu = treeCpuSeconds() - before;
+    discardPooledProcesses();
+    const cost = `${String(runs).padStart(5)} seeds ${cpu.toFixed(1).padStart(6)} CPU s`;
+    console.log(`${bug.name.padEnd(46)} ${cost}  ${finding ?? 'not found'}`);
+    const { bugs = 0, found = 0, cpu: spent = 0 } = totals.get(bug.group) ?? {};
+    totals.set(bug.group, { bugs: bugs + 1, found: found + Number(finding !== undefined), cpu: spent + cpu });
   }
-  return undefined;
+  for (const [group, { bugs, found, cpu }] of totals)
+    console.log(
+      `${group}: found ${found} of ${bugs} within ${seeds} seeds each, in ${(cpu / 60).toFixed(1)} CPU minutes`,
+    );
+}
+
+function search({ system, plant }: PlantedBug, first: number, seeds: number): { runs: number; finding?: string } {
+  const setups = searchSetupsOf(system);
+  const pilot = plant(createPilotScenario(system, setups[0]!));
+  const source = { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
+  const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
+  const { tally } = trySeeds(scenarioOf, first, seeds, undefined, undefined, searchPolicyOf(source, true));
+  return { runs: tally.runs, finding: listViolatedRules(tally)[0] };
+}
+
+function listRaftBugs(group: string, ...flags: string[]): PlantedBug[] {
+  const folder = join(PACKAGE_ROOT, 'bench', 'finding');
+  return Object.keys(JSON.parse(readFileSync(join(folder, 'bugs.json'), 'utf8'))).map((bug) => {
+    const command = [process.execPath, join(folder, 'raft-bank.mjs'), '--bug', bug, ...flags];
+    const plant = (reference: Scenario) => withNodeCommand(reference, command, undefined, 'stdio');
+    return { group, name: `${group}/${bug}`, system: SYSTEMS.bank!, plant };
+  });
+}
+
+function listMutants(): PlantedBug[] {
+  return Object.values(SYSTEMS).flatMap((system) =>
+    Object.keys(system.mutants).map((mutant) => ({
+      group: 'mutants',
+      name: `${system.name}/${mutant}`,
+      system,
+      plant: (reference) => ({ ...reference, nodes: reference.nodes.map(({ id }) => ({ id, run: { mutant } })) }),
+    })),
+  );
 }

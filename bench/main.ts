@@ -22,7 +22,7 @@ type Options = TransactionBenchOptions & { beside?: string; seeds?: number };
 /** All benchmarks, keyed by the name given to `npm run bench -- NAME`. */
 const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   distributed: ({ seeds }) => benchDistributed(seeds),
-  finding: ({ only, seeds }) => benchFinding(only, seeds),
+  finding: benchFinding,
   linearizability: benchLinearizability,
   outputs: ({ only }) => benchOutputs(only),
   reading: () => benchReading(1_000_000),
@@ -42,10 +42,11 @@ const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
-For finding, --only selects systems or mutants, such as bank or paxos-bank/vote
+For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, bank or paxos-bank/vote
 For sharded, --only selects loads: within, 20%, 80%, reads
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
+  npm run bench -- finding --only raft --seeds 1000
   npm run bench -- sharded --only within --beside ../touchstone-before
   npm run bench -- simulating --beside ../touchstone-before
   npm run bench -- simulating-programs --only paxos-bank python
@@ -61,12 +62,15 @@ Only a run without --only writes bench/results/transactions-bench.json.
  */
 await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
-  .option('--only <keywords...>', 'outputs, sharded, simulating-programs, transactions: select rows by keyword')
+  .option(
+    '--only <keywords...>',
+    'finding, outputs, sharded, simulating-programs, transactions: select rows by keyword',
+  )
   .option(
     '--beside <folder>',
     'runs, sessions, sharded, simulating, snapshots: compare with another built checkout (except for sharded, with the same source layout)',
   )
-  .option('--seed <n>', 'transactions: the seed for the generated logs', parseIntegerOption, 1)
+  .option('--seed <n>', 'finding: the first seed; transactions: the seed for the generated logs', parseIntegerOption, 1)
   .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {

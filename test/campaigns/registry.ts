@@ -9,6 +9,7 @@ import { diskCampaign } from './disk.js';
 import { distributedCampaign } from './distributed/campaign.js';
 import { examplesCampaign } from './examples.js';
 import { exploreCampaign } from './explore.js';
+import { generatedCampaign } from './generated.js';
 import { linearizabilityCampaign } from './linearizability.js';
 import { malformedNodesCampaign } from './malformed-nodes.js';
 import { migrationCampaign } from './migration.js';
@@ -38,6 +39,7 @@ export const CAMPAIGNS: Readonly<Record<string, Campaign>> = {
   distributed: distributedCampaign,
   examples: examplesCampaign,
   explore: exploreCampaign,
+  generated: generatedCampaign,
   linearizability: linearizabilityCampaign,
   'malformed-nodes': malformedNodesCampaign,
   migration: migrationCampaign,

@@ -1,7 +1,7 @@
-import { describeEarlyStop } from '../../src/app/explore/early-stop.js';
 import { createSeedTally, mergeTally, type SeedTally } from '../../src/explore/tally.js';
-import { type SeedBatchResult, trySeeds } from '../../src/explore/try-seeds.js';
+import { trySeeds } from '../../src/explore/try-seeds.js';
 import { serveTasks } from '../../src/explore/worker-pool.js';
+import { tallyOfBatch } from './batch-tally.js';
 import { CAMPAIGNS } from './registry.js';
 
 /** A range of seeds for one case of a campaign. */
@@ -18,19 +18,10 @@ serveTasks(async ({ campaign, name, first, count }: SeedBatch) => {
   if (runRange !== undefined) return { name, tally: await runRange(name, first, count) };
   const tally =
     runSeed === undefined
-      ? tallyOf(trySeeds(scenario!(name), first, count))
+      ? tallyOfBatch(trySeeds(scenario!(name), first, count))
       : await runSeeds(runSeed(name), first, count);
   return { name, tally };
 });
-
-/** A batch that stopped early must not look like a pass, so the stop counts as a broken run. */
-function tallyOf({ tally, stop }: SeedBatchResult): SeedTally {
-  if (stop === undefined || stop.reason === 'hang' || stop.reason === 'failure') return tally;
-  const because = stop.reason === 'nondeterministic' ? describeEarlyStop(stop) : stop.message;
-  const broken = { [because]: { runs: 1, seeds: [stop.seed], summary: because } };
-  mergeTally(tally, { ...createSeedTally(), runs: 1, broken, firstNonPass: { seed: stop.seed, because } });
-  return tally;
-}
 
 async function runSeeds(
   runSeed: (seed: number) => SeedTally | Promise<SeedTally>,

@@ -1,0 +1,40 @@
+import { join } from 'node:path';
+import { SYSTEMS } from '../../src/catalog/registry.js';
+import { measureProfile } from '../../src/explore/generate/pilot.js';
+import { createPilotScenario, searchSetupsOf } from '../../src/explore/generate/setups.js';
+import { evaluateExploration } from '../../src/explore/outcome.js';
+import { type ScenarioSource, scenarioOfSeed } from '../../src/explore/scenario-source.js';
+import { searchPolicyOf, trySeeds } from '../../src/explore/try-seeds.js';
+import { withNodeCommand } from '../../src/scenario/overrides.js';
+import { getOrCreate } from '../../src/support/collections.js';
+import { PACKAGE_ROOT } from '../../src/support/package-root.js';
+import { tallyOfBatch } from './batch-tally.js';
+import type { Campaign } from './campaign.js';
+
+const INDEPENDENT_RAFT = 'independent Raft node';
+const sources = new Map<string, ScenarioSource>();
+
+export const generatedCampaign: Campaign = {
+  description: 'every reference implementation, and an independent Raft node, passes generated scenarios',
+  seeds: 2000,
+  minSeeds: 10,
+  cases: () => [...Object.keys(SYSTEMS).filter((name) => SYSTEMS[name]!.program !== undefined), INDEPENDENT_RAFT],
+  async runRange(name, first, count) {
+    const source = getOrCreate(sources, name, () => createSource(name));
+    const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
+    return tallyOfBatch(trySeeds(scenarioOf, first, count, undefined, undefined, searchPolicyOf(source)));
+  },
+  findProblems(name, tally) {
+    const { kind, because } = evaluateExploration({ verdict: 'pass' }, tally);
+    return kind === 'as expected' ? [] : [`${name}: ${because}`];
+  },
+};
+
+function createSource(name: string): ScenarioSource {
+  const system = SYSTEMS[name === INDEPENDENT_RAFT ? 'bank' : name]!;
+  const setups = searchSetupsOf(system);
+  const reference = createPilotScenario(system, setups[0]!);
+  const command = [process.execPath, join(PACKAGE_ROOT, 'bench', 'finding', 'raft-bank.mjs'), '--facts'];
+  const pilot = name === INDEPENDENT_RAFT ? withNodeCommand(reference, command, undefined, 'stdio') : reference;
+  return { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
+}
