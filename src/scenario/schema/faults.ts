@@ -128,4 +128,4 @@ function faultSchema(
 }
 
 /** The keys that all faults share, as opposed to a fault's own options. */
-export const FAULT_TIMING_SCHEMAS = { ...triggerKeys, ...scopeKeys };
+export const FAULT_TIMING_SCHEMAS = { ...triggerKeys, ...scopeKeys, until };

@@ -70,18 +70,19 @@ test('Ctrl-C stops a checker that never returns', () => {
 }, 60_000);
 
 test.each([
-  ['a listener that exits', 'process.exit(130)', 'init: () => 0, step: loop'],
-  ['a listener that does nothing', '', 'init: loop, step: () => [false]'],
+  // Whenever a user's module ends the process, the command has no verdict.
+  ['a listener that exits', 'process.exit(0)', 'init: () => 0, step: loop', 3],
+  ['a listener that does nothing', '', 'init: loop, step: () => [false]', 130],
 ])(
   'Ctrl-C stops a model that never returns, despite %s',
-  (_, listener, functions) => {
+  (_, listener, functions, code) => {
     const files = {
       'model.cjs': `process.on('SIGINT', () => { ${listener} });
         const loop = () => { process.kill(process.pid, 'SIGINT'); for (;;); };
         module.exports = {${functions}};`,
       'log.edn': '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 1}\n',
     };
-    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs').code).toBe(130);
+    expect(touchstone(files, 'check', 'log.edn', '--model', './model.cjs').code).toBe(code);
   },
   60_000,
 );
