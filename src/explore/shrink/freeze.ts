@@ -85,7 +85,7 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
   };
   const patterns = new Map<number, ScenarioFields>();
   const sendCounts = new Map<string, number>();
-  const delivered = new Set<number>();
+  const deliveredAt = new Map<number, number>();
   const faults: ScenarioFields[] = [];
   let isHealed = false;
   for (let row = 0; row < history.length; row++) {
@@ -103,10 +103,11 @@ export function freezeMessageOutcomes(history: History, baseDelayNs: number): Sc
     );
     if (kind === kinds.drop) {
       if (isLoss(history.why(row))) faults.push({ when, loss: 1 });
-    } else if (delivered.has(send)) {
-      faults.push({ when, duplicate: 1 });
+    } else if (deliveredAt.has(send)) {
+      const by = history.time[row]! - deliveredAt.get(send)!;
+      faults.push({ when, duplicate: 1, ...(by > 0 && { by: formatScenarioDuration(by) }) });
     } else {
-      delivered.add(send);
+      deliveredAt.set(send, history.time[row]!);
       // The network delay applies only to links between nodes.
       const delay = history.time[row]! - history.time[send]! - (isBetweenNodes ? baseDelayNs : 0);
       if (delay > 0) faults.push({ when, delay: formatScenarioDuration(delay) });

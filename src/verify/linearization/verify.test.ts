@@ -15,6 +15,10 @@ function writeConcurrentLog(operations: readonly string[]): void {
   writeFileSync(LOG, lines.join('\n'));
 }
 
+const WRITE_THEN_READ = ['write', 'read']
+  .flatMap((f) => ['invoke', 'ok'].map((type) => `{:process 0, :type :${type}, :f :${f}, :value 0}\n`))
+  .join('');
+
 async function verifyWith(order: readonly number[]): Promise<string> {
   const document = JSON.parse(readFileSync(PROOF, 'utf8'));
   writeFileSync(PROOF, JSON.stringify({ ...document, certificate: { ...document.certificate, order } }));
@@ -44,18 +48,16 @@ test.each([
   [[0, 0, 2], 'listed twice'],
   [[0, 1, 2], 'event #1 does not invoke'],
 ])('verifies the order %j', async (order, expected) => {
-  const write = ['invoke', 'ok'].map((type) => `{:process 0, :type :${type}, :f :write, :value 1}\n`).join('');
-  writeFileSync(LOG, write.repeat(2));
+  writeFileSync(LOG, WRITE_THEN_READ);
   await runCli(['check', LOG, '--initial', '0', '--certificate', PROOF]);
   expect(await verifyWith(order)).toContain(expected);
 });
 
 test('counts the operations, and recognizes another log of the same length', async () => {
-  writeConcurrentLog(['write 1', 'write 1']);
+  writeConcurrentLog(['write 1', 'read 1']);
   await runCli(['check', LOG, '--initial', '0', '--certificate', PROOF]);
   expect(JSON.parse(readFileSync(PROOF, 'utf8')).history).toMatchObject({ events: 4, operations: 2 });
-  const write = ['invoke', 'ok'].map((type) => `{:process 0, :type :${type}, :f :write, :value 1}\n`).join('');
-  writeFileSync(LOG, write.repeat(2));
+  writeFileSync(LOG, WRITE_THEN_READ);
   const result = await runCli(['verify', PROOF, LOG]);
   expect(result).toMatchObject({ code: 2, err: expect.stringContaining('belongs to a different history') });
 });

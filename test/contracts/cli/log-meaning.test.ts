@@ -190,7 +190,8 @@ test('repeated register transactions need a read too', async () => {
 
 test.each([
   [each('acquire', ':a', ':b') + each('release', ':a', ':b'), 'unknown'],
-  [each('lock', '"x"') + each('unlock', '"y"'), 'unknown'],
+  [each('lock', '"x"') + each('unlock', '"x"') + each('lock', '"x"') + each('unlock', '"y"'), 'unknown'],
+  [each('acquire', '1') + each('release', '2') + each('acquire', '3'), 'pass'],
   [each('acquire', '1', '2') + each('release', 'nil'), 'unknown'],
   [each('acquire', ':a', ':b', ':a'), 'fail no-order'],
   [each('acquire', ':a', ':a'), 'fail no-order'],

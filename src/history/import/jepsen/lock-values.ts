@@ -13,9 +13,10 @@ export function interpretLockValues(log: ObjectLog): ObjectLog {
   const names = new Set(value);
   const hasUnnamed = names.delete(Number.NaN);
   if (names.size < 2 || !keys.every(Number.isNaN)) return log;
-  // A value that is released but never acquired, such as the ID of a request, is not the name of a lock.
+  // If no value is both acquired and released, the values identify requests and not locks.
   const acquired = new Set(value.filter((_, i) => operation[i] === OBJECT_OP.acquire));
-  if ([...names].some((name) => !acquired.has(name))) return log;
+  const released = value.filter((name, i) => operation[i] !== OBJECT_OP.acquire && names.has(name));
+  if (released.length > 0 && !released.some((name) => acquired.has(name))) return log;
   function splitByName(): ObjectLog {
     const draft = createObjectDraft(log.kind, log.tokens);
     // An operation without a name could be on any lock, so it could explain any result. Nothing is left to check then.
