@@ -33,11 +33,6 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
   const nameOf = (account: string) => displayNameOfAccount(config, account);
   /** Requests that this node has forwarded to a leader, as "client msg_id". */
   const forwarded = new Set<string>();
-  /**
-   * Transfer and migration requests forwarded to this node, as "client msg_id". A duplicate of a rejected request must
-   * have no effect.
-   */
-  const seenTransfers = new Set<string>();
   /** Reads that are waiting for an account to be unlocked. */
   let blockedReads: (() => void)[] = [];
 
@@ -192,9 +187,10 @@ export const program: NodeProgram<PaxosBankConfig> = (node, config) => {
     balance: handleRequest,
     FORWARD({ src, body }) {
       const { from, question } = body as Body & { from: string; question: Body };
-      if (seenTransfers.has(`${from} ${question.msg_id}`)) return;
-      if (question.type !== 'balance') seenTransfers.add(`${from} ${question.msg_id}`);
-      handleRequest({ src: from, dest: node.id, body: question, forwardedBy: src });
+      const handle = () => handleRequest({ src: from, dest: node.id, body: question, forwardedBy: src });
+      if (question.type === 'balance') handle();
+      // Ignore duplicates, even after a restart: one copy must not be proposed if another is rejected.
+      else if (log.recordRequest(from, question.msg_id!)) log.whenDurable(handle);
     },
     ANSWER({ body }) {
       const { to, answers, answer } = body as Body & { to: string; answers: number; answer: Body };
