@@ -105,7 +105,8 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
 /**
  * A leader with an outdated placement may send a prepare for a transfer that other clusters apply. Two things follow. A
  * later owner of an account may answer with a vote, from the outcome that came with the account; that vote prepares
- * nothing. And a transfer that one cluster applied without a lock or a decision never was a cross-cluster transaction.
+ * nothing. And a transfer that one cluster applied without a lock or a decision never was a cross-cluster transaction, even if
+ * such a vote is then answered with a commit.
  */
 function dropEffectsOfMoves(history: History, all: Map<string, CrossClusterTransaction>): void {
   for (const transaction of migrationRequestsOf(history).size === 0 ? [] : all.values()) {
@@ -117,8 +118,12 @@ function dropEffectsOfMoves(history: History, all: Map<string, CrossClusterTrans
     transaction.actions = actions.filter(
       ({ kind, row, group }) => kind !== 'vote' || row < decidedAt || clusters.includes(group),
     );
-    const isLocal = ({ kind, group }: CommitAction) => kind === 'prepare' || (kind === 'post' && group === post?.group);
-    if (post !== undefined && clusters.length === 0 && transaction.actions.every(isLocal)) all.delete(tx);
+    if (post === undefined || clusters.length > 0) continue;
+    const lateVote = actions.find(({ kind, row }) => kind === 'vote' && row > decidedAt);
+    const answersLateVote = ({ kind, row }: CommitAction) =>
+      (kind === 'commit' || kind === 'acknowledge') && row > (lateVote?.row ?? Infinity);
+    const isLocal = ({ kind, group }: CommitAction) => kind === 'prepare' || (kind === 'post' && group === post.group);
+    if (transaction.actions.every((action) => isLocal(action) || answersLateVote(action))) all.delete(tx);
   }
 }
 
