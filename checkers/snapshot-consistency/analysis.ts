@@ -1,9 +1,10 @@
+import { NODE_KINDS } from '../../src/history/event.js';
 import type { SnapshotSpec, TransitSpec } from '../../src/history/header.js';
 import type { History } from '../../src/history/history.js';
 import { createFieldScanner, type FieldScanner } from '../../src/history/json/field-scanner.js';
 import { createNameInterner } from '../../src/history/json/interner.js';
-import { consumptionOf } from '../analysis/consumption.js';
-import { runMilestonesOf } from '../analysis/incarnations.js';
+import { consumptionOf, possibleConsumptionOf } from '../analysis/consumption.js';
+import { nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { nodesOmittingEvent, reportingNodes } from '../analysis/omitted-events.js';
 import { clientOperationsOf } from '../analysis/operations.js';
 import { formatTransferTerms } from '../analysis/transfer-requests.js';
@@ -15,11 +16,26 @@ export type SnapshotAnalysis = ReturnType<typeof createSnapshotAnalysis>;
 
 export type SnapshotNode = ReturnType<typeof createNodes>[number];
 
+/**
+ * Returns the nodes that may have consumed a marker. A marker that is still in an inbox closes no channel, but only a node
+ * that reports `recv` shows that it has left one there.
+ */
+function findMarkerConsumers(history: History, { marker }: SnapshotSpec): Set<string> {
+  const { delivery, count } = possibleConsumptionOf(history);
+  const type = history.typeOf(marker);
+  const markers = delivery.subarray(0, count).filter((row) => history.type[history.ref[row]] === type);
+  return new Set([
+    ...nodesOmittingEvent(history, NODE_KINDS.recv),
+    ...Array.from(markers, (row) => nodeAt(history, row)),
+  ]);
+}
+
 function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec) {
   const { nodes, accounts } = history.header;
   const { exact } = consumptionOf(history);
   const omittingRecord = nodesOmittingEvent(history, spec.record, { sent: [spec.marker] });
   const omittingChannel = nodesOmittingEvent(history, spec.channel, { sent: [spec.marker], received: [spec.marker] });
+  const consumers = omittingChannel.size === 0 ? undefined : findMarkerConsumers(history, spec);
   const omittingJoin = nodesOmittingEvent(history, spec.join, { sent: [spec.marker, transit.message] });
   return nodes.map((name, at) => ({
     name,
@@ -32,7 +48,7 @@ function createNodes(history: History, spec: SnapshotSpec, transit: TransitSpec)
     /** True if it is unknown what the node records. */
     isSilent: omittingRecord.has(name) || !reportingNodes(history).has(name),
     /** True if the node takes part but never reports its channel recordings, or its joining. */
-    omitsChannels: omittingChannel.has(name),
+    omitsChannels: omittingChannel.has(name) && consumers!.has(name),
     omitsJoin: omittingJoin.has(name),
     /** The event at which the node joined. */
     joined: -1,

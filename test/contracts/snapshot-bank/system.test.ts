@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { SYSTEMS } from '../../../src/catalog/registry.js';
 import { snapshotBank } from '../../../src/catalog/snapshot-bank.js';
 import { replayNodes } from '../../../src/explore/replay/replay-nodes.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
+import { openScenario, SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import { builtInProgram, checkInSimulation, runInSimulation } from '../../../src/run/simulate.js';
 import { withSeed } from '../../../src/scenario/overrides.js';
+import { parseScenario } from '../../../src/scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import { testSystem } from '../../support/systems/system-contract.js';
 
@@ -83,4 +84,21 @@ test('collected balances, which have no version, do not leave money-conservation
   const scenario = openScenario(join(PACKAGE_ROOT, 'scenarios/snapshot-bank/reference-no-income.yaml'));
   const { checks } = checkInSimulation(scenario);
   expect(checks.find(({ checker }) => checker === 'money-conservation')!.verdict).toBe('pass');
+});
+
+test('an initiator that consumes no marker is not taken to omit its channel events', () => {
+  const text = `
+scenario: initiator leaves a marker unconsumed
+system: snapshot-bank
+nodes: {count: 2}
+config: {manual: true}
+steps:
+  - {client: c1, at: n1, do: {send: {to: n2, amount: 10}}}
+  - {client: c1, at: n1, do: snapshot}
+  - {wait: 50ms}
+  - {client: c2, at: n2, do: receive}
+  - {client: c2, at: n2, do: receive}
+  - {client: c2, at: n2, do: collect}`;
+  const { verdict } = checkInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
+  expect(verdict).toMatchObject({ verdict: 'unknown', lacksExercise: true });
 });
