@@ -30,7 +30,7 @@ export const branchBank: System<BranchConfig> = {
     { nodes: 3, config: { initialBalance: 100 } },
     { nodes: 3, config: { initialBalance: 10 } },
     { nodes: 4, config: { initialBalance: 100 } },
-  ].map((size) => ({ ...size, anyNode: true })),
+  ].map((size) => ({ ...size, anyNode: true, idempotent: ['deposit', 'withdraw'] })),
   standardMix: { read: 'query', others: { deposit: 1, withdraw: 1 } },
   readInput: (text, file) => [readBranchInput(text, file)],
   prompt: BRANCH_PROMPT,

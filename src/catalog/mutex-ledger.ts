@@ -22,7 +22,14 @@ export const mutexLedger: System<LedgerConfig> = {
   mutants: defineMutants('mutex-ledger', LEDGER_MUTANTS),
   operations: LEDGER_OPERATIONS,
   searchSetups: [{ nodes: 3 }, { nodes: 2, config: { holdMs: 5 } }, { nodes: 4, config: { holdMs: 2 } }].map(
-    (size) => ({ ...size, mix: { transfer: 3, balance: 1 }, amount: [1, 6], anyNode: true, skew: true }),
+    (size) => ({
+      ...size,
+      mix: { transfer: 3, balance: 1 },
+      amount: [1, 6],
+      anyNode: true,
+      idempotent: ['transfer'],
+      skew: true,
+    }),
   ),
   standardMix: { read: 'balance', others: { transfer: 1 } },
   readInput: (text, file) => [readLedgerInput(text, file)],

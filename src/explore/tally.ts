@@ -1,4 +1,4 @@
-import { warnAboutFaults } from '../../checkers/core/exercise/fault-gaps.js';
+import { findExerciseGaps } from '../../checkers/core/exercise/gaps.js';
 import type { UnknownReason } from '../../checkers/core/verdict.js';
 import { rankOfRule, violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import { reachedNamesOf } from '../../checkers/invariants/events.js';
@@ -112,7 +112,7 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   }
   for (const { where, summary } of unmet)
     setFinding(tally.unmet, where, getFinding(tally.unmet, where) ?? finding(summary));
-  const noise = isGenerated && log !== undefined ? warnAboutFaults(log).map(({ text }) => text) : [];
+  const noise = isGenerated ? listScheduleWarnings(run) : [];
   for (const remark of verdict.remarks.filter((text) => !noise.includes(text)))
     for (const [key, summary] of Object.entries(verdict.remarkGroups?.[remark] ?? { [remark]: remark }))
       setFinding(tally.warnings, key, finding(summary));
@@ -125,6 +125,12 @@ export function tallyRun(run: TalliedRun, { isGenerated = false } = {}): SeedTal
   if (broken !== undefined)
     setFinding(tally.broken, broken, { ...finding(broken), ...(diedAtStart && { diedAtStart }) });
   return tally;
+}
+
+/** Returns the warnings about faults without effect and about unanswered load. A search counts both by itself. */
+function listScheduleWarnings({ log, verdict: { exercise } }: TalliedRun): string[] {
+  const gaps = log === undefined || exercise === undefined ? [] : findExerciseGaps(log, exercise);
+  return gaps.filter(({ about }) => about === 'faults' || about === 'load').map(({ text }) => text);
 }
 
 /** A run is starved if most of its operations got no answer, or if it is undecided only because it exercised too little. */

@@ -94,6 +94,8 @@ export interface SearchSetup {
   amount?: [number, number];
   /** Whether a client may contact another node for each operation. */
   anyNode?: boolean;
+  /** The types of request that a node must recognize if it receives them again. */
+  idempotent?: readonly string[];
   /** Whether the nodes must work with wrong clocks. */
   skew?: boolean;
   /** How often it is chosen. The default is 1. */

@@ -48,6 +48,15 @@ export const BACKGROUNDS: readonly Ingredient[] = [
     }),
   },
   {
+    // To a node, a duplicate of a request is a retry.
+    name: 'retried requests',
+    applies: ({ tolerates }) => tolerates.retries.length > 0,
+    create: throughout(({ draw, tolerates }) => ({
+      duplicate: draw.pick([0.3, 1]),
+      only: { message: draw.pick(tolerates.retries) },
+    })),
+  },
+  {
     name: 'loss',
     applies: ({ tolerates }) => tolerates.loss,
     create: throughout(({ draw }) => ({ loss: draw.pick([0.03, 0.15]) })),

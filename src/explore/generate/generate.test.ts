@@ -6,6 +6,7 @@ import { conditionsOf } from '../../scenario/conditions.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { System } from '../../system-api/system.js';
 import { formatScenarioYaml } from '../shrink/yaml-writer.js';
+import { tallyRun } from '../tally.js';
 import { generateScenario, type ScenarioSpace } from './generate.js';
 import { measureProfile } from './pilot.js';
 import { createPilotScenario, searchSetupsOf } from './setups.js';
@@ -55,4 +56,29 @@ test('generated scenarios find a bug that needs a fault', () => {
   const space = searchSpaceOf(SYSTEMS.bank!, 'ack-before-replication');
   const fails = (seed: number) => checkInSimulation(generateScenario(space, seed)).verdict.verdict === 'fail';
   expect(seedsUpTo(30).some(fails)).toBe(true);
+});
+
+test('the pilot finds no failover in nodes that wait for a lost peer', () => {
+  expect(searchSpaceOf(SYSTEMS['mutex-ledger']!).profile.failoverMessages).toEqual([]);
+});
+
+test('generated scenarios find a node that applies a retry again', () => {
+  const space = searchSpaceOf(SYSTEMS['snapshot-bank']!, 'retry-sent-again');
+  const fails = (seed: number) => checkInSimulation(generateScenario(space, seed)).verdict.verdict === 'fail';
+  expect(seedsUpTo(30).some(fails)).toBe(true);
+});
+
+test('a generated run whose operations time out is counted as starved, without a warning', () => {
+  const text = `
+scenario: impatient clients
+system: mutex-ledger
+workload: {clients: 1, operations: 12, mix: {transfer: 1}}
+faults: [{at: 15ms, pause: n2}]
+limits: {timeout: 100ms}`;
+  const run = checkInSimulation(parseScenario(text, 'x.yaml', SCENARIO_CONTEXT));
+  const warning = 'fewer than half of the operations succeeded';
+  expect(tallyRun(run).warnings).toHaveProperty([warning]);
+  const { starvedRuns, warnings } = tallyRun(run, { isGenerated: true });
+  expect(starvedRuns).toBe(1);
+  expect(warnings).not.toHaveProperty([warning]);
 });

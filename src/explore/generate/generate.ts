@@ -110,6 +110,7 @@ function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCa
     crashes: survivesCrashes,
     diskFaults: survivesCrashes && usesDisk,
     clientCrashes: survivesCrashes && Object.values(operations).some((operation) => 'program' in operation),
+    retries: setup.idempotent ?? [],
     skew: setup.skew === true,
   };
 }

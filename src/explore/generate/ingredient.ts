@@ -9,6 +9,8 @@ export type FaultEntry = Readonly<Record<string, unknown>>;
 export interface Tolerances extends Conditions {
   diskFaults: boolean;
   clientCrashes: boolean;
+  /** The types of request that clients may repeat. */
+  retries: readonly string[];
   skew: boolean;
 }
 

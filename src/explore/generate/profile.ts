@@ -47,7 +47,9 @@ export function measureReaction(history: History): { failoverMs: number; failove
   const [[isolated]] = (history.body(cut) as { options: { form: { groups: string[][] } } }).options.form.groups;
   const { ofNode } = holdersOf(history.header);
   const healed = rowsOfKind(history, 'fault', 'end')[0] ?? history.length;
-  const firstRequest = rowsOfKind(history, 'client', 'invoke').find((row) => row > cut) ?? healed;
+  // Idle nodes that send nothing have no busiest node, so their cut begins only after the first request.
+  const { invoke, isHarness } = clientOperationsOf(history);
+  const firstRequest = invoke.find((_, i) => !isHarness(i)) ?? healed;
   const messages = listNodeMessages(history).filter(({ row }) => row > cut && row < healed);
   const amongOthers = messages.filter(
     ({ row, from, to }) =>
