@@ -24,7 +24,7 @@ export interface RunExercise {
   afterFaults?: AnsweredCounts;
   /** What was answered after the wait of `limits.recovery`. Absent if the run had no such wait. */
   afterRecovery?: AnsweredCounts;
-  /** Absent unless reads followed some kind of write, and none of them saw one. */
+  /** Absent unless the run had writes and reads, and no read saw a write. */
   unseenWrites?: UnseenWrites;
   /** Absent if the run had neither final reads nor keys that were written before a fault. */
   finalReads?: FinalReadCoverage;

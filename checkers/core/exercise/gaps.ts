@@ -21,6 +21,7 @@ import {
 } from './exercise.js';
 import { warnAboutFaults } from './fault-gaps.js';
 import { faultImpactOf } from './faults.js';
+import type { UnseenWrites } from './unseen-writes.js';
 import { READ_KINDS } from './updates.js';
 
 /**
@@ -179,22 +180,47 @@ function isAlwaysCollectedEarly(history: History, { kind, invoked, failed }: Kin
   return end.every((row, i) => args(i).do !== kind || history.body(row).code !== ERROR_CODES.notSupported.code);
 }
 
-function findBlindReads(history: History, { unseenWrites }: RunExercise): ExerciseGap[] {
+const NO_WRITE_SEEN: Readonly<Record<UnseenWrites['of'], string>> = {
+  transactions: "no read saw another transaction's write",
+  offsets: 'no listing returned a committed offset',
+  objects: 'no read saw a write',
+};
+
+function findBlindReads(history: History, { unseenWrites, operations }: RunExercise): ExerciseGap[] {
   if (unseenWrites === undefined || hasExpectations(history)) return [];
   const { of, reads, finalReads } = unseenWrites;
-  const group =
-    of === 'transactions' ? "no read saw another transaction's write" : 'no listing returned a committed offset';
-  const text = `${group}, although ${pluralize(reads, 'read')} followed one. A node that stores none would give the same results`;
-  // A final read comes after the system has settled, so it does not miss a write by bad luck.
-  return [gap('effects', reads >= MIN_ATTEMPTS || finalReads > 0, text, group)];
+  const group = NO_WRITE_SEEN[of];
+  const add = (isDecisive: boolean, detail: string, remedy = '') => [
+    gap(
+      'effects',
+      isDecisive,
+      `${group}${detail}. A node that stores none would give the same results${remedy}`,
+      group,
+    ),
+  ];
+  const although = reads === 0 ? '' : `, although ${pluralize(reads, 'read')} followed one`;
+  // A log does not say what was asked for, and its reads could still have returned a value that nobody wrote.
+  if (history.header.host === 'import') return add(false, although);
+  // A final read comes after the system has settled, so it does not miss a write by bad luck. A read of a linearizable
+  // object cannot miss one without a violation, unless a later write undid it.
+  if (reads > 0) return add(of !== 'objects' && (reads >= MIN_ATTEMPTS || finalReads > 0), although);
+  if (!hasWorkload(history.header)) return [];
+  return add(
+    operations.tookEffect >= MIN_ATTEMPTS,
+    ', because none followed an acknowledged write that changed its key',
+    '. Give reads and writes the same keys, and write values other than the initial one',
+  );
+}
+
+function hasWorkload({ scenario }: History['header']): boolean {
+  return (scenario as { workload?: unknown } | null)?.workload !== undefined;
 }
 
 function findNoConcurrency(
   { header }: History,
   { operations, overlapping, overlappingUpdates }: RunExercise,
 ): ExerciseGap[] {
-  const isAsked =
-    (header.scenario as { workload?: unknown } | null)?.workload !== undefined && header.clients.length > 1;
+  const isAsked = hasWorkload(header) && header.clients.length > 1;
   if (!isAsked || (overlappingUpdates ?? overlapping) > 0 || operations.due - operations.neverStarted < MIN_ATTEMPTS)
     return [];
   const missing = overlapping > 0 ? 'updates overlapped, so no race between them' : 'operations overlapped, so no race';

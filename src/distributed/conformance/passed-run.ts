@@ -73,7 +73,10 @@ const EXERCISE_SCHEMA = closedRecord(
     overlappingUpdates: COUNT,
     afterFaults: closedRecord(countsOf('operations', 'finalReads')),
     afterRecovery: closedRecord(countsOf('operations', 'finalReads')),
-    unseenWrites: closedRecord({ of: { enum: ['transactions', 'offsets'] }, ...countsOf('reads', 'finalReads') }),
+    unseenWrites: closedRecord({
+      of: { enum: ['transactions', 'offsets', 'objects'] },
+      ...countsOf('reads', 'finalReads'),
+    }),
     finalReads: closedRecord(
       {
         unit: { enum: ['account', 'key', 'state'] },

@@ -37,6 +37,22 @@ function testCases(cases: Case[]): void {
   });
 }
 
+describe('logs that show little', () => {
+  const txn = (ops: string) => call('txn', ops);
+  const lock = (f: string, name: string, id: number) => call(f, `{:lock :${name} :req ${id}}`);
+  const otherKey = write('[1 1]') + call('read', '[2 nil]');
+  const locks = lock('acquire', 'a', 1) + lock('acquire', 'b', 2) + lock('release', 'a', 3);
+  const unseen = "no read saw another transaction's write";
+  testCases([
+    ['a read of another key passes with a note', otherKey, '--nil-reads absent', PASS, 'no read saw a write'],
+    ['so does a read before the write', read('0') + write('1'), '--initial 0', PASS, 'no read saw a write'],
+    ['so does a write that timed out', write('1', 'info') + read('0'), '--initial 0', PASS, 'no read saw a write'],
+    ['so do unseen appends', txn('[[:append 1 1]]') + txn('[[:r 1 nil]]').repeat(12), '', PASS, unseen],
+    ['so do unseen register writes', txn('[[:w 1 1]]') + txn('[[:r 1 nil]]'), '', PASS, unseen],
+    ['lock names inside maps get a hint', locks, '', FAIL, 'log that part in :key'],
+  ]);
+});
+
 describe('start values', () => {
   const failedWrite = write('["door" 7]', 'fail') + call('read', '["door" nil]', '["door" 7]') + write('["door" 8]');
   const casFromZero = call('cas', '[0 1]') + read('1');

@@ -167,7 +167,7 @@ export function readJepsenObjects(
     );
   const log =
     kind === 'mutex'
-      ? interpretLockValues(recorded)
+      ? interpretLockValues(recorded, (text) => addImportWarning(history, text))
       : kind === 'queue'
         ? recorded
         : interpretObjectLog(history, recorded, options);
