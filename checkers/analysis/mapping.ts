@@ -3,10 +3,22 @@ import type { History } from '../../src/history/history.js';
 import { traitsOf } from '../../src/history/traits.js';
 import { groupByKey } from '../../src/support/collections.js';
 import type { Checker, Findings } from '../core/checker.js';
-import { unsupportedFindings } from '../core/findings.js';
+import { endSentence, unsupportedFindings } from '../core/findings.js';
+import {
+  describeOpaqueSetup,
+  describeSuspectRenames,
+  meaningAsOneKeyType,
+  meaningAsSetupWrites,
+} from './mapping-suspects.js';
 import { operationsReadBy } from './operation-fields.js';
 import { isShownReadOnly } from './read-only-operations.js';
-import { describeIgnoredRename, findUnreadFields, type MappedCall, readMappedCalls } from './unread-fields.js';
+import {
+  describeIgnoredRename,
+  errorCodeOf,
+  findUnreadFields,
+  type MappedCall,
+  readMappedCalls,
+} from './unread-fields.js';
 
 /**
  * Runs `check` so that a node is not blamed for the user's system file. A checker knows operations and fields only by
@@ -29,20 +41,23 @@ export function checkWithMapping(
   const calls = all.filter(({ fields }) => fields !== undefined);
   const isUnclear = hasFailed || (findings.unjudged ?? []).length > 0;
   const problem =
+    findIncompleteErrorResult(calls) ??
     findMissingField(calls) ??
     (isUnclear ? findIgnoredArgument(calls) : undefined) ??
     (hasFailed ? findUnknownUpdate(checker, header, all) : undefined);
   if (problem !== undefined) return unsupportedFindings(checker, problem);
 
-  const unread = findUnreadFields(history, checker.name, calls);
+  const others = hasFailed ? [...meaningAsOneKeyType(calls), ...meaningAsSetupWrites(header.spec, known, calls)] : [];
+  const unread = findUnreadFields(history, checker.name, calls, others);
   const suspects = (hasFailed ? unread.reinterpretations : [])
     .toSorted((a, b) => Number(b.isPlausible) - Number(a.isPlausible))
     .slice(0, MAX_RECHECKS);
   const cause = suspects.find(({ view }) => check(view()).violations.length === 0);
   if (cause?.isPlausible) return unsupportedFindings(checker, cause.why);
-  if (cause !== undefined) return withWarnings(findings, [cause.why]);
+  const notes = hasFailed ? [...describeSuspectRenames(calls), ...describeOpaqueSetup(header.spec, known)] : [];
+  if (cause !== undefined) return withNotes(findings, [cause.why, ...notes]);
   // A system's own checkers may read any field.
-  return withWarnings(findings, header.custom?.checkers.length ? [] : unread.warnings);
+  return withWarnings(withNotes(findings, notes), header.custom?.checkers.length ? [] : unread.warnings);
 }
 
 /** Without a violation, a sample shows which fields the operations have. */
@@ -51,6 +66,14 @@ const MAX_RECHECKS = 16;
 
 function withWarnings(findings: Findings, warnings: readonly string[]): Findings {
   return warnings.length === 0 ? findings : { ...findings, warnings: [...(findings.warnings ?? []), ...warnings] };
+}
+
+/** A report omits the warnings of a failed check, so doubts about the system file also go into each violation. */
+function withNotes(findings: Findings, notes: readonly string[]): Findings {
+  if (notes.length === 0) return findings;
+  const text = notes.map((note) => `Note: ${endSentence(note)}`).join(' ');
+  const violations = findings.violations.map((one) => ({ ...one, summary: `${endSentence(one.summary)} ${text}` }));
+  return withWarnings({ ...findings, violations }, notes);
 }
 
 /** The checks that read each section. The first is the one to suggest. */
@@ -76,6 +99,19 @@ export function describeUnusedSections({ spec, checks }: Header): string[] {
       ([section, [reader]]) =>
         `${spec.definedAt![section]}: no check reads the section "${section}", so it was not tested. Add ${reader} to "checks"`,
     );
+}
+
+/** Finds an entry of `errors` whose result lacks the field that the checker needs. */
+function findIncompleteErrorResult(calls: readonly MappedCall[]): string | undefined {
+  for (const call of calls) {
+    const { place, name, fields, result } = call;
+    const { returns = [] } = fields!;
+    if (returns.length === 0 || !result || result.ok === false || returns.some((field) => field in result)) continue;
+    const code = errorCodeOf(call);
+    if (code !== undefined)
+      return `${place}: "errors" gives "${name}" the result ${JSON.stringify(result)} for error ${code}, which has no "${returns[0]}". Use the checker's name there, as in "errors: {${code}: {${returns[0]}: null}}"`;
+  }
+  return undefined;
 }
 
 /** Finds a field that the checker needs and that an operation never has, although it has others. */
@@ -106,7 +142,8 @@ function findIgnoredArgument(calls: readonly MappedCall[]): string | undefined {
     const field = call.fields!.args?.find((name) => Object.hasOwn(call.rename, name));
     if (field !== undefined) return describeIgnoredRename(call, field, 'no read returned any data');
   }
-  return undefined;
+  const [suspect] = describeSuspectRenames(calls);
+  return suspect && `${suspect}, because no read returned any data`;
 }
 
 /**

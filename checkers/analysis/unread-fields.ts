@@ -14,6 +14,8 @@ export interface MappedCall {
   fields: OperationFields | undefined;
   /** The names of its fields in the node's messages, where they differ. */
   rename: Readonly<Record<string, string>>;
+  /** Its `errors`: the results that stand for error codes. */
+  errors: Readonly<Record<string, Fields>>;
   node: unknown;
   args: Fields;
   /** Undefined unless the operation succeeded. */
@@ -26,7 +28,7 @@ export interface MappedCall {
 /** Reads at most `max` operations, half of them from the end of the history, where the final reads are. */
 export function readMappedCalls(history: History, known: ReadonlyMap<string, OperationFields>, max: number) {
   const { count, invoke, end, ending, args, result, isHarness } = clientOperationsOf(history);
-  const { definedAt = {}, renames = {}, name: system } = history.header.spec;
+  const { definedAt = {}, renames = {}, errorResults = {}, name: system } = history.header.spec;
   const calls: MappedCall[] = [];
   for (let index = 0; index < count; index++) {
     if (ending[index] === ENDED_FAIL || Math.min(index, count - index) > max / 2) continue;
@@ -38,6 +40,7 @@ export function readMappedCalls(history: History, known: ReadonlyMap<string, Ope
       place: definedAt[`operations.${name}`] ?? system,
       fields: known.get(name),
       rename: renames[name] ?? {},
+      errors: errorResults[name] ?? {},
       node,
       args: own,
       result: ending[index] === ENDED_OK ? result(index) : undefined,
@@ -58,18 +61,22 @@ interface Reinterpretation {
 }
 
 /** The changes that a meaning makes: new bodies by event, and the completions that become failures. */
-interface Meaning {
+export interface Meaning {
   why: string;
   isPlausible: boolean;
   bodies: [row: number, changed: Fields][];
   failures: number[];
 }
 
-/** Finds the arguments and results that a checker ignores, and what they may mean: the key, or that an update was refused. */
+/**
+ * Finds the arguments and results that a checker ignores, and what they may mean: the key, or that an update was refused.
+ * `others` are further meanings to try.
+ */
 export function findUnreadFields(
   history: History,
   checker: string,
   calls: readonly MappedCall[],
+  others: readonly Meaning[],
 ): { warnings: string[]; reinterpretations: Reinterpretation[] } {
   const args = listUnread(calls, unreadArgumentsOf);
   const results = listUnread(calls, unreadResultsOf).filter(
@@ -79,7 +86,7 @@ export function findUnreadFields(
   const keys = [...keyCandidates.flatMap((fields) => meaningAsKey(checker, calls, fields)), ...meaningAsLostKey(calls)];
   const refusals = results.flatMap((field) => meaningsAsRefusal(history, checker, calls, field));
   const combined = keys.flatMap((key) => refusals.map((refusal) => [key, refusal]));
-  const meanings = [...[...keys, ...refusals].map((one) => [one]), ...combined];
+  const meanings = [...[...others, ...keys, ...refusals].map((one) => [one]), ...combined];
   // A constant, or an ID that never repeats, is rarely meant for a checker.
   const isSignificant = ({ values, calls }: UnreadField) => values.size > 1 && values.size < calls.length;
   return {
@@ -190,10 +197,7 @@ function meaningsAsRefusal(
       all.some((call) => call.name === kind && call.result !== undefined && !isRefused.has(call));
     const isSelective = [...new Set(refused.map((call) => call.name))].every(hasOthers);
     if (!(isSelective || json === 'false') || history.header.nodes.includes(JSON.parse(json))) return [];
-    const remedy =
-      isOkRead && json === 'false'
-        ? `Map it with "rename: {ok: ${name}}"`
-        : `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}`;
+    const remedy = adviseOnRefusal(refused[0], name, json, isOkRead);
     const why = `${describeUnread(checker, 'result', { ...field, calls: refused })}. If ${name}: ${json} means that the operation had no effect, the history has no violation. ${remedy}`;
     const ends = refused.map(({ end }) => end);
     const isPlausible = maySignalRefusal(name, json, refused);
@@ -201,6 +205,18 @@ function meaningsAsRefusal(
       ? [{ why, isPlausible, bodies: ends.map((end) => [end, { ok: false }]), failures: [] }]
       : [{ why, isPlausible, bodies: [], failures: ends }];
   });
+}
+
+function adviseOnRefusal(call: MappedCall, field: string, json: string, isOkRead: boolean): string {
+  const code = errorCodeOf(call);
+  if (code !== undefined) return isOkRead ? `Write "errors: {${code}: {ok: false}}"` : `Remove ${code} from "errors"`;
+  if (isOkRead && json === 'false') return `Map it with "rename: {ok: ${field}}"`;
+  return `Reply with an error instead${isOkRead ? ', or return {ok: false}' : ''}`;
+}
+
+/** Returns the code under `errors` that gave a call its result. `rename` does not apply to such a result. */
+export function errorCodeOf({ errors, result }: MappedCall): string | undefined {
+  return Object.keys(errors).find((code) => JSON.stringify(errors[code]) === JSON.stringify(result));
 }
 
 function applyMeanings(history: History, meanings: readonly Meaning[]): History {

@@ -126,10 +126,14 @@ export interface SystemSpec {
   checks: string[];
   /** The default options of checkers, by checker. A scenario's options override them one by one. */
   checkOptions?: Record<string, Record<string, unknown>>;
-  /** For a system file: the `FILE:LINE` of each section, operation (`operations.NAME`) and `replyType.TYPE`. */
+  /** For a system file: the `FILE:LINE` of each section, operation (`operations.NAME`), `replyType.TYPE` and `setup`. */
   definedAt?: Record<string, string>;
   /** For a system file: the `rename` of each operation that has one. */
   renames?: Record<string, Record<string, string>>;
+  /** For a system file: the `errors` of each operation that has them, as results by error code. */
+  errorResults?: Record<string, Record<string, Record<string, unknown>>>;
+  /** For a system file: the requests of `setup`, unless that is a function. */
+  setup?: { operation: string; arguments: Record<string, unknown> }[];
   /**
    * The properties that the system guarantees. Histories of built-in systems omit them.
    */

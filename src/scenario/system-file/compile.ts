@@ -8,7 +8,7 @@ import { compileChecks } from './checks.js';
 import { compileConfiguration } from './configuration.js';
 import { SPEC_SECTIONS, type SystemDocument } from './definition.js';
 import { validateFieldSchema } from './field-schemas.js';
-import { compileFinalRead, compileSetup } from './harness-requests.js';
+import { compileFinalRead, compileSetup, listSetupRequests } from './harness-requests.js';
 import { compileOperations } from './operations.js';
 import { validateRenames } from './renames.js';
 import { linkSections } from './sections.js';
@@ -93,12 +93,16 @@ function compileSpec(
   const paths = [
     ...sections.map(([name]) => [name as string]),
     ...Object.keys(document.operations ?? {}).map((name) => ['operations', name]),
+    ...(document.setup === undefined ? [] : [['setup']]),
   ];
   const replyPlaces = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.replyType ? [[`replyType.${one.replyType}`, source.locate(['operations', name, 'replyType'])]] : [],
   );
   const renames = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
     one?.rename ? [[name, one.rename] as const] : [],
+  );
+  const errorResults = Object.entries(document.operations ?? {}).flatMap(([name, one]) =>
+    one?.errors ? [[name, one.errors] as const] : [],
   );
   const spec: SystemSpec = {
     observation: 'balance-only',
@@ -109,6 +113,8 @@ function compileSpec(
     name: document.name,
     definedAt: Object.fromEntries([...paths.map((path) => [path.join('.'), source.locate(path)]), ...replyPlaces]),
     ...(renames.length > 0 && { renames: Object.fromEntries(renames) }),
+    ...(errorResults.length > 0 && { errorResults: Object.fromEntries(errorResults) }),
+    ...(Array.isArray(document.setup) && { setup: listSetupRequests(document.setup) }),
     messages: { ...base?.messages, ...clientMessages },
     events: { ...base?.events },
     tolerates: { ...NO_FAULTS, ...base?.tolerates, ...document.tolerates },

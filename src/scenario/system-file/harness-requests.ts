@@ -64,8 +64,8 @@ export function compileSetup(
 ): System['setup'] {
   if (setup === undefined) return undefined;
   if (typeof setup === 'function') return guardSetup(source.file, setup, operations);
-  const requests = setup.map((entry, i) => {
-    const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
+  const requests = listSetupRequests(setup);
+  for (const [i, { operation, arguments: args }] of requests.entries()) {
     const path: FieldPath = ['setup', i];
     if (requireKnownName(source, 'operation', operation, Object.keys(operations), path)) {
       if ('program' in operations[operation]!)
@@ -83,9 +83,15 @@ export function compileSetup(
         message: `${misled} does not see the effect of this ${operation}, and would blame the node for it`,
         expected: `a setup that leaves the checked state alone; let a step of the scenario perform the ${operation}`,
       });
+  }
+  return () => requests;
+}
+
+export function listSetupRequests(entries: Extract<SystemDocument['setup'], readonly unknown[]>) {
+  return entries.map((entry) => {
+    const [operation, args] = typeof entry === 'string' ? [entry, {}] : Object.entries(entry)[0]!;
     return { operation, arguments: args };
   });
-  return () => requests;
 }
 
 /** Finds a check whose initial state the request changes. One with a `key` may write a key that no client uses. */

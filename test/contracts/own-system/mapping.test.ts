@@ -1,59 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { violatedRules } from '../../../checkers/core/expected-verdict.js';
-import { openScenario } from '../../../src/run/open-scenario.js';
-import { runInSimulation } from '../../../src/run/simulate.js';
+import {
+  COUNTER,
+  COUNTER_CHECK,
+  casStore,
+  counterWith,
+  INT,
+  keyed,
+  REGISTER,
+  simulate,
+  store,
+  WITH_CAS,
+} from '../../support/own-system-server.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'mapping-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-/** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
-function simulate(operations: string[], rest: string, handle: string, faults: object[] = []) {
-  const own = mkdtempSync(join(folder, 'system-'));
-  writeFileSync(
-    join(own, 'system.cjs'),
-    `module.exports = {name: 'mine', operations: {\n${operations.join(',\n')}},\n${rest},
-      program(node) {
-        const data = new Map();
-        const serve = (request) => node.reply(request, {type: request.body.type + '_ok', ...(${handle})(request.body, data)});
-        return Object.fromEntries(Object.keys(module.exports.operations).map((type) => [type, serve]));
-      }};`,
-  );
-  const scenario = {
-    scenario: 'test',
-    system: './system.cjs',
-    nodes: { count: 1 },
-    workload: { clients: 3, operations: 80 },
-    faults,
-  };
-  writeFileSync(join(own, 'scenario.yaml'), JSON.stringify(scenario));
-  const { verdict, checks } = runInSimulation(openScenario(join(own, 'scenario.yaml')));
-  return {
-    verdict: verdict.verdict,
-    because: verdict.because,
-    rules: violatedRules(checks),
-    why: checks.flatMap((check) => (check.verdict === 'unknown' ? [check.why] : [])).join('\n'),
-    remarks: verdict.remarks,
-    warnings: checks.flatMap(({ coverage }) => coverage.warnings).filter((text) => text.startsWith('system.cjs')),
-  };
-}
-
-const INT = '{int: [0, 3]}';
-const REGISTER = "checks: [{linearizability: {model: 'register'}}]";
-const keyed = (args: string, more = '') => [
-  `read: {args: {${args}}, ${more}}`,
-  `write: {args: {${args}, value: ${INT}}, ${more}}`,
-];
-const store = (key: string, isKept = 'true') =>
-  `(b, data) => b.type === 'read' ? {value: data.get(${key}) ?? null} : (${isKept} && data.set(${key}, b.value), {})`;
-const WITH_CAS = ['read: {}', `write: {args: {value: ${INT}}}`, `cas: {args: {from: ${INT}, to: ${INT}}}`];
-const casStore = (reply: string, key = '0', isSwapped = 'b.from === old') => `(b, data) => {
-  const old = data.get(${key}) ?? null, done = b.type === 'write' || ${isSwapped};
-  if (b.type === 'read') return {value: old};
-  if (done) data.set(${key}, b.value ?? b.to);
-  return b.type === 'cas' ? ${reply} : {};
-}`;
 const SET = ["add: {args: {element: 'unique'}}", 'read: {}'];
 const SET_CHECK = "finalRead: 'read', checks: ['set']";
 
@@ -226,12 +183,8 @@ test.each([
   expect(() => simulate(keyed(args, rename), REGISTER, store('b.name'))).toThrow(message),
 );
 
-const COUNTER = ['add: {args: {delta: {int: [1, 3]}}}', 'read: {}'];
-const COUNTER_CHECK = "finalRead: 'read', checks: ['counter']";
 const setWith = (other: string, isKept = 'true') =>
   `(b, data) => b.type === 'read' ? {value: [...data.keys()]} : b.type === 'add' ? (${isKept} && data.set(b.element), {}) : ${other}`;
-const counterWith = (other: string, isKept = 'true') =>
-  `(b, data) => b.type === 'read' ? {value: data.get(0) ?? 0} : b.type === 'add' ? (${isKept} && data.set(0, (data.get(0) ?? 0) + b.delta), {}) : ${other}`;
 const ELEMENT = '{args: {element: {int: [1, 40]}}}';
 
 test.each<[string, string[], string, string]>([
