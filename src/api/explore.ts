@@ -1,9 +1,10 @@
 import type { AppContext } from '../app/context.js';
+import type { ExplorationProgress } from '../app/explore/exploration-progress.js';
 import { type ExploreReport, formatExploreReport } from '../app/explore/explore-report.js';
 import { type ExploredScenario, exploreScenario } from '../app/explore/explore-scenario.js';
 import { exploreSystem } from '../app/explore/explore-system.js';
 import { openExploredScenario } from '../app/explore/explore-target.js';
-import { type ExplorationProgress, measureSearchProgress } from '../app/explore/search-progress.js';
+import { measureSearchProgress } from '../app/explore/search-progress.js';
 import { SETUP_OPTIONS } from '../app/options/option-table.js';
 import type { RunRequest } from '../app/options/run-request.js';
 import { saveScenarioDocument } from '../app/scenario-files.js';
@@ -85,6 +86,7 @@ export async function exploreSeeds(
   );
 }
 
+/** @internal Its parameters would bring the types of Node.js into the published declarations. */
 export function toExploreResult(report: ExploreReport, code: number, request: RunRequest): ExploreResult {
   const { tally, firstSeed } = report.exploration;
   return {

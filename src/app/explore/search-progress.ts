@@ -1,18 +1,8 @@
-import { type BehaviourGrowth, measureBehaviourGrowth } from '../../explore/behaviours.js';
+import { measureBehaviourGrowth } from '../../explore/behaviours.js';
 import type { Exploration } from '../../explore/exploration.js';
 import type { SeedTally } from '../../explore/tally.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
-
-/** How far a search has got, beyond the number of its seeds. `--json` and the library have these fields. */
-export interface ExplorationProgress {
-  behaviours: BehaviourGrowth;
-  /** The number of runs in which nodes reported each `reached` name. */
-  reached: Record<string, number>;
-  /** The runs in which the faults left too little to check. */
-  starved: number;
-  /** The kinds of fault that were planned, but affected nothing in any run. */
-  neverFired: string[];
-}
+import type { ExplorationProgress } from './exploration-progress.js';
 
 export function measureSearchProgress({ behaviours, ran, tally }: Exploration): ExplorationProgress {
   return {
