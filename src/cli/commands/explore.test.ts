@@ -197,10 +197,10 @@ test('reports its coverage so far when interrupted', async () => {
   expect(out).toContain('reference-contention.yaml --first-seed 1 --seeds 1000000\n');
 });
 
-test('accepts the name of one bundled scenario, but not of a whole system', async () => {
+test('accepts the name of one bundled scenario, but not a folder of several', async () => {
   const args = ['--seeds', '2', '--first-seed', '1', '--out', newFolder()];
   expect((await runCli(['explore', 'mutex-ledger/reference-who-comes-first', ...args])).code).toBe(EXIT.asExpected);
-  expect(await runCli(['explore', 'mutex-ledger', ...args])).toMatchObject({
+  expect(await runCli(['explore', join(PACKAGE_ROOT, 'scenarios', 'mutex-ledger'), ...args])).toMatchObject({
     code: EXIT.badInput,
     err: expect.stringContaining('Name one of them'),
   });
