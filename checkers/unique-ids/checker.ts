@@ -11,7 +11,7 @@ export const uniqueIds: Checker = {
   name: 'unique-ids',
   says: 'an ID generator never issues the same ID twice',
   rules: safetyRules({ duplicate: 'no two successful requests return the same ID' }),
-  needs: { ids: 'a request that returned an ID' },
+  needs: { comparisons: 'a generator that returned a second ID' },
   evidence: 'the history recorded the ID of every successful request',
   check,
 };
@@ -21,7 +21,7 @@ function check(history: History): Findings {
   if (generators === undefined) return unsupportedFindings(uniqueIds, 'the history has no requests for IDs');
   const findings = createFindings(history);
   let ids = 0;
-  let hasComparison = false;
+  let comparisons = 0;
   for (const { log, operations, ofKey } of generators) {
     const firstById = new Map<ValueToken, WorkloadOperation>();
     for (const request of operations) {
@@ -31,7 +31,7 @@ function check(history: History): Findings {
         continue;
       }
       ids++;
-      hasComparison ||= firstById.size > 0;
+      if (firstById.size > 0) comparisons++;
       const first = firstById.get(request.value);
       if (first === undefined) {
         firstById.set(request.value, request);
@@ -48,7 +48,5 @@ function check(history: History): Findings {
       });
     }
   }
-  if (ids > 0 && !hasComparison)
-    findings.unjudged('duplicate', 'vacuous', 'no generator returned more than one ID, so none could be a duplicate');
-  return findings.done({ ids });
+  return findings.done({ ids, comparisons });
 }

@@ -4,7 +4,7 @@ import { createMinHeap } from '../../support/min-heap.js';
 /** The simulator's virtual clock and pending actions: a binary heap ordered by time, then by scheduling order. */
 export interface EventQueue {
   now(): number;
-  schedule(time: number, action: () => void): Timer;
+  schedule(time: number, action: () => void): Timer & { readonly isCanceled: boolean };
   /** Advances the clock to the next action and runs it. Returns false if there is none. */
   step(): boolean;
 }
@@ -18,15 +18,15 @@ export function createEventQueue(): EventQueue {
     now: () => clock,
     schedule(time, action) {
       const cancel = () => {
-        entry.action = undefined;
+        entry.isCanceled = true;
       };
-      const entry: Entry = { time: Math.max(time, clock), number: scheduled++, action, cancel };
+      const entry: Entry = { time: Math.max(time, clock), number: scheduled++, action, isCanceled: false, cancel };
       push(entry);
       return entry;
     },
     step() {
       for (let entry = pop(); entry !== undefined; entry = pop()) {
-        if (entry.action === undefined) continue;
+        if (entry.isCanceled) continue;
         clock = entry.time;
         entry.action();
         return true;
@@ -39,8 +39,8 @@ export function createEventQueue(): EventQueue {
 interface Entry extends Timer {
   time: number;
   number: number;
-  /** Undefined once canceled. */
-  action: (() => void) | undefined;
+  action: () => void;
+  isCanceled: boolean;
 }
 
 function isBefore(a: Entry, b: Entry): boolean {

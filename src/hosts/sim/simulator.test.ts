@@ -80,6 +80,19 @@ test('clock skew affects both the time that a node reads and its timers', () => 
   expect(host.now()).toBe(80e6);
 });
 
+test('a timer that came due during a pause can still be canceled', () => {
+  const { host, trace, run } = setup((node) => {
+    node.after(5, () => later.cancel());
+    const later = node.after(10, () => node.record('canceled'));
+    node.after(15, () => node.record('kept'));
+    return {};
+  });
+  host.schedule(1e6, () => host.pause('n1', 1, true));
+  host.schedule(50e6, () => host.pause('n1', 1, false));
+  run();
+  expect(trace).toEqual(['1 reports kept']);
+});
+
 test('a paused node runs its due timers when it resumes', () => {
   const { host, trace, run } = setup((node) => {
     node.after(5, () => node.record('tick', { at: node.now() }));

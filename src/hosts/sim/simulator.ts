@@ -105,7 +105,13 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       clock,
       disk,
       now: queue.now,
-      after: (delay, action) => queue.schedule(queue.now() + delay, () => runCallback(action)),
+      after(delay, action) {
+        // A timer that comes due during a pause is deferred, and an earlier deferred callback may still cancel it.
+        const timer = queue.schedule(queue.now() + delay, () =>
+          runCallback(instance.paused ? () => timer.isCanceled || action() : action),
+        );
+        return timer;
+      },
       allowCall,
       runCallback,
       publish: (to, payload, order) => allowCall() && listener.published(node, incarnation, to, payload, order),

@@ -93,10 +93,7 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     // Ignore duplicates, even after a restart: one copy must not be proposed if another is rejected.
     if (!log.recordRequest(request.src, msgId)) return;
     let isRejected = false;
-    let isConfirmed = false;
     const timer = node.after(limitMs, () => {
-      // In the simulator, a timer that came due during a pause fires even if it is canceled first.
-      if (isConfirmed) return;
       isRejected = true;
       const text = `no quorum responded to ${node.id} within ${limitMs} ms`;
       log.whenDurable(() => node.reply(request, errorBody('temporarilyUnavailable', text)));
@@ -109,7 +106,6 @@ export const program: NodeProgram<ClusterBankConfig> = (node, config) => {
     log.whenDurable(completeStep);
     const onConfirmed = (): void => {
       if (isRejected) return;
-      isConfirmed = true;
       timer.cancel();
       completeStep();
     };

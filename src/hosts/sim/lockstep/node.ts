@@ -168,8 +168,6 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (time === undefined) return;
     const delay = Math.max(minTimerDelay, Math.ceil((time - clock.monotonic()) / clock.rate()));
     const timer = context.after(delay, () => {
-      // A pause defers this callback, and the alarm may have been replaced since.
-      if (alarm?.timer !== timer) return;
       alarm = undefined;
       // The clock may have slowed down since the alarm was set.
       if (clock.monotonic() < time) return setAlarm(time);
