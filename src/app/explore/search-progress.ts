@@ -1,4 +1,4 @@
-import { measureBehaviourGrowth } from '../../explore/behaviours.js';
+import { type BehaviourGrowth, measureBehaviourGrowth } from '../../explore/behaviours.js';
 import type { Exploration } from '../../explore/exploration.js';
 import type { SeedTally } from '../../explore/tally.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';

@@ -99,7 +99,7 @@ function findMisledCheck({ checks, checkOptions }: Checks, operation: string, ar
   if ('key' in args || !isUpdate({ ...args, do: operation })) return undefined;
   return checks.find((name) => {
     const options = checkOptions?.[name] ?? {};
-    return !('initial' in options) && operationsReadBy({ name, options }).get(operation)?.args !== undefined;
+    return operationsReadBy({ name, options }).get(operation)?.args !== undefined;
   });
 }
 
