@@ -6,7 +6,13 @@ import { openScenario } from '../../src/run/open-scenario.js';
 import { runInSimulation } from '../../src/run/simulate.js';
 
 /** Simulates one server. `operations` start on line 2, one per line. `handle` maps a request and a Map to the reply's fields. */
-export function simulate(operations: string[], rest: string, handle: string, faults: object[] = [], steps?: object[]) {
+export function simulateWithServer(
+  operations: string[],
+  rest: string,
+  handle: string,
+  faults: object[] = [],
+  steps?: object[],
+) {
   const own = mkdtempSync(join(tmpdir(), 'own-system-'));
   writeFileSync(
     join(own, 'system.cjs'),

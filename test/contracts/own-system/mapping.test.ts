@@ -6,7 +6,7 @@ import {
   INT,
   keyed,
   REGISTER,
-  simulate,
+  simulateWithServer,
   store,
   WITH_CAS,
 } from '../../support/own-system-server.js';
@@ -100,7 +100,7 @@ test.each<[string, string[], string, string, RegExp]>([
     /returned no "id", only uid/,
   ],
 ])('a correct node is not blamed if %s', (_, operations, rest, handle, why) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
     verdict: 'unknown',
     rules: [],
     why: expect.stringMatching(why),
@@ -114,18 +114,20 @@ test.each<[string, string[], string]>([
   ['a constant result', keyed('key: 0'), store('0', 'false').replace('{})', "{status: 'stored'})")],
   ['a flag', WITH_CAS, casStore('{success: done}', '0', 'b.from !== 1')],
 ])('a bug is still found although the checker does not read %s', (_, operations, handle) =>
-  expect(simulate(operations, REGISTER, handle).rules).toEqual(['linearizability/no-order']),
+  expect(simulateWithServer(operations, REGISTER, handle).rules).toEqual(['linearizability/no-order']),
 );
 
 test('the suggested mappings make the node pass without a warning', () => {
   const passed = { verdict: 'pass', warnings: [] };
-  expect(simulate(keyed(`key: ${INT}`, "rename: {key: 'name'}"), REGISTER, store('b.name'))).toMatchObject(passed);
+  expect(simulateWithServer(keyed(`key: ${INT}`, "rename: {key: 'name'}"), REGISTER, store('b.name'))).toMatchObject(
+    passed,
+  );
   const renamed = WITH_CAS.with(2, `cas: {args: {from: ${INT}, to: ${INT}}, rename: {ok: 'success'}}`);
-  expect(simulate(renamed, REGISTER, casStore('{success: done}'))).toMatchObject(passed);
+  expect(simulateWithServer(renamed, REGISTER, casStore('{success: done}'))).toMatchObject(passed);
 });
 
 test('an unread argument is reported even if the check passes', () =>
-  expect(simulate(keyed(`priority: ${INT}`), REGISTER, store('0'))).toMatchObject({
+  expect(simulateWithServer(keyed(`priority: ${INT}`), REGISTER, store('0'))).toMatchObject({
     verdict: 'pass',
     warnings: [expect.stringMatching(/^system.cjs:[23]: linearizability does not read the argument "priority"/)],
   }));
@@ -135,7 +137,7 @@ test.each([
   ['lamportClock', "{ticks: ['in']}", 'lamport-clock'],
 ])('the section %s is reported if no check reads it', (section, value, check) => {
   const rest = `events: ['in', 'out'], checks: ['unique-ids'],\n${section}: ${value}`;
-  expect(simulate(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})')).toMatchObject({
+  expect(simulateWithServer(['generate: {}'], rest, '(b, data) => ({id: data.set(data.size).size})')).toMatchObject({
     warnings: [],
     remarks: [`system.cjs:4: no check reads the section "${section}", so it was not tested. Add ${check} to "checks"`],
   });
@@ -145,13 +147,13 @@ test.each([
   ['add: {args: {delta: 5}}', 'counter'],
   ['add: {args: {element: 5}}', 'set'],
 ])('a setup that performs %s is refused', (add, check) => {
-  expect(() => simulate([add, 'read: {}'], `setup: ['add'], checks: ['${check}']`, '() => ({})')).toThrow(
+  expect(() => simulateWithServer([add, 'read: {}'], `setup: ['add'], checks: ['${check}']`, '() => ({})')).toThrow(
     `${check} does not see the effect of this add`,
   );
 });
 
 test('a reply of another type names the expected type and its line', () => {
-  const { because } = simulate(
+  const { because } = simulateWithServer(
     ['read: {}', "generate: {replyType: 'genrate_ok'}"],
     "checks: ['unique-ids']",
     '() => ({id: 1})',
@@ -160,7 +162,7 @@ test('a reply of another type names the expected type and its line', () => {
 });
 
 test('a counter whose adds are all 0 is undecided', () => {
-  const run = simulate(
+  const run = simulateWithServer(
     ['add: {args: {delta: 0}}', 'read: {}'],
     "finalRead: 'read', checks: ['counter']",
     '() => ({value: 0})',
@@ -171,7 +173,7 @@ test('a counter whose adds are all 0 is undecided', () => {
 test('an untolerated fault does not make a counter strongly consistent', () => {
   const operations = ['add: {args: {delta: 1}}', 'read: {}'];
   const faults = [{ at: '5ms', for: '1ms', crash: 'n1' }];
-  const run = simulate(operations, "finalRead: 'read', checks: ['counter']", '() => ({value: 0})', faults);
+  const run = simulateWithServer(operations, "finalRead: 'read', checks: ['counter']", '() => ({value: 0})', faults);
   expect(run).toMatchObject({ verdict: 'unknown', because: expect.stringContaining('"tolerates"') });
 });
 
@@ -180,7 +182,7 @@ test.each([
   ["rename: {items: 'value'}", `key: ${INT}`, /"items" is no argument or result of read.*on the left/s],
   ["rename: {key: 'name'}", `name: ${INT}`, /"key" is no argument or result of read.*on the left and in "args"/s],
 ])('%s is refused', (rename, args, message) =>
-  expect(() => simulate(keyed(args, rename), REGISTER, store('b.name'))).toThrow(message),
+  expect(() => simulateWithServer(keyed(args, rename), REGISTER, store('b.name'))).toThrow(message),
 );
 
 const setWith = (other: string, isKept = 'true') =>
@@ -210,7 +212,7 @@ test.each<[string, string[], string, string]>([
   ],
   ['a trace ID', keyed("trace: 'unique'"), REGISTER, store('0', 'false')],
 ])('lost writes fail in spite of %s', (_, operations, rest, handle) =>
-  expect(simulate(operations, rest, handle).verdict).toBe('fail'),
+  expect(simulateWithServer(operations, rest, handle).verdict).toBe('fail'),
 );
 
 test.each<[string, string[], string, string]>([
@@ -219,7 +221,7 @@ test.each<[string, string[], string, string]>([
   ['fill', [...SET, 'fill: {}'], SET_CHECK, setWith('(data.set(-1 - data.size), {})')],
   ['decrement', [...COUNTER, 'decrement: {}'], COUNTER_CHECK, counterWith('(data.set(0, (data.get(0) ?? 0) - 1), {})')],
 ])('a correct node is not blamed for the effect of %s', (name, operations, rest, handle) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
     verdict: 'unknown',
     why: expect.stringContaining(`"${name}"`),
   }),
@@ -241,7 +243,7 @@ test.each<[string, string[], string, string]>([
   ['nmae', keyed(`key: ${INT}`, "rename: {key: 'nmae'}"), REGISTER, store('b.name')],
   ['itmes', SET.with(1, "read: {rename: {value: 'itmes'}}"), SET_CHECK, setWith('0').replace('value:', 'items:')],
 ])('the misspelled name %s in a rename is reported', (name, operations, rest, handle) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
     verdict: 'unknown',
     why: expect.stringMatching(new RegExp(`^system.cjs:[23]: .*"${name}"`)),
   }),

@@ -6,7 +6,7 @@ import {
   INT,
   keyed,
   REGISTER,
-  simulate,
+  simulateWithServer,
   store,
   WITH_CAS,
 } from '../../support/own-system-server.js';
@@ -38,7 +38,7 @@ test.each<[string, string[], string, string]>([
     '(b) => ({ops: b.ops})',
   ],
 ])('a workload is undecided if %s', (_, operations, rest, handle) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
     verdict: 'unknown',
     because: expect.stringMatching(/^no read saw .*, because none followed/),
   }),
@@ -50,7 +50,10 @@ test('steps that ask for no read after a write pass', () => {
     at: 'n1',
     do: i < 6 ? { read: { key: 0 } } : { write: { key: 0, value: i } },
   }));
-  expect(simulate([READ, WRITE], REGISTER, KEYED_STORE, [], steps)).toMatchObject({ verdict: 'pass', remarks: [] });
+  expect(simulateWithServer([READ, WRITE], REGISTER, KEYED_STORE, [], steps)).toMatchObject({
+    verdict: 'pass',
+    remarks: [],
+  });
 });
 
 const NOT_FOUND = "(b, data) => b.type === 'read' && !data.has(b.key) ? {type: 'error', code: 20} : ";
@@ -92,7 +95,10 @@ test.each<[string, string[], string, string, RegExp]>([
     /^system.cjs:4: .*Write "errors: \{22: \{ok: false\}\}"$/,
   ],
 ])('the system file is named if %s', (_, operations, rest, handle, why) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({ verdict: 'unknown', why: expect.stringMatching(why) }),
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
+    verdict: 'unknown',
+    why: expect.stringMatching(why),
+  }),
 );
 
 test.each<[string, string[], string, string, RegExp[]]>([
@@ -125,7 +131,7 @@ test.each<[string, string[], string, string, RegExp[]]>([
     [],
   ],
 ])('a violation stands, with a note on %s', (_, operations, rest, handle, notes) =>
-  expect(simulate(operations, rest, handle)).toMatchObject({
+  expect(simulateWithServer(operations, rest, handle)).toMatchObject({
     verdict: 'fail',
     because: notes.length > 0 ? expect.stringContaining('Note: system.cjs:') : expect.not.stringContaining('Note:'),
     warnings: notes.map((note) => expect.stringMatching(note)),
