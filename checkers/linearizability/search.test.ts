@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { isLinearizableByBruteForce } from '../../test/support/linearizability/brute-force.js';
 import { createSearchBudget } from '../core/search-budget.js';
 import { type BankOp, createBankModel } from './bank/model.js';
+import { scheduleMoves } from './general/schedule.js';
 import { searchLinearization } from './general/search.js';
 import { createSearchSpace } from './general/space.js';
 import { searchByPosition, searchDepthFirst } from './general/traversals.js';
@@ -104,9 +105,20 @@ test.each(Object.entries(MODELS))('%s: the search agrees with brute force', (_, 
       // Each traversal must be right on its own, with and without the model's hints.
       for (const variant of [model, { initialStates: model.initialStates, step: model.step }]) {
         for (const traverse of [searchDepthFirst, searchByPosition]) {
-          const result = runToEnd(traverse(createSearchSpace(variant, tasks)));
+          const result = runToEnd(traverse(createSearchSpace(scheduleMoves(variant, tasks))));
           const isProved = 'order' in result && findWitnessError({ model, tasks }, result.order) === undefined;
           if (isProved !== isLinearizable || 'order' in result !== isLinearizable) throw new Error(traverse.name);
+        }
+        // A traversal that prunes may miss a linearization, but then it must say so.
+        const schedule = scheduleMoves(variant, tasks);
+        for (const pruned of [
+          searchDepthFirst(createSearchSpace(schedule, 0)),
+          searchDepthFirst(createSearchSpace(schedule, 1)),
+          searchByPosition(createSearchSpace(schedule), 1),
+        ]) {
+          const result = runToEnd(pruned);
+          if ('order' in result) expect(findWitnessError({ model, tasks }, result.order)).toBeUndefined();
+          else if (isLinearizable) expect(result.wasPruned).toBe(true);
         }
       }
     }),

@@ -1,15 +1,16 @@
+import type { DataDigest } from '../../src/support/data-digest.js';
 import type { Diagnosis } from '../core/findings.js';
 
 /**
- * The sequential specification of an object. Its functions must be pure and must not modify a state. Two states, or two
- * operations, are equal if their JSON is equal.
+ * The sequential specification of an object. Its functions must be pure and must not modify a state. Two states are
+ * equal if they hold the same data, and two operations if their JSON is equal.
  */
 export interface SequentialModel<State, Op> {
   initialStates: readonly State[];
   /** Returns the possible next states. An empty list means that the operation cannot have this result in this state. */
   step(state: State, op: Op): readonly State[];
-  /** Replaces JSON as the identity of a state. */
-  fingerprint?(state: State): string;
+  /** Returns `digestData(state)`. A model that has just computed it saves the search from doing so again. */
+  digest?(state: State): DataDigest;
   /** Whether the operation only observes. It may narrow down an unknown initial state, but changes nothing else. */
   isRead?(op: Op): boolean;
   /**
@@ -49,6 +50,6 @@ export interface LinearizationFailure<State, Op> {
   states: State[];
   /** Every state that the search reached up to that point. */
   seen: readonly State[];
-  /** True if the beam dropped configurations, in which case the failure is not conclusive. */
+  /** True if the search dropped configurations, in which case the failure is not conclusive. */
   wasPruned: boolean;
 }

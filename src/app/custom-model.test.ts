@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { generateObjectLog } from '../../test/generators/linearizability/object-logs.js';
+import { plainWallet } from '../../test/generators/linearizability/plain-objects.js';
 import { runCli } from '../../test/support/cli/run-cli.js';
 import { check, type Model, type Operation } from '../api/exports.js';
 import { minimalHeader } from '../history/io/hand-written.js';
@@ -62,6 +64,9 @@ test.each<[object, string]>([
   [{ step: (values: number[]) => [values.push(1) > 0, values] }, 'modified its state'],
   [{ init: () => new Map(), step: (held: Map<number, number>) => [true, held.set(1, 1)] }, 'modified its state'],
   [{ step: (_: unknown, input: object) => [true, Object.assign(input, { f: 'x' })] }, 'modified its input'],
+  [{ step: (_: unknown, input: object) => [true, Object.assign(input, { process: 'x' })] }, 'modified its input'],
+  [{ step: (_: unknown, input: object) => [true, Object.assign(input, { seen: 1 }).seen] }, 'modified its input'],
+  [{ init: () => [{ n: 0 }], step: (held: { n: number }[]) => [held[0].n++ < 0] }, 'modified its state'],
   [{ step: () => true }, 'must return [true, nextState] or [false]'],
   [{ step: async () => [true, 1] }, 'must return [true, nextState] or [false]'],
   [{ step: () => [true, new Date(0)] }, 'cannot be compared: it contains an instance of Date'],
@@ -104,4 +109,62 @@ test("a user's model passes only if something was observed", () => {
   expect(verdictOf([...pushes, ...call(1, 'pop', null, 'info')], stack)).toEqual(unobserved);
   expect(verdictOf(call(1, 'pop', null), stack)).toBe('pass: ');
   expect(verdictOf(call(1, 'acquire', null), lock)).toBe('pass: ');
+});
+
+test('a model that modifies a value in place gives no verdict', () => {
+  const step = (_: unknown, { value }: { value: number[] }) => [true, value.pop()];
+  expect(verdictOf(call(0, 'push', [1, 2]), { ...stack, step })).toContain('modified its input or output');
+});
+
+test.each<[string, (input: { process: string }) => string]>([
+  ['reads it', ({ process }) => process],
+  ['copies its input', (input) => JSON.parse(JSON.stringify(input)).process],
+  [
+    'catches exceptions',
+    (input) => {
+      try {
+        return input.process;
+      } catch {
+        return 'nobody';
+      }
+    },
+  ],
+])('equal calls of two clients stay distinct for a model that %s', (_, processOf) => {
+  const lock: Model<string> = {
+    init: () => '',
+    step: (holder, input) =>
+      input.f === 'acquire' ? [holder === '', processOf(input)] : [holder === processOf(input), ''],
+  };
+  const releasedBy = (process: number) => [...call(0, 'acquire', null), ...call(process, 'release', null)];
+  expect(verdictOf(releasedBy(0), lock)).toBe('pass: ');
+  expect(verdictOf([...releasedBy(0), ...releasedBy(1)], lock)).toContain('fail: p1 calls release()');
+});
+
+describe('a wallet', () => {
+  let steps = 0;
+  const wallet: Model<number> = {
+    init: () => 0,
+    step(balance, { f, value }, output) {
+      if (++steps > 2e6) throw new Error('too many steps');
+      if (f === 'balance') return [output === undefined || output === balance, balance];
+      const next = balance + (f === 'deposit' ? 1 : -1) * (value as number);
+      return next < 0 ? [output !== true, balance] : [output !== false, next];
+    },
+    isRead: ({ f }) => f === 'balance',
+  };
+  beforeEach(() => {
+    steps = 0;
+  });
+
+  test.each([1, 2, 3])('passes with 8 clients and 5%% timeouts (seed %d)', (seed) => {
+    const log = generateObjectLog({ object: plainWallet, clients: 8, operations: 1000, infoRate: 0.05 }, seed);
+    expect(verdictOf([...log], wallet)).toBe('pass: ');
+  });
+
+  test('passes if an operation takes effect long after it timed out', () => {
+    const reads = Array.from({ length: 100 }, () => call(1, 'balance', 0)).flat();
+    const timedOut = [{ process: 0, type: 'invoke', f: 'deposit', value: 5 } as Operation];
+    expect(verdictOf([...timedOut, ...reads, ...call(1, 'balance', 5)], wallet)).toBe('pass: ');
+    expect(verdictOf([...timedOut, ...reads, ...call(1, 'balance', 6)], wallet)).toContain('the state was 0 or 5');
+  });
 });

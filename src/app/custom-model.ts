@@ -6,13 +6,13 @@ import { linearizability } from '../../checkers/linearizability/checker.js';
 import { explainWithStates, withGeneralSearch } from '../../checkers/linearizability/general-partition.js';
 import { requireObservation } from '../../checkers/linearizability/observations.js';
 import { checkPartitions } from '../../checkers/linearizability/report-partitions.js';
-import type { SequentialModel, TimedOp } from '../../checkers/linearizability/search.js';
+import type { TimedOp } from '../../checkers/linearizability/search.js';
 import { type Call, callLogOf } from '../history/call-log.js';
 import type { History } from '../history/history.js';
 import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { runUserCheck } from '../support/user-code-guards.js';
-import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, type ModelCall } from './guard-model.js';
+import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, ProcessNeededError } from './guard-model.js';
 import { UsageError } from './usage-error.js';
 
 /**
@@ -53,33 +53,50 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
       'a custom model needs the path of a Jepsen-style log, or a list of operations',
     );
   // The search reads the clock only after many steps, and it cannot know how long a user's function takes.
-  const { sequential, partitionOf } = guardModel(model, () => {
+  const beforeCall = () => {
     if (timeLimit?.isOver())
       throw new BudgetExhaustedError("the budget ran out during the calls of the model's functions");
-  });
-  const completed = log.calls.filter(({ outcome }) => outcome === 'ok');
+  };
+  try {
+    return checkCalls(history, log.calls, guardModel(model, { hidesProcess: true, beforeCall }), timeLimit);
+  } catch (error) {
+    if (!(error instanceof ProcessNeededError)) throw error;
+    return checkCalls(history, log.calls, guardModel(model, { hidesProcess: false, beforeCall }), timeLimit);
+  }
+}
+
+type GuardedModel = ReturnType<typeof guardModel>;
+
+function checkCalls(history: History, calls: readonly Call[], guarded: GuardedModel, timeLimit?: TimeBudget): Findings {
+  const { sequential, operationOf, partitionOf, callOf } = guarded;
+  const completed = calls.filter(({ outcome }) => outcome === 'ok');
   let hasObservation = completed.some(({ input, output }) => output !== null && !isDeepStrictEqual(input, output));
   const watched: typeof sequential = {
     ...sequential,
-    step(state, call) {
-      const next = sequential.step(state, call);
+    step(state, op) {
+      const next = sequential.step(state, op);
       hasObservation ||=
-        call.output !== undefined && (next.length === 0 || canReject(sequential, state, next[0], call));
+        callOf(op).output !== undefined && (next.length === 0 || canReject(guarded, state, next[0], op));
       return next;
     },
   };
-  const tasksByKey = new Map<string, TimedOp<ModelCall>[]>();
-  for (const task of log.calls.filter(({ outcome }) => outcome !== 'fail').map(toTask))
-    getOrCreate(tasksByKey, partitionOf(task.op), () => []).push(task);
+  const tasksByKey = new Map<string, TimedOp<number>[]>();
+  calls.forEach((call, operation) => {
+    if (call.outcome === 'fail') return;
+    const { invoke, end } = call;
+    const tasks = getOrCreate(tasksByKey, partitionOf(call), () => []);
+    const op = operationOf(call);
+    tasks.push(end >= 0 ? { operation, op, invoke, end } : { operation, op, invoke });
+  });
+  const format = ({ operation }: TimedOp<number>) => formatCall(calls[operation]);
   const partitions = [...tasksByKey].map(([key, tasks]) => {
     const subject = key === '' ? 'the state' : `the state of ${abbreviateValue(key)}`;
     return withGeneralSearch(history, {
       subject,
-      model: watched,
+      model: hasObservation ? sequential : watched,
       tasks,
-      format: formatCall,
-      explain: ({ task, states }) =>
-        explainWithStates(history, task, formatCall(task), subject, states.map(formatValue)),
+      format,
+      explain: ({ task, states }) => explainWithStates(history, task, format(task), subject, states.map(formatValue)),
     });
   });
   const findings = createFindings(history);
@@ -93,14 +110,15 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
  * a lock. The model shows that by rejecting another result, or the same call once more.
  */
 function canReject(
-  model: SequentialModel<unknown, ModelCall>,
+  { sequential, operationOf, callOf }: GuardedModel,
   before: unknown,
   after: unknown,
-  call: ModelCall,
+  op: number,
 ): boolean {
-  const other = { ...call, output: call.output === 0 ? 1 : 0 };
+  const call = callOf(op);
   try {
-    return model.step(before, other).length === 0 || model.step(after, call).length === 0;
+    const other = operationOf({ ...call, output: call.output === 0 ? 1 : 0 });
+    return sequential.step(before, other).length === 0 || sequential.step(after, op).length === 0;
   } catch (error) {
     // These calls are not in the log, so the model need not expect them.
     if (error instanceof BrokenModelError) return true;
@@ -108,17 +126,12 @@ function canReject(
   }
 }
 
-function toTask({ f, key, process, input, output, invoke, end }: Call, operation: number): TimedOp<ModelCall> {
-  const op = { input: { f, value: input, ...(key !== undefined && { key }), process }, output };
-  return { operation, op, invoke, ...(end >= 0 && { end }) };
-}
-
 function formatValue(value: unknown): string {
   return abbreviateValue(fingerprintOf(value));
 }
 
-function formatCall({ op: { input, output } }: TimedOp<ModelCall>): string {
-  const values = [input.key, input.value].filter((value) => value !== undefined && value !== null);
+function formatCall({ f, key, input, output }: Call): string {
+  const values = [key, input].filter((value) => value !== undefined && value !== null);
   const result = output === undefined ? 'no result' : formatValue(output);
-  return `calls ${input.f}(${values.map(formatValue).join(', ')}) and gets ${result}`;
+  return `calls ${f}(${values.map(formatValue).join(', ')}) and gets ${result}`;
 }

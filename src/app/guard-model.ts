@@ -1,5 +1,8 @@
 import { formatThrown } from '../../checkers/core/custom-checker.js';
 import type { SequentialModel } from '../../checkers/linearizability/search.js';
+import type { Call } from '../history/call-log.js';
+import { getOrCreate } from '../support/collections.js';
+import { type DataDigest, digestData, isSameData, mixHash } from '../support/data-digest.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { truncateText } from '../support/format-text.js';
 
@@ -37,87 +40,200 @@ export interface CustomModel<State = unknown> {
   isRead?(input: ModelInput): boolean;
 }
 
-export interface ModelCall {
-  input: ModelInput;
-  output: unknown;
-}
-
 /** Thrown when a user's model breaks its contract. The message starts with the name of the function. */
 export class BrokenModelError extends Error {}
 
+/** Thrown when a model reads `input.process` although the guard hides it. */
+export class ProcessNeededError extends Error {}
+
+export interface GuardOptions {
+  /**
+   * Makes calls that differ only in their client one operation, of which the search tries far fewer orders. That is
+   * exact as long as the model does not look at the client, so looking throws ProcessNeededError.
+   */
+  hidesProcess: boolean;
+  /** Runs before each call that concerns an operation, and may throw to end the search. */
+  beforeCall(): void;
+}
+
+/** The arguments of `step` for a set of equal calls. */
+interface ModelOperation {
+  /** The first of those calls. */
+  call: Call;
+  input: ModelInput;
+  /** The hash of the arguments that are objects, and so could be modified in place. */
+  hash: number;
+  isRead: boolean;
+}
+
+const NO_STATES: readonly unknown[] = [];
+
 /**
- * Adapts a user's model to the search. The search shares states between its branches, so a model that modified one
- * would silently get wrong verdicts. Every call is therefore checked. The functions throw BrokenModelError.
- * `beforeCall` runs before each call that concerns an operation, and may throw to end the search.
+ * Adapts a user's model to the search, for which an operation is a number. The search shares states between its
+ * branches, so a model that modified one would silently get wrong verdicts. Every call is therefore checked, by hashes
+ * and not by copies. The functions throw BrokenModelError.
  */
-export function guardModel(model: CustomModel, beforeCall: () => void) {
-  const initial = callModel('init()', () => model.init());
-  if (initial === undefined) throw new BrokenModelError('init() returned undefined. Return a state, such as null');
-  fingerprintResult('init()', initial);
+export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: GuardOptions) {
+  const operations: ModelOperation[] = [];
+  const numbers = new Map<string, number>();
+  /** The search tries many operations on one state, and asks for the digest of each result. */
+  const latest = { state: undefined as unknown, hash: 0, result: undefined as unknown, digest: digestData(null) };
+  let wasProcessRead = false;
+  const hiddenProcess = { enumerable: true, configurable: true, get: refuseProcess, set: refuseProcess };
 
-  function isRead({ input }: ModelCall): boolean {
-    beforeCall();
-    return callModel(`isRead(${fingerprintOf(input)})`, () => model.isRead?.(input) === true);
+  function refuseProcess(): never {
+    wasProcessRead = true;
+    throw new ProcessNeededError();
   }
 
-  function step(state: unknown, call: ModelCall): unknown[] {
+  /** The model may have caught the exception, or replaced it with its own. */
+  function broken(message: string): Error {
+    return wasProcessRead ? new ProcessNeededError() : new BrokenModelError(message);
+  }
+
+  function callModel<T>(name: () => string, call: () => T): T {
+    let result: T;
+    try {
+      result = call();
+    } catch (error) {
+      throw broken(`${name()} threw ${formatThrown(error)}`);
+    }
+    if (wasProcessRead) refuseProcess();
+    return result;
+  }
+
+  function digestResult(name: () => string, value: unknown): DataDigest {
+    try {
+      return digestData(value);
+    } catch (error) {
+      const why = error instanceof RangeError ? 'it is cyclic or too deep' : (error as Error).message;
+      throw broken(
+        `${name()} returned a value that cannot be compared: ${why}. Use primitives, arrays, objects, Maps and Sets`,
+      );
+    }
+  }
+
+  /** Returns the same number for equal calls. */
+  function operationOf(call: Call): number {
+    const { f, key, process, input: value, output } = call;
+    return getOrCreate(numbers, JSON.stringify({ f, key, value, output, process: hidesProcess || process }), () => {
+      const input = (key === undefined ? { f, value } : { f, value, key }) as ModelInput;
+      if (hidesProcess) Object.defineProperty(input, 'process', hiddenProcess);
+      else input.process = process;
+      const hash = hashArguments(call);
+      if (model.isRead !== undefined) beforeCall();
+      const isRead = callModel(
+        () => `isRead(${fingerprintOf(inputOf(call))})`,
+        () => model.isRead?.(input) === true,
+      );
+      return operations.push({ call, input, hash, isRead }) - 1;
+    });
+  }
+
+  function step(state: unknown, op: number): readonly unknown[] {
     beforeCall();
-    const { input, output } = call;
-    const [before, argumentsBefore] = [fingerprintOf(state), JSON.stringify(call)];
-    const name = () => `step(${abbreviateValue(before)}, ${fingerprintOf(input)}, ${fingerprintOf(output)})`;
-    const result = callModel(name, () => model.step(state, input, output));
-    if (fingerprintResult(name, state) !== before)
-      throw new BrokenModelError(`${name()} modified its state. Return a changed copy instead`);
-    if (JSON.stringify(call) !== argumentsBefore) throw new BrokenModelError(`${name()} modified its input or output`);
+    const operation = operations[op];
+    const { call, input } = operation;
+    const isMutable = typeof state === 'object';
+    if (isMutable && state !== latest.state) {
+      latest.state = state;
+      latest.hash = digest(state).hash;
+    }
+    const name = () => formatStep(abbreviateValue(fingerprintOf(state)), call);
+    let result: ReturnType<CustomModel['step']>;
+    try {
+      result = model.step(state, input, call.output);
+    } catch (error) {
+      throw broken(
+        `${isMutable && isModified(state) ? formatStep('state', call) : name()} threw ${formatThrown(error)}`,
+      );
+    }
+    if (wasProcessRead) refuseProcess();
+    if (isMutable && isModified(state))
+      throw broken(`${formatStep('state', call)} modified its state. Return a changed copy instead`);
+    if (!hasOriginalArguments(operation)) throw broken(`${name()} modified its input or output`);
     if (!Array.isArray(result) || typeof result[0] !== 'boolean' || (result[0] && result[1] === undefined))
-      throw new BrokenModelError(`${name()} must return [true, nextState] or [false]`);
-    if (!result[0]) return [];
-    const isChanged = result[1] !== state && fingerprintResult(name, result[1]) !== before;
-    if (isChanged && model.isRead !== undefined && isRead(call))
-      throw new BrokenModelError(`${name()} changed the state, although isRead() is true for that operation`);
-    return [result[1]];
+      throw broken(`${name()} must return [true, nextState] or [false]`);
+    if (!result[0]) return NO_STATES;
+    const next = result[1];
+    if (next === state) return [state];
+    if (typeof next !== 'string' && typeof next !== 'number') {
+      latest.digest = digestResult(name, next);
+      latest.result = next;
+    }
+    if (operation.isRead && !isSameData(next, state))
+      throw broken(`${name()} changed the state, although isRead() is true for that operation`);
+    return [next];
   }
 
-  const sequential: SequentialModel<unknown, ModelCall> = {
-    initialStates: [initial],
-    fingerprint: fingerprintOf,
-    isRead,
-    step,
-  };
+  function digest(state: unknown): DataDigest {
+    return state === latest.result ? latest.digest : digestData(state);
+  }
+
+  /** Data that was plain before the call and no longer is has been modified too. */
+  function isModified(state: unknown): boolean {
+    try {
+      return digestData(state).hash !== latest.hash;
+    } catch {
+      return true;
+    }
+  }
+
+  function hasOriginalArguments({ call, input, hash }: ModelOperation): boolean {
+    let fields = 0;
+    for (const _ in input) fields++;
+    try {
+      return (
+        fields === (call.key === undefined ? 3 : 4) &&
+        input.f === call.f &&
+        Object.is(input.value, call.input) &&
+        Object.is(input.key, call.key) &&
+        (hidesProcess || input.process === call.process) &&
+        hashArguments(call) === hash
+      );
+    } catch {
+      return false;
+    }
+  }
+
   /** Returns the key of the call's partition as text, or '' if the model has no partitions. */
-  function partitionOf({ input }: ModelCall): string {
+  function partitionOf(call: Call): string {
     if (model.partition === undefined) return '';
     beforeCall();
-    const name = () => `partition(${fingerprintOf(input)})`;
-    const key = callModel(name, () => model.partition!(input));
-    if (key === undefined) throw new BrokenModelError(`${name()} returned undefined. Return the key of the operation`);
-    return fingerprintResult(name, key);
+    const name = () => `partition(${fingerprintOf(inputOf(call))})`;
+    const key = callModel(name, () => model.partition!(inputOf(call)));
+    if (key === undefined) throw broken(`${name()} returned undefined. Return the key of the operation`);
+    digestResult(name, key);
+    return fingerprintOf(key);
   }
-  return { sequential, partitionOf };
+
+  const initName = () => 'init()';
+  const initial = callModel(initName, () => model.init());
+  if (initial === undefined) throw broken('init() returned undefined. Return a state, such as null');
+  digestResult(initName, initial);
+  const sequential: SequentialModel<unknown, number> = {
+    initialStates: [initial],
+    digest,
+    isRead: (op) => operations[op].isRead,
+    step,
+  };
+  return { sequential, operationOf, partitionOf, callOf: (op: number) => operations[op].call };
 }
 
-/** The text of a call. It is a function where building it for every call would be slow. */
-type CallName = string | (() => string);
-
-const textOf = (name: CallName) => (typeof name === 'string' ? name : name());
-
-function callModel<T>(name: CallName, call: () => T): T {
-  try {
-    return call();
-  } catch (error) {
-    throw new BrokenModelError(`${textOf(name)} threw ${formatThrown(error)}`);
-  }
+function inputOf({ f, input: value, key, process }: Call): ModelInput {
+  return key === undefined ? { f, value, process } : { f, value, key, process };
 }
 
-function fingerprintResult(name: CallName, value: unknown): string {
-  try {
-    return fingerprintOf(value);
-  } catch (error) {
-    const why = error instanceof RangeError ? 'it is cyclic or too deep' : (error as Error).message;
-    throw new BrokenModelError(
-      `${textOf(name)} returned a value that cannot be compared: ${why}. Use primitives, arrays, objects, Maps and Sets`,
-    );
-  }
+function hashArguments({ input, key, output }: Call): number {
+  return mixHash(mixHash(hashIfObject(input), hashIfObject(key)), hashIfObject(output));
+}
+
+function hashIfObject(value: unknown): number {
+  return typeof value === 'object' && value !== null ? digestData(value).hash : 0;
+}
+
+function formatStep(state: string, call: Call): string {
+  return `step(${state}, ${fingerprintOf(inputOf(call))}, ${fingerprintOf(call.output)})`;
 }
 
 const MAX_VALUE_LENGTH = 100;

@@ -1,182 +1,243 @@
-import { getOrCreate } from '../../../src/support/collections.js';
-import type { SequentialModel, TimedOp } from '../search.js';
-import { createTransitionTable, type SearchMeter } from './transitions.js';
+import type { MoveSchedule } from './schedule.js';
+import {
+  createTransitionTable,
+  NO_STATE,
+  nextStateOf,
+  numberState,
+  type SearchMeter,
+  type TransitionTable,
+} from './transitions.js';
+import { CONFIG_WORD, type Configuration } from './visited.js';
+
+const { state: STATE, position: POSITION, bits: BITS } = CONFIG_WORD;
+const NONE_USED: readonly number[] = [];
 
 /**
- * A prefix of a linearization, reduced to what decides how it can go on. Completed operations are identified by their
- * rank in the order of completion.
+ * The graph of configurations (Wing and Gong 1993). A path from an initial configuration to the final position is a
+ * linearization. Each reduction keeps at least one linearization if there is any, except for `lifetime`.
+ *
+ * An indeterminate move expires `lifetime` positions after it opens. Configurations that differ only in expired moves
+ * are then the same, so the graph no longer doubles with every timeout. If a move ever expires, the space is
+ * `isPruned`, and a search of it must not refute.
+ *
+ * To allocate nothing per move, the space has two configurations that it overwrites. A traversal loads `current`, and
+ * `applyMove` leaves a successor in `next`.
  */
-export interface Configuration {
-  state: number;
-  /** The rank of the first operation that is not linearized, which is the number of operations if none is left. */
-  position: number;
-  /** The sorted ranks of the operations that may come next, because they were invoked before that one completed. */
-  open: readonly number[];
-  /** How many completed operations are linearized or open. */
-  invoked: number;
-  /** The sorted operation numbers of the indeterminate operations that are linearized. */
-  used: readonly number[];
-  path: PathNode | undefined;
+export interface SearchSpace<State = unknown, Op = unknown> {
+  readonly schedule: MoveSchedule<State, Op>;
+  readonly lifetime: number;
+  readonly meter: SearchMeter;
+  readonly table: TransitionTable<State, Op>;
+  readonly current: Configuration;
+  readonly next: Configuration;
+  isPruned: boolean;
+  /**
+   * The completed moves from `listedFrom` on, as a circular list in the order of invocation. Its head is the number
+   * `completed`. An unlinked move keeps its own links, so relinking in reverse order restores the list.
+   */
+  readonly after: Int32Array;
+  readonly before: Int32Array;
+  listedFrom: number;
+  /** By operation: the move that stands for it among the candidates, or else -1. */
+  readonly chosen: Int32Array;
+  readonly candidates: Int32Array;
 }
 
-/** The linearized operations, last first, as indexes into the tasks. */
-interface PathNode {
-  task: number;
-  previous: PathNode | undefined;
-}
-
-/** The graph of configurations. A path from an initial configuration to a final one is a linearization. */
-export interface SearchSpace<State, Op> {
-  meter: SearchMeter;
-  /** The completed operations, by rank. */
-  completed: readonly TimedOp<Op>[];
-  /** Every state reached so far, by number. */
-  states: readonly State[];
-  initial: readonly Configuration[];
-  /** Tries the operations in the order of invocation, because most take effect soon after it, even if they time out. */
-  successors(config: Configuration): Generator<Configuration, void, void>;
-}
-
-/** Returns the indexes of the linearized tasks, in their order. */
-export function linearizedOrderOf({ path }: Configuration): number[] {
-  const order: number[] = [];
-  for (let node = path; node !== undefined; node = node.previous) order.push(node.task);
-  return order.reverse();
-}
-
-/** Builds the graph of Wing and Gong (1993). Each reduction below keeps at least one linearization, if there is any. */
 export function createSearchSpace<State, Op>(
-  model: SequentialModel<State, Op>,
-  tasks: readonly TimedOp<Op>[],
+  schedule: MoveSchedule<State, Op>,
+  lifetime = schedule.completed,
 ): SearchSpace<State, Op> {
-  const meter: SearchMeter = { steps: 0, bytes: 0 };
-  const table = createTransitionTable(model, meter);
-  const indexes = tasks.map((_, index) => index);
-  const taskAt = indexes.filter((i) => tasks[i].end !== undefined).sort((a, b) => tasks[a].end! - tasks[b].end!);
-  const completed = taskAt.map((index) => tasks[index]);
-  const opAt = completed.map(({ op }) => table.numberOfOp(op));
-  const isReadAt = completed.map(({ op }) => model.isRead?.(op) === true);
-  const ranksByInvoke = completed.map((_, rank) => rank).sort((a, b) => completed[a].invoke - completed[b].invoke);
-  /** The indeterminate tasks by operation number, in the order of invocation. A read among them is of no use. */
-  const indeterminate = new Map<number, number[]>();
-  for (const index of indexes.sort((a, b) => tasks[a].invoke - tasks[b].invoke)) {
-    const { op, end } = tasks[index];
-    if (end === undefined && model.isRead?.(op) !== true)
-      getOrCreate(indeterminate, table.numberOfOp(op), () => []).push(index);
+  const { model, ops, completed, concurrency, byInvocation, taskOf } = schedule;
+  const meter = { steps: 0, bytes: 0 };
+  const stride = BITS + Math.ceil(concurrency / 32);
+  const after = new Int32Array(completed + 1);
+  const before = new Int32Array(completed + 1);
+  for (let i = 0, last = completed; i <= completed; i++) {
+    const move = i < completed ? byInvocation[i] : completed;
+    after[last] = move;
+    before[move] = last;
+    last = move;
   }
-
-  /**
-   * Opens the operations that may now come next, and linearizes every open read that is possible. A read changes
-   * nothing, so moving it to the front of a linearization leaves that valid. 31 concurrent reads are thus one
-   * configuration instead of 2^31.
-   */
-  function settle(state: number, candidates: number[], from: Omit<Configuration, 'state' | 'open' | 'position'>) {
-    let { invoked, path } = from;
-    const open: number[] = [];
-    const admit = (rank: number): void => {
-      if (isReadAt[rank] && table.step(state, opAt[rank])[0] === state) path = { task: taskAt[rank], previous: path };
-      else insertSorted(open, rank);
-    };
-    for (const rank of candidates) admit(rank);
-    for (; invoked < completed.length; invoked++) {
-      const rank = ranksByInvoke[invoked];
-      if (open.length > 0 && completed[rank].invoke > completed[open[0]].end!) break;
-      admit(rank);
-    }
-    meter.steps += 1 + ((candidates.length + from.used.length) >> 4);
-    return { state, position: open[0] ?? completed.length, open, invoked, used: from.used, path };
-  }
-
-  function* successors(config: Configuration): Generator<Configuration, void, void> {
-    const { state, open, invoked, used, path: previous } = config;
-    const moves: Move[] = firstOfEachOperation(open).map((rank) => ({ op: opAt[rank], task: taskAt[rank] }));
-    for (const move of neededIndeterminate(config)) moves.push(move);
-    meter.steps += moves.length >> 2;
-    for (const { op, task } of moves.sort((a, b) => tasks[a.task].invoke - tasks[b.task].invoke)) {
-      const isCompleted = tasks[task].end !== undefined;
-      for (const next of table.step(state, op)) {
-        // An indeterminate operation that changes nothing may as well not have happened.
-        if (!isCompleted && next === state) continue;
-        const others = open.filter((rank) => taskAt[rank] !== task);
-        const nowUsed = isCompleted ? used : insertSorted([...used], op);
-        yield settle(next, others, { invoked, used: nowUsed, path: { task, previous } });
-      }
-    }
-  }
-
-  /**
-   * Of several equal open operations, only the one that completes first is tried. If a linearization starts with
-   * another, swapping the two gives the same results, and the other one has more time left.
-   */
-  function firstOfEachOperation(open: readonly number[]): number[] {
-    const ops = new Set<number>();
-    meter.steps += 1 + (open.length >> 2);
-    return open.filter((rank) => !ops.has(opAt[rank]) && ops.add(opAt[rank]));
-  }
-
-  /** Equal indeterminate operations are interchangeable once invoked, so they are used in the order of invocation. */
-  function availableIndeterminate({ position, used }: Configuration): Move[] {
-    const moves: Move[] = [];
-    const deadline = completed[position].end!;
-    for (const [op, equalTasks] of indeterminate) {
-      if (tasks[equalTasks[0]].invoke > deadline) break;
-      meter.steps += 0.125;
-      const task = equalTasks[countBelow(used, op + 1) - countBelow(used, op)];
-      if (task !== undefined && tasks[task].invoke <= deadline) moves.push({ op, task });
-    }
-    return moves;
-  }
-
-  /**
-   * An indeterminate operation has no deadline, so it can wait until an open operation needs it, directly or through
-   * another indeterminate one. For a read of 2 that is "cas 1 2", and for that "write 1", but not "write 3".
-   */
-  function neededIndeterminate(config: Configuration): Move[] {
-    let waiting = availableIndeterminate(config);
-    if (model.precedes === undefined) return waiting;
-    const needed: Move[] = [];
-    const state = table.states[config.state];
-    const dependents = config.open.map((rank) => opAt[rank]);
-    for (let i = 0; i < dependents.length && waiting.length > 0; i++) {
-      const isPossible = table.step(config.state, dependents[i]).length > 0;
-      const rest: Move[] = [];
-      meter.steps += 1 + (waiting.length >> 3);
-      for (const move of waiting) {
-        const isNeeded = model.precedes(state, table.ops[move.op], table.ops[dependents[i]], isPossible);
-        (isNeeded ? needed : rest).push(move);
-        if (isNeeded) dependents.push(move.op);
-      }
-      waiting = rest;
-    }
-    return needed;
-  }
-
-  const initial = model.initialStates.map((state) =>
-    settle(table.numberOfState(state), [], { invoked: 0, used: [], path: undefined }),
-  );
-  return { meter, completed, states: table.states, initial, successors };
+  return {
+    schedule,
+    lifetime,
+    meter,
+    table: createTransitionTable(model, ops, meter),
+    current: { words: new Int32Array(stride), used: NONE_USED },
+    next: { words: new Int32Array(stride), used: NONE_USED },
+    isPruned: false,
+    after,
+    before,
+    listedFrom: 0,
+    chosen: new Int32Array(ops.length).fill(-1),
+    candidates: new Int32Array(concurrency + taskOf.length - completed),
+  };
 }
 
-/** An operation that may come next: its number, and its index among the tasks. */
-interface Move {
-  op: number;
-  task: number;
+/** Makes `next` the initial configuration with this state. */
+export function startFromState(space: SearchSpace, state: unknown): void {
+  space.next.words.fill(0);
+  space.next.words[STATE] = numberState(space.table, state);
+  space.next.used = NONE_USED;
 }
 
-/** Modifies the list and returns it. */
-function insertSorted(sorted: number[], value: number): number[] {
-  let at = sorted.length;
-  for (; at > 0 && sorted[at - 1] > value; at--) sorted[at] = sorted[at - 1];
-  sorted[at] = value;
-  return sorted;
+/**
+ * Pushes the moves that are worth trying from `current`, so that they are popped in the order of invocation. Most
+ * operations take effect soon after it, even if they time out.
+ */
+export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
+  const { completed, opOf, opensAt, isRead, bitOf, invocationOf, taskOf } = space.schedule;
+  const { after, chosen, candidates } = space;
+  const { words } = space.current;
+  const state = words[STATE];
+  const position = words[POSITION];
+  seek(space, position);
+  let count = 0;
+  let listed = 0;
+  for (let move = after[completed]; move !== completed && opensAt[move] <= position; move = after[move]) {
+    listed++;
+    if ((words[BITS + (bitOf[move] >> 5)] & (1 << bitOf[move])) !== 0) continue;
+    // A read changes nothing, so moving it to the front of a linearization leaves that valid. If it is possible, it
+    // is the only move. 31 concurrent reads are thus 31 configurations instead of 2^31.
+    if (isRead[move] && nextStateOf(space.table, state, opOf[move], 0) === state) {
+      space.meter.steps += 0.25 + listed / 32;
+      stack.push(move);
+      return;
+    }
+    candidates[count++] = move;
+  }
+  space.meter.steps += 0.25 + listed / 16;
+  // Of several equal open operations, only the one that completes first is tried. If a linearization starts with
+  // another, swapping the two gives the same results, and the other one has more time left.
+  for (let i = 0; i < count; i++) {
+    const move = candidates[i];
+    if (chosen[opOf[move]] < 0 || move < chosen[opOf[move]]) chosen[opOf[move]] = move;
+  }
+  let open = 0;
+  for (let i = 0; i < count; i++) {
+    const move = candidates[i];
+    if (chosen[opOf[move]] !== move) continue;
+    chosen[opOf[move]] = -1;
+    candidates[open++] = move;
+  }
+  // Merges the two sorted runs of candidates.
+  let last = (taskOf.length > completed ? listIndeterminate(space, open) : open) - 1;
+  for (let i = open - 1; i >= 0; i--) {
+    while (last >= open && invocationOf[candidates[last]] > invocationOf[candidates[i]]) stack.push(candidates[last--]);
+    stack.push(candidates[i]);
+  }
+  while (last >= open) stack.push(candidates[last--]);
 }
 
-function countBelow(sorted: readonly number[], value: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
+/**
+ * Makes `next` the result of a move from `current`. `choice` selects among the next states of a nondeterministic
+ * model. Returns false if there is no such state.
+ */
+export function applyMove(space: SearchSpace, move: number, choice: number): boolean {
+  const { completed, opOf, bitOf, opensAt } = space.schedule;
+  const { current, next } = space;
+  const state = nextStateOf(space.table, current.words[STATE], opOf[move], choice);
+  space.meter.steps += 0.125;
+  if (state === NO_STATE) return false;
+  const { words } = next;
+  for (let i = POSITION; i < words.length; i++) words[i] = current.words[i];
+  words[STATE] = state;
+  next.used = current.used;
+  space.meter.steps += 0.25 + words.length / 64;
+  if (move >= completed) {
+    // An indeterminate move that changes nothing may as well not have happened, so `current` covers the result.
+    if (state !== current.words[STATE]) next.used = withMove(current.used, move);
+    space.meter.steps += current.used.length / 32;
+    return true;
+  }
+  words[BITS + (bitOf[move] >> 5)] |= 1 << bitOf[move];
+  let position = words[POSITION];
+  for (; position < completed; position++) {
+    const word = BITS + (bitOf[position] >> 5);
+    if ((words[word] & (1 << bitOf[position])) === 0) break;
+    words[word] ^= 1 << bitOf[position];
+  }
+  words[POSITION] = position;
+  while (next.used.length > 0 && position - opensAt[next.used[0]] > space.lifetime) next.used = next.used.slice(1);
+  return true;
+}
+
+function seek(space: SearchSpace, position: number): void {
+  const { after, before } = space;
+  for (; space.listedFrom < position; space.listedFrom++) {
+    const move = space.listedFrom;
+    after[before[move]] = after[move];
+    before[after[move]] = before[move];
+  }
+  while (space.listedFrom > position) {
+    const move = --space.listedFrom;
+    after[before[move]] = move;
+    before[after[move]] = move;
+  }
+}
+
+/**
+ * Appends the indeterminate moves to the `open` completed candidates, and returns the new count. Equal ones are
+ * interchangeable once invoked, so they are used in the order of invocation.
+ */
+function listIndeterminate(space: SearchSpace, open: number): number {
+  const { completed, opOf, opensAt, model } = space.schedule;
+  const { chosen, candidates } = space;
+  const { words, used } = space.current;
+  const position = words[POSITION];
+  const first = firstUnexpired(space, position);
+  if (first > completed) space.isPruned = true;
+  let count = open;
+  let move = first;
+  for (let passed = 0; move < opensAt.length && opensAt[move] <= position; move++) {
+    if (passed < used.length && used[passed] === move) passed++;
+    else if (chosen[opOf[move]] < 0) {
+      chosen[opOf[move]] = move;
+      candidates[count++] = move;
+    }
+  }
+  space.meter.steps += (move - first) / 64;
+  for (let i = open; i < count; i++) chosen[opOf[candidates[i]]] = -1;
+  return model.precedes === undefined || count === open ? count : keepNeeded(space, open, count);
+}
+
+function firstUnexpired(space: SearchSpace, position: number): number {
+  const { completed, opensAt } = space.schedule;
+  let low = completed;
+  for (let high = opensAt.length; low < high; ) {
     const middle = (low + high) >> 1;
-    if (sorted[middle] < value) low = middle + 1;
+    if (position - opensAt[middle] > space.lifetime) low = middle + 1;
     else high = middle;
   }
   return low;
+}
+
+/**
+ * An indeterminate move has no deadline, so it can wait until an open operation needs it, directly or through
+ * another indeterminate one. For a read of 2 that is "cas 1 2", and for that "write 1", but not "write 3".
+ */
+function keepNeeded(space: SearchSpace, open: number, count: number): number {
+  const { model, ops, opOf } = space.schedule;
+  const { candidates, table } = space;
+  const state = space.current.words[STATE];
+  let needed = open;
+  for (let i = 0; i < needed && needed < count; i++) {
+    const op = opOf[candidates[i]];
+    const isPossible = nextStateOf(table, state, op, 0) !== NO_STATE;
+    space.meter.steps += (1 + count - needed) / 8;
+    for (let k = needed; k < count; k++) {
+      const move = candidates[k];
+      if (!model.precedes!(table.states[state], ops[opOf[move]], ops[op], isPossible)) continue;
+      candidates[k] = candidates[needed];
+      candidates[needed++] = move;
+    }
+  }
+  if (needed > open + 1) candidates.subarray(open, needed).sort();
+  return needed;
+}
+
+function withMove(sorted: readonly number[], move: number): number[] {
+  let at = sorted.length;
+  while (at > 0 && sorted[at - 1] > move) at--;
+  return sorted.toSpliced(at, 0, move);
 }

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../src/support/collections.js';
+import { digestData, isSameData, mixHash } from '../../../src/support/data-digest.js';
 import type { SequentialModel } from '../search.js';
 
 /** The work that a search has done since it last yielded, and the memory that it keeps until it ends. */
@@ -7,46 +7,118 @@ export interface SearchMeter {
   bytes: number;
 }
 
-const BYTES_PER_TRANSITION = 100;
-/** A state is kept twice: as a value and as its fingerprint. */
-const BYTES_PER_STATE = 150;
-const BYTES_PER_CHARACTER = 6;
-const CHARACTERS_PER_STEP = 16;
+/** The next state of a transition that the model rejects. */
+export const NO_STATE = -1;
 
-/** Numbers the states and operations of a model, and memoizes its transitions. */
-export function createTransitionTable<State, Op>(model: SequentialModel<State, Op>, meter: SearchMeter) {
-  const states: State[] = [];
-  const stateNumbers = new Map<string, number>();
-  const ops: Op[] = [];
-  const opNumbers = new Map<string, number>();
-  /** Indexed by operation, then by state. */
-  const transitions: Map<number, readonly number[]>[] = [];
+const BYTES_PER_STATE = 100;
+const BYTES_PER_STEP = 256;
 
-  function numberOfState(state: State): number {
-    const fingerprint = model.fingerprint?.(state) ?? JSON.stringify(state);
-    meter.steps += 1 + Math.floor(fingerprint.length / CHARACTERS_PER_STEP);
-    return getOrCreate(stateNumbers, fingerprint, () => {
-      meter.bytes += BYTES_PER_STATE + fingerprint.length * BYTES_PER_CHARACTER;
-      return states.push(state) - 1;
-    });
-  }
+/** A cache entry holds a state, an operation plus one, and the outcome. */
+const ENTRY_WORDS = 3;
+const CACHE_ENTRIES = { min: 2 ** 6, max: 2 ** 18 };
 
+/** V8 hashes a longer string by its length alone. */
+const MAX_HASHED_LENGTH = 16_383;
+
+/** Numbers the states of a model, so that a search compares integers, and caches its recent transitions. */
+export interface TransitionTable<State = unknown, Op = unknown> {
+  readonly model: SequentialModel<State, Op>;
+  readonly ops: readonly Op[];
+  readonly meter: SearchMeter;
+  /** Every state reached so far, by number. */
+  readonly states: State[];
+  readonly primitives: Map<unknown, number>;
+  /** For the other states: the latest one with each hash, and by state the one before it with the same hash. */
+  readonly latestByHash: Map<number, number>;
+  readonly collisions: Map<number, number>;
+  /** The next states of the transitions that have several. The outcome `NO_STATE - 1 - i` refers to list i. */
+  readonly choices: number[][];
+  cache: Int32Array;
+  cacheMask: number;
+  misses: number;
+}
+
+export function createTransitionTable<State, Op>(
+  model: SequentialModel<State, Op>,
+  ops: readonly Op[],
+  meter: SearchMeter,
+): TransitionTable<State, Op> {
   return {
-    /** Every state reached so far, by number. */
-    states,
+    model,
     ops,
-    numberOfState,
-    numberOfOp: (op: Op) => getOrCreate(opNumbers, JSON.stringify(op), () => ops.push(op) - 1),
-    step(state: number, op: number): readonly number[] {
-      const known = (transitions[op] ??= new Map());
-      let next = known.get(state);
-      if (next === undefined) {
-        next = model.step(states[state], ops[op]).map(numberOfState);
-        known.set(state, next);
-        meter.steps++;
-        meter.bytes += BYTES_PER_TRANSITION;
-      }
-      return next;
-    },
+    meter,
+    states: [],
+    primitives: new Map(),
+    latestByHash: new Map(),
+    collisions: new Map(),
+    choices: [],
+    cache: new Int32Array(CACHE_ENTRIES.min * ENTRY_WORDS),
+    cacheMask: CACHE_ENTRIES.min - 1,
+    misses: 0,
   };
+}
+
+/** Returns the next state with this index among the possible ones, or NO_STATE if there are not that many. */
+export function nextStateOf(table: TransitionTable, state: number, op: number, choice: number): number {
+  const at = (mixHash(mixHash(0, state), op) & table.cacheMask) * ENTRY_WORDS;
+  const { cache } = table;
+  const outcome = cache[at] === state && cache[at + 1] === op + 1 ? cache[at + 2] : callModel(table, state, op, at);
+  if (outcome >= NO_STATE) return choice === 0 ? outcome : NO_STATE;
+  return table.choices[NO_STATE - 1 - outcome][choice] ?? NO_STATE;
+}
+
+export function numberState(table: TransitionTable, state: unknown): number {
+  const length = typeof state === 'string' ? state.length : 0;
+  if (typeof state === 'object' || length > MAX_HASHED_LENGTH) return numberByDigest(table, state);
+  table.meter.steps += length / BYTES_PER_STEP;
+  let number = table.primitives.get(state);
+  if (number === undefined) {
+    number = addState(table, state, length);
+    table.primitives.set(state, number);
+  }
+  return number;
+}
+
+function numberByDigest(table: TransitionTable, state: unknown): number {
+  const { hash, bytes } = table.model.digest?.(state) ?? digestData(state);
+  table.meter.steps += (2 * bytes) / BYTES_PER_STEP;
+  const latest = table.latestByHash.get(hash);
+  for (let known = latest; known !== undefined; known = table.collisions.get(known))
+    if (isSameData(table.states[known], state)) return known;
+  const number = addState(table, state, bytes);
+  table.latestByHash.set(hash, number);
+  if (latest !== undefined) table.collisions.set(number, latest);
+  return number;
+}
+
+function addState(table: TransitionTable, state: unknown, bytes: number): number {
+  table.meter.steps++;
+  table.meter.bytes += BYTES_PER_STATE + bytes;
+  return table.states.push(state) - 1;
+}
+
+function callModel(table: TransitionTable, state: number, op: number, at: number): number {
+  const before = table.states[state];
+  const next = table.model.step(before, table.ops[op]);
+  let outcome = NO_STATE;
+  if (next.length === 1) outcome = next[0] === before ? state : numberState(table, next[0]);
+  else if (next.length > 1) {
+    outcome = NO_STATE - table.choices.push(next.map((one) => numberState(table, one)));
+    table.meter.bytes += BYTES_PER_STATE;
+  }
+  table.meter.steps += 0.5;
+  table.cache[at] = state;
+  table.cache[at + 1] = op + 1;
+  table.cache[at + 2] = outcome;
+  if (++table.misses > table.cacheMask && table.cacheMask < CACHE_ENTRIES.max - 1) growCache(table);
+  return outcome;
+}
+
+function growCache(table: TransitionTable): void {
+  const old = table.cache;
+  table.cache = new Int32Array(4 * old.length);
+  table.cacheMask = table.cache.length / ENTRY_WORDS - 1;
+  table.meter.bytes += table.cache.byteLength - old.byteLength;
+  // An entry belongs in one of the copies. In the others no look-up matches it.
+  for (let at = 0; at < table.cache.length; at += old.length) table.cache.set(old, at);
 }

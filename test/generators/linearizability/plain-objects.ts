@@ -118,3 +118,18 @@ export function plainBank(accounts: number, balance: number, maxAmount: number):
     },
   };
 }
+
+/** One balance. A withdrawal returns whether it was covered. */
+export const plainWallet: PlainObject<number> = {
+  initial: 0,
+  request(below) {
+    const f = ['deposit', 'withdraw', 'balance'][below(3)];
+    return { f, value: f === 'balance' ? null : 1 + below(20) };
+  },
+  apply(balance, { f, value }) {
+    if (f === 'balance') return ok(balance, balance);
+    const amount = value as number;
+    if (f === 'deposit') return ok(amount, balance + amount);
+    return amount <= balance ? ok(true, balance - amount) : ok(false, balance);
+  },
+};
