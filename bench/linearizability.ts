@@ -9,6 +9,7 @@ import {
   type ScriptedOperation,
 } from '../test/generators/linearizability/object-logs.js';
 import { plainBank, plainMap, plainQueue, plainRegister } from '../test/generators/linearizability/plain-objects.js';
+import { benchBesidePorcupine } from './linearizability/beside-porcupine.js';
 
 /** A value that only the scripts write. */
 const MARKER = 1_000_000_000;
@@ -64,29 +65,35 @@ const LOGS: Readonly<Record<string, ObjectLogPlan>> = {
 const REPORT_USAGE = `data:text/javascript,import { writeSync } from 'node:fs';
   process.on('exit', () => writeSync(3, JSON.stringify(process.resourceUsage())));`;
 
+/** `only` selects the part `built-in` or `porcupine`. */
+export async function benchLinearizability({ only, seed }: { only?: readonly string[]; seed: number }): Promise<void> {
+  const parts = { 'built-in': benchBuiltInModels, porcupine: benchBesidePorcupine };
+  const selected = Object.entries(parts).filter(([name]) => only?.includes(name) ?? true);
+  if (selected.length === 0) throw new Error(`--only must be ${Object.keys(parts).join(' or ')}`);
+  for (const [, bench] of selected) await inTempDir((folder) => bench(folder, seed));
+}
+
 /**
  * Runs `touchstone check` on generated logs, each in its own process. Prints the verdict, and the CPU time and peak
  * memory from start to exit.
  */
-export async function benchLinearizability(): Promise<void> {
-  await inTempDir((folder) => {
-    const file = join(folder, 'log.json');
-    for (const [name, plan] of Object.entries(LOGS)) {
-      writeLog(file, plan);
-      const args = ['--import', REPORT_USAGE, join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'check', file];
-      const { stdout, output } = spawnSync(process.execPath, args, {
-        encoding: 'utf8',
-        stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
-      });
-      const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output[3]!) as NodeJS.ResourceUsage;
-      const verdict = /^(PASS|FAIL|UNKNOWN)/m.exec(stdout)?.[0] ?? 'no verdict';
-      const expected = plan.script?.some(({ corrupt }) => corrupt !== undefined) ? 'FAIL' : 'PASS';
-      const seconds = ((userCPUTime + systemCPUTime) / 1e6).toFixed(2);
-      const note = verdict === expected ? '' : ` (expected ${expected})`;
-      console.log(`  ${name}: ${verdict}${note}, ${seconds} CPU s, ${Math.round(maxRSS / 1024)} MiB`);
-      if (verdict !== expected) process.exitCode = 1;
-    }
-  });
+function benchBuiltInModels(folder: string): void {
+  const file = join(folder, 'log.json');
+  for (const [name, plan] of Object.entries(LOGS)) {
+    writeLog(file, plan);
+    const args = ['--import', REPORT_USAGE, join(PACKAGE_ROOT, 'dist/src/cli/main.js'), 'check', file];
+    const { stdout, output } = spawnSync(process.execPath, args, {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+    });
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output[3]!) as NodeJS.ResourceUsage;
+    const verdict = /^(PASS|FAIL|UNKNOWN)/m.exec(stdout)?.[0] ?? 'no verdict';
+    const expected = plan.script?.some(({ corrupt }) => corrupt !== undefined) ? 'FAIL' : 'PASS';
+    const seconds = ((userCPUTime + systemCPUTime) / 1e6).toFixed(2);
+    const note = verdict === expected ? '' : ` (expected ${expected})`;
+    console.log(`  ${name}: ${verdict}${note}, ${seconds} CPU s, ${Math.round(maxRSS / 1024)} MiB`);
+    if (verdict !== expected) process.exitCode = 1;
+  }
 }
 
 function writeLog(file: string, plan: ObjectLogPlan): void {

@@ -43,6 +43,7 @@ For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
 For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, bank or paxos-bank/vote
+For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
 For sharded, --only selects loads: within, 20%, 80%, reads
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
@@ -64,13 +65,18 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
   .option(
     '--only <keywords...>',
-    'finding, outputs, sharded, simulating-programs, transactions: select rows by keyword',
+    'finding, linearizability, outputs, sharded, simulating-programs, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',
     'runs, sessions, sharded, simulating, snapshots: compare with another built checkout (except for sharded, with the same source layout)',
   )
-  .option('--seed <n>', 'finding: the first seed; transactions: the seed for the generated logs', parseIntegerOption, 1)
+  .option(
+    '--seed <n>',
+    'finding: the first seed; linearizability (porcupine), transactions: the seed for the generated logs',
+    parseIntegerOption,
+    1,
+  )
   .option('--seeds <n>', 'distributed, finding: the number of seeds in each exploration', parseIntegerOption)
   .addHelpText('after', HELP)
   .action(async (names: string[], options: Options, program: Command) => {
