@@ -110,15 +110,20 @@ test.each(Object.entries(MODELS))('%s: the search agrees with brute force', (_, 
           if (isProved !== isLinearizable || 'order' in result !== isLinearizable) throw new Error(traverse.name);
         }
         // A traversal that prunes may miss a linearization, but then it must say so.
+        if ((searchLinearization(variant, tasks, createSearchBudget()) === undefined) !== isLinearizable)
+          throw new Error('all traversals');
         const schedule = scheduleMoves(variant, tasks);
         for (const pruned of [
-          searchDepthFirst(createSearchSpace(schedule, 0)),
-          searchDepthFirst(createSearchSpace(schedule, 1)),
+          searchDepthFirst(createSearchSpace(schedule, { lifetime: 0 })),
+          searchDepthFirst(createSearchSpace(schedule, { lifetime: 1, guessesReads: true })),
           searchByPosition(createSearchSpace(schedule), 1),
         ]) {
           const result = runToEnd(pruned);
-          if ('order' in result) expect(findWitnessError({ model, tasks }, result.order)).toBeUndefined();
-          else if (isLinearizable) expect(result.wasPruned).toBe(true);
+          const isHonest =
+            'order' in result
+              ? findWitnessError({ model, tasks }, result.order) === undefined
+              : result.wasPruned || !isLinearizable;
+          if (!isHonest) throw new Error('a pruned traversal');
         }
       }
     }),
@@ -153,6 +158,27 @@ test.each<[string, (i: number) => RegisterOp]>([
 ])('decides 200 concurrent %s', (_, opAt) => {
   const tasks = Array.from({ length: 200 }, (_, i) => ({ operation: i, op: opAt(i), invoke: i, end: 1000 + i }));
   expect(searchLinearization(createRegisterModel(['x']), tasks, createSearchBudget(1e5))).toBeUndefined();
+});
+
+test('keeps more than 32 concurrent operations apart', () => {
+  const model = createRegisterModel(['0']);
+  const chainOf = (steps: number[]) =>
+    steps.map((n, i) => ({ operation: i, op: { expected: `${n}`, written: `${n + 1}` }, invoke: i, end: 1000 + i }));
+  const shuffled = Array.from({ length: 70 }, (_, i) => (i * 33) % 70);
+  expect(searchLinearization(model, chainOf(shuffled), createSearchBudget())).toBeUndefined();
+  expect(searchLinearization(model, chainOf([...shuffled, 5]), createSearchBudget())).toBeDefined();
+});
+
+test('a wrong guess that an operation is a read does not refute', () => {
+  const { initialStates, step } = createRegisterModel(['x']);
+  const tasks: TimedOp<RegisterOp>[] = [
+    { operation: 0, op: { written: 'x' }, invoke: 0, end: 3 },
+    { operation: 1, op: { written: 'y' }, invoke: 1, end: 2 },
+    { operation: 2, op: { expected: 'x' }, invoke: 4, end: 5 },
+  ];
+  const guessing = createSearchSpace(scheduleMoves({ initialStates, step }, tasks), { guessesReads: true });
+  expect(runToEnd(searchDepthFirst(guessing))).toMatchObject({ wasPruned: true });
+  expect(searchLinearization({ initialStates, step }, tasks, createSearchBudget())).toBeUndefined();
 });
 
 function runToEnd<Result>(search: PartitionSearch<Result>): Result {

@@ -214,7 +214,7 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
   const sequential: SequentialModel<unknown, number> = {
     initialStates: [initial],
     digest,
-    isRead: (op) => operations[op].isRead,
+    ...(model.isRead !== undefined && { isRead: (op: number) => operations[op].isRead }),
     step,
   };
   return { sequential, operationOf, partitionOf, callOf: (op: number) => operations[op].call };

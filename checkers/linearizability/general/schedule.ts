@@ -36,9 +36,14 @@ export function scheduleMoves<State, Op>(
   model: SequentialModel<State, Op>,
   tasks: readonly TimedOp<Op>[],
 ): MoveSchedule<State, Op> {
-  const invoked = tasks.map((_, index) => index).sort((a, b) => tasks[a].invoke - tasks[b].invoke);
-  const taskOf = invoked.filter((i) => tasks[i].end !== undefined);
-  taskOf.sort((a, b) => tasks[a].end! - tasks[b].end! || a - b);
+  const invoked = sortIndexes(
+    tasks.map((_, index) => index),
+    tasks.map(({ invoke }) => invoke),
+  );
+  const taskOf = sortIndexes(
+    invoked.filter((i) => tasks[i].end !== undefined),
+    tasks.map(({ end = 0 }) => end),
+  );
   const completed = taskOf.length;
   // An indeterminate read is of no use.
   for (const i of invoked) if (tasks[i].end === undefined && model.isRead?.(tasks[i].op) !== true) taskOf.push(i);
@@ -82,4 +87,9 @@ export function scheduleMoves<State, Op>(
     bitOf,
     concurrency,
   };
+}
+
+/** Modifies the list and returns it. */
+function sortIndexes(indexes: number[], times: readonly number[]): number[] {
+  return indexes.sort((a, b) => times[a] - times[b] || a - b);
 }

@@ -2,11 +2,11 @@ import { type SearchBudget, spendSteps } from '../../core/search-budget.js';
 import type { PartitionSearch } from '../partition.js';
 import type { LinearizationFailure, SequentialModel, TimedOp } from '../search.js';
 import { type MoveSchedule, scheduleMoves } from './schedule.js';
-import { createSearchSpace } from './space.js';
+import { createSearchSpace, type SpacePruning } from './space.js';
 import { searchByPosition, searchDepthFirst, type TraversalResult } from './traversals.js';
 
-/** The first traversal runs alone for this many steps per operation, which is enough for most valid histories. */
-const HEAD_START_STEPS = 100;
+/** The first traversal runs alone until it has spent this much per operation, which is enough for most valid histories. */
+const HEAD_START_STEPS = 30;
 
 /** Above this total, the largest depth-first traversal is dropped, which leaves the memory to the one that needs less. */
 const MAX_SHARED_BYTES = 256 * 2 ** 20;
@@ -17,12 +17,19 @@ const BEAM_WIDTH = 2;
 /** An indeterminate operation first lives for this many completions per concurrent client. Each retry multiplies that. */
 const LIFETIME_FACTOR = 4;
 
+/** The first pruned pass decides most valid histories, so it gets this many times the work of an exact one. */
+const FIRST_PASS_SHARE = 4;
+
+type Pass<State, Op> = () => PartitionSearch<TraversalResult<State, Op>>;
+
+/** A series of passes. Each one starts when the one before it has failed after pruning. */
 interface Traversal<State, Op> {
-  /** It returns undefined if it gives up. */
-  search: PartitionSearch<TraversalResult<State, Op> | undefined>;
-  /** Its part of the work, relative to the others. With 0 it runs only when no other is left. */
+  passes: Pass<State, Op>[];
+  search?: ReturnType<Pass<State, Op>> | undefined;
+  /** Its part of the work, relative to the others. It halves with each pass, down to 1. */
   share: number;
-  steps: number;
+  /** Its steps divided by its share. The traversal that has spent the least goes next. */
+  spent: number;
   bytes: number;
 }
 
@@ -36,18 +43,19 @@ export function* searchAnyModel<State, Op>(
   tasks: readonly TimedOp<Op>[],
 ): PartitionSearch<TraversalResult<State, Op>> {
   const running = planTraversals(scheduleMoves(model, tasks));
-  running[0].steps = -HEAD_START_STEPS * tasks.length;
-  const isBehind = (one: Traversal<State, Op>, other: Traversal<State, Op>) =>
-    one.share > 0 && one.steps * other.share < other.steps * one.share;
+  running[0].spent = -HEAD_START_STEPS * tasks.length;
   for (;;) {
-    const turn = running.reduce((first, other) => (isBehind(other, first) ? other : first));
+    const turn = running.reduce((first, other) => (other.spent < first.spent ? other : first));
+    turn.search ??= turn.passes.shift()!();
     const next = turn.search.next();
     if (next.done) {
-      if (next.value !== undefined) return next.value;
-      running.splice(running.indexOf(turn), 1);
+      if ('order' in next.value || !next.value.wasPruned) return next.value;
+      turn.search = undefined;
+      turn.share = Math.max(1, turn.share / 2);
+      if (turn.passes.length === 0) running.splice(running.indexOf(turn), 1);
       continue;
     }
-    turn.steps += next.value.steps;
+    turn.spent += next.value.steps / turn.share;
     turn.bytes = next.value.bytes;
     const bytes = running.reduce((sum, one) => sum + one.bytes, 0);
     if (bytes > MAX_SHARED_BYTES && running.length > 1) {
@@ -60,37 +68,29 @@ export function* searchAnyModel<State, Op>(
 
 /** The last traversal is the one by position, which is never dropped. */
 function planTraversals<State, Op>(schedule: MoveSchedule<State, Op>): Traversal<State, Op>[] {
-  const traversal = (search: Traversal<State, Op>['search'], share: number) => ({ search, share, steps: 0, bytes: 0 });
-  const depthFirst = traversal(searchExactly(schedule), 1);
-  // Without indeterminate operations, the search by position visits everything that the depth-first search does.
-  if (schedule.taskOf.length === schedule.completed) return [depthFirst, traversal(searchWidening(schedule), 0)];
-  // Such a model puts off an indeterminate operation until it is needed, which may be after any lifetime.
-  if (schedule.model.precedes !== undefined) return [depthFirst, traversal(searchWidening(schedule), 1)];
-  return [traversal(searchWithExpiry(schedule), 4), depthFirst, traversal(searchWidening(schedule), 2)];
+  const depthFirst = (pruning: SpacePruning) => () => searchDepthFirst(createSearchSpace(schedule, pruning));
+  const byPosition = (width?: number) => () => searchByPosition(createSearchSpace(schedule), width);
+  // Without indeterminate operations, the search by position visits everything that the depth-first search does. It
+  // then runs only after that one was dropped.
+  const spent = schedule.taskOf.length > schedule.completed ? 0 : Number.POSITIVE_INFINITY;
+  return [
+    { passes: listPrunings(schedule).map(depthFirst), share: FIRST_PASS_SHARE, spent: 0, bytes: 0 },
+    { passes: [depthFirst({})], share: 1, spent: 0, bytes: 0 },
+    { passes: [byPosition(BEAM_WIDTH), byPosition()], share: 1, spent, bytes: 0 },
+  ].filter(({ passes }) => passes.length > 0);
 }
 
-function* searchExactly<State, Op>(schedule: MoveSchedule<State, Op>): PartitionSearch<TraversalResult<State, Op>> {
-  return yield* searchDepthFirst(createSearchSpace(schedule));
-}
-
-/** Assumes that an operation that timed out took effect soon or never, and relaxes "soon" after each failure. */
-function* searchWithExpiry<State, Op>(schedule: MoveSchedule<State, Op>): Traversal<State, Op>['search'] {
-  const { concurrency, completed } = schedule;
-  for (let lifetime = LIFETIME_FACTOR * concurrency; lifetime < completed; lifetime *= LIFETIME_FACTOR) {
-    const result = yield* searchDepthFirst(createSearchSpace(schedule, lifetime));
-    if (isConclusive(result)) return result;
-  }
-  return undefined;
-}
-
-function* searchWidening<State, Op>(schedule: MoveSchedule<State, Op>): PartitionSearch<TraversalResult<State, Op>> {
-  const space = createSearchSpace(schedule);
-  const result = yield* searchByPosition(space, BEAM_WIDTH);
-  return isConclusive(result) ? result : yield* searchByPosition(space);
-}
-
-function isConclusive<State, Op>(result: TraversalResult<State, Op>): boolean {
-  return 'order' in result || !result.wasPruned;
+/**
+ * Lists assumptions that hold for most valid histories, the strongest first: an operation that has never changed a
+ * state is a read, and one that timed out took effect soon or never.
+ */
+function listPrunings({ model, taskOf, concurrency, completed }: MoveSchedule<unknown, unknown>): SpacePruning[] {
+  const prunings: SpacePruning[] = [];
+  // With `precedes`, an indeterminate operation is put off until it is needed, which may be after any lifetime.
+  if (taskOf.length > completed && model.precedes === undefined)
+    for (let lifetime = LIFETIME_FACTOR * concurrency; lifetime < completed; lifetime *= LIFETIME_FACTOR)
+      prunings.push({ lifetime });
+  return model.isRead === undefined ? [{ ...prunings[0], guessesReads: true }, ...prunings] : prunings;
 }
 
 /** Runs the general search to its end. Returns undefined if a linearization exists. Throws BudgetExhaustedError. */

@@ -12,13 +12,20 @@ import { CONFIG_WORD, type Configuration } from './visited.js';
 const { state: STATE, position: POSITION, bits: BITS } = CONFIG_WORD;
 const NONE_USED: readonly number[] = [];
 
+/** Reductions that may lose every linearization. Once one has applied, the space `isPruned`, and a search must not refute. */
+export interface SpacePruning {
+  /**
+   * An indeterminate move expires this many positions after it opens. Configurations that differ only in expired moves
+   * are then the same, so the graph no longer doubles with every timeout.
+   */
+  lifetime?: number;
+  /** Treats an operation as a read until it is seen to change a state. */
+  guessesReads?: boolean;
+}
+
 /**
  * The graph of configurations (Wing and Gong 1993). A path from an initial configuration to the final position is a
- * linearization. Each reduction keeps at least one linearization if there is any, except for `lifetime`.
- *
- * An indeterminate move expires `lifetime` positions after it opens. Configurations that differ only in expired moves
- * are then the same, so the graph no longer doubles with every timeout. If a move ever expires, the space is
- * `isPruned`, and a search of it must not refute.
+ * linearization. Without pruning, each reduction keeps at least one linearization if there is any.
  *
  * To allocate nothing per move, the space has two configurations that it overwrites. A traversal loads `current`, and
  * `applyMove` leaves a successor in `next`.
@@ -26,6 +33,7 @@ const NONE_USED: readonly number[] = [];
 export interface SearchSpace<State = unknown, Op = unknown> {
   readonly schedule: MoveSchedule<State, Op>;
   readonly lifetime: number;
+  readonly guessesReads: boolean;
   readonly meter: SearchMeter;
   readonly table: TransitionTable<State, Op>;
   readonly current: Configuration;
@@ -45,7 +53,7 @@ export interface SearchSpace<State = unknown, Op = unknown> {
 
 export function createSearchSpace<State, Op>(
   schedule: MoveSchedule<State, Op>,
-  lifetime = schedule.completed,
+  { lifetime = schedule.completed, guessesReads = false }: SpacePruning = {},
 ): SearchSpace<State, Op> {
   const { model, ops, completed, concurrency, byInvocation, taskOf } = schedule;
   const meter = { steps: 0, bytes: 0 };
@@ -61,6 +69,7 @@ export function createSearchSpace<State, Op>(
   return {
     schedule,
     lifetime,
+    guessesReads,
     meter,
     table: createTransitionTable(model, ops, meter),
     current: { words: new Int32Array(stride), used: NONE_USED },
@@ -87,7 +96,7 @@ export function startFromState(space: SearchSpace, state: unknown): void {
  */
 export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
   const { completed, opOf, opensAt, isRead, bitOf, invocationOf, taskOf } = space.schedule;
-  const { after, chosen, candidates } = space;
+  const { after, chosen, candidates, table } = space;
   const { words } = space.current;
   const state = words[STATE];
   const position = words[POSITION];
@@ -99,14 +108,16 @@ export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
     if ((words[BITS + (bitOf[move] >> 5)] & (1 << bitOf[move])) !== 0) continue;
     // A read changes nothing, so moving it to the front of a linearization leaves that valid. If it is possible, it
     // is the only move. 31 concurrent reads are thus 31 configurations instead of 2^31.
-    if (isRead[move] && nextStateOf(space.table, state, opOf[move], 0) === state) {
-      space.meter.steps += 0.25 + listed / 32;
+    const mayBeRead = isRead[move] || (space.guessesReads && table.hasChangedState[opOf[move]] === 0);
+    if (mayBeRead && nextStateOf(table, state, opOf[move], 0) === state) {
+      space.isPruned ||= !isRead[move];
+      space.meter.steps += 0.5 + listed / 32;
       stack.push(move);
       return;
     }
     candidates[count++] = move;
   }
-  space.meter.steps += 0.25 + listed / 16;
+  space.meter.steps += 0.5 + listed / 8;
   // Of several equal open operations, only the one that completes first is tried. If a linearization starts with
   // another, swapping the two gives the same results, and the other one has more time left.
   for (let i = 0; i < count; i++) {
@@ -120,8 +131,10 @@ export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
     chosen[opOf[move]] = -1;
     candidates[open++] = move;
   }
-  // Merges the two sorted runs of candidates.
+  // Merges the two sorted runs of candidates. Indeterminate moves that expire are few, so there it pays to try them
+  // last: a configuration that has not used one covers those that have.
   let last = (taskOf.length > completed ? listIndeterminate(space, open) : open) - 1;
+  if (space.lifetime < completed) while (last >= open) stack.push(candidates[last--]);
   for (let i = open - 1; i >= 0; i--) {
     while (last >= open && invocationOf[candidates[last]] > invocationOf[candidates[i]]) stack.push(candidates[last--]);
     stack.push(candidates[i]);
@@ -137,17 +150,17 @@ export function applyMove(space: SearchSpace, move: number, choice: number): boo
   const { completed, opOf, bitOf, opensAt } = space.schedule;
   const { current, next } = space;
   const state = nextStateOf(space.table, current.words[STATE], opOf[move], choice);
-  space.meter.steps += 0.125;
+  space.meter.steps += 0.25;
   if (state === NO_STATE) return false;
   const { words } = next;
   for (let i = POSITION; i < words.length; i++) words[i] = current.words[i];
   words[STATE] = state;
   next.used = current.used;
-  space.meter.steps += 0.25 + words.length / 64;
+  space.meter.steps += 0.5 + words.length / 64;
   if (move >= completed) {
     // An indeterminate move that changes nothing may as well not have happened, so `current` covers the result.
     if (state !== current.words[STATE]) next.used = withMove(current.used, move);
-    space.meter.steps += current.used.length / 32;
+    space.meter.steps += 0.5 + current.used.length / 32;
     return true;
   }
   words[BITS + (bitOf[move] >> 5)] |= 1 << bitOf[move];

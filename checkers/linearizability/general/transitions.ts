@@ -10,7 +10,7 @@ export interface SearchMeter {
 /** The next state of a transition that the model rejects. */
 export const NO_STATE = -1;
 
-const BYTES_PER_STATE = 100;
+const BYTES_PER_STATE = 160;
 const BYTES_PER_STEP = 256;
 
 /** A cache entry holds a state, an operation plus one, and the outcome. */
@@ -33,6 +33,8 @@ export interface TransitionTable<State = unknown, Op = unknown> {
   readonly collisions: Map<number, number>;
   /** The next states of the transitions that have several. The outcome `NO_STATE - 1 - i` refers to list i. */
   readonly choices: number[][];
+  /** By operation: 1 if it has changed any state so far. */
+  readonly hasChangedState: Uint8Array;
   cache: Int32Array;
   cacheMask: number;
   misses: number;
@@ -52,6 +54,7 @@ export function createTransitionTable<State, Op>(
     latestByHash: new Map(),
     collisions: new Map(),
     choices: [],
+    hasChangedState: new Uint8Array(ops.length),
     cache: new Int32Array(CACHE_ENTRIES.min * ENTRY_WORDS),
     cacheMask: CACHE_ENTRIES.min - 1,
     misses: 0,
@@ -106,7 +109,8 @@ function callModel(table: TransitionTable, state: number, op: number, at: number
     outcome = NO_STATE - table.choices.push(next.map((one) => numberState(table, one)));
     table.meter.bytes += BYTES_PER_STATE;
   }
-  table.meter.steps += 0.5;
+  if (outcome !== NO_STATE && outcome !== state) table.hasChangedState[op] = 1;
+  table.meter.steps++;
   table.cache[at] = state;
   table.cache[at + 1] = op + 1;
   table.cache[at + 2] = outcome;

@@ -66,10 +66,10 @@ export function addVisited(set: VisitedSet, config: Configuration): number {
   let rivals = 0;
   let longest = -1;
   for (let other = heads[bucket] - 1, previous = -1; other >= 0; other = links[other] - 1) {
+    set.meter.steps += (12 + used.length) / 64;
     const otherUsed = hasWords(set, other, words) ? set.used[other] : undefined;
     if (otherUsed !== undefined) {
       if (otherUsed === used || isSubset(otherUsed, used)) return -1;
-      set.meter.steps += (4 + used.length) / 64;
       if (isSubset(used, otherUsed)) set.used[other] = undefined;
       else if (rivals++ === 0 || otherUsed.length > set.used[longest]!.length) longest = other;
     }
