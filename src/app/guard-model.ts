@@ -66,6 +66,7 @@ interface ModelOperation {
   isRead: boolean;
 }
 
+const MAX_MERGED_OUTPUT_LENGTH = 16;
 const NO_STATES: readonly unknown[] = [];
 
 /**
@@ -76,6 +77,7 @@ const NO_STATES: readonly unknown[] = [];
 export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: GuardOptions) {
   const operations: ModelOperation[] = [];
   const numbers = new Map<string, number>();
+  const keyTexts = new Map<unknown, string>();
   /** The search tries many operations on one state, and asks for the digest of each result. */
   const latest = { state: undefined as unknown, hash: 0, result: undefined as unknown, digest: digestData(null) };
   let wasProcessRead = false;
@@ -113,21 +115,26 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     }
   }
 
-  /** Returns the same number for equal calls. */
+  /** Returns the same number for equal calls, unless their output is a long text, which rarely repeats. */
   function operationOf(call: Call): number {
     const { f, key, process, input: value, output } = call;
-    return getOrCreate(numbers, JSON.stringify({ f, key, value, output, process: hidesProcess || process }), () => {
-      const input = (key === undefined ? { f, value } : { f, value, key }) as ModelInput;
-      if (hidesProcess) Object.defineProperty(input, 'process', hiddenProcess);
-      else input.process = process;
-      const hash = hashArguments(call);
-      if (model.isRead !== undefined) beforeCall();
-      const isRead = callModel(
-        () => `isRead(${fingerprintOf(inputOf(call))})`,
-        () => model.isRead?.(input) === true,
-      );
-      return operations.push({ call, input, hash, isRead }) - 1;
-    });
+    if (typeof output === 'string' && output.length > MAX_MERGED_OUTPUT_LENGTH) return addOperation(call);
+    const text = JSON.stringify({ f, key, value, output, process: hidesProcess || process });
+    return getOrCreate(numbers, text, () => addOperation(call));
+  }
+
+  function addOperation(call: Call): number {
+    const { f, key, process, input: value } = call;
+    const input = (key === undefined ? { f, value } : { f, value, key }) as ModelInput;
+    if (hidesProcess) Object.defineProperty(input, 'process', hiddenProcess);
+    else input.process = process;
+    const hash = hashArguments(call);
+    if (model.isRead !== undefined) beforeCall();
+    const isRead = callModel(
+      () => `isRead(${fingerprintOf(inputOf(call))})`,
+      () => model.isRead?.(input) === true,
+    );
+    return operations.push({ call, input, hash, isRead }) - 1;
   }
 
   function step(state: unknown, op: number): readonly unknown[] {
@@ -203,6 +210,7 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     const name = () => `partition(${fingerprintOf(inputOf(call))})`;
     const key = callModel(name, () => model.partition!(inputOf(call)));
     if (key === undefined) throw broken(`${name()} returned undefined. Return the key of the operation`);
+    if (typeof key === 'string' || typeof key === 'number') return getOrCreate(keyTexts, key, () => fingerprintOf(key));
     digestResult(name, key);
     return fingerprintOf(key);
   }

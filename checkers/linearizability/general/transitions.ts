@@ -15,7 +15,8 @@ const BYTES_PER_STEP = 256;
 
 /** A cache entry holds a state, an operation plus one, and the outcome. */
 const ENTRY_WORDS = 3;
-const CACHE_ENTRIES = { min: 2 ** 6, max: 2 ** 18 };
+/** A larger table no longer fits the processor's cache, and a look-up then costs more than most models' steps. */
+const CACHE_ENTRIES = { min: 2 ** 6, max: 2 ** 14 };
 
 /** V8 hashes a longer string by its length alone. */
 const MAX_HASHED_LENGTH = 16_383;
