@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PACKAGE_ROOT } from '../../src/support/package-root.js';
@@ -10,7 +10,8 @@ import {
 import { BENCH_OBJECTS, type BenchModelName } from './models.js';
 
 const RUNS = 5;
-const TIME_LIMIT_SECONDS = 5;
+/** For Porcupine. Our search has its default limits. */
+const TIME_LIMIT_SECONDS = 10;
 
 type ModelLog = ObjectLogPlan & { model: BenchModelName };
 
@@ -62,7 +63,7 @@ export function benchBesidePorcupine(folder: string, seed: number): void {
     writeFileSync(file, [...generateObjectLog(plan, seed)].map((line) => `${JSON.stringify(line)}\n`).join(''));
     const expected = plan.script === undefined ? 'pass' : 'fail';
     const args = [plan.model, file];
-    const ours = measure(process.execPath, [worker, ...args]);
+    const ours = measure(process.execPath, ['--expose-gc', worker, ...args]);
     const theirs = porcupine === undefined ? undefined : measure(porcupine, [...args, String(TIME_LIMIT_SECONDS)]);
     let line = `  ${plan.model}, ${name}: ${formatMeasurement(ours)}`;
     if (theirs !== undefined) {
@@ -95,22 +96,13 @@ function buildPorcupine(folder: string): string | undefined {
 /** Returns the median of several runs. A run that reaches the time limit is not repeated. */
 function measure(program: string, args: readonly string[]): Measurement {
   const runs: Measurement[] = [];
-  while (runs.length < RUNS && runs.at(-1)?.verdict !== 'unknown') runs.push(runOnce(program, args));
+  while (runs.length < RUNS && runs.at(-1)?.verdict !== 'unknown')
+    runs.push(JSON.parse(execFileSync(program, args, { encoding: 'utf8' })));
   return { verdict: runs.at(-1)!.verdict, ms: medianOf(runs.map(({ ms }) => ms)) };
 }
 
-/** Porcupine keeps the time limit itself. Our library has none, so its process is killed, and no time is known. */
-function runOnce(program: string, args: readonly string[]): Measurement {
-  const { error, stdout } = spawnSync(program, args, {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'inherit'],
-    timeout: 3000 * TIME_LIMIT_SECONDS,
-  });
-  return error === undefined ? JSON.parse(stdout) : { verdict: 'unknown', ms: Number.NaN };
-}
-
 function formatMeasurement({ verdict, ms }: Measurement): string {
-  return Number.isNaN(ms) ? 'no verdict in time' : `${verdict}, ${ms.toFixed(0)} CPU ms`;
+  return `${verdict}, ${ms.toFixed(0)} CPU ms`;
 }
 
 function medianOf(values: readonly number[]): number {
