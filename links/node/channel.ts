@@ -1,11 +1,6 @@
-/** Reads and writes the frames of specs/lockstep.md. */
+/** Reads and writes the frames of specs/lockstep.md on the FIFOs of a process. */
+import type { InputFrame, LinkChannel } from '../../src/hosts/sim/lockstep/hosted/link-api.js';
 import { realExit, realFs } from './real.js';
-
-export interface InputFrame {
-  /** The header without the payload's length. */
-  words: string[];
-  payload: Buffer;
-}
 
 const CHUNK_BYTES = 1 << 16;
 const NEWLINE = 10;
@@ -21,13 +16,14 @@ let inputEnd = 0;
 /** Output that is not yet written. Text is joined first, because encoding it in one piece is much faster. */
 let pendingText = '';
 
-export function openChannel(inputPath: string, outputPath: string): void {
+export function openChannel(inputPath: string, outputPath: string): LinkChannel {
   inputFd = realFs.openSync(inputPath, 'r');
   outputFd = realFs.openSync(outputPath, 'w');
+  return { write: writeFrame, flush: flushFrames, read: readFrame, abandon: () => realExit(0) };
 }
 
 /** Blocks until a frame arrives. Exits at the end of the input. */
-export function readFrame(): InputFrame {
+function readFrame(): InputFrame {
   for (;;) {
     const lineEnd = inputStart === inputEnd ? -1 : input.indexOf(NEWLINE, inputStart);
     if (lineEnd >= 0 && lineEnd < inputEnd) {
@@ -55,7 +51,7 @@ function readMore(): void {
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export function writeFrame(header: string, payload: string | Uint8Array = ''): void {
+function writeFrame(header: string, payload: string | Uint8Array = ''): void {
   const text = typeof payload === 'string' ? payload : decodeExactly(payload);
   pendingText += `${header} ${Buffer.byteLength(payload)}\n${text ?? ''}`;
   // Flushing long output lets the simulator enforce its limit on a node that publishes in an endless loop.
@@ -72,7 +68,7 @@ function decodeExactly(bytes: Uint8Array): string | undefined {
   }
 }
 
-export function flushFrames(): void {
+function flushFrames(): void {
   const text = pendingText;
   pendingText = '';
   try {

@@ -1,6 +1,6 @@
 /** Replaces the clocks with the simulator's. */
-import { blockFor, incarnation, perIncarnation } from './incarnation.js';
-import { realRequire, replaceProperties, type Untyped } from './real.js';
+import { blockFor, incarnation, perIncarnation, requireOwnProcess } from './incarnation.js';
+import { realRequire, replaceAccessor, replaceProperties, type Untyped } from './real.js';
 
 /** A program that reads a clock this often in one step is waiting for it to advance, so the read takes SPIN_NS. */
 const MAX_READS_PER_STEP = 10_000;
@@ -40,8 +40,8 @@ function installDate(): void {
   }
   // With a shared prototype, dates that Node.js creates are instances of the replacement too.
   VirtualDate.prototype = RealDate.prototype;
+  RealDate.prototype.constructor = VirtualDate;
   replaceProperties(VirtualDate, { name: 'Date', now: wallMs, parse: RealDate.parse, UTC: RealDate.UTC });
-  replaceProperties(RealDate.prototype, { constructor: VirtualDate });
   replaceProperties(globalThis, { Date: VirtualDate });
 }
 
@@ -62,11 +62,9 @@ function installDateFormat(): void {
   const { prototype } = Intl.DateTimeFormat;
   const boundFormatOf: Untyped = Object.getOwnPropertyDescriptor(prototype, 'format')!.get;
   const { formatToParts } = prototype;
-  Object.defineProperty(prototype, 'format', {
-    get() {
-      const format = boundFormatOf.call(this);
-      return (date = wallMs()) => format(date);
-    },
+  replaceAccessor(prototype, 'format', function () {
+    const format = boundFormatOf.call(this);
+    return (date = wallMs()) => format(date);
   });
   replaceProperties(prototype, {
     formatToParts(date = wallMs()) {
@@ -79,12 +77,13 @@ function installDateFormat(): void {
 function installUserTiming(): void {
   const { mark, measure }: Untyped = performance;
   const now = () => uptimeNs() / 1e6;
-  const clearEntriesAtEnd = perIncarnation(() =>
-    incarnation.cleanups.push(() => {
+  const clearEntriesAtEnd = perIncarnation(() => {
+    requireOwnProcess();
+    return incarnation.cleanups.push(() => {
       performance.clearMarks();
       performance.clearMeasures();
-    }),
-  );
+    });
+  });
   replaceProperties(performance, {
     now,
     mark(name: string, options?: { startTime?: number }) {
@@ -107,7 +106,6 @@ export function installClocks(): void {
   installUserTiming();
   replaceProperties(process, { hrtime, uptime: () => uptimeNs() / 1e9 });
   replaceProperties(realRequire('node:os'), { uptime: () => monotonicNs() / 1e9 });
-  Object.defineProperty(performance, 'timeOrigin', {
-    get: () => (Number(incarnation.wallNs) - (incarnation.nowNs - incarnation.startNs)) / 1e6,
-  });
+  const originMs = () => (Number(incarnation.wallNs) - (incarnation.nowNs - incarnation.startNs)) / 1e6;
+  replaceAccessor(performance, 'timeOrigin', originMs);
 }

@@ -1,5 +1,5 @@
 /** The virtual event loop. Like Node.js's own, it runs due timers, then completed I/O, then immediates. */
-import { awaitInput, incarnation, perIncarnation } from './incarnation.js';
+import { endStep, incarnation, perIncarnation, requireOwnProcess } from './incarnation.js';
 
 export interface Task {
   run: () => void;
@@ -33,6 +33,7 @@ export let bindContext = <Callback extends (...args: never[]) => void>(callback:
 
 /** Binding is slow, so it begins only when the program imports node:async_hooks. */
 export function trackAsyncContexts({ AsyncResource }: typeof import('node:async_hooks')): void {
+  requireOwnProcess();
   bindContext = (callback) => AsyncResource.bind(callback as () => void) as typeof callback;
 }
 
@@ -81,31 +82,33 @@ export function isProgramAlive(): boolean {
 }
 
 /**
- * Runs one callback, and first waits for input if none is ready. The caller must drain the microtask and nextTick queues
- * between calls. `deliver` passes one delivery to the program, or returns false if it cannot.
+ * Runs one callback, or ends the step and returns false if none is ready. The caller must drain the microtask and nextTick
+ * queues between calls. `deliver` passes one delivery to the program, or returns false if it cannot.
  */
-export function runNextTask(deliver: () => boolean): void {
+export function runNextTask(deliver: () => boolean): boolean {
   const state = loop();
-  while (!incarnation.ended) {
-    if (state.round.size > 0) {
-      const [immediate] = state.round;
-      state.round.delete(immediate);
-      return immediate.runInContext!();
-    }
-    const dueNs = state.timers.at(-1)?.dueNs;
-    if (dueNs !== undefined && dueNs <= incarnation.nowNs) return state.timers.pop()!.runInContext!();
-    if (incarnation.completions.length > 0) return incarnation.completions.shift()!();
-    if (incarnation.deliveries.length > 0 && deliver()) return;
-
-    if (state.immediates.size === 0) {
-      state.consecutiveRounds = 0;
-      awaitInput('idle', dueNs);
-    } else if (state.consecutiveRounds >= MAX_INSTANT_ROUNDS && state.lastRoundStep === incarnation.step) {
-      awaitInput('idle', Math.min(dueNs ?? Infinity, incarnation.nowNs + POLL_INTERVAL_NS));
-    } else {
-      [state.round, state.immediates] = [state.immediates, state.round];
-      state.consecutiveRounds++;
-      state.lastRoundStep = incarnation.step;
-    }
+  const dueNs = state.timers.at(-1)?.dueNs;
+  if (state.round.size > 0) {
+    const [immediate] = state.round;
+    state.round.delete(immediate);
+    immediate.runInContext!();
+  } else if (dueNs !== undefined && dueNs <= incarnation.nowNs) {
+    state.timers.pop()!.runInContext!();
+  } else if (incarnation.completions.length > 0) {
+    incarnation.completions.shift()!();
+  } else if (incarnation.deliveries.length > 0 && deliver()) {
+    return true;
+  } else if (state.immediates.size === 0) {
+    state.consecutiveRounds = 0;
+    endStep('idle', dueNs);
+    return false;
+  } else if (state.consecutiveRounds >= MAX_INSTANT_ROUNDS && state.lastRoundStep === incarnation.step) {
+    endStep('idle', Math.min(dueNs ?? Infinity, incarnation.nowNs + POLL_INTERVAL_NS));
+    return false;
+  } else {
+    [state.round, state.immediates] = [state.immediates, state.round];
+    state.consecutiveRounds++;
+    state.lastRoundStep = incarnation.step;
   }
+  return true;
 }

@@ -6,7 +6,15 @@
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { blockUntil, incarnation, perIncarnation, refuse, sendFrame, unwindIfEnded } from './incarnation.js';
+import {
+  blockUntil,
+  incarnation,
+  perIncarnation,
+  refuse,
+  requireOwnProcess,
+  sendFrame,
+  unwindIfEnded,
+} from './incarnation.js';
 import { seededRandom } from './randomness.js';
 import { realFs, replaceProperties, type Untyped } from './real.js';
 import { refuseMethods } from './refusals.js';
@@ -34,6 +42,11 @@ const dataFolders = perIncarnation(() => {
   const folder = resolve(incarnation.env.TOUCHSTONE_DATA_DIR);
   return [folder, realFs.realpathSync.native(folder)];
 });
+
+/** In a hosted link, a descriptor that the program has not opened may belong to another incarnation or to the simulator. */
+function checkOwner(file: unknown): void {
+  if (typeof file === 'number' && !openFiles().has(file)) requireOwnProcess();
+}
 
 function absolutePath(path: fs.PathLike): string {
   return resolve(path instanceof URL ? fileURLToPath(path) : Buffer.isBuffer(path) ? path.toString() : path);
@@ -146,6 +159,7 @@ function openSync(path: fs.PathLike, flags?: string | number, mode?: fs.Mode): n
 }
 
 function closeSync(fd: number): void {
+  checkOwner(fd);
   realFs.closeSync(fd);
   openFiles().delete(fd);
   standardStreams().delete(fd);
@@ -171,6 +185,7 @@ function writeBytes(fd: number, bytes: Uint8Array, position?: unknown, flush = f
     sendFrame(outputFrameOf(stream), bytes);
     return bytes.length;
   }
+  checkOwner(fd);
   if (!file?.isSimulated) return realFs.writeSync(fd, bytes);
   const explicit = isPosition(position) ? Number(position) : null;
   // Linux appends even if a position is given.
@@ -218,8 +233,10 @@ function advancePosition(fd: number, count: number, position: unknown): number {
 }
 
 function readSync(fd: number, buffer: Untyped, ...rest: Untyped[]): number {
-  if (!isStdin(fd))
+  if (!isStdin(fd)) {
+    checkOwner(fd);
     return advancePosition(fd, realFs.readSync(fd, buffer, ...(rest as [Untyped])), rest[0]?.position ?? rest[2]);
+  }
   const { offset, length } =
     typeof rest[0] === 'object' && rest[0] !== null ? rest[0] : { offset: rest[0], length: rest[1] };
   const start = offset ?? 0;
@@ -228,6 +245,7 @@ function readSync(fd: number, buffer: Untyped, ...rest: Untyped[]): number {
 
 function readFileSync(path: fs.PathOrFileDescriptor, options?: Untyped): string | Buffer {
   if (isStdin(path)) refuse('waits for the end of stdin, which stays open during the run,');
+  checkOwner(path);
   // A flag such as 'a+' creates the file.
   if (typeof path !== 'number' && options?.flag !== undefined) closeSync(openSync(path, options.flag));
   const contents = realFs.readFileSync(path, options);
@@ -238,6 +256,7 @@ function readFileSync(path: fs.PathOrFileDescriptor, options?: Untyped): string 
 
 function ftruncateSync(fd: number, length = 0): void {
   unwindIfEnded();
+  checkOwner(fd);
   realFs.ftruncateSync(fd, length);
   if (!openFiles().get(fd)?.isSimulated) return;
   touch(fd);

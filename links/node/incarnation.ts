@@ -1,9 +1,14 @@
 /** The state of the running incarnation, and its exchanges with the simulator. */
+import type { InputFrame, LinkChannel, ProgramLaunch } from '../../src/hosts/sim/lockstep/hosted/link-api.js';
 import { formatCallSite } from './call-site.js';
-import { flushFrames, type InputFrame, readFrame, writeFrame } from './channel.js';
-import { realExit } from './real.js';
+import { realm } from './real.js';
 
-interface Incarnation {
+export interface Incarnation {
+  readonly channel: LinkChannel;
+  readonly launch: ProgramLaunch;
+  readonly isStdio: boolean;
+  /** The values of `perIncarnation`. */
+  readonly slots: unknown[];
   readonly seed: number;
   readonly env: Readonly<Record<string, string>>;
   readonly startNs: number;
@@ -31,16 +36,36 @@ interface Incarnation {
   readonly cleanups: (() => void)[];
 }
 
-/** Before the first incarnation, this is one that has ended. */
-export let incarnation: Incarnation = { ...createIncarnation(0, {}, ['start', '0', '0']), ended: true };
+/** How this process was started. */
+export const PROCESS_LAUNCH: ProgramLaunch = {
+  argv: process.argv,
+  execArgv: process.execArgv,
+  env: { ...process.env },
+};
 
-export function beginIncarnation({ words, payload }: InputFrame): void {
-  const { seed, env } = JSON.parse(payload.toString());
-  incarnation = createIncarnation(seed, env, words);
+/** Before the first incarnation, this is one that has ended. */
+export let incarnation: Incarnation = {
+  ...createIncarnation({} as LinkChannel, PROCESS_LAUNCH, { words: [], payload: Buffer.from('{"seed":0,"env":{}}') }),
+  ended: true,
+};
+
+/** Several incarnations take turns in a hosted link. */
+export function switchIncarnation(next: Incarnation): void {
+  incarnation = next;
 }
 
-function createIncarnation(seed: number, env: Incarnation['env'], words: string[]): Incarnation {
+/** Creates an incarnation from its `start` frame. */
+export function createIncarnation(
+  channel: LinkChannel,
+  launch: ProgramLaunch,
+  { words, payload }: InputFrame,
+): Incarnation {
+  const { seed, env } = JSON.parse(payload.toString());
   return {
+    channel,
+    launch,
+    isStdio: env.TOUCHSTONE_TRANSPORT === 'stdio',
+    slots: [],
     seed,
     env,
     startNs: Number(words[1]),
@@ -59,26 +84,31 @@ function createIncarnation(seed: number, env: Incarnation['env'], words: string[
   };
 }
 
+let slotCount = 0;
+
 /** Returns a getter for state that each incarnation creates when it first needs it. */
 export function perIncarnation<State>(create: () => State): () => State {
-  let owner: Incarnation | undefined;
-  let state: State;
-  return () => {
-    if (owner !== incarnation) [state, owner] = [create(), incarnation];
-    return state;
-  };
+  const slot = slotCount++;
+  return () => (incarnation.slots[slot] ??= create()) as State;
 }
 
 /** Sends a frame, unless the incarnation has ended. */
-export function sendFrame(header: string, payload?: string | Uint8Array): void {
-  if (!incarnation.ended) writeFrame(header, payload);
+export function sendFrame(header: string, payload: string | Uint8Array = ''): void {
+  if (!incarnation.ended) incarnation.channel.write(header, payload);
 }
 
-/** Ends the step and applies the next input. No user code runs in here. */
+export function endStep(how: 'idle' | 'block', untilNs?: number): void {
+  sendFrame(`${how} ${untilNs ?? '-'}`);
+  incarnation.channel.flush();
+}
+
+/** Ends the step inside a call of the user's code, and applies the next input. No user code runs in here. */
 export function awaitInput(how: 'idle' | 'block', untilNs?: number): void {
-  writeFrame(`${how} ${untilNs ?? '-'}`);
-  flushFrames();
-  const { words, payload } = readFrame();
+  endStep(how, untilNs);
+  applyInput(incarnation.channel.read());
+}
+
+export function applyInput({ words, payload }: InputFrame): void {
   if (words[0] === 'end') {
     incarnation.ended = true;
     return;
@@ -109,8 +139,8 @@ export function blockFor(durationNs: number): void {
 /** Sends the incarnation's last frame. */
 export function endIncarnation(header: string, text?: string): void {
   if (incarnation.ended) return;
-  writeFrame(header, text);
-  flushFrames();
+  sendFrame(header, text);
+  incarnation.channel.flush();
   incarnation.ended = true;
 }
 
@@ -119,19 +149,27 @@ const MAX_UNWINDS = 1000;
 
 /**
  * JavaScript cannot be stopped, so an exception unwinds the user's code when the incarnation ends inside a call. Code that
- * catches it runs on, but can neither send frames nor change files. If it retries forever, the process exits.
+ * catches it runs on, but can neither send frames nor change files. If it retries forever, the process is abandoned.
  */
 export function unwindIfEnded(): void {
   if (incarnation.ended) unwind();
 }
 
 export function unwind(): never {
-  if (++incarnation.unwinds > MAX_UNWINDS) realExit(0);
+  if (++incarnation.unwinds > MAX_UNWINDS) incarnation.channel.abandon();
   throw ENDED;
 }
 
 /** Reports that the node cannot be simulated. `action` continues the sentence "it ...". */
 export function refuse(action: string, location = formatCallSite()): never {
   endIncarnation(incarnation.usesNats ? 'unsupported nats' : 'unsupported', `it ${action}${location}`);
+  unwind();
+}
+
+/** Call before a program does what would affect the other incarnations in a hosted link. Its run is repeated in processes. */
+export function requireOwnProcess(): void {
+  if (!realm.isHosted) return;
+  incarnation.channel.abandon();
+  incarnation.ended = true;
   unwind();
 }

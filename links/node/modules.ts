@@ -139,13 +139,16 @@ function copyExports(module: vm.SyntheticModule, exports: Untyped): void {
     if (typeof name === 'string') module.setExport(name, name === 'default' ? exports : exports?.[name]);
 }
 
-const wrapShared = memoize((id, exports: object) =>
-  wrapExports(id, Object.keys(exports), (module) => registry().shared.get(module)),
-);
+const createWrapper = (id: string, exports: object) =>
+  wrapExports(id, Object.keys(exports), (module) => registry().shared.get(module));
+const wrapShared = memoize(createWrapper);
+/** Exports such as `process.stdin` differ between incarnations that exist at the same time. */
+const OWN_EXPORTS = ['node:process', 'node:console'];
+const wrapOwn = perIncarnation(() => memoize(createWrapper));
 
-/** The wrapper outlives an incarnation, but exports such as `process.stdin` do not, so each incarnation copies them again. */
+/** A wrapper may outlive an incarnation that changed its exports, so each incarnation copies them again. */
 function importShared(id: string, exports: object): vm.Module {
-  const module = wrapShared(id, exports);
+  const module = (OWN_EXPORTS.includes(id) ? wrapOwn() : wrapShared)(id, exports);
   const { shared } = registry();
   if (!shared.has(module) && module.status === 'evaluated') copyExports(module, exports);
   shared.set(module, exports);

@@ -11,6 +11,6 @@ const { TOUCHSTONE_SIM_IN: input, TOUCHSTONE_SIM_OUT: output } = process.env;
 const script = process.argv[1];
 
 if (input !== undefined && output !== undefined && script !== undefined && !LAUNCHER.test(script)) {
-  serveSimulator(input, output, script);
+  serveSimulator(input, output);
   await new Promise(() => {});
 }

@@ -1,15 +1,22 @@
 /** Gives each incarnation the behavior of a process of its own: environment, output, exit and uncaught exceptions. */
 import { Console } from 'node:console';
 import { constants } from 'node:os';
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 import { inspect } from 'node:util';
 import { formatLocation } from './call-site.js';
-import { endIncarnation, incarnation, perIncarnation, refuse, sendFrame, unwind } from './incarnation.js';
-import { replaceProperties, type Untyped } from './real.js';
-import { IS_STDIO, outputFrameOf, stdinStream } from './stdio.js';
+import {
+  endIncarnation,
+  incarnation,
+  perIncarnation,
+  refuse,
+  requireOwnProcess,
+  sendFrame,
+  unwind,
+} from './incarnation.js';
+import { realm, replaceAccessor, replaceProperties, type Untyped } from './real.js';
+import { outputFrameOf, stdinStream } from './stdio.js';
 
 const emit: Untyped = process.emit.bind(process);
-const initial = { env: { ...process.env }, argv: process.argv, cwd: process.cwd() };
 const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGWINCH'];
 
 const status = perIncarnation(() => ({ exiting: false }));
@@ -78,8 +85,26 @@ function kill(pid: number, signal: string | number = 'SIGTERM'): true {
 export function installProcess(onUncaught: () => void): void {
   // The default of 10 frames often ends inside a package, before the user's own line.
   Error.stackTraceLimit = 30;
-  Object.defineProperties(process, { stdout: { get: stdout }, stderr: { get: stderr } });
-  if (IS_STDIO) Object.defineProperty(process, 'stdin', { get: stdinStream });
+  const realStdin = Object.getOwnPropertyDescriptor(process, 'stdin')!.get!;
+  replaceAccessor(process, 'stdin', () => {
+    if (incarnation.isStdio) return stdinStream();
+    // A named import from node:process reads this property, whether or not the program uses it.
+    return realm.isHosted ? new Readable({ read: requireOwnProcess }) : realStdin.call(process);
+  });
+  replaceAccessor(process, 'stdout', stdout);
+  replaceAccessor(process, 'stderr', stderr);
+  definePerIncarnation(process, {
+    env: () => ({ ...incarnation.launch.env, ...incarnation.env }),
+    argv: () => [...incarnation.launch.argv],
+    execArgv: () => [...incarnation.launch.execArgv],
+    // Programs put the PID in the names of temporary files, and those appear in the history.
+    pid: () => 1000 + (incarnation.seed % 30_000),
+    // The listeners. Without Node.js's own 'newListener' hook, the program's signal listeners never catch a real signal.
+    _events: () => Object.create(null),
+    _eventsCount: () => 0,
+    _maxListeners: () => undefined,
+  });
+  definePerIncarnation(globalThis, { console: () => Object.assign(new Console(stdout(), stderr()), { Console }) });
   replaceProperties(process, {
     exit(code?: number) {
       exitProgram(code ?? undefined);
@@ -100,16 +125,15 @@ export function installProcess(onUncaught: () => void): void {
   });
 }
 
-export function resetProcess(): void {
-  // This also removes Node.js's own 'newListener' hook, so the program's signal listeners never catch a real signal.
-  process.removeAllListeners();
-  process.exitCode = undefined;
-  if (process.cwd() !== initial.cwd) process.chdir(initial.cwd);
-  replaceProperties(process, {
-    env: { ...initial.env, ...incarnation.env },
-    argv: [...initial.argv],
-    // Programs put the PID in the names of temporary files, and those appear in the history.
-    pid: 1000 + (incarnation.seed % 30_000),
-  });
-  replaceProperties(globalThis, { console: Object.assign(new Console(stdout(), stderr()), { Console }) });
+/** Gives each incarnation its own value of these properties, which it may also assign. */
+function definePerIncarnation(target: object, initialValues: Record<string, () => unknown>): void {
+  for (const [key, create] of Object.entries(initialValues)) {
+    const cell = perIncarnation(() => ({ value: create() }));
+    replaceAccessor(
+      target,
+      key,
+      () => cell().value,
+      (value) => (cell().value = value),
+    );
+  }
 }

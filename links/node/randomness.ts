@@ -1,7 +1,7 @@
 /** Replaces every source of randomness with one seeded generator. */
 import { completeLater } from './event-loop.js';
 import { incarnation, perIncarnation } from './incarnation.js';
-import { nodeError, realRequire, replaceProperties, type Untyped } from './real.js';
+import { nodeError, realm, realRequire, replaceProperties, type Untyped } from './real.js';
 
 /** The state of sfc32. With 128 bits, the sequences of different incarnations do not overlap. */
 const generator = perIncarnation(() => {
@@ -67,7 +67,9 @@ export function withOptionalCallback(compute: (...args: Untyped[]) => unknown) {
 
 export function installRandomness(): void {
   const crypto = realRequire('node:crypto');
-  replaceProperties(Math, { random: seededRandom });
+  const realRandom = Math.random;
+  // An accessor on this object would make every function of Math slow.
+  Math.random = () => (realm.isInProgram ? seededRandom() : realRandom());
   replaceProperties(crypto, {
     randomBytes: withOptionalCallback((size) => randomFillSync(Buffer.alloc(size))),
     randomFill: withOptionalCallback(randomFillSync),

@@ -10,12 +10,47 @@ export const realRequire = createRequire(import.meta.url);
 // biome-ignore lint/suspicious/noExplicitAny: replacements accept every overload of the function that they replace.
 export type Untyped = any;
 
-/** Replaces properties of `target`, including accessors and read-only ones. */
+/** Whose code is running. Only a hosted link shares its process with the simulator. */
+export const realm = {
+  isHosted: false,
+  isInProgram: true,
+  /** Set if a hosted program has assigned to one of the link's replacements. */
+  isModified: false,
+};
+
+/** Replaces properties of `target` for programs, including accessors and read-only ones. */
 export function replaceProperties(target: object, values: Record<PropertyKey, unknown>): void {
   for (const key of Reflect.ownKeys(values)) {
+    const value = values[key];
     const { enumerable = true } = Object.getOwnPropertyDescriptor(target, key) ?? {};
-    Object.defineProperty(target, key, { value: values[key], enumerable, writable: true, configurable: true });
+    if (realm.isHosted) replaceAccessor(target, key, () => value);
+    else Object.defineProperty(target, key, { value, enumerable, writable: true, configurable: true });
   }
+}
+
+/** Replaces a property with an accessor for programs. The simulator's own code still sees the original. */
+export function replaceAccessor(
+  target: object,
+  key: PropertyKey,
+  get: (this: Untyped) => unknown,
+  set: (value: unknown) => void = () => void (realm.isModified = true),
+): void {
+  const original = Object.getOwnPropertyDescriptor(target, key) ?? { value: Reflect.get(target, key) };
+  Object.defineProperty(target, key, {
+    enumerable: original.enumerable ?? true,
+    configurable: true,
+    get() {
+      if (realm.isInProgram) return get.call(this);
+      return original.get === undefined ? original.value : original.get.call(this);
+    },
+    set(value) {
+      if (this !== target)
+        Object.defineProperty(this, key, { value, writable: true, enumerable: true, configurable: true });
+      else if (realm.isInProgram) set(value);
+      else if (original.set === undefined) original.value = value;
+      else original.set.call(this, value);
+    },
+  });
 }
 
 /** Creates an error with one of Node.js's codes. */

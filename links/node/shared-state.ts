@@ -1,7 +1,7 @@
 /**
  * Incarnations have their own modules, but share the global object and the built-in modules. A separate `vm` context
  * would break `instanceof` for everything that Node.js creates. So the link records the shared objects' properties, and
- * undoes changes between incarnations.
+ * undoes changes between incarnations. A hosted link, whose incarnations overlap, can only detect them.
  */
 import { realRequire, type Untyped } from './real.js';
 
@@ -58,4 +58,20 @@ export function restoreSharedState(): boolean {
     if (!currentKeys.every((key) => keys.includes(key) || Reflect.deleteProperty(target, key))) return false;
   }
   return true;
+}
+
+export function hasSharedStateChanged(): boolean {
+  for (const [target, { keys, descriptors }] of snapshots) {
+    if (Reflect.ownKeys(target).length !== keys.length) return true;
+    for (let index = 0; index < keys.length; index++) {
+      const now = Object.getOwnPropertyDescriptor(target, keys[index]);
+      const before = descriptors[index];
+      if (now === undefined) return true;
+      if (Object.is(now.value, before.value) && now.get === before.get) continue;
+      // Node.js loads many globals on first use, and then replaces their getters.
+      if (before.get === undefined || !Object.is(before.get.call(target), now.value)) return true;
+      descriptors[index] = now;
+    }
+  }
+  return false;
 }

@@ -2,8 +2,6 @@
 import { Readable } from 'node:stream';
 import { awaitInput, incarnation, perIncarnation, unwindIfEnded } from './incarnation.js';
 
-export const IS_STDIO = process.env.TOUCHSTONE_TRANSPORT === 'stdio';
-
 const STREAM_NAMES = ['stdin', 'stdout', 'stderr'];
 
 /** For each descriptor that refers to a standard stream: 0, 1 or 2. Opening a path such as /dev/stdin adds one. */
@@ -16,7 +14,7 @@ export function standardStreamOf(file: unknown): number | undefined {
   return standardStreams().get(name === undefined ? Number(fd) : STREAM_NAMES.indexOf(name));
 }
 
-export const isStdin = (file: unknown) => IS_STDIO && standardStreamOf(file) === 0;
+export const isStdin = (file: unknown) => incarnation.isStdio && standardStreamOf(file) === 0;
 
 const input = perIncarnation(() => ({
   stream: undefined as Readable | undefined,
@@ -76,5 +74,5 @@ export function readStdin(target: Uint8Array): number {
 
 /** Returns the word of the frame that carries what the program writes to standard stream 1 or 2. */
 export function outputFrameOf(stream: number): 'stdout' | 'log' {
-  return IS_STDIO && stream === 1 ? 'stdout' : 'log';
+  return incarnation.isStdio && stream === 1 ? 'stdout' : 'log';
 }

@@ -1,15 +1,19 @@
 import { availableParallelism } from 'node:os';
+import { nodeArgvOf } from '../hosts/sim/lockstep/hosted/node-script.js';
+import { stepLimitSeconds } from '../hosts/sim/lockstep/link-process.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
 import type { ScenarioSource } from './scenario-source.js';
 import { type SeedBatchResult, tryFirstSeed } from './try-seeds.js';
-import { hasUserPrograms } from './user-programs.js';
+import { hasUserPrograms, userCommandsOf } from './user-programs.js';
 import type { ExploreTask } from './worker.js';
 import { runWorkerPool } from './worker-pool.js';
 
 /** Batches make messages to the workers rare. A user's program is so much slower that it gets one seed at a time. */
 const MAX_BATCH_SIZE = 10;
+/** Each retry costs a new worker, so hosting stops if it fails more often than this. */
+const MAX_RETRIED_SHARE = 0.05;
 
 /**
  * Simulates the scenarios of `seeds` consecutive seeds. The first runs in this process, so that a node that cannot be
@@ -24,15 +28,28 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     collector.add(result);
     if (collector.isComplete()) stopper.abort();
   };
-  onResult(tryFirstSeed(scenario, firstSeed, options));
+  const firstResult = tryFirstSeed(scenario, firstSeed, options);
+  let hosting = userCommandsOf(scenario).some(nodeArgvOf) ? structuredClone(firstResult) : undefined;
+  onResult(firstResult);
   const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
   const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));
   let assigned = 1;
+  const retries: ExploreTask[] = [];
+  let retried = 0;
+
+  /** A hosted program has hung, crashed its worker, or done something that needs a process of its own. */
+  function retryInProcesses(task: ExploreTask, problem: string): void {
+    if (task.hosting === undefined) throw new Error(problem);
+    retries.push({ ...task, hosting: undefined });
+    if (++retried > assigned * MAX_RETRIED_SHARE) hosting = undefined;
+  }
+
   await runWorkerPool<ExploreTask, SeedBatchResult>({
     entry: 'src/explore/worker.ts',
     jobs,
     signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
     next() {
+      if (retries.length > 0) return retries.shift();
       if (assigned === seeds || !collector.wantsMore()) return undefined;
       const count = Math.min(batchSize, seeds - assigned);
       assigned += count;
@@ -43,9 +60,13 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
         earlier: collector.current().tally,
         requirements,
         failFast,
+        hosting,
       };
     },
     onResult,
+    onTaskError: retryInProcesses,
+    onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
+    timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
   return collector.finish();
 }

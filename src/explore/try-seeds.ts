@@ -1,3 +1,4 @@
+import { withHostedNodes } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
@@ -76,7 +77,7 @@ export function trySeeds(
     addRun(batch, scenario(seed), policy, (seeded) => {
       // Built-in nodes are repeated on the first seed only, so their histories need not be serialized.
       if (!hasUserPrograms(seeded)) return { result: checkInSimulation(seeded, Infinity, requirements) };
-      const result = runInSimulation(seeded, requirements);
+      const result = withHostedNodes(() => runInSimulation(seeded, requirements));
       const run = tallyRun(result, policy);
       const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
       return { result, divergence: result.hung ? undefined : repeatIfDue(seeded, result.bytes!, seed, occurrences) };

@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
+import { NODE_LINK_FLAGS } from '../hosts/sim/lockstep/environment.js';
 import { guardGroup, releaseGroup } from '../nats/process-groups.js';
 import { compiledEntry } from '../support/package-root.js';
 
@@ -19,6 +20,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
    * "code 1". A new worker takes over the remaining tasks. Without this callback, the pool throws.
    */
   onWorkerExit?(task: Task, cause: string): void;
+  /** Returns the real time after which the worker of a task is killed, if there is such a limit. */
+  timeLimitMs?(task: Task): number | undefined;
   /** Stops the pool. Results that were already delivered remain valid. */
   signal?: AbortSignal;
   /**
@@ -73,7 +76,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
     const child = fork(compiledEntry(options.entry), {
       serialization: 'advanced',
       detached: true,
-      execArgv: SIMULATION_V8_FLAGS,
+      execArgv: [...SIMULATION_V8_FLAGS, ...NODE_LINK_FLAGS],
     });
     children.add(child);
     child.on('exit', () => children.delete(child));
@@ -92,7 +95,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
       const task = await options.next();
       if (task === undefined || isStopped()) break;
       if (child === undefined || !child.connected || !children.has(child)) child = startWorker();
-      const reply = await sendTask<TaskResult>(child, task as object);
+      const reply = await sendTask<TaskResult>(child, task as object, options.timeLimitMs?.(task));
       if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
       if ('result' in reply) options.onResult(reply.result, task);
       else if ('error' in reply) {
@@ -122,11 +125,17 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
 }
 
 /** Returns the worker's reply, or the cause of its exit if that comes first. */
-function sendTask<TaskResult>(child: ChildProcess, task: object): Promise<WorkerReply<TaskResult> | { cause: string }> {
+function sendTask<TaskResult>(
+  child: ChildProcess,
+  task: object,
+  limitMs: number | undefined,
+): Promise<WorkerReply<TaskResult> | { cause: string }> {
   return new Promise((resolve, reject) => {
+    const timer = limitMs === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), limitMs).unref();
     const finish = (outcome: WorkerReply<TaskResult> | { cause: string }): void => {
       // A reply can arrive after the exit event. Its task is about to be reported as lost, so it must not count twice.
       child.off('message', finish).off('exit', onExit).off('error', reject);
+      clearTimeout(timer);
       resolve(outcome);
     };
     const onExit = (code: number | null, signal: string | null): void => finish({ cause: signal ?? `code ${code}` });

@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
+import { enableHosting, HostingError } from '../hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
 import { runInSimulation } from '../run/simulate.js';
@@ -18,6 +20,11 @@ export interface ExploreTask {
   failFast?: boolean | undefined;
   /** Asks for the histories of the failing seeds that the report may list. */
   keepHistories?: boolean;
+  /**
+   * Asks for Node.js programs to be hosted in the worker. This is a seed's result in their own processes, which hosting must
+   * reproduce. If the task throws or the worker dies, the task must be repeated without this field.
+   */
+  hosting?: SeedBatchResult | undefined;
 }
 
 export interface ExploreTaskResult extends SeedBatchResult {
@@ -26,7 +33,24 @@ export interface ExploreTaskResult extends SeedBatchResult {
 }
 
 // Worker process: runs one batch of seeds at a time.
-serveTasks((task: ExploreTask): ExploreTaskResult => {
+serveTasks((task: ExploreTask) => (task.hosting === undefined ? runTask(task) : enableHosting(() => runHosted(task))));
+
+let isHostingConfirmed = false;
+
+function runHosted(task: ExploreTask): ExploreTaskResult {
+  const known = task.hosting!;
+  if (!isHostingConfirmed) {
+    const { orders, tally } = runTask({ ...task, first: known.first, count: 1 });
+    isHostingConfirmed = isDeepStrictEqual([orders, tally.covered], [known.orders, known.tally.covered]);
+    if (!isHostingConfirmed) throw new HostingError('hosting changes the run');
+  }
+  const result = runTask(task);
+  // Only a run in the program's own processes may end the search with a complaint about the program.
+  if (result.stop !== undefined && result.stop.reason !== 'failure') throw new HostingError(result.stop.reason);
+  return result;
+}
+
+function runTask(task: ExploreTask): ExploreTaskResult {
   const { scenario, first, count, earlier, requirements, failFast, keepHistories } = task;
   const source: ScenarioSource = { ...scenario, ...fromPortableScenario(scenario) };
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
@@ -35,4 +59,4 @@ serveTasks((task: ExploreTask): ExploreTaskResult => {
   const seeds = withoutHungSeed(listNewFailingSeeds(batch.tally, earlier), batch.stop);
   const record = (seed: number) => gzipSync(runInSimulation(seeded(seed), requirements).bytes!);
   return { ...batch, histories: new Map(seeds.map((seed) => [seed, record(seed)])) };
-});
+}

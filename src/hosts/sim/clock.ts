@@ -1,12 +1,15 @@
 import { type ClockSkew, skewedTime } from '../../node-api/machine-faults.js';
 import type { EventQueue } from './event-queue.js';
 
-/** The clocks of a simulated machine, in ns. They persist across incarnations. */
+/**
+ * The clocks of a simulated machine, in ns. They persist across incarnations. A reading for a later virtual `time`
+ * assumes that the skew stays as it is.
+ */
 export interface SimulatedClock {
   /** The wall clock, from the start of the run. It jumps when the skew changes. */
-  wall(): number;
+  wall(time?: number): number;
   /** The monotonic clock. It drifts like the wall clock, but never jumps. */
-  monotonic(): number;
+  monotonic(time?: number): number;
   /** How fast the clocks currently run, relative to virtual time. */
   rate(): number;
   setSkew(skew: ClockSkew | undefined): void;
@@ -20,9 +23,9 @@ export function createSimulatedClock(queue: Pick<EventQueue, 'now'>): SimulatedC
   let skewedAt = 0;
   let uptimeWhenSkewed = INITIAL_UPTIME;
   const rate = () => 1 + (skew?.drift ?? 0);
-  const monotonic = () => uptimeWhenSkewed + Math.round((queue.now() - skewedAt) * rate());
+  const monotonic = (time = queue.now()) => uptimeWhenSkewed + Math.round((time - skewedAt) * rate());
   return {
-    wall: () => (skew === undefined ? queue.now() : skewedTime(queue.now(), skewedAt, skew)),
+    wall: (time = queue.now()) => (skew === undefined ? time : skewedTime(time, skewedAt, skew)),
     monotonic,
     rate,
     setSkew(next) {

@@ -24,6 +24,8 @@ export interface SimulatedDisk {
   readonly modificationTimes: Map<string, number>;
   /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
+  /** Returns how the next sync but `skipped` will go, in ns, unless the faults change. */
+  predictSync(skipped: number): { latency: number; fails: boolean };
   /** Simulates a power failure. Of each file's unsynced writes, and of the unsynced directory changes, a prefix survives. */
   crash(): void;
   /** Simulates a process exit. The machine keeps running, so all unsynced changes eventually reach the disk. */
@@ -101,6 +103,13 @@ export function createSimulatedDisk(
     afterCall('sync');
   }
 
+  function latencyOf(nth: number): number {
+    const slow = faults.slow === undefined ? 0 : sampleDuration(faults.slow, () => randomFor('slow')(nth));
+    return sampleDuration(SYNC_LATENCY, () => latencies(nth)) + slow;
+  }
+
+  const isFailure = (nth: number): boolean => failures(nth) < (faults.fail ?? 0);
+
   /** A sync covers only the changes that were made before it started. */
   function startSync(inode: Inode, batch: readonly SyncCallback[]): void {
     const { contents, lastChange } = inode;
@@ -109,11 +118,10 @@ export function createSimulatedDisk(
     const nth = ++syncCount;
     const next: SyncCallback[] = [];
     waiting.set(inode, next);
-    const slow = faults.slow === undefined ? 0 : sampleDuration(faults.slow, () => randomFor('slow')(nth));
-    queue.schedule(queue.now() + sampleDuration(SYNC_LATENCY, () => latencies(nth)) + slow, () => {
+    queue.schedule(queue.now() + latencyOf(nth), () => {
       if (owner !== incarnation) return;
       waiting.delete(inode);
-      const error = failures(nth) < (faults.fail ?? 0) ? 'the disk reports an error' : undefined;
+      const error = isFailure(nth) ? 'the disk reports an error' : undefined;
       if (error === undefined) {
         contents?.markSynced(writes);
         const changes = tree.markSynced(lastChange);
@@ -239,6 +247,10 @@ export function createSimulatedDisk(
     listing: () => tree.list().map(({ path, contents }) => (contents ? { path, contents: contents.copy() } : { path })),
     paths: () => tree.list().map(({ path }) => path),
     modificationTimes: new Map(),
+    predictSync: (skipped) => ({
+      latency: latencyOf(syncCount + skipped + 1),
+      fails: isFailure(syncCount + skipped + 1),
+    }),
     crash() {
       crashes++;
       loseDirectoryChanges();

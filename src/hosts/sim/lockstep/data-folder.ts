@@ -1,10 +1,48 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statfsSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { guardFolder } from '../../../nats/process-groups.js';
 import type { SimulatedDisk } from '../disk.js';
 
 /** The user's program reads real files. These functions keep its data folder consistent with the simulated disk. */
 
 type Listing = ReturnType<SimulatedDisk['listing']>;
+
+/** Enough for a file of the maximum size. */
+const MIN_FREE_BYTES = 256 * 2 ** 20;
+
+/** Creates a folder that is removed when this process ends, at the latest. */
+export function createScratchFolder(): string {
+  const folder = realpathSync(mkdtempSync(join(findScratchRoot(), 'touchstone-sim-')));
+  guardFolder(folder);
+  return folder;
+}
+
+/** Returns a folder in memory if there is one with enough space, because data folders are rebuilt at every restart. */
+function findScratchRoot(): string {
+  try {
+    accessSync('/dev/shm', constants.W_OK);
+    const { bavail, bsize } = statfsSync('/dev/shm');
+    if (bavail * bsize >= MIN_FREE_BYTES) return '/dev/shm';
+  } catch {
+    // This system has none.
+  }
+  return tmpdir();
+}
 
 /** Makes the folder contain exactly what is on the disk. An entry without a saved time is dated `now`, in Unix seconds. */
 export function rebuildDataFolder(folder: string, disk: SimulatedDisk, now: number): void {

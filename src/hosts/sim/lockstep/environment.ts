@@ -21,7 +21,8 @@ type SharedSettings = Omit<LinkCommand, 'command' | 'transport'>;
 
 const PYTHON_LINK = join(PACKAGE_ROOT, 'links', 'python');
 const NODE_LINK = join(PACKAGE_ROOT, 'dist', 'links', 'node', 'preload.mjs');
-const NODE_LINK_FLAGS = '--experimental-vm-modules --experimental-import-meta-resolve --trace-sigint';
+/** The flags without which Node.js cannot load the link. */
+export const NODE_LINK_FLAGS = ['--experimental-vm-modules', '--experimental-import-meta-resolve'];
 
 /** Returns a function that prepares commands. It captures the environment once, because reading it is slow. */
 export function createLinkCommandFactory(): (command: readonly string[], transport?: Transport) => LinkCommand {
@@ -35,7 +36,7 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
 /** Returns the current directory and environment, with the variables that make Python and Node.js load our links. */
 function captureEnvironment(): SharedSettings {
   const inherited = Object.fromEntries(Object.entries(inheritedEnvironment()).filter((entry) => !isNatsLogin(entry)));
-  const preload = `${NODE_LINK_FLAGS} --import=${pathToFileURL(NODE_LINK)}`;
+  const preload = `${NODE_LINK_FLAGS.join(' ')} --trace-sigint --import=${pathToFileURL(NODE_LINK)}`;
   const environment = {
     ...inherited,
     PYTHONPATH: [PYTHON_LINK, inherited.PYTHONPATH].filter(Boolean).join(delimiter),

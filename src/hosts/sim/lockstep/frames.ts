@@ -1,6 +1,11 @@
 /** The framing of the lockstep protocol (specs/lockstep.md): a line `word argument ... LENGTH`, then LENGTH bytes. */
 
+import type { SimulatedClock } from '../clock.js';
+
 export const LOCKSTEP_VERSION = '1';
+
+/** What wall clocks show at the start of a run, as Unix time in seconds: 2024-01-01T00:00:00Z. */
+export const EPOCH_SECONDS = 1_704_067_200;
 
 export interface Frame {
   /** The frame's word, followed by its arguments. */
@@ -40,6 +45,21 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['exit', [1, 1]],
   ['unsupported', [0, 2]],
 ]);
+
+/** Formats the two clocks at a virtual time. */
+export function formatClocks(clock: SimulatedClock, time: number): string {
+  return `${formatClock(0, clock.monotonic(time))} ${formatClock(EPOCH_SECONDS, clock.wall(time))}`;
+}
+
+/** Formats `seconds` plus `ns` as ns. The sum can exceed 2^53, and small integers are also much faster to format. */
+function formatClock(seconds: number, ns: number): string {
+  const whole = Math.floor(ns / 1e9);
+  return `${seconds + whole}${String((ns - whole * 1e9) | 0).padStart(9, '0')}`;
+}
+
+export function formatSyncedLine(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): string {
+  return `synced ${formatClocks(clock, time)} ${id} ${hasFailed ? 'failed' : 'ok'}`;
+}
 
 /** Serializes a frame. `line` is its word and arguments. */
 export function encodeFrame(line: string, payload: Uint8Array = NO_PAYLOAD): Buffer {

@@ -1,22 +1,11 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  fstatSync,
-  ftruncateSync,
-  mkdirSync,
-  mkdtempSync,
-  readSync,
-  realpathSync,
-  statfsSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, mkdirSync, readSync, writeSync } from 'node:fs';
 import { constants as osConstants, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { guardFolder, guardGroup, releaseGroup, removeGuardedFolder } from '../../../nats/process-groups.js';
+import { guardGroup, releaseGroup, removeGuardedFolder } from '../../../nats/process-groups.js';
 import { openUnnamedFile } from '../../../support/unnamed-file.js';
 import { MAX_LOG_BYTES } from '../../process/bounded-log.js';
 import { createFifos } from '../../process/pipes.js';
+import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
@@ -30,6 +19,8 @@ export interface LinkProcess {
   hasLink(): boolean;
   /** Whether the process has not been terminated, and so may serve another incarnation. */
   isUsable(): boolean;
+  /** Whether the program has run past the steps that were returned, so that its data folder is ahead of the disk. */
+  isAhead(): boolean;
   /** Waits until the link can begin an incarnation. Throws LinkError. */
   awaitReady(): StepResult;
   /** Sends a frame and reads the whole step that it causes. Throws LinkError. */
@@ -45,15 +36,14 @@ export interface LinkProcess {
 /** The frames of a step, followed by either the frame that ended the step or the end of the process. */
 export type StepResult = { frames: Frame[]; last: Frame } | { frames: Frame[]; last?: undefined; end: ProcessEnd };
 
-const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
-const MAX_STEP_FRAMES = 200_000;
-const MAX_STEP_BYTES = 256 * 2 ** 20;
+export const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
+export const MAX_STEP_FRAMES = 200_000;
+export const MAX_STEP_BYTES = 256 * 2 ** 20;
 const DEFAULT_STEP_LIMIT_SECONDS = 10;
 
 /** Starts a process without waiting for its link, so that several can start in parallel. Throws NotSimulableError. */
 export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor): LinkProcess {
-  const folder = realpathSync(mkdtempSync(join(scratchFolder(), 'touchstone-sim-')));
-  guardFolder(folder);
+  const folder = createScratchFolder();
   const [dataFolder, inPath, outPath] = [join(folder, 'data'), join(folder, 'in'), join(folder, 'out')];
   mkdirSync(dataFolder);
   const [toLink, fromLink] = createFifos([inPath, outPath]);
@@ -149,6 +139,7 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
     dataFolder,
     hasLink: () => hasLink,
     isUsable: () => state !== 'terminated',
+    isAhead: () => false,
     awaitReady() {
       const result = exchange();
       if (result.last?.words[0] === 'ready') acceptReady(result.last);
@@ -194,21 +185,9 @@ function readStep(readFrame: () => Frame | undefined, frames: Frame[]): Frame | 
   return undefined;
 }
 
-function stepLimitSeconds(): number {
+export function stepLimitSeconds(): number {
   const seconds = Number(process.env.TOUCHSTONE_STEP_LIMIT);
   return seconds > 0 ? seconds : DEFAULT_STEP_LIMIT_SECONDS;
-}
-
-/** Returns a folder in memory if there is one with enough space, because data folders are rebuilt at every restart. */
-function scratchFolder(): string {
-  try {
-    accessSync('/dev/shm', constants.W_OK);
-    const { bavail, bsize } = statfsSync('/dev/shm');
-    if (bavail * bsize >= MAX_STEP_BYTES) return '/dev/shm';
-  } catch {
-    // This system has none.
-  }
-  return tmpdir();
 }
 
 function drainFile(file: number): string {

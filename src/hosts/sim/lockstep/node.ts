@@ -9,15 +9,23 @@ import { hintAtNats, hintAtStdio } from '../../stdio/transport-hints.js';
 import type { IncarnationContext, SimulatedCode } from '../incarnation.js';
 import { findUnreportedChange, rebuildDataFolder, saveModificationTimes } from './data-folder.js';
 import { incarnationVariables, type LinkCommand } from './environment.js';
-import { type Frame, integerArgument, LinkError, malformedFrame, parseDecimal, pathArgument } from './frames.js';
+import {
+  EPOCH_SECONDS,
+  type Frame,
+  formatClocks,
+  formatSyncedLine,
+  integerArgument,
+  LinkError,
+  malformedFrame,
+  parseDecimal,
+  pathArgument,
+} from './frames.js';
+import { startHostedLink } from './hosted/hosted-link.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { acquireProcess, releaseProcess } from './pool.js';
 import { refuseProgram, refuseUnlinkedProgram, refuseUnsupported, refuseWrapper } from './refusal.js';
 import { createStampedLog } from './stamped-log.js';
-
-/** What wall clocks show at the start of a run, as Unix time in seconds: 2024-01-01T00:00:00Z. */
-const EPOCH_SECONDS = 1_704_067_200;
 
 /**
  * A timer fires after at least MIN_TIMER_DELAY ns. The minimum doubles, up to MAX_POLL_DELAY, with each consecutive step
@@ -37,7 +45,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   const files = disk.mount(context.incarnation, context.allowCall, context.runCallback);
   const log = createStampedLog();
   const inbox: { delivery: number; payload: Uint8Array | Envelope }[] = [];
-  let link: LinkProcess = acquireProcess(command);
+  let link: LinkProcess = startHostedLink(command, context) ?? acquireProcess(command);
   /** Deliveries wait unless the state is `idle`. In `stepping`, the data folder may be ahead of the simulated disk. */
   let state: 'booting' | 'stepping' | 'idle' | 'blocked' = 'booting';
   let hasEnded = false;
@@ -65,7 +73,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     rebuildDataFolder(link.dataFolder, disk, EPOCH_SECONDS + clock.wall() / 1e9);
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const env = incarnationVariables(command.transport, node, link.dataFolder);
-    step(`start ${formatClocks()}`, Buffer.from(JSON.stringify({ seed, env })));
+    step(`start ${formatClocks(clock, context.now())}`, Buffer.from(JSON.stringify({ seed, env })));
   }
 
   function awaitLink(): void {
@@ -127,7 +135,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
           return files.mkdir(path(1));
         case 'sync':
           return files.sync(integer(1), (error) =>
-            step(`synced ${formatClocks()} ${frame.words[2]} ${error === undefined ? 'ok' : 'failed'}`),
+            step(formatSyncedLine(clock, context.now(), frame.words[2]!, error !== undefined)),
           );
       }
     } catch (error) {
@@ -157,7 +165,10 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (++deliveries === 2) verifyDataFolder();
     minTimerDelay = MIN_TIMER_DELAY;
     const bytes = payloadBytes(payload);
-    step(`deliver ${formatClocks()} ${delivery}`, stdout === undefined ? bytes : formatInputLine(delivery, bytes));
+    step(
+      `deliver ${formatClocks(clock, context.now())} ${delivery}`,
+      stdout === undefined ? bytes : formatInputLine(delivery, bytes),
+    );
   }
 
   /** Wakes the link when the monotonic clock reaches `time`. Replaces the previous alarm. */
@@ -172,7 +183,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       // The clock may have slowed down since the alarm was set.
       if (clock.monotonic() < time) return setAlarm(time);
       minTimerDelay = Math.min(2 * minTimerDelay, MAX_POLL_DELAY);
-      step(`wake ${formatClocks()}`);
+      step(`wake ${formatClocks(clock, context.now())}`);
     });
     alarm = { time, timer };
   }
@@ -216,8 +227,6 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   const hideDataFolder = (text: string) => text.replaceAll(link.dataFolder, '$TOUCHSTONE_DATA_DIR');
   const decode = ({ payload }: Frame) => hideDataFolder(payload.toString());
 
-  const formatClocks = () => `${formatClock(0, clock.monotonic())} ${formatClock(EPOCH_SECONDS, clock.wall())}`;
-
   /** A program that writes files without its link would lose them at every restart, and be accused of losing data. */
   function verifyDataFolder(): void {
     const path = findUnreportedChange(link.dataFolder, disk.listing());
@@ -252,7 +261,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       if (state !== 'booting') collectDirectOutput();
       const output = log.text();
       if (output !== '') context.saveOutput(output);
-      if (link.isUsable() && (state === 'idle' || state === 'blocked')) verifyDataFolder();
+      if (link.isUsable() && !link.isAhead() && (state === 'idle' || state === 'blocked')) verifyDataFolder();
       if (link.isUsable() && state !== 'booting') saveModificationTimes(link.dataFolder, disk);
       releaseProcess(link);
     },
@@ -267,12 +276,6 @@ const INPUT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   wake: 'while handling a timer',
   synced: 'after a sync',
 };
-
-/** Formats `seconds` plus `ns` as ns. The sum can exceed 2^53, and small integers are also much faster to format. */
-function formatClock(seconds: number, ns: number): string {
-  const whole = Math.floor(ns / 1e9);
-  return `${seconds + whole}${String((ns - whole * 1e9) | 0).padStart(9, '0')}`;
-}
 
 /** An invalid value yields NaN, which the relay reports as it does an invalid header. */
 function parseOrder(seq: string, seen: string): OrderClaims {

@@ -23,7 +23,7 @@ export function acquireProcess(command: LinkCommand): LinkProcess {
 export function releaseProcess(link: LinkProcess): void {
   if (!link.isUsable()) return;
   link.endIncarnation();
-  idle.push(link);
+  if (link.isUsable()) idle.push(link);
 }
 
 /** Kills the idle processes, so that the next run starts new ones. Must not be called during a run. */

@@ -1,0 +1,128 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { IncarnationContext } from '../../incarnation.js';
+import { createScratchFolder } from '../data-folder.js';
+import type { LinkCommand } from '../environment.js';
+import { type Frame, formatSyncedLine } from '../frames.js';
+import { LAST_WORDS, type LinkProcess, MAX_STEP_BYTES, MAX_STEP_FRAMES, type StepResult } from '../link-process.js';
+import { currentHostedRun, HostingError, MispredictionError } from './hosting.js';
+import type { HostedIncarnation, InputFrame, LinkChannel } from './link-api.js';
+import { nodeArgvOf } from './node-script.js';
+
+const NO_PAYLOAD = Buffer.alloc(0);
+const END: InputFrame = { words: ['end'], payload: NO_PAYLOAD };
+const READY: StepResult = { frames: [], last: { words: ['ready'], payload: NO_PAYLOAD } };
+
+const argvByCommand = new Map<string, string[] | undefined>();
+const freeDataFolders: string[] = [];
+
+/**
+ * Returns a link that runs one incarnation in this process, or undefined if the run or the command is not hosted.
+ *
+ * The simulator cannot go on while a program's blocking sync is on the stack. The sync therefore returns at once, with the
+ * outcome and the clocks that it will probably have, and the program runs ahead. Its further steps are kept until the simulator
+ * gets there. If a pause or another fault has changed the outcome by then, `step` throws MispredictionError.
+ */
+export function startHostedLink(command: LinkCommand, context: IncarnationContext): LinkProcess | undefined {
+  const run = currentHostedRun();
+  if (run === undefined) return undefined;
+  if (!argvByCommand.has(command.key)) argvByCommand.set(command.key, nodeArgvOf(command.command));
+  const argv = argvByCommand.get(command.key);
+  if (argv === undefined) return undefined;
+
+  const { corrections, host } = run;
+  const dataFolder = freeDataFolders.pop() ?? createDataFolder();
+  /** The steps that the program has taken, and the simulator has not asked for yet, with the inputs that were predicted. */
+  const steps: StepResult[] = [];
+  const predictions: string[] = [];
+  let frames: Frame[] = [];
+  let [frameCount, byteCount] = [0, 0];
+  /** The virtual time that the program has reached. */
+  let time = 0;
+  let unansweredSyncs = 0;
+  let program: HostedIncarnation | undefined;
+  let isAbandoned = false;
+  let hasEnded = false;
+
+  const keyOf = (id: string): string => `${context.node} ${context.incarnation} ${id}`;
+
+  const channel: LinkChannel = {
+    write(header, payload) {
+      byteCount += payload.length;
+      isAbandoned ||= ++frameCount > MAX_STEP_FRAMES || byteCount > MAX_STEP_BYTES;
+      if (isAbandoned) return;
+      const frame = { words: header.split(' '), payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) };
+      if (frame.words[0] === 'sync') unansweredSyncs++;
+      if (!LAST_WORDS.has(frame.words[0]!)) return void frames.push(frame);
+      steps.push({ frames, last: frame });
+      frames = [];
+    },
+    flush() {},
+    read() {
+      const { frames, last } = steps.at(-1) ?? {};
+      const [word, , id] = frames?.at(-1)?.words ?? [];
+      // What ends a sleep or a read of stdin, or which of several syncs ends first, is too hard to predict.
+      isAbandoned ||= word !== 'sync' || last?.words.join(' ') !== 'block -' || unansweredSyncs !== 1;
+      if (isAbandoned) return END;
+      unansweredSyncs--;
+      const prediction = corrections.get(keyOf(id!)) ?? predictSync(id!);
+      time = prediction.time;
+      predictions.push(prediction.line);
+      return { words: prediction.line.split(' '), payload: NO_PAYLOAD };
+    },
+    abandon: () => void (isAbandoned = true),
+  };
+
+  function predictSync(id: string): { line: string; time: number } {
+    const { latency, fails } = context.disk.predictSync(predictions.length);
+    return { line: formatSyncedLine(context.clock, time + latency, id, fails), time: time + latency };
+  }
+
+  function takeStep(line: string, payload: Uint8Array): void {
+    const bytes = Buffer.isBuffer(payload) ? payload : Buffer.from(payload);
+    const input = { words: line.split(' '), payload: bytes };
+    [time, frameCount, byteCount] = [context.now(), 0, 0];
+    if (input.words[0] === 'synced') unansweredSyncs--;
+    if (program === undefined) {
+      program = host.start(channel, { argv: argv!, execArgv: [], env: command.environment }, input);
+      program.step();
+    } else program.step(input);
+    if (isAbandoned) throw new HostingError(`${context.node} needs a process of its own`);
+  }
+
+  function end(): void {
+    if (hasEnded) return;
+    hasEnded = true;
+    program?.end();
+    freeDataFolders.push(dataFolder);
+  }
+
+  return {
+    command,
+    dataFolder,
+    hasLink: () => true,
+    isUsable: () => !hasEnded,
+    isAhead: () => predictions.length > 0,
+    awaitReady: () => READY,
+    step(line, payload = NO_PAYLOAD) {
+      const predicted = predictions.shift();
+      if (predicted === undefined) takeStep(line, payload);
+      else if (predicted !== line) {
+        const key = keyOf(predicted.split(' ')[3]!);
+        if (corrections.has(key)) throw new HostingError(`${context.node} is not deterministic`);
+        corrections.set(key, { line, time: context.now() });
+        throw new MispredictionError();
+      }
+      return steps.shift()!;
+    },
+    endIncarnation: end,
+    takeDirectOutput: () => '',
+    terminate: end,
+  };
+}
+
+function createDataFolder(): string {
+  const folder = join(createScratchFolder(), 'data');
+  mkdirSync(folder);
+  return folder;
+}

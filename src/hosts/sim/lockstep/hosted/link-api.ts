@@ -1,0 +1,37 @@
+/** The interface between the simulator and the Node.js link (links/node), which is bundled separately. */
+
+export interface InputFrame {
+  /** The header without the payload's length. */
+  words: string[];
+  payload: Buffer;
+}
+
+/** How the link reaches the simulator: over FIFOs, or by direct calls if it is hosted. */
+export interface LinkChannel {
+  write(header: string, payload: string | Uint8Array): void;
+  /** Called at the end of a step. */
+  flush(): void;
+  /** Returns the next input for a program that is inside a blocking call. */
+  read(): InputFrame;
+  /** Gives up the process, or the hosted run. */
+  abandon(): void;
+}
+
+/** What `process` shows to a program. `argv[1]` is its script. */
+export interface ProgramLaunch {
+  argv: readonly string[];
+  execArgv: readonly string[];
+  env: Readonly<Record<string, string | undefined>>;
+}
+
+export interface LinkHost {
+  start(channel: LinkChannel, launch: ProgramLaunch, start: InputFrame): HostedIncarnation;
+  /** Returns false if a program has changed a global or a built-in module. */
+  isIntact(): boolean;
+}
+
+export interface HostedIncarnation {
+  /** Runs the program until it is idle or has ended. The first step has no input. */
+  step(input?: InputFrame): void;
+  end(): void;
+}
