@@ -104,19 +104,21 @@ export const crossClusterTransactionsOf: (history: History) => ReadonlyMap<strin
 
 /**
  * A leader with an outdated placement may send a prepare for a transfer that other clusters apply. Two things follow. A
- * later owner of an account may answer with a vote, from the outcome that came with the account; that vote prepares
- * nothing. And a transfer that one cluster applied without a lock or a decision never was a cross-cluster transaction, even if
- * such a vote is then answered with a commit.
+ * later owner of an account may answer with a vote, from the outcome that came with the account, and so may the cluster that
+ * decided; that vote prepares nothing. And a transfer that one cluster applied without a lock or a decision never was a
+ * cross-cluster transaction, even if such a vote is then answered with a commit.
  */
 function dropEffectsOfMoves(history: History, all: Map<string, CrossClusterTransaction>): void {
   for (const transaction of migrationRequestsOf(history).size === 0 ? [] : all.values()) {
     const { tx, clusters, actions } = transaction;
     const request = transferRequestsOf(history).get(tx);
     const post = firstCommitAction(transaction, 'post');
-    const decidedAt = Math.min(post?.row ?? Infinity, firstCommitAction(transaction, 'commit')?.row ?? Infinity);
+    const commit = firstCommitAction(transaction, 'commit');
+    const decidedAt = Math.min(post?.row ?? Infinity, commit?.row ?? Infinity);
     if (request === undefined || !mayHaveMovedAccounts(history, request)) continue;
     transaction.actions = actions.filter(
-      ({ kind, row, group }) => kind !== 'vote' || row < decidedAt || clusters.includes(group),
+      ({ kind, row, group }) =>
+        kind !== 'vote' || row < decidedAt || (clusters.includes(group) && group !== commit?.group),
     );
     if (post === undefined || clusters.length > 0) continue;
     const lateVote = actions.find(({ kind, row }) => kind === 'vote' && row > decidedAt);
