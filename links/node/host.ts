@@ -14,7 +14,7 @@ import {
 import { reportUncaught } from './process.js';
 import { installEnvironment, takeTurn } from './program.js';
 import { realm, replaceProperties, requireFunction, type Untyped } from './real.js';
-import { hasSharedStateChanged, protectGlobals } from './shared-state.js';
+import { findSharedChange, protectGlobals } from './shared-state.js';
 
 /** Runs the nextTick and microtask queues. Inside a microtask it would do nothing. */
 const drainQueues: () => void = (process as Untyped)._tickCallback;
@@ -37,11 +37,13 @@ export function installHost(): LinkHost {
     connected: undefined,
     disconnect: undefined,
   });
+  // This getter replaces itself, with a new value each time. An import from node:process would call it.
+  process.allowedNodeEnvironmentFlags;
   protectGlobals();
   realm.isInProgram = false;
   return {
     start: (channel, launch, start) => host(createIncarnation(channel, launch, start)),
-    isIntact: () => !realm.isModified && !hasSharedStateChanged(),
+    findChange: () => realm.assignedKey ?? findSharedChange(),
   };
 }
 
@@ -58,6 +60,8 @@ function host(hosted: Incarnation): HostedIncarnation {
   let exitCode: typeof process.exitCode;
 
   function enter(action: () => void): void {
+    // The simulator's own callbacks must not run as the program's.
+    drainQueues();
     switchIncarnation(hosted);
     realm.isInProgram = true;
     if (exitCode !== undefined) process.exitCode = exitCode;

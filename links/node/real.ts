@@ -14,8 +14,8 @@ export type Untyped = any;
 export const realm = {
   isHosted: false,
   isInProgram: true,
-  /** Set if a hosted program has assigned to one of the link's replacements. */
-  isModified: false,
+  /** A replacement of the link to which a hosted program has assigned. */
+  assignedKey: undefined as string | undefined,
 };
 
 /** Replaces properties of `target` for programs, including accessors and read-only ones. */
@@ -33,7 +33,7 @@ export function replaceAccessor(
   target: object,
   key: PropertyKey,
   get: (this: Untyped) => unknown,
-  set: (value: unknown) => void = () => void (realm.isModified = true),
+  set: (value: unknown) => void = () => void (realm.assignedKey = String(key)),
 ): void {
   const original = Object.getOwnPropertyDescriptor(target, key) ?? { value: Reflect.get(target, key) };
   Object.defineProperty(target, key, {

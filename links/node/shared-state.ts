@@ -60,18 +60,20 @@ export function restoreSharedState(): boolean {
   return true;
 }
 
-export function hasSharedStateChanged(): boolean {
+/** Returns the name of a property that has been added, removed or changed, if there is one. */
+export function findSharedChange(): string | undefined {
   for (const [target, { keys, descriptors }] of snapshots) {
-    if (Reflect.ownKeys(target).length !== keys.length) return true;
     for (let index = 0; index < keys.length; index++) {
       const now = Object.getOwnPropertyDescriptor(target, keys[index]);
       const before = descriptors[index];
-      if (now === undefined) return true;
-      if (Object.is(now.value, before.value) && now.get === before.get) continue;
-      // Node.js loads many globals on first use, and then replaces their getters.
-      if (before.get === undefined || !Object.is(before.get.call(target), now.value)) return true;
-      descriptors[index] = now;
+      if (now !== undefined && Object.is(now.value, before.value) && now.get === before.get) continue;
+      // Node.js computes many properties on first use, and then replaces their getters. An assignment has the same effect.
+      const isLoaded = now !== undefined && before.get !== undefined && Object.is(before.get.call(target), now.value);
+      if (!isLoaded) return String(keys[index]);
+      descriptors[index] = Object.getOwnPropertyDescriptor(target, keys[index])!;
     }
+    const currentKeys = Reflect.ownKeys(target);
+    if (currentKeys.length !== keys.length) return String(currentKeys.find((key) => !keys.includes(key)));
   }
-  return false;
+  return undefined;
 }

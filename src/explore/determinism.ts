@@ -52,14 +52,14 @@ export function repeatThoroughly(scenario: Scenario, history: Uint8Array): Diver
  */
 export function repeatIfDue(
   scenario: Scenario,
-  history: Uint8Array,
+  history: () => Uint8Array,
   position: number,
   occurrences: number,
 ): Divergence | undefined {
   // Starting processes is slow, so it is reserved for the seeds that the report asks the user to repeat.
-  if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history);
+  if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history());
   const isDue = occurrences < MAX_REPEATED_FAILURES || position % SAMPLE_INTERVAL === SAMPLE_INTERVAL - 1;
-  return isDue ? withHostedNodes(() => repeat(scenario, history)) : undefined;
+  return isDue ? withHostedNodes(() => repeat(scenario, history())) : undefined;
 }
 
 function repeatInNewProcesses(scenario: Scenario, history: Uint8Array): Divergence | undefined {

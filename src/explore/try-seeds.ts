@@ -2,7 +2,7 @@ import { withHostedNodes } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
-import { checkInSimulation, runInSimulation } from '../run/simulate.js';
+import { checkInSimulation } from '../run/simulate.js';
 import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
@@ -75,12 +75,12 @@ export function trySeeds(
   const batch: SeedBatchResult = { first, tally: createSeedTally(), orders: [] };
   for (let seed = first; seed < first + count && batch.stop === undefined; seed++) {
     addRun(batch, scenario(seed), policy, (seeded) => {
-      // Built-in nodes are repeated on the first seed only, so their histories need not be serialized.
-      if (!hasUserPrograms(seeded)) return { result: checkInSimulation(seeded, Infinity, requirements) };
-      const result = withHostedNodes(() => runInSimulation(seeded, requirements));
+      const result = withHostedNodes(() => checkInSimulation(seeded, Infinity, requirements));
+      // Built-in nodes are repeated on the first seed only.
+      if (!hasUserPrograms(seeded) || result.hung) return { result };
       const run = tallyRun(result, policy);
       const occurrences = countEarlierOccurrences(run, earlier) + countEarlierOccurrences(run, batch.tally);
-      return { result, divergence: result.hung ? undefined : repeatIfDue(seeded, result.bytes!, seed, occurrences) };
+      return { result, divergence: repeatIfDue(seeded, result.serialize, seed, occurrences) };
     });
   }
   return batch;

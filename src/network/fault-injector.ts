@@ -312,19 +312,27 @@ export function createFaultInjector(
     whenSteady: (then) => (changing === 0 ? then() : void steadyWaiters.push(then)),
     isAnyActive: () => changing > 0 || [...active.keys()].some(({ fault }) => FAULTS[fault]!.generator === undefined),
     onSend(message) {
-      return plans.flatMap((plan) => {
+      // These two run for every message, and flatMap is several times slower than a loop.
+      const decisions: AttributedDecision[] = [];
+      for (const plan of plans) {
         const when = pendingTrigger(plan);
         if (when !== undefined && isTriggeredBy(plan, when, message)) {
-          if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) return fireOnce(plan, message);
+          if (!isLasting(plan) && plan.lasts === undefined && !armed.has(plan)) {
+            decisions.push(...fireOnce(plan, message));
+            continue;
+          }
           fire(plan, when, { sender: message.from, receiver: message.to });
         }
-        if (!active.has(plan) || !appliesTo(plan, plan.only, message)) return [];
-        return decide(plan, active.get(plan), message);
-      });
+        if (active.has(plan) && appliesTo(plan, plan.only, message))
+          decisions.push(...decide(plan, active.get(plan), message));
+      }
+      return decisions;
     },
     onArrival(message) {
-      const blocking = [...active].filter(([plan]) => isLasting(plan) && matchesMessage(plan.only, message));
-      return blocking.flatMap(([plan, options]) => decide(plan, options, message));
+      const decisions: AttributedDecision[] = [];
+      for (const [plan, options] of active)
+        if (isLasting(plan) && matchesMessage(plan.only, message)) decisions.push(...decide(plan, options, message));
+      return decisions;
     },
     onReport(node, kind) {
       if (isHealed) return;

@@ -17,8 +17,8 @@ const SCENARIOS = [
 test('the in-memory recorder yields the same history and verdicts as serializing and parsing', () => {
   fc.assert(
     fc.property(fc.constantFrom(...SCENARIOS), fc.nat(), (scenario, seed) => {
-      const { log: written, bytes: _, ...checked } = runInSimulation(withSeed(scenario, seed));
-      const { log: direct, ...checkedInMemory } = checkInSimulation(withSeed(scenario, seed));
+      const { log: written, bytes, ...checked } = runInSimulation(withSeed(scenario, seed));
+      const { log: direct, serialize, ...checkedInMemory } = checkInSimulation(withSeed(scenario, seed));
       expect(checkedInMemory).toEqual(checked);
       const { readings: _r, ...columns } = written!;
       for (const [name, column] of Object.entries(columns)) {
@@ -34,6 +34,7 @@ test('the in-memory recorder yields the same history and verdicts as serializing
           why(row),
           txName(tx[row]!),
         ]);
+      expect(Buffer.from(serialize()).equals(bytes!)).toBe(true);
       expect(read(direct!)).toEqual(read(written!));
     }),
     { seed: 1, numRuns: 12 },

@@ -45,7 +45,7 @@ export interface Shortcuts {
 }
 
 /**
- * Like runInSimulation, but faster for callers that run many seeds, because the history is never serialized or parsed.
+ * Like runInSimulation, but faster for callers that run many seeds, because the history is serialized only on demand.
  * Throws EventLimitError if the run records more than `maxEvents` events.
  */
 export function checkInSimulation(
@@ -53,7 +53,7 @@ export function checkInSimulation(
   maxEvents = Infinity,
   overrides?: CheckOverrides,
   { skipsSettling, budget }: Shortcuts = {},
-): RunResult {
+): RunResult & Pick<MemoryRecorder, 'serialize'> {
   let recorder: MemoryRecorder;
   const simulation = startSimulation(scenario, (header) => (now) => (recorder = createMemoryRecorder(header, now)));
   simulation.advance(() => {
@@ -65,7 +65,7 @@ export function checkInSimulation(
   const outcome = simulation.outcome();
   const log = recorder!.history();
   const checked = checkRun(scenario, log, outcome.broken ?? outcome.silent, overrides, undefined, budget);
-  return { scenario, seed: scenario.seed, host: 'sim', log, ...outcome, ...checked };
+  return { scenario, seed: scenario.seed, host: 'sim', log, serialize: recorder!.serialize, ...outcome, ...checked };
 }
 
 /** Simulates a scenario and records it to `sink`, which is then sealed and closed. Rethrows the sink's errors. */

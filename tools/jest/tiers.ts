@@ -23,7 +23,7 @@ export const SLOW_TESTS = [
   'test/contracts/cli/{github-action,misbehaving-nodes}',
   'src/cli/commands/{bench,conform,explore,init,selftest,shell,worker}',
   'src/distributed/job/admit-job',
-  'src/explore/{explore,generate/generate,shrink/shrink,shrink/slice-search}',
+  'src/explore/{explore,hosting,generate/generate,shrink/shrink,shrink/slice-search}',
   'src/history/{io/read,json/body-shape}',
   'src/hosts/{process/process-host,sim/lockstep/node}',
   'src/report/html/story/story',

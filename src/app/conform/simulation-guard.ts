@@ -49,7 +49,7 @@ export function createSimulationGuard(
     const occurrences = countEarlierOccurrences(tally, earlier);
     mergeTally(earlier, tally);
     const divergence =
-      index === 0 ? repeatThoroughly(scenario, history) : repeatIfDue(scenario, history, index, occurrences);
+      index === 0 ? repeatThoroughly(scenario, history) : repeatIfDue(scenario, () => history, index, occurrences);
     if (divergence === undefined) return run;
     const stop: EarlyStop = { seed: scenario.seed, reason: 'nondeterministic', divergence };
     const broken = { ...report, asExpected: false, broken: describeEarlyStop(stop) };

@@ -11,12 +11,16 @@ import * as K from '../parser/keys.js';
 import { internName } from '../parser/name-table.js';
 import type { ScannedLine } from '../parser/scan-line.js';
 import { internTransactionId } from '../parser/transaction-ids.js';
+import { createRecorder } from './jsonl-recorder.js';
 import { IMPOSSIBLE_CLAIM } from './line-writer.js';
+import { memorySink } from './sinks.js';
 
 /** A recorder that writes no file. After it is sealed, `history` returns what was recorded. */
 export interface MemoryRecorder extends Recorder {
   /** Returns the same history that parsing the equivalent file would, and throws the same HistoryError. */
   history(): History;
+  /** Returns the equivalent file. */
+  serialize(): Uint8Array;
 }
 
 /**
@@ -26,8 +30,9 @@ export interface MemoryRecorder extends Recorder {
 export function createMemoryRecorder(header: Header, now: () => number): MemoryRecorder {
   const builder = createColumnBuilder(header, NULL_TEXT_STORE);
   const ids = createIdCache(builder);
-  const bodies: (NewEvent['body'] | undefined)[] = [];
-  const reasons = new Map<number, string>();
+  const events: NewEvent[] = [];
+  const times: number[] = [];
+  let outcome = { settled: false };
   let time = 0;
   let firstError: HistoryError | undefined;
 
@@ -37,8 +42,8 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
     record(event: NewEvent) {
       time = Math.max(time, Math.floor(now()));
       const row = recorder.count++;
-      bodies.push(event.body);
-      if (event.why !== undefined) reasons.set(row, event.why);
+      events.push(event);
+      times.push(time);
       if (firstError !== undefined) return row;
       try {
         fillLine(builder, ids, row, time, event);
@@ -51,13 +56,20 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
       return row;
     },
     flush() {},
-    seal() {},
+    seal: (sealed: typeof outcome) => void (outcome = sealed),
+    serialize() {
+      const sink = memorySink();
+      const file: Recorder = createRecorder(header, sink, () => times[file.count]!);
+      for (const event of events) file.record(event);
+      file.seal(outcome);
+      return sink.bytes();
+    },
     history() {
       if (firstError !== undefined) throw firstError;
       return {
         ...finishColumns(builder, 'sealed'),
-        ...createBodyAccessors(bodies),
-        why: (row: number) => reasons.get(row) ?? '',
+        ...createBodyAccessors(events),
+        why: (row: number) => events[row]?.why ?? '',
       };
     },
   };
@@ -66,13 +78,13 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
 
 type BodyAccessors = Pick<History, 'isParsed' | 'body' | 'bodyText' | 'bodyBytes' | 'bodyStart' | 'bodyLength'>;
 
-function createBodyAccessors(bodies: readonly NewEvent['body'][]): BodyAccessors {
+function createBodyAccessors(events: readonly NewEvent[]): BodyAccessors {
   const parsed: (Record<string, unknown> | undefined)[] = [];
   let cachedRow = -1;
   let bytes: Uint8Array = NO_BYTES;
 
   function bodyText(row: number): string {
-    const body = bodies[row];
+    const body = events[row]?.body;
     if (body === undefined) return '';
     if (typeof body === 'string') return body;
     return body instanceof Uint8Array ? Buffer.from(body).toString() : lazyJsonText(body);
@@ -86,7 +98,7 @@ function createBodyAccessors(bodies: readonly NewEvent['body'][]): BodyAccessors
     isParsed: true,
     bodyText,
     body(row) {
-      const body = bodies[row];
+      const body = events[row]?.body;
       if (body === undefined) return {};
       if (typeof body !== 'string' && !(body instanceof Uint8Array)) return lazyJsonFields(body);
       parsed[row] ??= JSON.parse(bodyText(row)) as Record<string, unknown>;

@@ -65,7 +65,8 @@ export function withHostedNodes<Result>(simulate: () => Result): Result {
     current = run;
     try {
       const result = simulate();
-      if (!run.host.isIntact()) throw new HostingError('a program has changed shared objects');
+      const changed = run.host.findChange();
+      if (changed !== undefined) throw new HostingError(`a program has changed the shared property ${changed}`);
       return result;
     } catch (error) {
       if (!(error instanceof MispredictionError)) throw error;

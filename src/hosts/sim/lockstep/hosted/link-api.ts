@@ -26,8 +26,8 @@ export interface ProgramLaunch {
 
 export interface LinkHost {
   start(channel: LinkChannel, launch: ProgramLaunch, start: InputFrame): HostedIncarnation;
-  /** Returns false if a program has changed a global or a built-in module. */
-  isIntact(): boolean;
+  /** Returns the name of a global, or of a property of a built-in object, that a program has changed. */
+  findChange(): string | undefined;
 }
 
 export interface HostedIncarnation {
