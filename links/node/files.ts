@@ -80,6 +80,7 @@ function touchParent(path: fs.PathLike): void {
 /** The kernel sets a file's other times from the real clock, so they are reported as its modification time. */
 function withVirtualTimes(stat: (file: Untyped, options: Untyped) => Untyped) {
   return (file: fs.PathLike | number, options?: unknown) => {
+    if (standardStreamOf(file) === undefined) checkOwner(file);
     const stats = stat(file, options);
     const isSimulated = typeof file === 'number' ? openFiles().get(file)?.isSimulated : framePath(file) !== undefined;
     if (stats === undefined || !isSimulated) return stats;
@@ -110,7 +111,7 @@ export function runWithoutBlocking<Result>(operation: () => Result): { result: R
 function syncFile(fd: number, syscall: string): void {
   unwindIfEnded();
   // For any other descriptor, fstat throws the same EBADF as fsync would.
-  if (!openFiles().get(fd)?.isSimulated) return void realFs.fstatSync(fd);
+  if (!openFiles().get(fd)?.isSimulated) return void replacements.fstatSync(fd);
   const sync: PendingSync = { done: false };
   const failure = () => Object.assign(new Error(`EIO: i/o error, ${syscall}`), { errno: -5, code: 'EIO', syscall });
   incarnation.syncs.set(++incarnation.lastSyncId, (ok) => {
@@ -303,10 +304,11 @@ const replacements = {
   fsyncSync: (fd: number) => syncFile(fd, 'fsync'),
   fdatasyncSync: (fd: number) => syncFile(fd, 'fdatasync'),
   readSync,
-  readvSync: (fd: number, buffers: Untyped, position?: number) =>
-    isStdin(fd)
-      ? readStdin(toBytes(buffers[0]))
-      : advancePosition(fd, realFs.readvSync(fd, buffers, position), position),
+  readvSync(fd: number, buffers: Untyped, position?: number) {
+    if (isStdin(fd)) return readStdin(toBytes(buffers[0]));
+    checkOwner(fd);
+    return advancePosition(fd, realFs.readvSync(fd, buffers, position), position);
+  },
   writevSync: (fd: number, buffers: unknown[], position?: number) =>
     writeBytes(fd, Buffer.concat(buffers.map((buffer) => toBytes(buffer))), position),
   writeFileSync: (path: fs.PathLike, data: unknown, options: unknown) => writeWholeFile(path, data, options, 'w'),

@@ -41,7 +41,8 @@ const IMPLICIT_MODULES = ['buffer', 'events', 'fs/promises', 'stream', 'url'];
 export function protectGlobals(): void {
   for (const name of IMPLICIT_MODULES) protectNamespace(realRequire(`node:${name}`));
   protectNamespace(globalThis);
-  for (const target of [process, performance]) protectObject(target);
+  // In a hosted link, `Date` has a getter.
+  for (const target of [process, performance, Date, Date.prototype]) protectObject(target);
 }
 
 /** Undoes all changes. Returns false if one is permanent; the process must then not be used again. */

@@ -1,5 +1,4 @@
 import { memorySink } from '../history/io/recorder/sinks.js';
-import { withHostedNodes } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../hosts/sim/lockstep/pool.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
@@ -58,8 +57,9 @@ export function repeatIfDue(
 ): Divergence | undefined {
   // Starting processes is slow, so it is reserved for the seeds that the report asks the user to repeat.
   if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history());
+  // A repetition is never hosted, so it also shows whether hosting has changed the run.
   const isDue = occurrences < MAX_REPEATED_FAILURES || position % SAMPLE_INTERVAL === SAMPLE_INTERVAL - 1;
-  return isDue ? withHostedNodes(() => repeat(scenario, history())) : undefined;
+  return isDue ? repeat(scenario, history()) : undefined;
 }
 
 function repeatInNewProcesses(scenario: Scenario, history: Uint8Array): Divergence | undefined {

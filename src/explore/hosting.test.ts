@@ -88,6 +88,7 @@ test.each([
     'process.on("uncaughtException", () => {});',
     'process.nextTick(() => { throw 1; }); queueMicrotask(() => { throw 2; }); Promise.reject(3);',
   ],
+  ['open handles', 'new MessageChannel().port1.onmessage = () => {};', ''],
   ['lazily loaded globals', '', 'echo = structuredClone(echo); new TextEncoder();'],
 ])('hosted nodes have their own %s', async (_, setup, onMessage) => {
   expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
@@ -96,6 +97,8 @@ test.each([
 test.each([
   ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
   ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],
+  ['changes dates', 'Date.prototype.toJSON = () => 0;', '', 'shared property toJSON'],
+  ['syncs a closed file', 'try { fs.fsyncSync(200); } catch {}', '', 'process of its own'],
   ['replaces a timer function', 'globalThis.setTimeout = () => {};', '', 'shared property setTimeout'],
   ['sleeps', '', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);', 'process of its own'],
   ['changes its folder', 'process.chdir("/");', '', 'process of its own'],

@@ -94,7 +94,7 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
     while (!isStopped()) {
       const task = await options.next();
       if (task === undefined || isStopped()) break;
-      if (child === undefined || !child.connected || !children.has(child)) child = startWorker();
+      if (child === undefined || !child.connected || child.killed || !children.has(child)) child = startWorker();
       const reply = await sendTask<TaskResult>(child, task as object, options.timeLimitMs?.(task));
       if (isClosed || (signal?.aborted && (killSignal === undefined || 'cause' in reply))) break;
       if ('result' in reply) options.onResult(reply.result, task);

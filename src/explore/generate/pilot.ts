@@ -51,12 +51,12 @@ export function measureProfile(pilot: Scenario): SystemProfile {
   const { config } = pilot.source as { config?: Record<string, unknown> };
   const setups = [{ nodes: pilot.nodes.length, ...(config && { config }), mix: pilot.workload!.mix }];
   const storms = STORM_SEEDS.map((seed) => simulate(generateScenario({ pilot, setups, profile: scaled }, seed)));
-  const [rare, typical] = [countTriggers([calm]), countTriggers(storms)];
+  const stormy = countTriggers(storms);
   return {
     ...scaled,
-    messages: { ...rare.messages, ...typical.messages },
-    events: { ...rare.events, ...typical.events },
-    diskCalls: { ...rare.diskCalls, ...typical.diskCalls },
+    messages: { ...scaled.messages, ...stormy.messages },
+    events: { ...scaled.events, ...stormy.events },
+    diskCalls: { ...scaled.diskCalls, ...stormy.diskCalls },
   };
 }
 

@@ -50,10 +50,16 @@ export function measureReaction(history: History): { failoverMs: number; failove
   // Idle nodes that send nothing have no busiest node, so their cut begins only after the first request.
   const { invoke, isHarness } = clientOperationsOf(history);
   const firstRequest = invoke.find((_, i) => !isHarness(i)) ?? healed;
-  const messages = listNodeMessages(history).filter(({ row }) => row > cut && row < healed);
-  const amongOthers = messages.filter(
-    ({ row, from, to }) =>
-      row < firstRequest && [from, to].every((node) => node !== isolated && ofNode(node) === ofNode(isolated!)),
+  const all = listNodeMessages(history);
+  const messages = all.filter(({ row }) => row > cut && row < healed);
+  const isOther = (node: string) => node !== isolated && ofNode(node) === ofNode(isolated!);
+  const betweenOthers = all.filter(({ from, to }) => isOther(from) && isOther(to));
+  // Gossip and all-to-all heartbeats are no reaction. The first half of the wait may include an election.
+  const routine = new Set(
+    betweenOthers.filter(({ row, time }) => row < cut && time > history.time[cut]! / 2).map(({ type }) => type),
+  );
+  const amongOthers = betweenOthers.filter(
+    ({ row, type }) => row > cut && row < Math.min(firstRequest, healed) && !routine.has(type),
   );
   const [failover] = amongOthers;
   // Heartbeats go on after the failover, so they make up most of these messages.

@@ -79,8 +79,11 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   }
 
   function takeStep(line: string, payload: Uint8Array): void {
-    const bytes = Buffer.isBuffer(payload) ? payload : Buffer.from(payload);
-    const input = { words: line.split(' '), payload: bytes };
+    // A program on NATS gets these very bytes, and may change them.
+    const input = {
+      words: line.split(' '),
+      payload: command.transport === 'stdio' ? (payload as Buffer) : Buffer.from(payload),
+    };
     [time, frameCount, byteCount] = [context.now(), 0, 0];
     if (input.words[0] === 'synced') unansweredSyncs--;
     if (program === undefined) {
