@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import type { Exploration } from '../../explore/exploration.js';
+import { listOmittedFaults } from '../../explore/generate/generate.js';
 import { type ExplorationOutcome, hasTooFewVerdicts } from '../../explore/outcome.js';
 import { type ScenarioSource, scenarioOfSeed } from '../../explore/scenario-source.js';
 import { type ExplorationShard, formatSeedRange, type SeedRange } from '../../explore/seed-range.js';
@@ -85,6 +86,12 @@ export function formatExploreWarnings(exploration: Exploration): string[] {
   });
 }
 
+function formatOmittedFaults({ definition, generator }: ExploreReport['scenario']): string[] {
+  const omitted = generator === undefined ? [] : listOmittedFaults(definition, generator);
+  if (omitted.length === 0) return [];
+  return [`${omitted.join(', ')}: not among the faults that the system tolerates (see "tolerates" in a system file)`];
+}
+
 /** Formats the outcome, the coverage, and the failures grouped by rule, each with a command that reproduces it. */
 export function formatExploreReport(report: ExploreReport, layout: TextLayout): string {
   const { palette } = layout;
@@ -98,6 +105,7 @@ export function formatExploreReport(report: ExploreReport, layout: TextLayout): 
     ...formatSearchProgress(exploration, scenario.generator !== undefined).flatMap(([label, text]) =>
       wrapText(label.padEnd(9), 9, text, layout),
     ),
+    ...formatOmittedFaults(scenario).flatMap((text) => wrapText('omitted  ', 9, text, layout)),
     ...formatSeedsNotRun(exploration).flatMap((text) => wrapText('not run  ', 9, text, layout)),
     ...(shard === undefined ? [] : [`result   ${escapeTerminal(shard.file)}`]),
   ];

@@ -138,7 +138,11 @@ function validateShrinking({ checks, definition }: Scenario, { shrink, rules, sh
         (nameOf) => `${nameOf('--rule')} selects what to shrink, so it requires ${nameOf('--shrink')}.`,
       );
     if (shrinkTimeout !== undefined)
-      throw new UsageError((nameOf) => `${nameOf('--shrink-timeout')} requires ${nameOf('--shrink')}.`);
+      throw new UsageError((nameOf) =>
+        shrink === false
+          ? `${nameOf('--shrink-timeout')} has no effect, because shrinking is turned off. Remove one of the two.`
+          : `${nameOf('--shrink-timeout')} requires ${nameOf('--shrink')}.`,
+      );
     return;
   }
   if (nats !== undefined)

@@ -34,12 +34,13 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
   const config = system.configure(setup.config ?? {}, nodes);
   const { scaleMs: scale, startupMs: start } = profile;
   const end = start + scale * draw.pick(LENGTHS);
+  const hasFinalRead = system.finalRead !== undefined || traitsOf(system.spec).hasStandardFinalRead;
   const { workload, limits, isPatient } = drawWorkload(
     createDraws(seed, 'workload'),
     pilot,
     setup,
     profile,
-    end + scale,
+    end + scale * (hasFinalRead ? 1 : RECOVERY_LENGTH),
   );
   const meanDelay = scale * draw.pick(DELAYS);
   const context = {
@@ -74,6 +75,8 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
 
 /** How long faults go on, in multiples of the time scale. */
 const LENGTHS = [12, 18, 24];
+/** Without final reads, only the workload can show the damage, so it outlasts the last fault. */
+const RECOVERY_LENGTH = 6;
 /** The mean delay of a message, in the same unit. */
 const DELAYS = [1 / 200, 1 / 40, 1 / 40, 1 / 15];
 /** The simulator's own delays for an inbox and a sync. */
@@ -96,6 +99,12 @@ export function findLeadership(
   if (reported.length === 0)
     return { leaders: [BUSIEST], elections: failoverMessages.slice(-1).map((message) => ({ message })) };
   return { leaders: reported.map(([name]) => name), elections: reported.map(([, { gained }]) => ({ event: gained })) };
+}
+
+/** Returns the keys of `tolerates` whose faults are never generated for the system. */
+export function listOmittedFaults(system: System, { setups, profile }: Omit<ScenarioSpace, 'pilot'>): string[] {
+  const tolerates = tolerancesOf(system, setups[0]!, profile);
+  return (['loss', 'reordering', 'duplication', 'crashes'] as const).filter((kind) => !tolerates[kind]);
 }
 
 function tolerancesOf({ spec, operations }: System, setup: SearchSetup, { diskCalls }: SystemProfile): Tolerances {

@@ -117,7 +117,7 @@ const TOLERATES_SCHEMA = recordSchema(
     crashes: tolerated('Nodes may crash.'),
   },
   [],
-  'The faults under which the system still makes progress and converges. Safety is checked under all faults.',
+  'The faults under which the system still makes progress and converges. Generated scenarios have only these. In a scenario file, safety is checked under all faults.',
 );
 
 /** The schema of a history accepts any value for some keys, so that it can read every old history. */
