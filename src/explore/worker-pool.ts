@@ -44,6 +44,9 @@ export const SIMULATION_V8_FLAGS = [
   '--single-threaded-gc',
 ];
 
+/** A hosted program may leave a handle behind that keeps its worker from exiting. */
+const EXIT_GRACE_MS = 5000;
+
 /** A worker's result for a task, or the error that the task threw. */
 type WorkerReply<TaskResult> = { result: TaskResult } | { error: string };
 
@@ -110,7 +113,9 @@ export async function runWorkerPool<Task, TaskResult>(options: WorkerPoolOptions
 
   async function dismiss(child: ChildProcess): Promise<void> {
     if (child.connected) child.disconnect();
+    const timer = setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
     if (children.has(child)) await once(child, 'exit');
+    clearTimeout(timer);
   }
 
   const interrupt = (): void => killAll(killSignal ?? 'SIGKILL');

@@ -40,8 +40,6 @@ let isHostingConfirmed = false;
 function runHosted(task: ExploreTask): ExploreTaskResult {
   const known = task.hosting!;
   if (!isHostingConfirmed) {
-    // A program may leave a handle behind that would keep this process alive.
-    process.once('disconnect', () => process.exit());
     const { orders, tally } = runTask({ ...task, first: known.first, count: 1 });
     isHostingConfirmed = isDeepStrictEqual([orders, tally.covered], [known.orders, known.tally.covered]);
     if (!isHostingConfirmed) throw new HostingError('hosting changes the run');
