@@ -46,8 +46,7 @@ function runHosted(task: ExploreTask): ExploreTaskResult {
   }
   const result = runTask(task);
   // Only a run in the program's own processes may end the search with a complaint about the program.
-  if (result.stop !== undefined && result.stop.reason !== 'failure')
-    throw new HostingError(JSON.stringify(result.stop));
+  if (result.stop !== undefined && result.stop.reason !== 'failure') throw new HostingError(result.stop.reason);
   return result;
 }
 

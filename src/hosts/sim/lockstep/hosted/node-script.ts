@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync, readSync, realpathSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { searchPathFolders } from '../../../process/executable-check.js';
 
 /** Returns `process.argv` as the command would see it, if it runs a script on this very Node.js without any flags. */
 export function nodeArgvOf([program = '', ...args]: readonly string[]): string[] | undefined {
@@ -18,7 +19,7 @@ export function nodeArgvOf([program = '', ...args]: readonly string[]): string[]
 }
 
 function findExecutable(name: string): string {
-  const folders = name.includes('/') ? [] : (process.env.PATH ?? '').split(delimiter);
+  const folders = name.includes('/') ? [] : searchPathFolders(process.env);
   return resolve(folders.map((folder) => join(folder, name)).find(existsSync) ?? name);
 }
 
