@@ -5,7 +5,7 @@ import type { MappedCall, Meaning } from './unread-fields.js';
 
 /**
  * Describes the renamed arguments that look like mistakes: another operation sends the argument under another name, or
- * the name is a slip away from the checker's own. Only the node knows which name is right.
+ * the name looks like a typo of the checker's own. Only the node knows which name is right.
  */
 export function describeSuspectRenames(calls: readonly MappedCall[]): string[] {
   const operations = [...new Map(calls.map((call) => [call.name, call])).values()];
@@ -20,7 +20,7 @@ export function describeSuspectRenames(calls: readonly MappedCall[]): string[] {
   );
 }
 
-/** Checkers tell the keys 0 and "0" apart, but a node that keeps them in a JavaScript object does not. */
+/** Checkers distinguish the keys 0 and "0", but a node that keeps them in a JavaScript object does not. */
 export function meaningAsOneKeyType(calls: readonly MappedCall[]): Meaning[] {
   const withType = (type: string) => calls.filter(({ args }) => typeof args.key === type);
   const [numbers, strings] = [withType('number'), withType('string')];
@@ -30,7 +30,7 @@ export function meaningAsOneKeyType(calls: readonly MappedCall[]): Meaning[] {
   const { key } = asString.args;
   const asNumber = byText.get(String(key))!;
   const why = `${asString.place}: "${asString.name}" has the string "${key}" as its key, and "${asNumber.name}" the number ${key} (${asNumber.place}). If they are one key, the history has no violation. Use one type for all keys`;
-  // An operation that uses both types may be meant to test that the node tells them apart.
+  // An operation that uses both types may be meant to test that the node distinguishes them.
   const stringUsers = new Set(strings.map(({ name }) => name));
   const isPlausible = !numbers.some(({ name }) => stringUsers.has(name));
   const bodies = numbers.map(({ invoke, args }): Meaning['bodies'][number] => [invoke, { key: String(args.key) }]);

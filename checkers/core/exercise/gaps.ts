@@ -199,7 +199,7 @@ function findBlindReads(history: History, { unseenWrites, operations }: RunExerc
     ),
   ];
   const although = reads === 0 ? '' : `, although ${pluralize(reads, 'read')} followed one`;
-  // A log does not say what was asked for, and its reads could still have returned a value that nobody wrote.
+  // An imported log has no scenario, and its reads could still have failed by returning a value that was never written.
   if (history.header.host === 'import') return add(false, although);
   // A final read comes after the system has settled, so it does not miss a write by bad luck. A read of a linearizable
   // object cannot miss one without a violation, unless a later write undid it.

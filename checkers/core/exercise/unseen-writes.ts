@@ -32,7 +32,7 @@ interface Access {
   invoke: number;
   end: number;
   writes: Key[];
-  /** True if it writes the initial value, which no read can tell from no write. */
+  /** True if it writes the initial value, so that no read can observe the write. */
   resets?: boolean;
   /** The keys that it read without seeing another operation's write. */
   misses: Key[];

@@ -24,7 +24,7 @@ export interface SimulatedDisk {
   readonly modificationTimes: Map<string, number>;
   /** The current faults. The caller may modify them. */
   readonly faults: DiskFaults;
-  /** Returns how the next sync but `skipped` will go, in ns, unless the faults change. */
+  /** Predicts the latency, in ns, and the outcome of the sync after the next `skipped`, given the current faults. */
   predictSync(skipped: number): { latency: number; fails: boolean };
   /** Simulates a power failure. Of each file's unsynced writes, and of the unsynced directory changes, a prefix survives. */
   crash(): void;

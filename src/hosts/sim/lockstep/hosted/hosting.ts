@@ -14,7 +14,7 @@ export class HostingError extends Error {
   override name = 'HostingError';
 }
 
-/** A sync had another outcome than the program was told. The run must start again, with the correction. */
+/** A sync's outcome differs from the prediction. The run must start again, with the correction. */
 export class MispredictionError extends Error {
   override name = 'MispredictionError';
 }
@@ -25,7 +25,7 @@ export interface HostedRun {
   corrections: Map<string, { line: string; time: number }>;
 }
 
-/** A run in processes costs about as much as this many hosted ones. */
+/** Each misprediction restarts the run. After this many, it runs in processes instead. */
 const MAX_ATTEMPTS = 5;
 /** Node.js never frees some `vm` modules. */
 const MAX_RESIDENT_BYTES = 768 * 2 ** 20;
