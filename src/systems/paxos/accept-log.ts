@@ -59,21 +59,37 @@ export interface AcceptLog {
   trim(number: number): void;
 }
 
+/**
+ * An accepted proposal with its value as JSON text. The object would be many times larger, because V8 stores numeric
+ * keys, such as the accounts in `on`, in an array that is as long as the highest key.
+ */
+interface StoredProposal extends PaxosInstanceId {
+  json: string;
+  ballot: PaxosBallot;
+}
+
+function parseProposal({ number, phase, json, ballot }: StoredProposal): AcceptedProposal {
+  return { number, phase, ballot, value: JSON.parse(json) };
+}
+
 export function createAcceptLog(initialTrimmedTo = 0): AcceptLog {
-  const slots = { entry: new Map<number, AcceptedProposal>(), decision: new Map<number, AcceptedProposal>() };
+  const slots = { entry: new Map<number, StoredProposal>(), decision: new Map<number, StoredProposal>() };
   const chosen = { entry: new Set<number>(), decision: new Set<number>() };
   let trimmedTo = initialTrimmedTo;
 
-  function put(accepted: AcceptedProposal): void {
-    if (accepted.phase === 'entry' && accepted.number <= trimmedTo) return;
-    slots[accepted.phase].set(accepted.number, accepted);
+  function put({ number, phase, ballot, value }: AcceptedProposal): void {
+    if (phase === 'entry' && number <= trimmedTo) return;
+    slots[phase].set(number, { number, phase, ballot, json: JSON.stringify(value) });
   }
 
   return {
     get trimmedTo() {
       return trimmedTo;
     },
-    find: (number, phase) => slots[phase].get(number),
+    find(number, phase) {
+      const stored = slots[phase].get(number);
+      return stored && parseProposal(stored);
+    },
     isChosen: (number, phase) => chosen[phase].has(number),
     put,
     learn(accepted) {
@@ -90,7 +106,7 @@ export function createAcceptLog(initialTrimmedTo = 0): AcceptLog {
       return true;
     },
     all() {
-      const accepted = [...slots.entry.values(), ...slots.decision.values()];
+      const accepted = [...slots.entry.values(), ...slots.decision.values()].map(parseProposal);
       const isChosen = ({ number, phase }: PaxosInstanceId) => chosen[phase].has(number);
       return { accepted, chosen: accepted.filter(isChosen).map(({ number, phase }) => ({ number, phase })) };
     },
@@ -99,7 +115,7 @@ export function createAcceptLog(initialTrimmedTo = 0): AcceptLog {
       const awaited = new Set(open);
       for (const decision of slots.decision.values())
         if (decision.number > executed || awaited.has(decision.number)) found.push(decision);
-      return found.sort((a, b) => a.number - b.number);
+      return found.sort((a, b) => a.number - b.number).map(parseProposal);
     },
     trim(number) {
       for (; trimmedTo < number; trimmedTo++) {
