@@ -86,34 +86,28 @@ function toEventLine(history: History, row: number): EventLine {
   const { v, k } = history.kinds[history.kind[row]!]!;
   const process = history.processes[history.process[row]!];
   const body = history.bodyText(row);
-  const line: EventLine = {
-    v,
-    k,
-    ...(process && { node: process.participant, life: process.life }),
-    ...(body && { body }),
-    ...(v === 'client' && { why: history.why(row) }),
-  };
+  // Assign the fields one by one: spreads take several times as long, and this runs for every event.
+  const line: EventLine = { v, k };
+  if (process !== undefined) {
+    line.node = process.participant;
+    line.life = process.life;
+  }
+  if (body !== '') line.body = body;
+  if (v === 'client') line.why = history.why(row);
   if (v === 'relay' && (k === 'deliver' || k === 'hold' || k === 'drop')) {
     const sent = history.ref[row]!;
     const from = history.processes[history.process[sent]!];
-    return from === undefined
-      ? line
-      : {
-          ...line,
-          delivery: history.seq[row]!,
-          from: from.participant,
-          fromLife: from.life,
-          fromSeq: history.seq[sent]!,
-        };
+    if (from === undefined) return line;
+    line.delivery = history.seq[row]!;
+    line.from = from.participant;
+    line.fromLife = from.life;
+    line.fromSeq = history.seq[sent]!;
+    return line;
   }
-  const type = history.types[history.type[row]!];
-  const to = history.participants[history.to[row]!];
-  return {
-    ...line,
-    seq: history.seq[row]!,
-    ...(type !== undefined && { type }),
-    ...(to !== undefined && { to }),
-    ...(history.seen[row]! >= 0 && { seen: history.seen[row]! }),
-    ...(!Number.isNaN(history.clock[row]!) && { clock: history.clock[row]! }),
-  };
+  line.seq = history.seq[row]!;
+  if (history.type[row]! >= 0) line.type = history.types[history.type[row]!]!;
+  if (history.to[row]! >= 0) line.to = history.participants[history.to[row]!]!;
+  if (history.seen[row]! >= 0) line.seen = history.seen[row]!;
+  if (!Number.isNaN(history.clock[row]!)) line.clock = history.clock[row]!;
+  return line;
 }
