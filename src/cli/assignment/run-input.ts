@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { EXIT, exitCodeOf } from '../../app/exit-code.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../app/live/input-scenario.js';
 import { formatOptions, parseRunRequest } from '../../app/options/run-request.js';
@@ -16,6 +17,12 @@ import { parseInputSettings } from './input-settings.js';
 import type { AssignmentFlags } from './read-output.js';
 import { readTextArgument, STANDARD_INPUT } from './read-text.js';
 import { streamAssignmentInput } from './stream-input.js';
+
+/**
+ * The state of the nodes, and then that of the checkers, grows with the input. By default V8 lets the heap reach up to
+ * four times that size before it collects garbage.
+ */
+const HEAP_GROWTH_FLAG = '--heap-growing-percent=25';
 
 /** Implements `run --system SYSTEM --input FILE`. The assignment output goes to stdout and the report to stderr. */
 export async function runAssignmentInput(
@@ -40,6 +47,7 @@ export async function runAssignmentInput(
   const request = await parseRunRequest(options);
   const reports = openReports(options, console);
   const settings = parseInputSettings(system, options);
+  setFlagsFromString(HEAP_GROWTH_FLAG);
 
   // The programs of --client start with the cluster, so all clients must be known by then.
   const stream = file === '-' && request.client === undefined ? console.openInput?.().stream : undefined;
