@@ -7,9 +7,10 @@ import { basename, dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import { incarnation, perIncarnation, refuse } from './incarnation.js';
+import { type SplitModule, splitModule } from './module-body.js';
 import { createNatsStandIn, JETSTREAM_PACKAGE, NATS_PACKAGE } from './nats-client.js';
 import { preservingRandomness } from './randomness.js';
-import { realRequire, replaceProperties, type Untyped } from './real.js';
+import { realm, realRequire, replaceProperties, type Untyped } from './real.js';
 import { restrictBuiltin } from './refusals.js';
 import { protectNamespace, protectObject } from './shared-state.js';
 import {
@@ -62,15 +63,17 @@ function loadShared(specifier: string, id: string, parent: string): Untyped {
   return id.startsWith('node:') ? loadBuiltin(id) : undefined;
 }
 
+function compileInFile(source: string, parameters: string[], file: string) {
+  return vm.compileFunction(source, parameters, {
+    filename: file,
+    importModuleDynamically: (specifier: string) => importModule(specifier, file),
+  } as vm.CompileFunctionOptions);
+}
+
 // CommonJS
 
 /** All incarnations call the same compiled function, so they also share its optimized code. */
-const compileCommonJs = memoize((file) =>
-  vm.compileFunction(readModuleSource(file).text, COMMONJS_PARAMETERS, {
-    filename: file,
-    importModuleDynamically: (specifier: string) => importModule(specifier, file),
-  } as vm.CompileFunctionOptions),
-);
+const compileCommonJs = memoize((file) => compileInFile(readModuleSource(file).text, COMMONJS_PARAMETERS, file));
 
 function createRequire(file: string): NodeJS.Require {
   const require = (specifier: string) => {
@@ -155,19 +158,32 @@ function importShared(id: string, exports: object): vm.Module {
   return module;
 }
 
+/** Returns the parts of an ES module whose exports, and those of its dependencies, are final once it has run. */
+const splitOf: (file: string, importers: string[]) => SplitModule | undefined = memoize((file, importers) => {
+  const split = importers.includes(file) ? undefined : splitModule(readModuleSource(file).text);
+  const isFinal = (specifier: string) => {
+    const id = importResolverOf(file)(specifier);
+    if (id.startsWith('node:') || NATS_PACKAGE.test(specifier)) return true;
+    return readModuleSource(id).format !== 'module' || splitOf(id, [...importers, file]) !== undefined;
+  };
+  return split?.dependencies.every(isFinal) ? split : undefined;
+});
+
+const compileBody = memoize((file, { body, parameters }: SplitModule) => compileInFile(body, parameters, file));
+
 function createEsModule(file: string): vm.Module {
   const { format, text } = readModuleSource(file);
   if (format !== 'module') return wrapExports(file, exportNamesOf(file, []), () => loadCommonJs(file));
-  const url = pathToFileURL(file).href;
+  // Only hosted runs take this shortcut, so comparing them with runs in processes also tests it.
+  const split = realm.isHosted ? splitOf(file, []) : undefined;
   try {
     // Reusing `cachedData` would save little, and breaks import() on Node.js 20.
-    return new vm.SourceTextModule(text, {
+    return new vm.SourceTextModule(split?.header ?? text, {
       identifier: file,
       importModuleDynamically: ((specifier: string) => importModule(specifier, file)) as Untyped,
-      initializeImportMeta(meta) {
-        const resolve = (specifier: string) => import.meta.resolve(specifier, url);
-        Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve });
-        if ('main' in import.meta) Object.assign(meta, { main: file === registry().entryPoint });
+      initializeImportMeta(meta: Untyped) {
+        if (split === undefined) Object.assign(meta, describeModule(file));
+        else meta.runBody = compileBody(file, split).bind(undefined, describeModule(file));
       },
     });
   } catch (error) {
@@ -175,6 +191,14 @@ function createEsModule(file: string): vm.Module {
     if (error instanceof SyntaxError) error.message += ` in ${basename(file)}`;
     throw error;
   }
+}
+
+/** Returns the properties of `import.meta`. */
+function describeModule(file: string): object {
+  const url = pathToFileURL(file).href;
+  const resolve = (specifier: string) => import.meta.resolve(specifier, url);
+  const main = 'main' in import.meta && { main: file === registry().entryPoint };
+  return { url, filename: file, dirname: dirname(file), resolve, ...main };
 }
 
 function findEsModule(specifier: string, parent: string): vm.Module {

@@ -94,6 +94,38 @@ test.each([
   expect(await hosted(echoScenario(setup, onMessage), 2)).toMatchObject({ tally: { runs: 2, pass: 2 } });
 });
 
+const MODULES = {
+  'constants.mjs': `export const seen = []; const one = 1
+    export { one as uno }
+    export default function add(x) { seen.push(x); }
+    export * from './more.mjs';`,
+  'more.mjs': 'export class Box {} export const file = import.meta.url, text = "import.meta", self = this;',
+  'counter.mjs': 'export let count = 0; export function increment() { count++; }',
+  'ping.mjs': 'import { pong } from "./pong.mjs"; export const ping = 1; export const ask = () => pong();',
+  'pong.mjs': 'import { ping } from "./ping.mjs"; export const pong = () => ping;',
+};
+
+test.each([
+  [
+    'constant exports',
+    `import add, { seen, uno, Box, file, text, self } from './constants.mjs'; const isFresh = seen.length === 0; add(1);`,
+    'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
+  ],
+  ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
+  ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
+  ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
+  ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
+])('hosted ES modules keep their meaning with %s', async (_, setup, condition) => {
+  for (const [name, text] of Object.entries(MODULES)) writeFileSync(join(folder, name), text);
+  const result = await hosted(echoScenario(setup, `if (!(${condition})) echo = 0;`), 2);
+  expect(result).toMatchObject({ tally: { runs: 2, pass: 2 } });
+});
+
+test('a hosted ES module crashes at the same line', async () => {
+  const scenario = echoScenario('import {\n  join,\n} from "node:path";', 'if (body.type === "echo") join(1);');
+  expect(JSON.stringify(await hosted(scenario, 1))).toContain(`at node-${scripts}.mjs:10`);
+});
+
 test.each([
   ['sets a global', '', 'globalThis.me ??= dest;', 'shared property me'],
   ['extends a prototype', 'Array.prototype.mine = 1;', '', 'shared property mine'],

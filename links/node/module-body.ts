@@ -1,0 +1,107 @@
+/**
+ * V8 compiles and optimizes an ES module anew for each instance, which costs a hosted run a fifth of its time. All calls of one
+ * function share that work. So where it makes no difference, a module is split into a function with its body, and a few lines that
+ * import, call the function and export its results.
+ */
+import { compileFunction } from 'node:vm';
+import type * as Acorn from 'acorn';
+import { realRequire } from './real.js';
+
+export interface SplitModule {
+  /** An ES module that calls `import.meta.runBody` with the imported values, and exports the values that it returns. */
+  header: string;
+  /** The source of a function, with every token on its original line. */
+  body: string;
+  /** `import.meta`, and then the imports. */
+  parameters: string[];
+  /** The specifiers of static imports. The body gets copies of their exports, so those must be final when it starts. */
+  dependencies: string[];
+}
+
+const META = '$importMeta';
+
+/** Returns undefined if the module has a top-level `await`, or an export that can change or has no name. */
+export function splitModule(text: string): SplitModule | undefined {
+  const tokens: Acorn.Token[] = [];
+  let program: Acorn.Program;
+  try {
+    program = (realRequire('acorn') as typeof Acorn).parse(text, {
+      ecmaVersion: 'latest',
+      sourceType: 'module',
+      onToken: tokens,
+    });
+  } catch {
+    return undefined;
+  }
+  const characters = text.replace(/^#!/, '//').split('');
+  /** The semicolon keeps the statements before and after the gap apart. */
+  const replace = (start: number, end: number, by = ';') => {
+    for (let at = start; at < end; at++) if (characters[at] !== '\n') characters[at] = '';
+    characters[start] = by;
+  };
+  const header: string[] = [];
+  const imports: string[] = [];
+  const dependencies: string[] = [];
+  const exports: { local: string; name: string }[] = [];
+  const constants = new Set<string>();
+
+  for (const statement of program.body) {
+    const { type, start, end } = statement;
+    if ('source' in statement && statement.source) {
+      header.push(text.slice(start, end));
+      dependencies.push(String(statement.source.value));
+      if (type === 'ImportDeclaration') imports.push(...statement.specifiers.map(({ local }) => local.name));
+      replace(start, end);
+    } else if ('declaration' in statement && statement.declaration) {
+      const names = listConstants(statement.declaration);
+      if (names === undefined) return undefined;
+      for (const local of names) {
+        constants.add(local);
+        exports.push({ local, name: type === 'ExportDefaultDeclaration' ? 'default' : local });
+      }
+      replace(start, statement.declaration.start);
+    } else if (type === 'ExportNamedDeclaration') {
+      const sourceOf = (node: Acorn.Node) => text.slice(node.start, node.end);
+      for (const { local, exported } of statement.specifiers)
+        exports.push({ local: sourceOf(local), name: sourceOf(exported) });
+      replace(start, end);
+    } else for (const name of listConstants(statement) ?? []) constants.add(name);
+  }
+  if (!exports.every(({ local }) => constants.has(local) || imports.includes(local))) return undefined;
+
+  const labelAt = (index: number) => tokens[index]?.type.label;
+  for (const [index, { start }] of tokens.entries())
+    if (labelAt(index) === 'import' && labelAt(index + 1) === '.' && !['.', '?.'].includes(labelAt(index - 1)!))
+      replace(start, tokens[index + 2].end, META);
+  const code = characters.join('');
+  if (!runsInFunction(code)) return undefined;
+  header.push(
+    `const [${exports.map((_, index) => `$export${index}`)}] = import.meta.runBody(${imports})`,
+    `export {${exports.map(({ name }, index) => `$export${index} as ${name}`)}}`,
+  );
+  return {
+    header: header.join(';\n'),
+    body: `'use strict';${code}\n;return [${exports.map(({ local }) => local)}];`,
+    parameters: [META, ...imports],
+    dependencies,
+  };
+}
+
+/** Returns the names that a statement declares, if they are functions, classes or constants. */
+function listConstants(node: Acorn.AnyNode): string[] | undefined {
+  if (node.type === 'FunctionDeclaration' || node.type === 'ClassDeclaration')
+    return node.id ? [node.id.name] : undefined;
+  if (node.type !== 'VariableDeclaration' || node.kind !== 'const') return undefined;
+  const names = node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? id.name : []));
+  return names.length === node.declarations.length ? names : undefined;
+}
+
+/** A static block forbids the two words whose meaning would change in a function: `await` and `arguments`. */
+function runsInFunction(code: string): boolean {
+  try {
+    compileFunction(`(class { static {${code}\n} })`);
+    return true;
+  } catch {
+    return false;
+  }
+}
