@@ -51,7 +51,7 @@ export function isAwaitingStdin(): boolean {
 export function deliverToStdin(): boolean {
   const { stream, isReading, reads } = input();
   if (reads.length > 0) reads.shift()!();
-  else if (isReading && !stream!.destroyed) stream!.push(Buffer.from(incarnation.deliveries.shift()!.data));
+  else if (isReading && !stream!.destroyed) stream!.push(incarnation.deliveries.shift()!.data);
   else return false;
   return true;
 }

@@ -69,6 +69,7 @@ export function createPublicationIntake(options: PublicationIntakeOptions): Publ
         ? traits.allowsUndeclaredNames && nodes.has(from) && nodes.has(to)
         : servers.has(from);
       const info =
+        order.scanned ??
         (envelope && scanFields(envelope.body, 'message')) ??
         scanPayload(payloadBytes(payload), 'message', isInternal ? UNTYPED : undefined);
       // An open system may use fractions, large numbers and `msg_id: null`. Its schemas decide what clients accept.

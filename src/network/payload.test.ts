@@ -17,13 +17,14 @@ describe('scanPayload', () => {
       inReplyTo: 3,
       clock: 12,
       tx: 'c1-4',
+      hasOtherKeys: true,
     });
   });
 
   test("extracts a local event's fields and keeps the whole event as the body", () => {
     const { body, ...info } = read(' {"kind":"recv","delivery":4,"clock":0,"note":["kind"]} ', 'event');
     expect(Buffer.from(body).toString()).toBe('{"kind":"recv","delivery":4,"clock":0,"note":["kind"]}');
-    expect(info).toEqual({ kind: 'recv', delivery: 4, clock: 0 });
+    expect(info).toEqual({ kind: 'recv', delivery: 4, clock: 0, hasOtherKeys: true });
   });
 
   test.each([

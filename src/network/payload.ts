@@ -28,6 +28,8 @@ export interface PayloadInfo {
   inReplyTo: number | undefined;
   clock: number | undefined;
   delivery: number | undefined;
+  /** Whether the top level has a key that was not looked for. */
+  hasOtherKeys: boolean;
   /** Describes a defect that does not prevent the payload from being used. */
   problem: string | undefined;
 }
@@ -67,6 +69,7 @@ export function scanPayload(payload: Uint8Array, shape: 'message' | 'event', def
       if (end === MALFORMED) return malformed('not JSON');
       if (depth === 1) key = keyAt(topKeys, b, p, end);
       else key = depth === 2 && inBody ? keyAt(BODY_KEYS, b, p, end) : '';
+      if (depth === 1 && key === '') info.hasOtherKeys = true;
       p = skipWhitespace(b, end);
       if (b[p++] !== 0x3a /* : */) return malformed('not JSON');
       expected = VALUE;
@@ -155,6 +158,7 @@ export function emptyPayloadInfo(): PayloadInfo {
     inReplyTo: none,
     clock: none,
     delivery: none,
+    hasOtherKeys: false,
     problem: none,
   };
 }

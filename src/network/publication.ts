@@ -8,6 +8,8 @@ export interface OrderClaims {
   seen?: number | undefined;
   /** Set for a line of a batch or of stdout that is neither a message nor a local event. Describes the defect. */
   malformed?: string;
+  /** The result of scanning the message, if its reader has already needed it. */
+  scanned?: PayloadInfo;
 }
 
 /** Returns the `Ts-Seq` value to record. It is recorded only if it differs from the publication's arrival number. */

@@ -8,12 +8,15 @@ const CARRIAGE_RETURN = 13;
  * integers keep their value. The relay has already checked that it is a JSON object.
  */
 export function formatInputLine(delivery: number, payload: Uint8Array): Buffer {
-  const end = payload.lastIndexOf(CLOSE_BRACE);
+  let end = payload.length - 1;
+  while (end > 0 && payload[end] !== CLOSE_BRACE) end--;
   const suffix = `,"id":${delivery}}\n`;
   const line = Buffer.allocUnsafe(end + suffix.length);
-  line.set(payload.subarray(0, end));
-  // A node on NATS may send line breaks. Valid JSON has them only between tokens.
-  for (let at = 0; at < end; at++) if (line[at] === LINE_FEED || line[at] === CARRIAGE_RETURN) line[at] = SPACE;
-  line.write(suffix, end, 'latin1');
+  for (let at = 0; at < end; at++) {
+    const byte = payload[at]!;
+    // A node on NATS may send line breaks. Valid JSON has them only between tokens.
+    line[at] = byte === LINE_FEED || byte === CARRIAGE_RETURN ? SPACE : byte;
+  }
+  for (let at = 0; at < suffix.length; at++) line[end + at] = suffix.charCodeAt(at);
   return line;
 }

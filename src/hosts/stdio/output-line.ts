@@ -15,6 +15,10 @@ const OPEN_BRACE = 123;
 
 /** Classifies a non-empty line that `node` has written. The relay validates it further, like any publication. */
 export function parseOutputLine(node: string, line: Buffer): OutputLine {
+  // Most lines are plain messages, which the relay would scan in any case.
+  const scanned = scanPayload(line, 'message');
+  if (scanned.dest !== undefined && !scanned.hasOtherKeys && ID_PATTERN.test(scanned.dest))
+    return { to: scanned.dest, payload: line, order: { seen: undefined, scanned } };
   const fields = line[0] === OPEN_BRACE ? parseObject(line) : undefined;
   if (fields === undefined) return malformedLine(line, describeInvalidJson(line));
   const { src, dest, body, kind, seen } = fields;
