@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SYSTEMS } from '../src/catalog/registry.js';
+import { explore } from '../src/explore/explore.js';
 import { measureProfile } from '../src/explore/generate/pilot.js';
 import { createPilotScenario, searchSetupsOf } from '../src/explore/generate/setups.js';
-import { scenarioOfSeed } from '../src/explore/scenario-source.js';
 import { listViolatedRules } from '../src/explore/tally.js';
-import { searchPolicyOf, trySeeds } from '../src/explore/try-seeds.js';
 import { discardPooledProcesses } from '../src/hosts/sim/lockstep/pool.js';
 import { withNodeCommand } from '../src/scenario/overrides.js';
 import type { Scenario } from '../src/scenario/scenario.js';
@@ -22,7 +21,7 @@ interface PlantedBug {
 }
 
 /**
- * Searches for each planted bug and built-in mutant with generated scenarios alone, as `explore SYSTEM` does on one core.
+ * Searches for each planted bug and built-in mutant with generated scenarios alone, as `explore SYSTEM --jobs 1` does.
  * Prints the seeds and CPU seconds to the first failure, pilot runs included.
  */
 export async function benchFinding({ only = [] as readonly string[], seed = 1, seeds = 200 }): Promise<void> {
@@ -33,7 +32,7 @@ export async function benchFinding({ only = [] as readonly string[], seed = 1, s
   const totals = new Map<string, { bugs: number; found: number; cpu: number }>();
   for (const bug of bugs) {
     const before = treeCpuSeconds();
-    const { runs, finding } = search(bug, seed, seeds);
+    const { runs, finding } = await search(bug, seed, seeds);
     const cpu = treeCpuSeconds() - before;
     discardPooledProcesses();
     const cost = `${String(runs).padStart(5)} seeds ${cpu.toFixed(1).padStart(6)} CPU s`;
@@ -47,12 +46,11 @@ export async function benchFinding({ only = [] as readonly string[], seed = 1, s
     );
 }
 
-function search({ system, plant }: PlantedBug, first: number, seeds: number): { runs: number; finding?: string } {
+async function search({ system, plant }: PlantedBug, firstSeed: number, seeds: number) {
   const setups = searchSetupsOf(system);
   const pilot = plant(createPilotScenario(system, setups[0]!));
   const source = { ...pilot, generator: { setups, profile: measureProfile(pilot) } };
-  const scenarioOf = (seed: number) => scenarioOfSeed(source, seed);
-  const { tally } = trySeeds(scenarioOf, first, seeds, undefined, undefined, searchPolicyOf(source, true));
+  const { tally } = await explore(source, { firstSeed, seeds, jobs: 1, failFast: true });
   return { runs: tally.runs, finding: listViolatedRules(tally)[0] };
 }
 
