@@ -249,6 +249,8 @@ function findUnobservedWait({ afterRecovery, finalReads }: RunExercise): Exercis
   return [gap('recovery', false, text)];
 }
 
+const FINAL_READ_ADVICE = 'A "finalRead" in the system file would show lost data';
+
 function findUnreadState(history: History, { afterRecovery, finalReads, operations }: RunExercise): ExerciseGap[] {
   const isUnsettled = runMilestonesOf(history).unsettled >= 0 && operations.due > operations.neverStarted;
   const gaps = isUnsettled
@@ -264,7 +266,11 @@ function findUnreadState(history: History, { afterRecovery, finalReads, operatio
   // No client runs after the recovery time, and findUnobservedWait reports that.
   if (by === 'clients' && afterRecovery !== undefined) return gaps;
   if (by === 'clients')
-    return add(false, `after the last fault, nothing read ${unread}`, 'some keys were not read after the last fault');
+    return add(
+      false,
+      `after the last fault, nothing read ${unread}. ${FINAL_READ_ADVICE}`,
+      `some keys were not read after the last fault. ${FINAL_READ_ADVICE}`,
+    );
   if (unit === 'key') return add(true, `no final read returned ${unread}`, 'the final reads did not cover every key');
   if (unit === 'state') return add(true, 'no node answered a request at the end of the run');
   if (finalReadsOf(history).dumps.length === 0 && !hasEndedUnsettled(history))

@@ -44,7 +44,10 @@ export function formatSearchProgress(exploration: Exploration, isGenerated: bool
   if (isGenerated && tally.runs > 0) lines.push(['seen', formatGrowth(behaviours)]);
   if (names.length > 0) lines.push(['reached', names.join(', ')]);
   if (isGenerated && starved > 0)
-    lines.push(['starved', `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little`]);
+    lines.push([
+      'starved',
+      `${formatThousands(starved)} of ${pluralize(tally.runs, 'run')} exercised little, whatever their verdict`,
+    ]);
   if (isGenerated && neverFired.length > 0)
     lines.push(['unfired', `these kinds of fault had no effect in any run: ${neverFired.join(', ')}`]);
   return lines;
@@ -53,8 +56,12 @@ export function formatSearchProgress(exploration: Exploration, isGenerated: bool
 function formatGrowth(growth: BehaviourGrowth): string {
   const { recentSeeds, recentlyNew, growing } = growth;
   const recent = `${formatThousands(recentlyNew)} of them new in the last ${pluralize(recentSeeds, 'seed')}`;
-  return `${formatBehaviourCount(growth)}, ${recent}: ${growing ? 'still growing' : 'the number has levelled off'}`;
+  const trend = growing ? ': still growing' : recentSeeds < MIN_RECENT_SEEDS ? '' : ': the number has levelled off';
+  return `${formatBehaviourCount(growth)}, ${recent}${trend}`;
 }
+
+/** Fewer seeds often show nothing new by chance. */
+const MIN_RECENT_SEEDS = 5;
 
 function formatBehaviourCount({ distinct, estimated }: BehaviourGrowth): string {
   return `${estimated ? 'about ' : ''}${pluralize(distinct, 'behaviour')}`;
