@@ -1,4 +1,5 @@
 import { memorySink } from '../history/io/recorder/sinks.js';
+import { isHostingEnabled } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../hosts/sim/lockstep/pool.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
@@ -21,6 +22,8 @@ export interface Divergence {
 
 /** One run in this many is repeated. */
 const SAMPLE_INTERVAL = 50;
+/** A repetition is never hosted, so it shows whether hosting has changed the run. It costs as much as four hosted runs. */
+const HOSTED_SAMPLE_INTERVAL = 4 * SAMPLE_INTERVAL;
 /** Every failing run is repeated until this many have failed in the same way. That limits the cost if all seeds fail. */
 const MAX_REPEATED_FAILURES = 10;
 
@@ -57,8 +60,8 @@ export function repeatIfDue(
 ): Divergence | undefined {
   // Starting processes is slow, so it is reserved for the seeds that the report asks the user to repeat.
   if (occurrences < MAX_SEEDS_PER_FINDING) return repeatInNewProcesses(scenario, history());
-  // A repetition is never hosted, so it also shows whether hosting has changed the run.
-  const isDue = occurrences < MAX_REPEATED_FAILURES || position % SAMPLE_INTERVAL === SAMPLE_INTERVAL - 1;
+  const interval = isHostingEnabled() ? HOSTED_SAMPLE_INTERVAL : SAMPLE_INTERVAL;
+  const isDue = occurrences < MAX_REPEATED_FAILURES || position % interval === interval - 1;
   return isDue ? repeat(scenario, history()) : undefined;
 }
 

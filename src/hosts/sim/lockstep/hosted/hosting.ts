@@ -77,6 +77,10 @@ export function withHostedNodes<Result>(simulate: () => Result): Result {
   return simulate();
 }
 
+export function isHostingEnabled(): boolean {
+  return isEnabled;
+}
+
 export function currentHostedRun(): HostedRun | undefined {
   return current;
 }
