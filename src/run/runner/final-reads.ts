@@ -56,32 +56,15 @@ export interface Confirmation {
  */
 export function runFinalReads(
   harness: ClientSession,
-  { nodes, accounts, unresolved, confirmation, isPremature }: FinalReadPlan,
+  plan: FinalReadPlan,
   { isSuspected, isUndisturbed }: NodeLiveness,
   done: () => void,
 ): void {
   const unresponsive = new Set<string>();
   const isResponsive = (node: string) => !unresponsive.has(node) && !isSuspected(node);
-  const dumped: DumpedState = { accounts: new Map(), hasHeldChanges: false };
   let hasTimedOut = false;
 
-  function* allRequests(): FinalRequests {
-    for (const at of nodes) yield* readAccounts(at, Object.keys(accounts).length + EXTRA_PAGES, dumped);
-    if (!hasTimedOut && isPremature?.(dumped) === true) return;
-    for (const { tx, nodes: targets } of unresolved)
-      for (const at of targets())
-        if (isResponsive(at)) yield { at, name: 'outcome', operation: outcome, arguments: { tx } };
-    if (confirmation === undefined) return;
-    const { acknowledged, read, holders, now, budget } = confirmation;
-    const deadline = now() + budget;
-    for (const [account, version] of acknowledged) {
-      const at = holders(account).find(isResponsive);
-      if (at !== undefined && (oldestVersion(dumped, account) ?? -1) < version && now() < deadline)
-        yield { at, ...read, arguments: { account } };
-    }
-  }
-
-  const requests = allRequests();
+  const requests = allRequests(plan, isResponsive, () => hasTimedOut);
   function next(previous?: OperationCompletion): void {
     const { value: request } = requests.next(previous);
     if (request === undefined) return done();
@@ -92,6 +75,28 @@ export function runFinalReads(
     });
   }
   next();
+}
+
+/** Not a closure: V8 would retain a generator function, and with it the whole run, until the next full garbage collection. */
+function* allRequests(
+  { nodes, accounts, unresolved, confirmation, isPremature }: FinalReadPlan,
+  isResponsive: (node: string) => boolean,
+  hasTimedOut: () => boolean,
+): FinalRequests {
+  const dumped: DumpedState = { accounts: new Map(), hasHeldChanges: false };
+  for (const at of nodes) yield* readAccounts(at, Object.keys(accounts).length + EXTRA_PAGES, dumped);
+  if (!hasTimedOut() && isPremature?.(dumped) === true) return;
+  for (const { tx, nodes: targets } of unresolved)
+    for (const at of targets())
+      if (isResponsive(at)) yield { at, name: 'outcome', operation: outcome, arguments: { tx } };
+  if (confirmation === undefined) return;
+  const { acknowledged, read, holders, now, budget } = confirmation;
+  const deadline = now() + budget;
+  for (const [account, version] of acknowledged) {
+    const at = holders(account).find(isResponsive);
+    if (at !== undefined && (oldestVersion(dumped, account) ?? -1) < version && now() < deadline)
+      yield { at, ...read, arguments: { account } };
+  }
 }
 
 /** Returns an account's oldest version in any dump. One replica that has a transfer does not show that it survives. */
