@@ -384,7 +384,8 @@ function sendsOfType(history: History, name: string): Int32Array {
 
 /** Returns those of `rows` whose process never reports an event of `kind` with the same value of `field`. */
 function withoutEvent(history: History, kind: string, rows: Int32Array, field: string): Int32Array {
-  const keyOf = (row: number) => `${history.process[row]} ${history.body(row)[field]}`;
-  const reported = new Set(Array.from(rowsOfKind(history, 'node', kind), keyOf));
-  return rows.filter((row) => !reported.has(keyOf(row)));
+  const valueAt = (row: number) => String(history.body(row)[field]);
+  const reported = history.processes.map(() => new Set<string>());
+  for (const row of rowsOfKind(history, 'node', kind)) reported[history.process[row]].add(valueAt(row));
+  return rows.filter((row) => !reported[history.process[row]].has(valueAt(row)));
 }

@@ -49,7 +49,7 @@ export const ownershipTimelineOf: (history: History) => OwnershipTimeline = once
     known.rows.push(move.row);
   }
   const movesOf = (account: string) => byAccount.get(account)?.moves ?? [];
-  return { ...initial, moves, movesOf, lastMoveOf, firstInvalidMove, ofAccount };
+  return Object.assign({}, initial, { moves, movesOf, lastMoveOf, firstInvalidMove, ofAccount });
 });
 
 /** Every node of both clusters may report the same move, some of them late. Only the first report counts. */

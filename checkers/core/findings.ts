@@ -86,6 +86,14 @@ export function endSentence(text: string): string {
 
 export type FindingsBuilder = ReturnType<typeof createFindings>;
 
+/**
+ * Returns `{ ...findings, ...state }`. With that spread, V8 would create a hidden class for each history, and the checker's
+ * property accesses would be slow when it checks many.
+ */
+export function extendFindings<State extends object>(findings: FindingsBuilder, state: State): FindingsBuilder & State {
+  return Object.assign({}, findings, state);
+}
+
 /** Creates a collector for a checker's findings. Violations may be added in any order; `done` sorts them. */
 export function createFindings(history: History) {
   const violations: Violation[] = [];

@@ -3,7 +3,7 @@ import type { History } from '../../src/history/history.js';
 import { runMilestonesOf } from '../analysis/incarnations.js';
 import { ownershipTimelineOf } from '../analysis/ownership.js';
 import { formatTransfer, transferRequestsOf } from '../analysis/transfer-requests.js';
-import { createFindings, type Diagnosis } from '../core/findings.js';
+import { createFindings, type Diagnosis, extendFindings } from '../core/findings.js';
 import { firstUntoleratedCrash, formatUntoleratedCrash } from '../core/preconditions.js';
 
 /** The state that the rules of money-conservation share while they check one history. */
@@ -16,8 +16,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
   /** Nodes with a reported violation that also makes their balances and totals wrong. Those are not reported again. */
   const suspects = new Set<string>();
   const counts: Record<string, number> = Object.fromEntries(counters.map((counter) => [counter, 0]));
-  return {
-    ...findings,
+  return extendFindings(findings, {
     requests: transferRequestsOf(history),
     ownership: ownershipTimelineOf(history),
     /** The event at which the system settled, or -1. */
@@ -42,7 +41,7 @@ export function createMoneyContext(history: History, counters: readonly string[]
         findings.unjudged(rule, 'precondition', formatUntoleratedCrash(history, crashedAt));
       else findings.lazyViolation(rule, explain);
     },
-  };
+  });
 }
 
 /** A node's decision to apply or refuse a transfer, and the source account's balance at that moment. */

@@ -197,7 +197,7 @@ function createReplicas({ header }: History, names: readonly string[]): Replicas
       const accounts = new Map<string, Version[]>();
       // An unknown account starts at zero.
       const versionsOf = (account: string) =>
-        getOrCreate(accounts, account, () => [{ ...start, balance: header.accounts[account] ?? 0 }]);
+        getOrCreate(accounts, account, () => [{ balance: header.accounts[account] ?? 0, ...start }]);
       return [name, { versionsOf, accounts, ledger: [], hasGap: false, lastCorrect: new Map() }];
     }),
   );

@@ -8,7 +8,7 @@ import { rowsOfKind } from '../analysis/event-index.js';
 import { formatIncarnation, isAlive, nodeAt, runMilestonesOf } from '../analysis/incarnations.js';
 import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
-import { createFindings, step, unsupportedFindings } from '../core/findings.js';
+import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
 import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
@@ -90,8 +90,7 @@ function createState(history: History, spec: MutualExclusionSpec) {
   const reporting = [spec.request ?? spec.enter, spec.enter].flatMap((k) =>
     Array.from(rowsOfKind(history, 'node', k), (row) => nodeAt(history, row)),
   );
-  return {
-    ...findings,
+  return extendFindings(findings, {
     unreported,
     reader: createSectionReader(findings, spec, unreported),
     /** The certain and the possible happens-before relations. `may` is undefined if the two are equal. */
@@ -123,7 +122,7 @@ function createState(history: History, spec: MutualExclusionSpec) {
     silent: new Set<string>(),
     /** The event at which a client first requested each transaction. */
     requestedAt: new Map<number, number>(),
-  };
+  });
 }
 
 function onEnter(state: State, section: CriticalSection): void {

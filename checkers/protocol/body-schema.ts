@@ -33,9 +33,9 @@ function counterEvent(field: string, minimum: number, others: object = {}) {
 
 /** Returns the message specs by type and the local event schemas by kind, including the common ones. */
 export function messageContractOf({ messages, events }: SystemSpec) {
-  const kinds = Object.entries({ ...COMMON_EVENTS, ...events });
+  const kinds = [COMMON_EVENTS, events].flatMap((specs) => Object.entries(specs));
   return {
-    messages: new Map<string, MessageSpec>(Object.entries({ ...COMMON, ...messages })),
+    messages: new Map<string, MessageSpec>([COMMON, messages].flatMap((specs) => Object.entries(specs))),
     events: new Map(kinds.map(([kind, { fields }]) => [kind, fields])),
   };
 }

@@ -7,7 +7,7 @@ import { formatIncarnation, nodeAt } from '../analysis/incarnations.js';
 import type { EvidenceDefect } from '../analysis/missing-events.js';
 import { oncePerHistory } from '../analysis/once-per-history.js';
 import { type Checker, type Findings, safetyRules } from '../core/checker.js';
-import { createFindings, endSentence, step } from '../core/findings.js';
+import { createFindings, endSentence, extendFindings, step } from '../core/findings.js';
 import { isInvariantKind } from '../invariants/events.js';
 import {
   findBodyProblem,
@@ -103,8 +103,7 @@ function createState(history: History) {
   const hasOwnOrder = new Uint8Array(history.processes.length);
   for (const row of rowsOfKind(history, 'node', NODE_KINDS.recv)) hasOwnOrder[history.process[row]] = 1;
   const findings = createFindings(history);
-  return {
-    ...findings,
+  return extendFindings(findings, {
     checkClientMessage: createClientMessageCheck(findings),
     spec,
     contract: messageContractOf(spec),
@@ -136,7 +135,7 @@ function createState(history: History) {
     firstDelivery: new Int32Array(history.length),
     /** For each process: the `msg_id` of every message it sent. */
     messageIds: history.processes.map((): number[] => []),
-  };
+  });
 }
 
 function onRunEvent({ history, violation, isProgram }: State, row: number, kind: string): void {

@@ -59,7 +59,8 @@ function findUnknownAccount(history: History, { account, legs, accounts, held }:
     !Object.hasOwn(history.header.accounts, name) &&
     hasAccounts(history) &&
     !requestedOf(history).accounts.has(name);
-  const name = isUnknown(account) ? account : [legs, accounts, held].flatMap(accountsIn).find(isUnknown);
+  const findIn = (list: unknown) => accountsIn(list).find(isUnknown);
+  const name = isUnknown(account) ? account : (findIn(legs) ?? findIn(accounts) ?? findIn(held));
   return name === undefined ? undefined : `account "${name}" does not exist`;
 }
 

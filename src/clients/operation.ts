@@ -173,12 +173,13 @@ export interface AccountEntry {
 
 /** Returns the entries of a list that name an account. A user's node may return a list of any shape, or none. */
 export function accountEntriesOf(list: unknown): AccountEntry[] {
-  return (Array.isArray(list) ? list : []).flatMap((entry) => {
-    const { account, version, balance } = entry ?? {};
-    return typeof account === 'string'
-      ? { account, balance, version: typeof version === 'number' ? version : undefined }
-      : [];
-  });
+  return (Array.isArray(list) ? list : [])
+    .filter((entry) => typeof entry?.account === 'string')
+    .map(({ account, balance, version }) => ({
+      account,
+      balance,
+      version: typeof version === 'number' ? version : undefined,
+    }));
 }
 
 /** Converts the account arguments to strings, because a scenario may write an account as a number. */

@@ -46,9 +46,9 @@ export function createNodeRuntime(id: string, program: NodeProgram<never>, ports
   function publish(dest: string, body: Body, inReplyTo?: number): number {
     const msgId = body.msg_id ?? ++lastMsgId;
     // Object.assign is ten times faster in V8 than a spread followed by more properties.
-    const fullBody = Object.assign({}, body, inReplyTo === undefined ? {} : { in_reply_to: inReplyTo }, {
-      msg_id: msgId,
-    });
+    const fullBody: Record<string, unknown> = Object.assign({}, body);
+    if (inReplyTo !== undefined) fullBody.in_reply_to = inReplyTo;
+    fullBody.msg_id = msgId;
     ports.publish(dest, capture(fullBody), ++seq, seen());
     return msgId;
   }

@@ -66,11 +66,10 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
     },
     history() {
       if (firstError !== undefined) throw firstError;
-      return {
-        ...finishColumns(builder, 'sealed'),
-        ...createBodyAccessors(events),
+      // With a spread, V8 would give each history a hidden class of its own, which slows down every checker.
+      return Object.assign(finishColumns(builder, 'sealed'), createBodyAccessors(events), {
         why: (row: number) => events[row]?.why ?? '',
-      };
+      });
     },
   };
   return recorder;
@@ -79,7 +78,7 @@ export function createMemoryRecorder(header: Header, now: () => number): MemoryR
 type BodyAccessors = Pick<History, 'isParsed' | 'body' | 'bodyText' | 'bodyBytes' | 'bodyStart' | 'bodyLength'>;
 
 function createBodyAccessors(events: readonly NewEvent[]): BodyAccessors {
-  const parsed: (Record<string, unknown> | undefined)[] = [];
+  const parsed = new Array<Record<string, unknown> | undefined>(events.length);
   let cachedRow = -1;
   let bytes: Uint8Array = NO_BYTES;
 
@@ -89,6 +88,13 @@ function createBodyAccessors(events: readonly NewEvent[]): BodyAccessors {
     if (typeof body === 'string') return body;
     return body instanceof Uint8Array ? Buffer.from(body).toString() : lazyJsonText(body);
   }
+  function parseBody(row: number): Record<string, unknown> {
+    const body = events[row]?.body;
+    if (body === undefined) return {};
+    const isText = typeof body === 'string' || body instanceof Uint8Array;
+    parsed[row] = isText ? (JSON.parse(bodyText(row)) as Record<string, unknown>) : lazyJsonFields(body);
+    return parsed[row];
+  }
   function bodyBytes(row: number): Uint8Array {
     if (row !== cachedRow) bytes = Buffer.from(bodyText(row));
     cachedRow = row;
@@ -97,13 +103,7 @@ function createBodyAccessors(events: readonly NewEvent[]): BodyAccessors {
   return {
     isParsed: true,
     bodyText,
-    body(row) {
-      const body = events[row]?.body;
-      if (body === undefined) return {};
-      if (typeof body !== 'string' && !(body instanceof Uint8Array)) return lazyJsonFields(body);
-      parsed[row] ??= JSON.parse(bodyText(row)) as Record<string, unknown>;
-      return parsed[row];
-    },
+    body: (row) => parsed[row] ?? parseBody(row),
     bodyBytes,
     bodyStart: () => 0,
     bodyLength: (row) => bodyBytes(row).length,
