@@ -95,7 +95,10 @@ export function createHistoryParser(name: string, size: number, texts: TextStore
   function recordProgress(bytes: number): void {
     bytesDone += bytes;
     const { count, columns } = builder!;
-    if (count * 2 > columns.capacity) reserveRows(builder!, Math.min((count * size * 1.03) / bytesDone, count * 64));
+    const expected = (count * size) / bytesDone;
+    // Growing copies every column, so leave room for the estimate to rise. Unused rows cost no memory.
+    if (count * 2 > columns.capacity && expected > columns.capacity)
+      reserveRows(builder!, Math.min(expected * 1.25, count * 64));
   }
 
   function parseBlocks(bytes: Buffer, from: number, until: number, isLast: boolean): number {
