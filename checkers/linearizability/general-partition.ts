@@ -25,6 +25,8 @@ function* searchAndExplain<State, Op>(history: History, partition: ObjectPartiti
   const { model, tasks } = partition;
   const result = yield* searchAnyModel(model, tasks);
   if ('order' in result) return { is: 'linearizable', order: result.order };
+  const why = partition.findDoubt?.(result);
+  if (why !== undefined) return { is: 'undecided', reason: 'broken-checker', why };
   return { is: 'violation', explain: () => explainFailure(history, partition, result) };
 }
 

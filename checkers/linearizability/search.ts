@@ -38,6 +38,8 @@ export interface ObjectPartition<State, Op> {
   model: SequentialModel<State, Op>;
   tasks: TimedOp<Op>[];
   explain(stuck: LinearizationFailure<State, Op>): Diagnosis;
+  /** Returns why the failure may be the model's fault, if there is a reason. The partition then stays undecided. */
+  findDoubt?(failure: LinearizationFailure<State, Op>): string | undefined;
   /** Formats an operation as a predicate, such as "reads 3". */
   format(task: TimedOp<Op>): string;
   /** Returns operations that produce the states that `explain` names, unless one in `listed` does. */

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { generateObjectLog } from '../../test/generators/linearizability/object-logs.js';
 import { plainWallet } from '../../test/generators/linearizability/plain-objects.js';
 import { runCli } from '../../test/support/cli/run-cli.js';
-import { check, type Model, type Operation } from '../api/exports.js';
+import { check, type Model, type ModelInput, type Operation } from '../api/exports.js';
 import { minimalHeader } from '../history/io/hand-written.js';
+import { PACKAGE_ROOT } from '../support/package-root.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'model-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -68,7 +69,9 @@ test.each<[object, string]>([
   [{ step: (_: unknown, input: object) => [true, Object.assign(input, { seen: 1 }).seen] }, 'modified its input'],
   [{ init: () => [{ n: 0 }], step: (held: { n: number }[]) => [held[0].n++ < 0] }, 'modified its state'],
   [{ step: () => true }, 'must return [true, nextState] or [false]'],
-  [{ step: async () => [true, 1] }, 'must return [true, nextState] or [false]'],
+  [{ step: async () => [true, 1] }, 'must not be async'],
+  [{ step: async (_: unknown, { process }: { process: string }) => JSON.parse(process) }, 'must not be async'],
+  [{ isRead: async () => false }, 'must not be async'],
   [{ step: () => [true, new Date(0)] }, 'cannot be compared: it contains an instance of Date'],
   [{ init: () => {} }, 'init() returned undefined'],
   [{ partition: () => {} }, 'returned undefined. Return the key'],
@@ -77,6 +80,69 @@ test.each<[object, string]>([
   const verdict = verdictOf(pushes, { ...stack, ...override });
   expect(verdict).toMatch(/^unknown: the model: /);
   expect(verdict).toContain(message);
+});
+
+describe('a refutation that may be the fault of the model', () => {
+  const lostPop = [...call(2, 'pop', null, 'info'), ...call(1, 'pop', 1)];
+  const strictStack: Model<unknown[]> = {
+    ...stack,
+    step: (values, input, output) =>
+      input.f === 'pop' && output === undefined ? [false] : stack.step(values, input, output),
+  };
+
+  test('is unknown if a timed-out update is declared a read', () => {
+    const log = [...call(0, 'push', 1, 'info'), ...call(1, 'pop', 1)];
+    expect(verdictOf(log, { ...stack, isRead: ({ f }: ModelInput) => f === 'push' })).toMatch(
+      /^unknown: .*"push".*undefined\) changed the state, although isRead/,
+    );
+  });
+
+  test('is unknown if an update that is declared a read changed nothing where the search placed it', () => {
+    const register: Model = {
+      init: () => 0,
+      step: (held, { f, value }, output) => (f === 'push' ? [true, value] : [output === held, held]),
+      isRead: ({ value }) => value === 0,
+    };
+    const [invoke, complete] = call(0, 'push', 0);
+    const log = [invoke, ...call(1, 'push', 1), complete, ...call(1, 'peek', 0)];
+    expect(verdictOf(log, register)).toMatch(/^unknown: .*although isRead/);
+  });
+
+  test.each([
+    ['and no such call is ever possible', [...pushes, ...lostPop]],
+    ['but accepts a completed one', [...pushes, ...call(0, 'push', 3), ...call(0, 'pop', 3), ...lostPop]],
+  ])('is unknown if step rejects a timed-out update %s', (_, log) => {
+    expect(verdictOf(log, strictStack)).toMatch(/^unknown: step\(.*"pop".*undefined\) returned false/);
+  });
+
+  test('stands if the rejected timeout comes after the violation', () => {
+    expect(verdictOf([...pushes, ...lostPop.slice(2), ...lostPop.slice(0, 2)], strictStack)).toMatch(/^fail/);
+  });
+
+  test('stands if a timed-out update is rejected for its precondition', () => {
+    const counter: Model<number> = {
+      init: () => 0,
+      step: (count, { f }, output) =>
+        f === 'decrement' ? [count > 0, count - 1] : [output === undefined || output === count, count],
+    };
+    expect(verdictOf([...call(0, 'decrement', null, 'info'), ...call(1, 'get', -1)], counter)).toMatch(/^fail/);
+  });
+
+  test('stands if step does not expect a timed-out read', () => {
+    const text: Model<string> = {
+      init: () => '',
+      step: (held, _, output) => [(output as string).trim() === held, held],
+      isRead: () => true,
+    };
+    expect(verdictOf([...call(0, 'get', null, 'info'), ...call(1, 'get', 'a')], text)).toMatch(/^fail/);
+  });
+});
+
+test('a Touchstone history needs a built-in model', async () => {
+  const model = writeFile('any.mjs', 'export default {init: () => 0, step: () => [true, 0]}');
+  const history = join(PACKAGE_ROOT, 'checkers/linearizability/testdata/pass-while-paying.jsonl');
+  const { out } = await runCli(['check', history, '--model', model]);
+  expect(out.replace(/\s+/g, ' ')).toMatch(/not a Touchstone history.*--model register/);
 });
 
 test('--model loads a file', async () => {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Checker, Findings, TimeBudget } from '../../checkers/core/checker.js';
-import { createFindings, uncheckedFindings, unsupportedFindings } from '../../checkers/core/findings.js';
+import { createFindings, uncheckedFindings } from '../../checkers/core/findings.js';
 import { BudgetExhaustedError } from '../../checkers/core/search-budget.js';
 import { linearizability } from '../../checkers/linearizability/checker.js';
 import { explainWithStates, withGeneralSearch } from '../../checkers/linearizability/general-partition.js';
@@ -12,7 +12,15 @@ import type { History } from '../history/history.js';
 import { getOrCreate } from '../support/collections.js';
 import { fingerprintOf } from '../support/fingerprint.js';
 import { runUserCheck } from '../support/user-code-guards.js';
-import { abbreviateValue, BrokenModelError, type CustomModel, guardModel, ProcessNeededError } from './guard-model.js';
+import { auditModel } from './audit-model.js';
+import {
+  abbreviateValue,
+  BrokenModelError,
+  type CustomModel,
+  type GuardedModel,
+  guardModel,
+  ProcessNeededError,
+} from './guard-model.js';
 import { UsageError } from './usage-error.js';
 
 /**
@@ -32,6 +40,7 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
   const { options: _, ...checker } = linearizability;
   return {
     ...checker,
+    evidence: 'you chose a built-in model, such as --model register (see docs/linearizability.md)',
     check(history, _options, timeLimit) {
       try {
         return runUserCheck('the model', () => checkCustomModel(history, candidate as CustomModel, timeLimit));
@@ -48,9 +57,10 @@ export function adaptCustomModel(candidate: unknown, label: string): Checker {
 function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeBudget | undefined): Findings {
   const log = callLogOf(history);
   if (log === undefined)
-    return unsupportedFindings(
+    return uncheckedFindings(
       linearizability,
-      'a custom model needs the path of a Jepsen-style log, or a list of operations',
+      'unsupported',
+      'your own model can check only the path of a Jepsen-style log or a list of operations, not a Touchstone history',
     );
   // The search reads the clock only after many steps, and it cannot know how long a user's function takes.
   const beforeCall = () => {
@@ -64,8 +74,6 @@ function checkCustomModel(history: History, model: CustomModel, timeLimit: TimeB
     return checkCalls(history, log.calls, guardModel(model, { hidesProcess: false, beforeCall }), timeLimit);
   }
 }
-
-type GuardedModel = ReturnType<typeof guardModel>;
 
 function checkCalls(history: History, calls: readonly Call[], guarded: GuardedModel, timeLimit?: TimeBudget): Findings {
   const { sequential, operationOf, partitionOf, callOf } = guarded;
@@ -96,6 +104,7 @@ function checkCalls(history: History, calls: readonly Call[], guarded: GuardedMo
       model: hasObservation ? sequential : watched,
       tasks,
       format,
+      findDoubt: (failure) => auditModel(guarded, tasks, failure),
       explain: ({ task, states }) => explainWithStates(history, task, format(task), subject, states.map(formatValue)),
     });
   });

@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types';
 import { formatThrown } from '../../checkers/core/custom-checker.js';
 import type { SequentialModel } from '../../checkers/linearizability/search.js';
 import type { Call } from '../history/call-log.js';
@@ -43,6 +44,9 @@ export interface CustomModel<State = unknown> {
 /** Thrown when a user's model breaks its contract. The message starts with the name of the function. */
 export class BrokenModelError extends Error {}
 
+/** Thrown when `step` changes a state that it must leave as it is. */
+export class StateChangeError extends BrokenModelError {}
+
 /** Thrown when a model reads `input.process` although the guard hides it. */
 export class ProcessNeededError extends Error {}
 
@@ -64,7 +68,11 @@ interface ModelOperation {
   /** The hash of the arguments that are objects, and so could be modified in place. */
   hash: number;
   isRead: boolean;
+  /** Whether `step` has accepted it in any state. */
+  wasAccepted: boolean;
 }
+
+export type GuardedModel = ReturnType<typeof guardModel>;
 
 const MAX_MERGED_OUTPUT_LENGTH = 16;
 const NO_STATES: readonly unknown[] = [];
@@ -93,24 +101,38 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     return wasProcessRead ? new ProcessNeededError() : new BrokenModelError(message);
   }
 
-  function callModel<T>(name: () => string, call: () => T): T {
-    let result: T;
+  /** `call` is undefined for `init`. */
+  function callModel(name: 'init' | 'partition' | 'isRead', call?: Call, input?: ModelInput): unknown {
+    let result: unknown;
     try {
-      result = call();
+      result = name === 'init' ? model.init() : model[name]!(input!);
     } catch (error) {
-      throw broken(`${name()} threw ${formatThrown(error)}`);
+      throw broken(`${formatModelCall(name, call)} threw ${formatThrown(error)}`);
     }
+    if (typeof result === 'object' && isPromise(result)) refusePromise(formatModelCall(name, call), result);
     if (wasProcessRead) refuseProcess();
     return result;
   }
 
-  function digestResult(name: () => string, value: unknown): DataDigest {
+  function refusePromise(name: string, promise: Promise<unknown>): never {
+    // A rejection would otherwise be reported as a second error.
+    promise.catch(() => {});
+    throw broken(`${name} returned a promise. The functions of a model must not be async`);
+  }
+
+  function digestResult(
+    value: unknown,
+    call?: Call,
+    name: 'init' | 'partition' | 'step' = 'init',
+    state?: unknown,
+  ): DataDigest {
     try {
       return digestData(value);
     } catch (error) {
       const why = error instanceof RangeError ? 'it is cyclic or too deep' : (error as Error).message;
+      const source = name === 'step' ? formatStep(state, call!) : formatModelCall(name, call);
       throw broken(
-        `${name()} returned a value that cannot be compared: ${why}. Use primitives, arrays, objects, Maps and Sets`,
+        `${source} returned a value that cannot be compared: ${why}. Use primitives, arrays, objects, Maps and Sets`,
       );
     }
   }
@@ -130,11 +152,8 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     else input.process = process;
     const hash = hashArguments(call);
     if (model.isRead !== undefined) beforeCall();
-    const isRead = callModel(
-      () => `isRead(${fingerprintOf(inputOf(call))})`,
-      () => model.isRead?.(input) === true,
-    );
-    return operations.push({ call, input, hash, isRead }) - 1;
+    const isRead = model.isRead !== undefined && callModel('isRead', call, input) === true;
+    return operations.push({ call, input, hash, isRead, wasAccepted: false }) - 1;
   }
 
   function step(state: unknown, op: number): readonly unknown[] {
@@ -146,30 +165,32 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
       latest.state = state;
       latest.hash = digest(state).hash;
     }
-    const name = () => formatStep(abbreviateValue(fingerprintOf(state)), call);
     let result: ReturnType<CustomModel['step']>;
     try {
       result = model.step(state, input, call.output);
     } catch (error) {
       throw broken(
-        `${isMutable && isModified(state) ? formatStep('state', call) : name()} threw ${formatThrown(error)}`,
+        `${formatStep(isMutable && isModified(state) ? undefined : state, call)} threw ${formatThrown(error)}`,
       );
     }
+    if (!Array.isArray(result) && isPromise(result)) refusePromise(formatStep(state, call), result);
     if (wasProcessRead) refuseProcess();
     if (isMutable && isModified(state))
-      throw broken(`${formatStep('state', call)} modified its state. Return a changed copy instead`);
-    if (!hasOriginalArguments(operation)) throw broken(`${name()} modified its input or output`);
+      throw new StateChangeError(`${formatStep(undefined, call)} modified its state. Return a changed copy instead`);
+    if (!hasOriginalArguments(operation)) throw broken(`${formatStep(state, call)} modified its input or output`);
     if (!Array.isArray(result) || typeof result[0] !== 'boolean' || (result[0] && result[1] === undefined))
-      throw broken(`${name()} must return [true, nextState] or [false]`);
+      throw broken(`${formatStep(state, call)} must return [true, nextState] or [false]`);
     if (!result[0]) return NO_STATES;
+    operation.wasAccepted = true;
     const next = result[1];
-    if (next === state) return [state];
-    if (typeof next !== 'string' && typeof next !== 'number') {
-      latest.digest = digestResult(name, next);
+    if (typeof next !== 'string' && typeof next !== 'number' && next !== state) {
+      latest.digest = digestResult(next, call, 'step', state);
       latest.result = next;
     }
     if (operation.isRead && !isSameData(next, state))
-      throw broken(`${name()} changed the state, although isRead() is true for that operation`);
+      throw new StateChangeError(
+        `${formatStep(state, call)} changed the state, although isRead() is true for that operation`,
+      );
     return [next];
   }
 
@@ -207,25 +228,30 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
   function partitionOf(call: Call): string {
     if (model.partition === undefined) return '';
     beforeCall();
-    const name = () => `partition(${fingerprintOf(inputOf(call))})`;
-    const key = callModel(name, () => model.partition!(inputOf(call)));
-    if (key === undefined) throw broken(`${name()} returned undefined. Return the key of the operation`);
+    const key = callModel('partition', call, inputOf(call));
+    if (key === undefined)
+      throw broken(`${formatModelCall('partition', call)} returned undefined. Return the key of the operation`);
     if (typeof key === 'string' || typeof key === 'number') return getOrCreate(keyTexts, key, () => fingerprintOf(key));
-    digestResult(name, key);
+    digestResult(key, call, 'partition');
     return fingerprintOf(key);
   }
 
-  const initName = () => 'init()';
-  const initial = callModel(initName, () => model.init());
+  const initial = callModel('init');
   if (initial === undefined) throw broken('init() returned undefined. Return a state, such as null');
-  digestResult(initName, initial);
+  digestResult(initial);
   const sequential: SequentialModel<unknown, number> = {
     initialStates: [initial],
     digest,
     ...(model.isRead !== undefined && { isRead: (op: number) => operations[op].isRead }),
     step,
   };
-  return { sequential, operationOf, partitionOf, callOf: (op: number) => operations[op].call };
+  return {
+    sequential,
+    operationOf,
+    partitionOf,
+    callOf: (op: number) => operations[op].call,
+    wasAccepted: (op: number) => operations[op].wasAccepted,
+  };
 }
 
 function inputOf({ f, input: value, key, process }: Call): ModelInput {
@@ -240,8 +266,14 @@ function hashIfObject(value: unknown): number {
   return typeof value === 'object' && value !== null ? digestData(value).hash : 0;
 }
 
-function formatStep(state: string, call: Call): string {
-  return `step(${state}, ${fingerprintOf(inputOf(call))}, ${fingerprintOf(call.output)})`;
+function formatModelCall(name: string, call?: Call): string {
+  return `${name}(${call === undefined ? '' : fingerprintOf(inputOf(call))})`;
+}
+
+/** `state` is undefined if its value before the call is lost. */
+export function formatStep(state: unknown, call: Call): string {
+  const before = state === undefined ? 'state' : abbreviateValue(fingerprintOf(state));
+  return `step(${before}, ${fingerprintOf(inputOf(call))}, ${fingerprintOf(call.output)})`;
 }
 
 const MAX_VALUE_LENGTH = 100;
