@@ -84,7 +84,8 @@ const NO_STATES: readonly unknown[] = [];
  */
 export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: GuardOptions) {
   const operations: ModelOperation[] = [];
-  const numbers = new Map<string, number>();
+  /** The latest operation with each hash. A collision only keeps two equal calls apart, which costs time. */
+  const latestByHash = new Map<number, number>();
   const keyTexts = new Map<unknown, string>();
   /** The search tries many operations on one state, and asks for the digest of each result. */
   const latest = { state: undefined as unknown, hash: 0, result: undefined as unknown, digest: digestData(null) };
@@ -139,10 +140,24 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
 
   /** Returns the same number for equal calls, unless their output is a long text, which rarely repeats. */
   function operationOf(call: Call): number {
-    const { f, key, process, input: value, output } = call;
+    const { f, key, process, input, output } = call;
     if (typeof output === 'string' && output.length > MAX_MERGED_OUTPUT_LENGTH) return addOperation(call);
-    const text = JSON.stringify({ f, key, value, output, process: hidesProcess || process });
-    return getOrCreate(numbers, text, () => addOperation(call));
+    const { hash } = digestData([f, key, input, output, hidesProcess || process]);
+    const known = latestByHash.get(hash);
+    if (known !== undefined && isSameCall(operations[known].call, call)) return known;
+    const op = addOperation(call);
+    latestByHash.set(hash, op);
+    return op;
+  }
+
+  function isSameCall(one: Call, other: Call): boolean {
+    return (
+      one.f === other.f &&
+      (hidesProcess || one.process === other.process) &&
+      isSameData(one.key, other.key) &&
+      isSameData(one.input, other.input) &&
+      isSameData(one.output, other.output)
+    );
   }
 
   function addOperation(call: Call): number {
