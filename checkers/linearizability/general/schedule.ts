@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../src/support/collections.js';
 import type { SequentialModel, TimedOp } from '../search.js';
 
 /**
@@ -14,82 +13,105 @@ export interface MoveSchedule<State, Op> {
   /** The distinct operations. */
   ops: readonly Op[];
   /** By move: its index in `tasks`, its index in `ops`, and whether it is a read. */
-  taskOf: readonly number[];
-  opOf: readonly number[];
-  isRead: readonly boolean[];
+  taskOf: Int32Array;
+  opOf: Int32Array;
+  isRead: Uint8Array;
   /** By move: the first position at which it may come next, because it was invoked before that move completed. */
-  opensAt: readonly number[];
+  opensAt: Int32Array;
   /** By move: its index in the order of invocation. */
-  invocationOf: readonly number[];
+  invocationOf: Int32Array;
   /** The completed moves in the order of invocation. */
-  byInvocation: readonly number[];
+  byInvocation: Int32Array;
   /**
    * By completed move: its bit in a configuration. Moves that are never open together share a bit, so a configuration
    * needs one bit per concurrent client, however long the history is.
    */
-  bitOf: readonly number[];
+  bitOf: Int32Array;
   /** The number of bits in use, which is the largest number of concurrent completed moves. */
   concurrency: number;
 }
 
+/** Each loop has a function of its own and uses typed arrays, so that V8 compiles it once and cheaply. */
 export function scheduleMoves<State, Op>(
   model: SequentialModel<State, Op>,
   tasks: readonly TimedOp<Op>[],
 ): MoveSchedule<State, Op> {
-  const invoked = sortIndexes(
-    tasks.map((_, index) => index),
-    tasks.map(({ invoke }) => invoke),
+  const times = listTimes(tasks);
+  const invoked = sortIndexes([...tasks.keys()], times.invoke);
+  const ended = sortIndexes(
+    invoked.filter((task) => tasks[task].end !== undefined),
+    times.end,
   );
-  const taskOf = sortIndexes(
-    invoked.filter((i) => tasks[i].end !== undefined),
-    tasks.map(({ end = 0 }) => end),
-  );
-  const completed = taskOf.length;
   // An indeterminate read is of no use.
-  for (const i of invoked) if (tasks[i].end === undefined && model.isRead?.(tasks[i].op) !== true) taskOf.push(i);
-
-  const ops: Op[] = [];
-  const opNumbers = new Map<unknown, number>();
-  const moveOf = tasks.map(() => -1);
-  const opOf = taskOf.map((task, move) => {
-    moveOf[task] = move;
-    const { op } = tasks[task];
-    return getOrCreate(opNumbers, typeof op === 'number' ? op : JSON.stringify(op), () => ops.push(op) - 1);
-  });
-  const isRead = taskOf.map((task) => model.isRead?.(tasks[task].op) === true);
-
-  const [opensAt, invocationOf, bitOf] = [taskOf.slice(), taskOf.slice(), taskOf.slice(0, completed)];
-  const byInvocation: number[] = [];
-  const freeBits: number[] = [];
-  let position = 0;
-  let concurrency = 0;
-  invoked.forEach((task, invocation) => {
-    const move = moveOf[task];
-    if (move < 0) return;
-    while (position < completed && tasks[taskOf[position]].end! < tasks[task].invoke) freeBits.push(bitOf[position++]);
-    opensAt[move] = position;
-    invocationOf[move] = invocation;
-    if (move >= completed) return;
-    bitOf[move] = freeBits.pop() ?? concurrency++;
-    byInvocation.push(move);
-  });
+  const pending = invoked.filter((task) => tasks[task].end === undefined && model.isRead?.(tasks[task].op) !== true);
+  const taskOf = new Int32Array(ended.concat(pending));
   return {
     model,
     tasks,
-    completed,
-    ops,
+    completed: ended.length,
     taskOf,
-    opOf,
-    isRead,
-    opensAt,
-    invocationOf,
-    byInvocation,
-    bitOf,
-    concurrency,
+    ...numberOperations(model, tasks, taskOf),
+    ...placeMoves(times, invoked, taskOf, ended.length),
   };
 }
 
+/** By task. `end` is 0 for an indeterminate one. */
+interface TaskTimes {
+  invoke: Float64Array;
+  end: Float64Array;
+}
+
+function listTimes(tasks: readonly TimedOp<unknown>[]): TaskTimes {
+  const times = { invoke: new Float64Array(tasks.length), end: new Float64Array(tasks.length) };
+  for (let task = 0; task < tasks.length; task++) {
+    const { invoke, end } = tasks[task];
+    times.invoke[task] = invoke;
+    times.end[task] = end ?? 0;
+  }
+  return times;
+}
+
+function numberOperations<Op>(model: SequentialModel<unknown, Op>, tasks: readonly TimedOp<Op>[], taskOf: Int32Array) {
+  const numbered = { ops: [] as Op[], opOf: new Int32Array(taskOf.length), isRead: new Uint8Array(taskOf.length) };
+  const numbers = new Map<unknown, number>();
+  for (let move = 0; move < taskOf.length; move++) {
+    const { op } = tasks[taskOf[move]];
+    const key = typeof op === 'number' ? op : JSON.stringify(op);
+    let number = numbers.get(key);
+    if (number === undefined) numbers.set(key, (number = numbered.ops.push(op) - 1));
+    numbered.opOf[move] = number;
+    numbered.isRead[move] = model.isRead?.(op) === true ? 1 : 0;
+  }
+  return numbered;
+}
+
+function placeMoves({ invoke, end }: TaskTimes, invoked: number[], taskOf: Int32Array, completed: number) {
+  const placed = {
+    opensAt: new Int32Array(taskOf.length),
+    invocationOf: new Int32Array(taskOf.length),
+    byInvocation: new Int32Array(completed),
+    bitOf: new Int32Array(completed),
+    concurrency: 0,
+  };
+  const { opensAt, invocationOf, byInvocation, bitOf } = placed;
+  const moveOf = new Int32Array(invoked.length).fill(-1);
+  for (let move = 0; move < taskOf.length; move++) moveOf[taskOf[move]] = move;
+  const freeBits: number[] = [];
+  for (let i = 0, position = 0, listed = 0; i < invoked.length; i++) {
+    const task = invoked[i];
+    const move = moveOf[task];
+    if (move < 0) continue;
+    while (position < completed && end[taskOf[position]] < invoke[task]) freeBits.push(bitOf[position++]);
+    opensAt[move] = position;
+    invocationOf[move] = i;
+    if (move >= completed) continue;
+    bitOf[move] = freeBits.pop() ?? placed.concurrency++;
+    byInvocation[listed++] = move;
+  }
+  return placed;
+}
+
 /** Modifies the list and returns it. */
-function sortIndexes(indexes: number[], times: readonly number[]): number[] {
+function sortIndexes(indexes: number[], times: Float64Array): number[] {
   return indexes.sort((a, b) => times[a] - times[b] || a - b);
 }

@@ -42,6 +42,7 @@ export function* searchAnyModel<State, Op>(
   model: SequentialModel<State, Op>,
   tasks: readonly TimedOp<Op>[],
 ): PartitionSearch<TraversalResult<State, Op>> {
+  settleObjectShapes(model);
   const running = planTraversals(scheduleMoves(model, tasks));
   running[0].spent = -HEAD_START_STEPS * tasks.length;
   for (;;) {
@@ -64,6 +65,18 @@ export function* searchAnyModel<State, Op>(
     }
     yield { ...next.value, bytes };
   }
+}
+
+let areShapesSettled = false;
+
+/**
+ * V8 widens the field types of an object literal when it evaluates it for the second time, and discards all code that
+ * relied on them. Without this empty search, the second key of a log would have the whole search compiled again.
+ */
+function settleObjectShapes(model: SequentialModel<unknown, unknown>): void {
+  if (areShapesSettled) return;
+  areShapesSettled = true;
+  searchDepthFirst(createSearchSpace(scheduleMoves(model, []))).next();
 }
 
 /** The last traversal is the one by position, which is never dropped. */

@@ -95,7 +95,7 @@ export function startFromState(space: SearchSpace, state: unknown): void {
  * operations take effect soon after it, even if they time out.
  */
 export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
-  const { completed, opOf, opensAt, isRead, bitOf, invocationOf, taskOf } = space.schedule;
+  const { model, completed, opOf, opensAt, isRead, bitOf, invocationOf, taskOf } = space.schedule;
   const { after, chosen, candidates, table } = space;
   const { words } = space.current;
   const state = words[STATE];
@@ -108,12 +108,16 @@ export function pushMovesToTry(space: SearchSpace, stack: number[]): void {
     if ((words[BITS + (bitOf[move] >> 5)] & (1 << bitOf[move])) !== 0) continue;
     // A read changes nothing, so moving it to the front of a linearization leaves that valid. If it is possible, it
     // is the only move. 31 concurrent reads are thus 31 configurations instead of 2^31.
-    const mayBeRead = isRead[move] || (space.guessesReads && table.hasChangedState[opOf[move]] === 0);
-    if (mayBeRead && nextStateOf(table, state, opOf[move], 0) === state) {
-      space.isPruned ||= !isRead[move];
-      space.meter.steps += 0.5 + listed / 32;
-      stack.push(move);
-      return;
+    if (isRead[move] === 1 || (space.guessesReads && table.hasChangedState[opOf[move]] === 0)) {
+      const next = nextStateOf(table, state, opOf[move], 0);
+      if (next === state) {
+        space.isPruned ||= isRead[move] === 0;
+        space.meter.steps += 0.5 + listed / 32;
+        stack.push(move);
+        return;
+      }
+      // `precedes` needs the impossible moves, because an indeterminate one may enable them.
+      if (next === NO_STATE && model.precedes === undefined) continue;
     }
     candidates[count++] = move;
   }

@@ -41,6 +41,11 @@ export interface TransitionTable<State = unknown, Op = unknown> {
   misses: number;
 }
 
+/** V8 takes `[]` for a list of integers, and discards the compiled search when a later table stores anything else first. */
+export function createObjectList<Item>(): Item[] {
+  return [undefined as Item].slice(1);
+}
+
 export function createTransitionTable<State, Op>(
   model: SequentialModel<State, Op>,
   ops: readonly Op[],
@@ -50,7 +55,7 @@ export function createTransitionTable<State, Op>(
     model,
     ops,
     meter,
-    states: [],
+    states: createObjectList(),
     primitives: new Map(),
     latestByHash: new Map(),
     collisions: new Map(),

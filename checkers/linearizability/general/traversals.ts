@@ -30,8 +30,7 @@ export function* searchDepthFirst<State, Op>(
     startFromState(space, state);
     enter(space, walk);
     while (walk.frames.length > 0) {
-      if (walkUntilYield(space, walk))
-        return { order: walk.frames.filter((_, i) => i % FRAME.size === FRAME.move).map((move) => taskOf[move]) };
+      if (walkUntilYield(space, walk)) return { order: listTasks(walk.frames, taskOf) };
       if (space.meter.steps >= STEPS_PER_YIELD)
         yield takeProgress(walk.frontier, bytesOfVisited(walk.visited) + 12 * (walk.frames.length + walk.moves.length));
     }
@@ -53,6 +52,12 @@ interface Walk<State = unknown, Op = unknown> {
  * and that move's next choice, or 0 if it has none.
  */
 const FRAME = { config: 0, movesFrom: 1, move: 2, choice: 3, size: 4 } as const;
+
+function listTasks(frames: readonly number[], taskOf: Int32Array): number[] {
+  const order: number[] = [];
+  for (let at = FRAME.move; at < frames.length; at += FRAME.size) order.push(taskOf[frames[at]]);
+  return order;
+}
 
 /** Pushes a frame for `space.next` and makes it current, unless it needs no visit. */
 function enter(space: SearchSpace, { visited, frontier, frames, moves }: Walk): void {

@@ -1,5 +1,5 @@
 import { mixHash } from '../../../src/support/data-digest.js';
-import type { SearchMeter } from './transitions.js';
+import { createObjectList, type SearchMeter } from './transitions.js';
 
 /** A prefix of a linearization, reduced to what decides how it can go on. */
 export interface Configuration {
@@ -40,7 +40,7 @@ export interface VisitedSet {
 
 export function createVisitedSet(stride: number, meter: SearchMeter, width = Number.POSITIVE_INFINITY): VisitedSet {
   const [words, heads, links] = [stride, 1, 1].map((size) => new Int32Array(size * INITIAL_CAPACITY));
-  return { stride, meter, width, isPruned: false, used: [], words, heads, links, listBytes: 0 };
+  return { stride, meter, width, isPruned: false, used: createObjectList(), words, heads, links, listBytes: 0 };
 }
 
 export function bytesOfVisited(set: VisitedSet): number {
