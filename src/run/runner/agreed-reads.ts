@@ -3,7 +3,7 @@ import type { FinalRead } from '../../system-api/system.js';
 import { readUntilCaughtUp } from './catch-up-reads.js';
 import type { RunComponents } from './dispatch.js';
 import { readEveryKey } from './key-reads.js';
-import type { RoundReader } from './read-in-rounds.js';
+import type { ReadRound, RoundReader } from './read-in-rounds.js';
 import type { RunContext } from './run-context.js';
 
 /** One operation on one node. `value` is the comparable part of its result, and is absent if there was no result. */
@@ -66,25 +66,35 @@ function readUntilAgreed(
   return {
     timeout: settle,
     supersedesEarlierRounds: true,
-    *round() {
+    round() {
       const previous = readings;
       readings = header.nodes.flatMap((node) =>
         operations.filter((operation) => supports(node, operation)).map((operation) => ({ node, operation })),
       );
-      for (const reading of readings) {
-        const completion = yield { node: reading.node, operation: reading.operation, arguments: {} };
-        if (completion?.kind !== 'ok') continue;
-        reading.value = comparable(completion.result);
-        reading.isBehind = isComplete?.(completion.result, clients.ended) === false;
-      }
       rounds++;
-      return !isDeepStrictEqual(readings, previous);
+      return takeReadings(readings, previous, (result) => ({
+        value: comparable(result),
+        isBehind: isComplete?.(result, clients.ended) === false,
+      }));
     },
     pauseAfterRound(standstill) {
       if (!isSettled || standstill >= standstillAllowed(readings) * quiet) return undefined;
       return Math.min(2 ** (rounds - 1), MAX_PAUSE) * quiet;
     },
   };
+}
+
+/** Fills in `readings`. The round has made progress if they differ from the previous ones. */
+function* takeReadings(
+  readings: readonly Reading[],
+  previous: readonly Reading[],
+  interpret: (result: Record<string, unknown>) => Pick<Reading, 'value' | 'isBehind'>,
+): ReadRound {
+  for (const reading of readings) {
+    const completion = yield { node: reading.node, operation: reading.operation, arguments: {} };
+    if (completion?.kind === 'ok') Object.assign(reading, interpret(completion.result));
+  }
+  return !isDeepStrictEqual(readings, previous);
 }
 
 /** Returns how long to wait for these readings to change, in multiples of `limits.quiet`. */

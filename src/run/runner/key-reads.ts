@@ -1,5 +1,5 @@
 import type { SetupRequest } from '../../system-api/system.js';
-import type { RoundReader } from './read-in-rounds.js';
+import type { ReadRound, RoundReader } from './read-in-rounds.js';
 
 /** Every node gets every request, unless that makes more requests than this. Each then goes to fewer nodes. */
 const MAX_REQUESTS = 256;
@@ -19,23 +19,26 @@ export function readEveryKey(
   return {
     timeout: settle + maxStandstill,
     supersedesEarlierRounds: false,
-    *round() {
-      const pending = [...unserved];
-      // A node that does not reply would cost one timeout for each of its remaining requests.
-      const unresponsive = new Set<string>();
-      for (const [index, request] of pending.entries()) {
-        let served = 0;
-        for (let turn = 0; turn < nodes.length && served < copies; turn++) {
-          const node = nodes[(index + turn) % nodes.length]!;
-          if (unresponsive.has(node)) continue;
-          const completion = yield { node, ...request };
-          if (completion?.kind === 'ok') served++;
-          else if (completion?.timedOut) unresponsive.add(node);
-        }
-        if (served > 0) unserved.delete(request);
-      }
-      return unserved.size < pending.length;
-    },
+    round: () => readUnserved(unserved, nodes, copies),
     pauseAfterRound: (standstill) => (unserved.size === 0 || standstill >= maxStandstill ? undefined : quiet),
   };
+}
+
+/** Removes the requests that a node serves from `unserved`. */
+function* readUnserved(unserved: Set<SetupRequest>, nodes: readonly string[], copies: number): ReadRound {
+  const pending = [...unserved];
+  // A node that does not reply would cost one timeout for each of its remaining requests.
+  const unresponsive = new Set<string>();
+  for (const [index, request] of pending.entries()) {
+    let served = 0;
+    for (let turn = 0; turn < nodes.length && served < copies; turn++) {
+      const node = nodes[(index + turn) % nodes.length]!;
+      if (unresponsive.has(node)) continue;
+      const completion = yield { node, ...request };
+      if (completion?.kind === 'ok') served++;
+      else if (completion?.timedOut) unresponsive.add(node);
+    }
+    if (served > 0) unserved.delete(request);
+  }
+  return unserved.size < pending.length;
 }

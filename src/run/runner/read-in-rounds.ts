@@ -22,6 +22,7 @@ export interface RoundReader {
   timeout: number;
   /** True if checkers must ignore all rounds but the last. */
   supersedesEarlierRounds: boolean;
+  /** Must not be a generator function itself: V8 would retain it, and with it the run, until the next full collection. */
   round(standstill: number): ReadRound;
   /** Returns the pause before the next round, or undefined if the reads are over. */
   pauseAfterRound(standstill: number): number | undefined;
