@@ -33,11 +33,11 @@ export interface ReceiverOptions {
   /** The services, which are always up and which no fault affects. */
   services?: readonly string[] | undefined;
   /** The clients that run as processes. Like nodes, they must reply to `init` before they receive other messages. */
-  processClients?: readonly string[];
+  processClients?: readonly string[] | undefined;
   now(): number;
   record(event: NewEvent): void;
   /** Returns the earlier incarnation of a client that waits for this reply. By default, the latest one receives it. */
-  requestingIncarnation?(client: string, inReplyTo: number): number | undefined;
+  requestingIncarnation?: ((client: string, inReplyTo: number) => number | undefined) | undefined;
   /** Hands a payload to an incarnation. This is the moment that the history records as `deliver`. */
   deliver(to: string, incarnation: number, delivery: number, payload: Uint8Array | Envelope, from: string): void;
 }

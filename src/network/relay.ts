@@ -93,14 +93,18 @@ export function createRelay(options: RelayOptions): Relay {
     apply: options.applyFault,
   });
   const watcher = createConditionWatcher(roles);
-  const intake = createPublicationIntake({ ...options, participants, traits });
+  const intake = createPublicationIntake({ participants, nodes, background: options.background, traits, now, record });
   const serviceHandlers = new Map(
     services.map((name) => [name, startService(name, seed, (to, reply) => relay.publish(name, 1, to, reply, {}))]),
   );
   const receivers = createReceivers(participants, {
-    ...options,
+    nodes,
     harness,
     services,
+    processClients: options.processClients,
+    now,
+    record,
+    requestingIncarnation: options.requestingIncarnation,
     deliver(to, incarnation, delivery, payload, from) {
       if (isNode.has(from) && isNode.has(to)) roles.onDelivery(from, to);
       const service = serviceHandlers.get(to);

@@ -126,7 +126,7 @@ export function createRunner(options: RunnerOptions): Runner {
   }
 
   return {
-    listener: { ...createHostListener(() => active!), broken: abort },
+    listener: { broken: abort, ...createHostListener(() => active!) },
     start,
     abort,
     phase: () => phase,
