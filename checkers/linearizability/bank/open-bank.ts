@@ -5,7 +5,7 @@ import { bankEvidenceOf } from '../../analysis/open-bank/evidence.js';
 import { explainReplayError, replayCalls, sortByStamps } from '../../analysis/open-bank/reported-order.js';
 import { type Counter, journalEntriesOf, stampsIn } from '../../analysis/open-bank/stamps.js';
 import type { Findings, TimeBudget } from '../../core/checker.js';
-import { createFindings, type Explanation } from '../../core/findings.js';
+import { createFindings, type Explanation, type FindingsBuilder } from '../../core/findings.js';
 import { explainBankAnomaly } from '../../diagnosis/bank-anomaly.js';
 import type { PartitionResult, PartitionSearch } from '../partition.js';
 import { checkPartitions } from '../report-partitions.js';
@@ -48,19 +48,10 @@ export function checkOpenBankOrder(history: History, timeLimit?: TimeBudget): Fi
   if (conflict !== undefined) findings.violation('reported-order', ...conflict);
 
   const partition = createBankPartition(history, group);
-  function* search(): PartitionSearch {
-    if (order !== undefined && isLinearization) {
-      if (order.length * initial.size > MAX_REPLAYED_BALANCES) return { is: 'linearizable' };
-      const indexes = new Map(calls.map((call, index) => [call, index]));
-      return { is: 'linearizable', order: order.map((call) => indexes.get(call)!) };
-    }
-    const guided = order && (yield* searchWithinOrder(history, group, calls, order));
-    if (guided !== undefined) return guided;
-    const result = yield* limitSteps(partition.search(), conflict === undefined ? Infinity : STEPS_AFTER_CONFLICT);
-    if (result.is === 'linearizable' && conflict !== undefined)
-      findings.warn('the results have a valid order, but it is not the one that the positions or versions report');
-    if (result.is !== 'violation') return result;
-    return { is: 'violation', explain: () => explainBankAnomaly(history) ?? result.explain() };
+  function search(): PartitionSearch {
+    if (order !== undefined && isLinearization) return acceptOrder(calls, order, initial.size);
+    const guided = order && searchWithinOrder(history, group, calls, order);
+    return searchForOrder(findings, guided, partition.search, conflict !== undefined);
   }
   checkPartitions([{ ...partition, search }], findings, timeLimit);
 
@@ -72,6 +63,27 @@ export function checkOpenBankOrder(history: History, timeLimit?: TimeBudget): Fi
     findings.unjudged('no-order', 'vacuous', 'no successful read followed an applied transfer');
   const counts = { operations: completed.length, 'in doubt': calls.length - completed.length };
   return findings.done({ ...counts, 'with evidence': stamped });
+}
+
+function* acceptOrder(calls: readonly BankCall[], order: readonly BankCall[], accounts: number): PartitionSearch {
+  if (order.length * accounts > MAX_REPLAYED_BALANCES) return { is: 'linearizable' };
+  const indexes = new Map(calls.map((call, index) => [call, index]));
+  return { is: 'linearizable', order: order.map((call) => indexes.get(call)!) };
+}
+
+function* searchForOrder(
+  { history, warn }: FindingsBuilder,
+  guided: ReturnType<typeof searchWithinOrder> | undefined,
+  search: () => PartitionSearch,
+  hasConflict: boolean,
+): PartitionSearch {
+  const found = guided && (yield* guided);
+  if (found !== undefined) return found;
+  const result = yield* limitSteps(search(), hasConflict ? STEPS_AFTER_CONFLICT : Infinity);
+  if (result.is === 'linearizable' && hasConflict)
+    warn('the results have a valid order, but it is not the one that the positions or versions report');
+  if (result.is !== 'violation') return result;
+  return { is: 'violation', explain: () => explainBankAnomaly(history) ?? result.explain() };
 }
 
 function toTask(call: BankCall): BankTask {

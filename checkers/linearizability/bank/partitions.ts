@@ -1,7 +1,7 @@
 import type { History } from '../../../src/history/history.js';
 import { groupByOverlap } from '../../../src/support/group-by-overlap.js';
 import { withGeneralSearch } from '../general-partition.js';
-import type { PartitionResult, SearchPartition } from '../partition.js';
+import type { PartitionResult, PartitionSearch, SearchPartition } from '../partition.js';
 import { collectBankTasks } from './client-operations.js';
 import {
   explainBankFailure,
@@ -71,11 +71,13 @@ export function createBankPartition(history: History, group: AccountGroup): Sear
     ...general,
     format: ({ op }) => formatBankOpBriefly(history, op),
     formatState: (balances) => formatBankState(accounts, balances),
-    *search() {
-      const result = yield* searchBank(group, general.search, (why) => explainBankRefutation(why, group, history));
-      return result.is === 'linearizable' ? (findUnreadAccounts(group) ?? result) : result;
-    },
+    search: () => searchAccounts(history, group, general.search),
   };
+}
+
+function* searchAccounts(history: History, group: AccountGroup, general: () => PartitionSearch): PartitionSearch {
+  const result = yield* searchBank(group, general, (why) => explainBankRefutation(why, group, history));
+  return result.is === 'linearizable' ? (findUnreadAccounts(group) ?? result) : result;
 }
 
 /** Any transfers fit an account whose balance is neither stated nor read, so an order would rest on a guess. */
