@@ -66,6 +66,7 @@ export const BANS: readonly Ban[] = [
 /** The files that may import each package. Keeping a dependency in one place makes it easy to replace. */
 export const PACKAGES: Readonly<Record<string, RegExp>> = {
   '@babel': /^test\/campaigns\/checker-mutation\//,
+  acorn: /^links\/node\/module-body\.ts$/,
   ajv: /^(checkers\/|src\/(support\/schema-fast-path\.|history\/io\/|scenario\/|systems\/|assignments\/))/,
   commander: /^(src\/cli|bench|test\/campaigns|tools\/docs)\//,
   '@jest': /^tools\/jest\//,
