@@ -29,8 +29,16 @@ function createOutputStream(fd: number): Writable {
       done();
     },
   });
+  const writeToStream: Untyped = stream.write;
+  /** Plain text needs none of the stream's bookkeeping, which includes a tick after each write. */
+  function write(...args: unknown[]): boolean {
+    if (args.length > 1 || typeof args[0] !== 'string' || stream.writableCorked > 0 || !stream.writable)
+      return writeToStream.apply(stream, args);
+    sendFrame(outputFrameOf(fd), args[0]);
+    return true;
+  }
   // Programs call this private method so that no output is lost at exit. Simulated writes always block.
-  return Object.assign(stream, { fd, _handle: { setBlocking: () => 0 } });
+  return Object.assign(stream, { fd, write, _handle: { setBlocking: () => 0 } });
 }
 
 const stdout = perIncarnation(() => createOutputStream(1));

@@ -51,7 +51,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
       byteCount += payload.length;
       isAbandoned ||= ++frameCount > MAX_STEP_FRAMES || byteCount > MAX_STEP_BYTES;
       if (isAbandoned) return;
-      const frame = { words: header.split(' '), payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) };
+      const frame = { words: splitWords(header), payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) };
       if (frame.words[0] === 'sync') unansweredSyncs++;
       if (!LAST_WORDS.has(frame.words[0]!)) return void frames.push(frame);
       steps.push({ frames, last: frame });
@@ -68,7 +68,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
       const prediction = corrections.get(keyOf(id!)) ?? predictSync(id!);
       time = prediction.time;
       predictions.push(prediction.line);
-      return { words: prediction.line.split(' '), payload: NO_PAYLOAD };
+      return { words: splitWords(prediction.line), payload: NO_PAYLOAD };
     },
     abandon: () => void (isAbandoned = true),
   };
@@ -81,7 +81,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   function takeStep(line: string, payload: Uint8Array): void {
     // A program on NATS gets these very bytes, and may change them.
     const input = {
-      words: line.split(' '),
+      words: splitWords(line),
       payload: command.transport === 'stdio' ? (payload as Buffer) : Buffer.from(payload),
     };
     [time, frameCount, byteCount] = [context.now(), 0, 0];
@@ -122,6 +122,18 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     takeDirectOutput: () => '',
     terminate: end,
   };
+}
+
+/** Like `split(' ')`, which leaves compiled code and is several times slower for such short lines. */
+function splitWords(line: string): string[] {
+  const words: string[] = [];
+  let start = 0;
+  for (let end = line.indexOf(' '); end >= 0; end = line.indexOf(' ', start)) {
+    words.push(line.slice(start, end));
+    start = end + 1;
+  }
+  words.push(line.slice(start));
+  return words;
 }
 
 function createDataFolder(): string {
