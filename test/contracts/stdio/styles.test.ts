@@ -22,7 +22,9 @@ const testPython = testWithLanguages('python without nats-py');
  */
 describe('parity', () => {
   const read = { client: 'c1', at: 'n1', do: { balance: {} } };
-  const restart = [{ fault: { crash: 'n1' }, as: 'down' }, { heal: 'down' }, { wait: '50ms' }];
+  // On a busy machine, a fixed wait may end while the node is still down.
+  const restarted = { until: { message: 'init_ok', from: 'n1' } };
+  const restart = [{ fault: { crash: 'n1' }, as: 'down' }, { heal: 'down' }, restarted, { wait: '50ms' }];
   const scenario = { workload: undefined, steps: [read, ...restart, read, read], limits: { quiet: '10ms' } };
   const passed = { ...PASSED, succeeded: 3 };
 
