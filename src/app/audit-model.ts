@@ -30,7 +30,7 @@ export function auditModel(
     for (const op of [...reads.timedOut.slice(-SAMPLE_SIZE), ...reads.completed.slice(-SAMPLE_SIZE)])
       for (const state of states) probe(guarded, state, op);
     const updates = ops.filter((op) => !isRead(op));
-    const rejection = findRejectedTimeout(guarded, updates, states, failure);
+    const rejection = findRejectedTimeout(guarded, updates, states);
     if (rejection === undefined) return undefined;
     return `${rejection} returned false, so the model may be why no order was found. The output is undefined if an operation timed out: return [true, nextState] then, with the same state if the operation has no effect`;
   } catch (error) {
@@ -48,28 +48,21 @@ function findRejectedTimeout(
   guarded: GuardedModel,
   updates: readonly number[],
   states: readonly unknown[],
-  failure: Failure,
 ): string | undefined {
-  const { callOf, operationOf, wasAccepted } = guarded;
+  const { callOf, operationOf } = guarded;
   const { timedOut, completed } = splitByOutcome(guarded, updates);
   const asTimedOut = (op: number) => operationOf({ ...callOf(op), output: undefined });
   const names = new Set(timedOut.map((op) => callOf(op).f));
-  const handled = new Set(timedOut.filter(wasAccepted).map((op) => callOf(op).f));
   for (const op of completed.filter((one) => names.has(callOf(one).f)).slice(-SAMPLE_SIZE)) {
     const twin = asTimedOut(op);
-    for (const state of states) {
-      const accepted = probe(guarded, state, twin);
-      if (accepted?.length === 1) handled.add(callOf(op).f);
-      else if (accepted !== undefined && probe(guarded, state, op)?.some((next) => !isSameData(next, state)))
+    for (const state of states)
+      if (
+        probe(guarded, state, twin)?.length === 0 &&
+        probe(guarded, state, op)?.some((next) => !isSameData(next, state))
+      )
         return formatStep(state, callOf(twin));
-    }
   }
-  const rejected = timedOut.findLast((op) => !handled.has(callOf(op).f));
-  if (rejected === undefined) return undefined;
-  // A model that accepts the failing call without its output knows about timeouts, and so has another reason.
-  const [state] = failure.states;
-  if (probe(guarded, state, asTimedOut(failure.task.op))?.length === 1) return undefined;
-  return probe(guarded, state, rejected)?.length === 0 ? formatStep(state, callOf(rejected)) : undefined;
+  return undefined;
 }
 
 function splitByOutcome({ callOf }: GuardedModel, ops: readonly number[]) {

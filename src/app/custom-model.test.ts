@@ -108,10 +108,8 @@ describe('a refutation that may be the fault of the model', () => {
     expect(verdictOf(log, register)).toMatch(/^unknown: .*although isRead/);
   });
 
-  test.each([
-    ['and no such call is ever possible', [...pushes, ...lostPop]],
-    ['but accepts a completed one', [...pushes, ...call(0, 'push', 3), ...call(0, 'pop', 3), ...lostPop]],
-  ])('is unknown if step rejects a timed-out update %s', (_, log) => {
+  test('is unknown if step rejects a timed-out update but accepts a completed one', () => {
+    const log = [...pushes, ...call(0, 'push', 3), ...call(0, 'pop', 3), ...lostPop];
     expect(verdictOf(log, strictStack)).toMatch(/^unknown: step\(.*"pop".*undefined\) returned false/);
   });
 

@@ -68,8 +68,6 @@ interface ModelOperation {
   /** The hash of the arguments that are objects, and so could be modified in place. */
   hash: number;
   isRead: boolean;
-  /** Whether `step` has accepted it in any state. */
-  wasAccepted: boolean;
 }
 
 export type GuardedModel = ReturnType<typeof guardModel>;
@@ -168,7 +166,7 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     const hash = hashArguments(call);
     if (model.isRead !== undefined) beforeCall();
     const isRead = model.isRead !== undefined && callModel('isRead', call, input) === true;
-    return operations.push({ call, input, hash, isRead, wasAccepted: false }) - 1;
+    return operations.push({ call, input, hash, isRead }) - 1;
   }
 
   function step(state: unknown, op: number): readonly unknown[] {
@@ -196,7 +194,6 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     if (!Array.isArray(result) || typeof result[0] !== 'boolean' || (result[0] && result[1] === undefined))
       throw broken(`${formatStep(state, call)} must return [true, nextState] or [false]`);
     if (!result[0]) return NO_STATES;
-    operation.wasAccepted = true;
     const next = result[1];
     if (typeof next !== 'string' && typeof next !== 'number' && next !== state) {
       latest.digest = digestResult(next, call, 'step', state);
@@ -265,7 +262,6 @@ export function guardModel(model: CustomModel, { hidesProcess, beforeCall }: Gua
     operationOf,
     partitionOf,
     callOf: (op: number) => operations[op].call,
-    wasAccepted: (op: number) => operations[op].wasAccepted,
   };
 }
 
