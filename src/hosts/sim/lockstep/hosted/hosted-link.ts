@@ -124,7 +124,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   };
 }
 
-/** Like `split(' ')`, which leaves compiled code and is several times slower for such short lines. */
+/** Equivalent to `split(' ')`, but about twice as fast for lines this short. */
 function splitWords(line: string): string[] {
   const words: string[] = [];
   let start = 0;
