@@ -19,7 +19,12 @@ let pendingText = '';
 export function openChannel(inputPath: string, outputPath: string): LinkChannel {
   inputFd = realFs.openSync(inputPath, 'r');
   outputFd = realFs.openSync(outputPath, 'w');
-  return { write: writeFrame, flush: flushFrames, read: readFrame, abandon: () => realExit(0) };
+  return { write: writeFrame, wait, flush: flushFrames, read: readFrame, abandon: () => realExit(0) };
+}
+
+function wait(how: string, untilNs: number | undefined): void {
+  writeFrame(`${how} ${untilNs ?? '-'}`);
+  flushFrames();
 }
 
 /** Blocks until a frame arrives. Exits at the end of the input. */

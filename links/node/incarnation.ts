@@ -24,7 +24,7 @@ export interface Incarnation {
   /** Callbacks of completed I/O, in order. The event loop runs them. */
   readonly completions: (() => void)[];
   /** Deliveries that the program has not received yet. */
-  readonly deliveries: { number: string; data: Buffer }[];
+  readonly deliveries: { number: string | number; data: Buffer }[];
   lastSyncId: number;
   /** The callbacks of unanswered syncs, by ID. */
   readonly syncs: Map<number, (ok: boolean) => void>;
@@ -70,7 +70,7 @@ export function createIncarnation(
     env,
     startNs: Number(words[1]),
     nowNs: Number(words[1]),
-    wallNs: words[2],
+    wallNs: String(words[2]),
     step: 0,
     ended: false,
     unwinds: 0,
@@ -98,8 +98,7 @@ export function sendFrame(header: string, payload: string | Uint8Array = ''): vo
 }
 
 export function endStep(how: 'idle' | 'block', untilNs?: number): void {
-  sendFrame(`${how} ${untilNs ?? '-'}`);
-  incarnation.channel.flush();
+  if (!incarnation.ended) incarnation.channel.wait(how, untilNs);
 }
 
 /** Ends the step inside a call of the user's code, and applies the next input. No user code runs in here. */
@@ -115,7 +114,7 @@ export function applyInput({ words, payload }: InputFrame): void {
   }
   incarnation.step++;
   incarnation.nowNs = Number(words[1]);
-  incarnation.wallNs = words[2];
+  incarnation.wallNs = String(words[2]);
   if (words[0] === 'deliver') {
     incarnation.deliveries.push({ number: words[3], data: payload });
   } else if (words[0] === 'synced') {

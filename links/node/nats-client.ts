@@ -184,7 +184,7 @@ function createConnection(client: Untyped, errors: NatsErrors, options: object) 
 export function deliverToSubscriptions(): boolean {
   if (subscribers().size === 0) return false;
   const { number, data } = incarnation.deliveries.shift()!;
-  for (const subscription of [...subscribers()]) subscription.receive(number, data);
+  for (const subscription of [...subscribers()]) subscription.receive(String(number), data);
   return true;
 }
 

@@ -1,6 +1,7 @@
 /** The framing of the lockstep protocol (specs/lockstep.md): a line `word argument ... LENGTH`, then LENGTH bytes. */
 
 import type { SimulatedClock } from '../clock.js';
+import type { InputWords } from './hosted/link-api.js';
 
 export const LOCKSTEP_VERSION = '1';
 
@@ -11,6 +12,8 @@ export interface Frame {
   /** The frame's word, followed by its arguments. */
   words: string[];
   payload: Buffer;
+  /** The TIME of a hosted link's `idle` or `block`, which replaces the argument. Formatting and parsing it would be slow. */
+  time?: number | undefined;
 }
 
 /** A link has violated the protocol. The message completes a sentence whose subject is the link. */
@@ -46,19 +49,19 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['unsupported', [0, 2]],
 ]);
 
-/** Formats the two clocks at a virtual time. */
-export function formatClocks(clock: SimulatedClock, time: number): string {
-  return `${formatClock(0, clock.monotonic(time))} ${formatClock(EPOCH_SECONDS, clock.wall(time))}`;
+/** Returns the words of a frame that begins a step at a virtual time: `word`, the two clocks, and `rest`. */
+export function stepWords(word: string, clock: SimulatedClock, time: number, ...rest: (string | number)[]): InputWords {
+  return [word, clock.monotonic(time), formatWallClock(clock.wall(time)), ...rest];
 }
 
-/** Formats `seconds` plus `ns` as ns. The sum can exceed 2^53, and small integers are also much faster to format. */
-function formatClock(seconds: number, ns: number): string {
-  const whole = Math.floor(ns / 1e9);
-  return `${seconds + whole}${String((ns - whole * 1e9) | 0).padStart(9, '0')}`;
+/** Unix time in ns exceeds 2^53, and small integers are also much faster to format. */
+function formatWallClock(ns: number): string {
+  const seconds = Math.floor(ns / 1e9);
+  return `${EPOCH_SECONDS + seconds}${String((ns - seconds * 1e9) | 0).padStart(9, '0')}`;
 }
 
-export function formatSyncedLine(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): string {
-  return `synced ${formatClocks(clock, time)} ${id} ${hasFailed ? 'failed' : 'ok'}`;
+export function syncedWords(clock: SimulatedClock, time: number, id: string, hasFailed: boolean): InputWords {
+  return stepWords('synced', clock, time, id, hasFailed ? 'failed' : 'ok');
 }
 
 /** Serializes a frame. `line` is its word and arguments. */

@@ -8,6 +8,7 @@ import { createFifos } from '../../process/pipes.js';
 import { createScratchFolder } from './data-folder.js';
 import { type LinkCommand, processVariables, UNLINKED_NATS_URL } from './environment.js';
 import { createFrameReader, encodeFrame, type Frame, LinkError, LOCKSTEP_VERSION, malformedFrame } from './frames.js';
+import type { InputWords } from './hosted/link-api.js';
 import type { ProcessEnd, ProcessMonitor } from './monitor.js';
 import { refuseProgram } from './refusal.js';
 
@@ -24,7 +25,7 @@ export interface LinkProcess {
   /** Waits until the link can begin an incarnation. Throws LinkError. */
   awaitReady(): StepResult;
   /** Sends a frame and reads the whole step that it causes. Throws LinkError. */
-  step(line: string, payload?: Uint8Array): StepResult;
+  step(words: InputWords, payload?: Uint8Array): StepResult;
   /** Tells the link to forget its incarnation, if it has one. Does not wait. */
   endIncarnation(): void;
   /** Returns and forgets what the process has written to its real stdout and stderr. */
@@ -36,7 +37,7 @@ export interface LinkProcess {
 /** The frames of a step, followed by either the frame that ended the step or the end of the process. */
 export type StepResult = { frames: Frame[]; last: Frame } | { frames: Frame[]; last?: undefined; end: ProcessEnd };
 
-export const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
+const LAST_WORDS = new Set(['idle', 'block', 'exit', 'unsupported', 'ready']);
 export const MAX_STEP_FRAMES = 200_000;
 export const MAX_STEP_BYTES = 256 * 2 ** 20;
 const DEFAULT_STEP_LIMIT_SECONDS = 10;
@@ -145,9 +146,9 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
       if (result.last?.words[0] === 'ready') acceptReady(result.last);
       return result;
     },
-    step(line, payload) {
+    step(words, payload) {
       state = 'serving';
-      const result = exchange(encodeFrame(line, payload));
+      const result = exchange(encodeFrame(words.join(' '), payload));
       if (result.last?.words[0] === 'exit') state = 'resetting';
       return result;
     },

@@ -12,15 +12,16 @@ import { incarnationVariables, type LinkCommand } from './environment.js';
 import {
   EPOCH_SECONDS,
   type Frame,
-  formatClocks,
-  formatSyncedLine,
   integerArgument,
   LinkError,
   malformedFrame,
   parseDecimal,
   pathArgument,
+  stepWords,
+  syncedWords,
 } from './frames.js';
 import { startHostedLink } from './hosted/hosted-link.js';
+import type { InputWords } from './hosted/link-api.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { acquireProcess, releaseProcess } from './pool.js';
@@ -73,7 +74,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     rebuildDataFolder(link.dataFolder, disk, EPOCH_SECONDS + clock.wall() / 1e9);
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const env = incarnationVariables(command.transport, node, link.dataFolder);
-    step(`start ${formatClocks(clock, context.now())}`, Buffer.from(JSON.stringify({ seed, env })));
+    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify({ seed, env })));
   }
 
   function awaitLink(): void {
@@ -89,12 +90,12 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     }
   }
 
-  function step(line: string, payload?: Uint8Array): void {
+  function step(words: InputWords, payload?: Uint8Array): void {
     state = 'stepping';
-    const result = link.step(line, payload);
+    const result = link.step(words, payload);
     // These two outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
-    if (result.last === undefined && result.end.hang !== undefined) return reportHang(line, result.frames, result.end);
+    if (result.last === undefined && result.end.hang !== undefined) return reportHang(words, result.frames, result.end);
     for (const frame of result.frames) if (!hasEnded) apply(frame);
     if (hasEnded) return;
     if (result.last === undefined) exit(result.end);
@@ -135,7 +136,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
           return files.mkdir(path(1));
         case 'sync':
           return files.sync(integer(1), (error) =>
-            step(formatSyncedLine(clock, context.now(), frame.words[2]!, error !== undefined)),
+            step(syncedWords(clock, context.now(), frame.words[2]!, error !== undefined)),
           );
       }
     } catch (error) {
@@ -154,7 +155,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       return exit({ code: Number(argument), signal: null }, decode(last));
     }
     state = word === 'idle' ? 'idle' : 'blocked';
-    setAlarm(argument === '-' ? undefined : integerArgument(last, 1));
+    setAlarm(argument === '-' ? last.time : integerArgument(last, 1));
     if (state === 'idle' && inbox.length > 0) context.after(0, deliverNext);
   }
 
@@ -166,7 +167,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     minTimerDelay = MIN_TIMER_DELAY;
     const bytes = payloadBytes(payload);
     step(
-      `deliver ${formatClocks(clock, context.now())} ${delivery}`,
+      stepWords('deliver', clock, context.now(), delivery),
       stdout === undefined ? bytes : formatInputLine(delivery, bytes),
     );
   }
@@ -183,7 +184,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
       // The clock may have slowed down since the alarm was set.
       if (clock.monotonic() < time) return setAlarm(time);
       minTimerDelay = Math.min(2 * minTimerDelay, MAX_POLL_DELAY);
-      step(`wake ${formatClocks(clock, context.now())}`);
+      step(stepWords('wake', clock, context.now()));
     });
     alarm = { time, timer };
   }
@@ -196,10 +197,10 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     context.exit({ code, signal, planned: false, ...(stderrTail !== '' && { stderrTail }) });
   }
 
-  function reportHang(input: string, frames: readonly Frame[], { hang }: ProcessEnd): void {
+  function reportHang([input]: InputWords, frames: readonly Frame[], { hang }: ProcessEnd): void {
     for (const frame of frames) if (frame.words[0] === 'log') apply(frame);
     const tail = outputTail();
-    const when = `at t=${(context.now() / 1e9).toFixed(3)} s, ${INPUT_DESCRIPTIONS[input.split(' ', 1)[0]!]}`;
+    const when = `at t=${(context.now() / 1e9).toFixed(3)} s, ${INPUT_DESCRIPTIONS[input!]}`;
     context.hang(
       `hung ${when}: it ${hang} without waiting for a message, a timer or a sync. Look for an endless loop, or for a ` +
         'blocking call that the simulator does not control. If the node needs such a call, run it on a broker' +

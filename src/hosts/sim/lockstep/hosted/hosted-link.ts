@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import type { IncarnationContext } from '../../incarnation.js';
 import { createScratchFolder } from '../data-folder.js';
 import type { LinkCommand } from '../environment.js';
-import { type Frame, formatSyncedLine } from '../frames.js';
-import { LAST_WORDS, type LinkProcess, MAX_STEP_BYTES, MAX_STEP_FRAMES, type StepResult } from '../link-process.js';
-import { currentHostedRun, HostingError, MispredictionError } from './hosting.js';
-import type { HostedIncarnation, InputFrame, LinkChannel } from './link-api.js';
+import { type Frame, syncedWords } from '../frames.js';
+import { type LinkProcess, MAX_STEP_BYTES, MAX_STEP_FRAMES, type StepResult } from '../link-process.js';
+import { currentHostedRun, HostingError, MispredictionError, type SyncEnd } from './hosting.js';
+import type { HostedIncarnation, InputFrame, InputWords, LinkChannel } from './link-api.js';
 import { nodeArgvOf } from './node-script.js';
 
 const NO_PAYLOAD = Buffer.alloc(0);
@@ -34,7 +34,7 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   const dataFolder = freeDataFolders.pop() ?? createDataFolder();
   /** The steps that the program has taken, and the simulator has not asked for yet, with the inputs that were predicted. */
   const steps: StepResult[] = [];
-  const predictions: string[] = [];
+  const predictions: InputWords[] = [];
   let frames: Frame[] = [];
   let [frameCount, byteCount] = [0, 0];
   /** The virtual time that the program has reached. */
@@ -44,48 +44,53 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
   let isAbandoned = false;
   let hasEnded = false;
 
-  const keyOf = (id: string): string => `${context.node} ${context.incarnation} ${id}`;
+  const keyOf = (id: string | number): string => `${context.node} ${context.incarnation} ${id}`;
 
   const channel: LinkChannel = {
     write(header, payload) {
       byteCount += payload.length;
       isAbandoned ||= ++frameCount > MAX_STEP_FRAMES || byteCount > MAX_STEP_BYTES;
       if (isAbandoned) return;
-      const frame = { words: splitWords(header), payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) };
-      if (frame.words[0] === 'sync') unansweredSyncs++;
-      if (!LAST_WORDS.has(frame.words[0]!)) return void frames.push(frame);
-      steps.push({ frames, last: frame });
-      frames = [];
+      const words = header.includes(' ') ? header.split(' ') : [header];
+      if (words[0] === 'sync') unansweredSyncs++;
+      frames.push({ words, payload: payload.length === 0 ? NO_PAYLOAD : Buffer.from(payload) });
     },
-    flush() {},
+    wait: (how, time) => endStep({ words: [how, '-'], payload: NO_PAYLOAD, time }),
+    flush: () => endStep(frames.pop()!),
     read() {
       const { frames, last } = steps.at(-1) ?? {};
       const [word, , id] = frames?.at(-1)?.words ?? [];
       // What ends a sleep or a read of stdin, or which of several syncs ends first, is too hard to predict.
-      isAbandoned ||= word !== 'sync' || last?.words.join(' ') !== 'block -' || unansweredSyncs !== 1;
+      isAbandoned ||= word !== 'sync' || last?.words[0] !== 'block' || last.time !== undefined || unansweredSyncs !== 1;
       if (isAbandoned) return END;
       unansweredSyncs--;
       const prediction = corrections.get(keyOf(id!)) ?? predictSync(id!);
       time = prediction.time;
-      predictions.push(prediction.line);
-      return { words: splitWords(prediction.line), payload: NO_PAYLOAD };
+      predictions.push(prediction.words);
+      return { words: prediction.words, payload: NO_PAYLOAD };
     },
     abandon: () => void (isAbandoned = true),
   };
 
-  function predictSync(id: string): { line: string; time: number } {
-    const { latency, fails } = context.disk.predictSync(predictions.length);
-    return { line: formatSyncedLine(context.clock, time + latency, id, fails), time: time + latency };
+  function endStep(last: Frame): void {
+    if (isAbandoned) return;
+    steps.push({ frames, last });
+    frames = [];
   }
 
-  function takeStep(line: string, payload: Uint8Array): void {
+  function predictSync(id: string): SyncEnd {
+    const { latency, fails } = context.disk.predictSync(predictions.length);
+    return { words: syncedWords(context.clock, time + latency, id, fails), time: time + latency };
+  }
+
+  function takeStep(words: InputWords, payload: Uint8Array): void {
     // A program on NATS gets these very bytes, and may change them.
     const input = {
-      words: splitWords(line),
+      words,
       payload: command.transport === 'stdio' ? (payload as Buffer) : Buffer.from(payload),
     };
     [time, frameCount, byteCount] = [context.now(), 0, 0];
-    if (input.words[0] === 'synced') unansweredSyncs--;
+    if (words[0] === 'synced') unansweredSyncs--;
     if (program === undefined) {
       program = host.start(channel, { argv: argv!, execArgv: [], env: command.environment }, input);
       program.step();
@@ -107,13 +112,13 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     isUsable: () => !hasEnded,
     isAhead: () => predictions.length > 0,
     awaitReady: () => READY,
-    step(line, payload = NO_PAYLOAD) {
+    step(words, payload = NO_PAYLOAD) {
       const predicted = predictions.shift();
-      if (predicted === undefined) takeStep(line, payload);
-      else if (predicted !== line) {
-        const key = keyOf(predicted.split(' ')[3]!);
+      if (predicted === undefined) takeStep(words, payload);
+      else if (predicted.some((word, index) => word !== words[index])) {
+        const key = keyOf(predicted[3]!);
         if (corrections.has(key)) throw new HostingError(`${context.node} is not deterministic`);
-        corrections.set(key, { line, time: context.now() });
+        corrections.set(key, { words, time: context.now() });
         throw new MispredictionError();
       }
       return steps.shift()!;
@@ -122,18 +127,6 @@ export function startHostedLink(command: LinkCommand, context: IncarnationContex
     takeDirectOutput: () => '',
     terminate: end,
   };
-}
-
-/** Equivalent to `split(' ')`, but about twice as fast for lines this short. */
-function splitWords(line: string): string[] {
-  const words: string[] = [];
-  let start = 0;
-  for (let end = line.indexOf(' '); end >= 0; end = line.indexOf(' ', start)) {
-    words.push(line.slice(start, end));
-    start = end + 1;
-  }
-  words.push(line.slice(start));
-  return words;
 }
 
 function createDataFolder(): string {

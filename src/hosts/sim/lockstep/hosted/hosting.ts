@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { PACKAGE_ROOT } from '../../../../support/package-root.js';
-import type { LinkHost } from './link-api.js';
+import type { InputWords, LinkHost } from './link-api.js';
 
 /**
  * Hosting runs Node.js programs in the simulator's own process, with the same link and the same results as in theirs. It is
@@ -19,10 +19,16 @@ export class MispredictionError extends Error {
   override name = 'MispredictionError';
 }
 
+/** The `synced` frame that ends a sync, and its virtual time. */
+export interface SyncEnd {
+  words: InputWords;
+  time: number;
+}
+
 export interface HostedRun {
   host: LinkHost;
-  /** The true ends of mispredicted syncs, by node, incarnation and ID: the `synced` frame, and its virtual time. */
-  corrections: Map<string, { line: string; time: number }>;
+  /** The true ends of mispredicted syncs, by node, incarnation and ID. */
+  corrections: Map<string, SyncEnd>;
 }
 
 /** Each misprediction restarts the run. After this many, it runs in processes instead. */

@@ -1,15 +1,19 @@
 /** The interface between the simulator and the Node.js link (links/node), which is bundled separately. */
 
+/** A frame's header without the payload's length. A hosted link gets numbers without the detour through text. */
+export type InputWords = readonly (string | number)[];
+
 export interface InputFrame {
-  /** The header without the payload's length. */
-  words: string[];
+  words: InputWords;
   payload: Buffer;
 }
 
 /** How the link reaches the simulator: over FIFOs, or by direct calls if it is hosted. */
 export interface LinkChannel {
   write(header: string, payload: string | Uint8Array): void;
-  /** Called at the end of a step. */
+  /** Sends `idle` or `block`, and flushes. */
+  wait(how: 'idle' | 'block', untilNs: number | undefined): void;
+  /** Called after any other frame that ends a step. */
   flush(): void;
   /** Returns the next input for a program that is inside a blocking call. */
   read(): InputFrame;
