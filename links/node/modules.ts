@@ -171,14 +171,18 @@ const splitOf: (file: string, importers: string[]) => SplitModule | undefined = 
 
 const compileBody = memoize((file, { body, parameters }: SplitModule) => compileInFile(body, parameters, file));
 
+let headerCount = 0;
+
 function createEsModule(file: string): vm.Module {
   const { format, text } = readModuleSource(file);
   if (format !== 'module') return wrapExports(file, exportNamesOf(file, []), () => loadCommonJs(file));
   // Only hosted runs take this shortcut, so comparing them with runs in processes also tests it.
   const split = realm.isHosted ? splitOf(file, []) : undefined;
   try {
+    // V8 caches the instances of one text in a list that it searches linearly, so each header gets its own text.
+    const header = split && `${split.header}\n// ${++headerCount}`;
     // Reusing `cachedData` would save little, and breaks import() on Node.js 20.
-    return new vm.SourceTextModule(split?.header ?? text, {
+    return new vm.SourceTextModule(header ?? text, {
       identifier: file,
       importModuleDynamically: ((specifier: string) => importModule(specifier, file)) as Untyped,
       initializeImportMeta(meta: Untyped) {

@@ -51,9 +51,17 @@ export function isAwaitingStdin(): boolean {
 export function deliverToStdin(): boolean {
   const { stream, isReading, reads } = input();
   if (reads.length > 0) reads.shift()!();
-  else if (isReading && !stream!.destroyed) stream!.push(incarnation.deliveries.shift()!.data);
+  else if (isReading && !stream!.destroyed) pushLine(stream!, incarnation.deliveries.shift()!.data);
   else return false;
   return true;
+}
+
+/** A flowing stream would emit the line at once too, but then spend a tick on asking for more. */
+function pushLine(stream: Readable, line: Buffer): void {
+  const encoding = stream.readableEncoding;
+  const isDirect = stream.readableFlowing && stream.readableLength === 0 && (encoding ?? 'utf8') === 'utf8';
+  if (isDirect && stream.listenerCount('data') > 0) stream.emit('data', encoding === null ? line : line.toString());
+  else stream.push(line);
 }
 
 /** Calls `read` from the event loop when there is input. */
