@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { runTwice } from '../../test/support/run-twice.js';
 import { mutexLedger } from '../catalog/mutex-ledger.js';
 import type { NodeProgram } from '../node-api/program.js';
 import { openScenario } from '../run/open-scenario.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
-import { firstDivergence, runTwice } from './determinism.js';
+import { firstDivergence } from './determinism.js';
 
 type Program = NodeProgram<never>;
 const reference = mutexLedger.program as Program;

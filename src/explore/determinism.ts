@@ -1,9 +1,8 @@
+import { createHash } from 'node:crypto';
 import { memorySink } from '../history/io/recorder/sinks.js';
 import { isHostingEnabled } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { discardPooledProcesses } from '../hosts/sim/lockstep/pool.js';
-import type { CheckOverrides } from '../run/check-run.js';
-import type { RunResult } from '../run/result.js';
-import { runInSimulation, simulate } from '../run/simulate.js';
+import { simulate } from '../run/simulate.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { MAX_SEEDS_PER_FINDING } from './tally.js';
 import { hasUserPrograms } from './user-programs.js';
@@ -28,21 +27,9 @@ const HOSTED_SAMPLE_INTERVAL = 4 * SAMPLE_INTERVAL;
 const MAX_REPEATED_FAILURES = 10;
 
 /**
- * Runs a scenario and repeats it. The histories differ if a node reads a real clock, generates its own random numbers,
- * or keeps state between runs. A run that hangs is not repeated.
- */
-export function runTwice(
-  scenario: Scenario,
-  requirements?: CheckOverrides,
-): { result: RunResult; divergence?: Divergence } {
-  const result = runInSimulation(scenario, requirements);
-  const divergence = result.hung ? undefined : repeatThoroughly(scenario, result.bytes!);
-  return divergence === undefined ? { result } : { result, divergence };
-}
-
-/**
- * Repeats the run that produced `history`. A user's program runs both in reused processes, which shows state that leaks
- * between runs, and in new ones, which shows a dependence on memory addresses or process IDs.
+ * Repeats the run that produced `history`. The histories differ if a node reads a real clock, generates its own random
+ * numbers, or keeps state between runs. A user's program runs both in reused processes, which shows such state, and in new
+ * ones, which shows a dependence on memory addresses or process IDs.
  */
 export function repeatThoroughly(scenario: Scenario, history: Uint8Array): Divergence | undefined {
   return repeat(scenario, history) ?? (hasUserPrograms(scenario) ? repeatInNewProcesses(scenario, history) : undefined);
@@ -93,13 +80,18 @@ export function firstDivergence(first: Uint8Array, second: Uint8Array): Omit<Div
   };
 }
 
+/** Returns a digest that is the same for two histories exactly if they have no divergence. */
+export function digestRun(history: Uint8Array): string {
+  return createHash('sha256').update(splitLines(history).map(withoutCrashOutput).join('\n')).digest('hex');
+}
+
 /**
  * What a crashed program printed does not count, because a stack trace holds the program's path, which may differ on a
- * worker. The digests in checkpoints then differ too.
+ * worker, and the link's own calls, which differ under hosting. The digests in checkpoints then differ too.
  */
 function withoutCrashOutput(line: string): string {
   if (line.startsWith('{"checkpoint":')) return line.replace(/"(sha256|crc32)":"\w+"/g, '');
-  return line.replace(/^(\{"i":\d+,"t":\d+,"v":"run","k":"exit",.*?"why":"[^":]*): (?:[^"\\]|\\.)*/, '$1');
+  return line.replace(/^(\{"i":\d+,"t":\d+,"v":"run","k":"(?:exit|crash)",.*?"why":"[^":]*): (?:[^"\\]|\\.)*/, '$1');
 }
 
 function isSameLine(first: string, second: string | undefined): boolean {

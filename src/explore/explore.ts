@@ -3,9 +3,10 @@ import { nodeArgvOf } from '../hosts/sim/lockstep/hosted/node-script.js';
 import { stepLimitSeconds } from '../hosts/sim/lockstep/link-process.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { createExplorationCollector } from './collector.js';
+import { digestRun } from './determinism.js';
 import type { Exploration, ExploreOptions } from './exploration.js';
 import type { ScenarioSource } from './scenario-source.js';
-import { type SeedBatchResult, tryFirstSeed } from './try-seeds.js';
+import { runFirstSeed, type SeedBatchResult } from './try-seeds.js';
 import { hasUserPrograms, userCommandsOf } from './user-programs.js';
 import type { ExploreTask } from './worker.js';
 import { runWorkerPool } from './worker-pool.js';
@@ -17,29 +18,41 @@ const MAX_RETRIED_SHARE = 0.05;
 
 /**
  * Simulates the scenarios of `seeds` consecutive seeds. The first runs in this process, so that a node that cannot be
- * explored is noticed before any worker starts. The others run in parallel worker processes.
+ * simulated is noticed before any worker starts. The others run in parallel worker processes.
  */
 export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
   const { firstSeed, seeds, jobs = availableParallelism(), requirements, failFast, signal } = options;
   const collector = createExplorationCollector(options);
   if (signal?.aborted) return collector.finish();
   const stopper = new AbortController();
-  const onResult = (result: SeedBatchResult): void => {
+  const collect = (result: SeedBatchResult): void => {
     collector.add(result);
     if (collector.isComplete()) stopper.abort();
   };
-  const firstResult = tryFirstSeed(scenario, firstSeed, options);
-  let hosting = userCommandsOf(scenario).some(nodeArgvOf) ? structuredClone(firstResult) : undefined;
-  onResult(firstResult);
+  const commands = userCommandsOf(scenario);
+  const first = runFirstSeed(scenario, firstSeed, options);
+  let hosting = commands.some(nodeArgvOf)
+    ? first.history && { seed: firstSeed, digest: digestRun(first.history) }
+    : undefined;
+  let isFirstCounted = false;
+  // A worker reproduces the first seed before it hosts others. If it hosts all programs, that is the test of determinism.
+  if (hosting === undefined || !commands.every(nodeArgvOf) || first.batch.stop !== undefined)
+    countFirstSeed(first.confirm);
   const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
   const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));
   let assigned = 1;
   const retries: ExploreTask[] = [];
   let retried = 0;
 
+  function countFirstSeed(result: () => SeedBatchResult): void {
+    if (!isFirstCounted) collect(result());
+    isFirstCounted = true;
+  }
+
   /** A hosted program has hung, crashed its worker, or done something that needs a process of its own. */
   function retryInProcesses(task: ExploreTask, problem: string): void {
     if (task.hosting === undefined) throw new Error(problem);
+    countFirstSeed(first.confirm);
     retries.push({ ...task, hosting: undefined });
     if (++retried > assigned * MAX_RETRIED_SHARE) hosting = undefined;
   }
@@ -63,10 +76,14 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
         hosting,
       };
     },
-    onResult,
+    onResult(result) {
+      countFirstSeed(() => first.batch);
+      collect(result);
+    },
     onTaskError: retryInProcesses,
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
     timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
+  if (!signal?.aborted) countFirstSeed(first.confirm);
   return collector.finish();
 }

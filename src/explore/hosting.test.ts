@@ -2,15 +2,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { discardPooledProcesses } from '../hosts/sim/lockstep/pool.js';
+import type { Transport } from '../node-api/transport.js';
 import { SCENARIO_CONTEXT } from '../run/open-scenario.js';
 import { toPortableScenario } from '../run/open-system.js';
 import { withNodeCommand, withSeed } from '../scenario/overrides.js';
 import { parseScenario } from '../scenario/parse.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { PACKAGE_ROOT } from '../support/package-root.js';
+import { digestRun } from './determinism.js';
 import { explore } from './explore.js';
 import { createSeedTally } from './tally.js';
-import { type SeedBatchResult, trySeeds } from './try-seeds.js';
+import { runFirstSeed, type SeedBatchResult, trySeeds } from './try-seeds.js';
 import type { ExploreTask } from './worker.js';
 import { runWorkerPool } from './worker-pool.js';
 
@@ -20,9 +22,9 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-function scenarioOf(fields: object, script: string): Scenario {
+function scenarioOf(fields: object, script: string, transport: Transport = 'stdio'): Scenario {
   const parsed = parseScenario(JSON.stringify({ scenario: 'hosted', ...fields }), 'hosted.yaml', SCENARIO_CONTEXT);
-  return withNodeCommand(parsed, [process.execPath, script], undefined, 'stdio');
+  return withNodeCommand(parsed, [process.execPath, script], undefined, transport);
 }
 
 let scripts = 0;
@@ -51,8 +53,9 @@ const inProcesses = (scenario: Scenario, count: number) => trySeeds((seed) => wi
 
 /** Returns the result of a worker that hosts the nodes, or its reason for giving up. */
 async function hosted(scenario: Scenario, count: number): Promise<SeedBatchResult | string> {
+  const digest = digestRun(runFirstSeed(scenario, 1).history!);
   const task = { first: 1, count, earlier: createSeedTally(), requirements: undefined };
-  const tasks = [{ ...task, scenario: toPortableScenario(scenario), hosting: inProcesses(scenario, 1) }];
+  const tasks = [{ ...task, scenario: toPortableScenario(scenario), hosting: { seed: 1, digest } }];
   let outcome: SeedBatchResult | string = 'no result';
   await runWorkerPool<ExploreTask, SeedBatchResult>({
     entry: 'src/explore/worker.ts',
@@ -76,6 +79,12 @@ test('hosted nodes give the same runs under crashes, failed syncs, and pauses wi
   const raft = join(PACKAGE_ROOT, 'bench', 'finding', 'raft-bank.mjs');
   const scenario = scenarioOf({ system: 'bank', workload, faults }, raft);
   expect(await hosted(scenario, 3)).toEqual(inProcesses(scenario, 3));
+});
+
+test('hosted nodes on NATS give the same runs', async () => {
+  const node = join(PACKAGE_ROOT, 'examples', 'mutex-ledger', 'javascript', 'node.mjs');
+  const scenario = scenarioOf({ system: 'mutex-ledger', workload: { operations: 6 } }, node, 'nats');
+  expect(await hosted(scenario, 2)).toEqual(inProcesses(scenario, 2));
 });
 
 test.each([
@@ -142,6 +151,12 @@ test.each([
 test('an exploration repeats in processes what cannot be hosted', async () => {
   const scenario = echoScenario('', 'if ((globalThis.me ??= dest) !== dest) echo = 0;');
   expect((await explore(scenario, { firstSeed: 1, seeds: 4, jobs: 1 })).tally).toMatchObject({ runs: 4, pass: 4 });
+});
+
+test('an exploration of a node that is not deterministic stops at its first seed', async () => {
+  const scenario = echoScenario('', 'echo = [echo, process.memoryUsage().heapUsed];');
+  const { stop, tally } = await explore(scenario, { firstSeed: 1, seeds: 4, jobs: 1 });
+  expect([stop?.reason, stop?.seed, tally.runs]).toEqual(['nondeterministic', 1, 0]);
 });
 
 /** Math.random() is seeded, and this condition does not hold on the first seed. */

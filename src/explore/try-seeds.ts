@@ -2,11 +2,11 @@ import { withHostedNodes } from '../hosts/sim/lockstep/hosted/hosting.js';
 import { NotSimulableError } from '../hosts/sim/not-simulable-error.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import type { RunResult } from '../run/result.js';
-import { checkInSimulation } from '../run/simulate.js';
+import { checkInSimulation, runInSimulation } from '../run/simulate.js';
 import type { Scenario, ScenarioExpectation } from '../scenario/scenario.js';
 import { hashBehaviours, type SeenBehaviours } from './behaviours.js';
 import { hashDeliveryOrder } from './coverage.js';
-import { type Divergence, repeatIfDue, runTwice } from './determinism.js';
+import { type Divergence, repeatIfDue, repeatThoroughly } from './determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import type { SkippedSeeds } from './seed-range.js';
 import { countEarlierOccurrences, createSeedTally, mergeTally, type SeedTally, tallyRun } from './tally.js';
@@ -86,15 +86,35 @@ export function trySeeds(
   return batch;
 }
 
-/** Simulates the first seed of an exploration, and checks thoroughly that it is deterministic. */
-export function tryFirstSeed(
+/** The first seed of an exploration, after one run. */
+export interface FirstSeed {
+  /** Valid only once a repetition has given the same history. */
+  batch: SeedBatchResult;
+  /** Undefined if the run has hung or was refused. */
+  history: Uint8Array | undefined;
+  /** Checks thoroughly that the run is deterministic. Returns its result, or the reason to stop. */
+  confirm(): SeedBatchResult;
+}
+
+export function runFirstSeed(
   source: ScenarioSource,
   seed: number,
   { requirements, failFast }: { requirements?: CheckOverrides | undefined; failFast?: boolean | undefined } = {},
-): SeedBatchResult {
-  const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
-  addRun(batch, scenarioOfSeed(source, seed), searchPolicyOf(source, failFast), (one) => runTwice(one, requirements));
-  return batch;
+): FirstSeed {
+  const scenario = scenarioOfSeed(source, seed);
+  const batchOf = (run: Parameters<typeof addRun>[3]): SeedBatchResult => {
+    const batch: SeedBatchResult = { first: seed, tally: createSeedTally(), orders: [] };
+    addRun(batch, scenario, searchPolicyOf(source, failFast), run);
+    return batch;
+  };
+  let result: RunResult | undefined;
+  const batch = batchOf(() => ({ result: (result = runInSimulation(scenario, requirements)) }));
+  const history = result?.hung ? undefined : result?.bytes;
+  const confirm = () =>
+    history === undefined
+      ? batch
+      : batchOf(() => ({ result: result!, divergence: repeatThoroughly(scenario, history) }));
+  return { batch, history, confirm };
 }
 
 function addRun(

@@ -1,9 +1,10 @@
-import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { enableHosting, HostingError } from '../hosts/sim/lockstep/hosted/hosting.js';
+import { memorySink } from '../history/io/recorder/sinks.js';
+import { enableHosting, HostingError, withHostedNodes } from '../hosts/sim/lockstep/hosted/hosting.js';
 import type { CheckOverrides } from '../run/check-run.js';
 import { fromPortableScenario, type PortableScenario } from '../run/open-system.js';
-import { runInSimulation } from '../run/simulate.js';
+import { runInSimulation, simulate } from '../run/simulate.js';
+import { digestRun } from './determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import { listNewFailingSeeds, type SeedTally } from './tally.js';
 import { type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
@@ -21,10 +22,10 @@ export interface ExploreTask {
   /** Asks for the histories of the failing seeds that the report may list. */
   keepHistories?: boolean;
   /**
-   * Asks for Node.js programs to be hosted in the worker. This is a seed's result in their own processes, which hosting must
-   * reproduce. If the task throws or the worker dies, the task must be repeated without this field.
+   * Asks for Node.js programs to be hosted in the worker. This is the digest of a seed's run in their own processes, which
+   * hosting must reproduce. If the task throws or the worker dies, the task must be repeated without this field.
    */
-  hosting?: SeedBatchResult | undefined;
+  hosting?: { seed: number; digest: string } | undefined;
 }
 
 export interface ExploreTaskResult extends SeedBatchResult {
@@ -40,8 +41,12 @@ let isHostingConfirmed = false;
 function runHosted(task: ExploreTask): ExploreTaskResult {
   const known = task.hosting!;
   if (!isHostingConfirmed) {
-    const { orders, tally } = runTask({ ...task, first: known.first, count: 1 });
-    isHostingConfirmed = isDeepStrictEqual([orders, tally.covered], [known.orders, known.tally.covered]);
+    const history = withHostedNodes(() => {
+      const sink = memorySink();
+      simulate(scenarioOfSeed(sourceOf(task), known.seed), sink);
+      return sink.bytes();
+    });
+    isHostingConfirmed = digestRun(history) === known.digest;
     if (!isHostingConfirmed) throw new HostingError('hosting changes the run');
   }
   const result = runTask(task);
@@ -50,9 +55,13 @@ function runHosted(task: ExploreTask): ExploreTaskResult {
   return result;
 }
 
+function sourceOf({ scenario }: ExploreTask): ScenarioSource {
+  return { ...scenario, ...fromPortableScenario(scenario) };
+}
+
 function runTask(task: ExploreTask): ExploreTaskResult {
-  const { scenario, first, count, earlier, requirements, failFast, keepHistories } = task;
-  const source: ScenarioSource = { ...scenario, ...fromPortableScenario(scenario) };
+  const { first, count, earlier, requirements, failFast, keepHistories } = task;
+  const source = sourceOf(task);
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
   const batch = trySeeds(seeded, first, count, earlier, requirements, searchPolicyOf(source, failFast));
   if (keepHistories !== true) return batch;

@@ -7,7 +7,7 @@ import { createExplorationCollector } from '../../explore/collector.js';
 import type { Exploration, ExploreOptions } from '../../explore/exploration.js';
 import type { ScenarioSource } from '../../explore/scenario-source.js';
 import { listNewFailingSeeds } from '../../explore/tally.js';
-import { tryFirstSeed } from '../../explore/try-seeds.js';
+import { runFirstSeed } from '../../explore/try-seeds.js';
 import { hasUserPrograms } from '../../explore/user-programs.js';
 import { jobDigest } from '../job/compare-jobs.js';
 import { describeJob, whyNotDistributable } from '../job/describe-job.js';
@@ -46,7 +46,7 @@ export async function exploreOnWorkers(
   const description = describeJob(scenario, requirements);
   const startedAt = performance.now();
   // As without workers, the first seed runs here. It shows whether the nodes can be explored, and how long a seed takes.
-  const probe = tryFirstSeed(scenario, firstSeed, options);
+  const probe = runFirstSeed(scenario, firstSeed, options).confirm();
   // Only a user's program depends on the machine. If the first seed stops the exploration, workers get no ranges.
   const needsTrial = hasUserPrograms(scenario) && probe.stop === undefined;
   const request = {
@@ -84,7 +84,7 @@ export async function exploreOnWorkers(
     if (plan?.seeds !== seeds || (!isFirstSeedRandom && plan.firstSeed !== firstSeed))
       throw new QueueError('unavailable', 'the job on the server does not match this command. Run the command again.');
     // A resumed job keeps its own first seed, and the digest from the coordinator that started it.
-    const first = plan.firstSeed === firstSeed ? probe : tryFirstSeed(scenario, plan.firstSeed, options);
+    const first = plan.firstSeed === firstSeed ? probe : runFirstSeed(scenario, plan.firstSeed, options).confirm();
     if (plan.firstSeedDigest !== undefined && plan.firstSeedDigest !== digestSeedResult(first))
       notify(
         `Warning: seed ${plan.firstSeed} runs differently here than when the job started, and workers must reproduce the earlier run. To start again, interrupt this command and run "touchstone worker URL --remove-abandoned".`,

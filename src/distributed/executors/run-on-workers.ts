@@ -6,7 +6,7 @@ import type { RunExecutor, RunSink } from '../../app/run/execute-runs.js';
 import type { PlannedRun } from '../../app/run/plan-runs.js';
 import { performRunTask } from '../../app/run/run-task.js';
 import { UsageError } from '../../app/usage-error.js';
-import { tryFirstSeed } from '../../explore/try-seeds.js';
+import { runFirstSeed } from '../../explore/try-seeds.js';
 import { userCommandsOf } from '../../explore/user-programs.js';
 import { NotSimulableError } from '../../hosts/sim/not-simulable-error.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
@@ -39,7 +39,8 @@ function createMachineCheck(selected: readonly PlannedRun[]): MachineCheck {
   return ({ report, worker }, stop, planned) => {
     if (worker === undefined || stop.reason === 'hang') return undefined;
     const file = findChangedFile();
-    if (file === undefined && tryFirstSeed(planned, planned.seed).stop?.reason === stop.reason) return undefined;
+    if (file === undefined && runFirstSeed(planned, planned.seed).confirm().stop?.reason === stop.reason)
+      return undefined;
     if (file !== undefined) return { why: describeChangedFile(file), advice: 'Run the command again.' };
     const { seed } = report;
     const why = report.asExpected

@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
 import { assignmentInputToScenario, assignmentOutputLines } from '../../../src/app/live/input-scenario.js';
-import { runTwice } from '../../../src/explore/determinism.js';
 import { openScenario, RECORDED_SCENARIO_CONTEXT } from '../../../src/run/open-scenario.js';
 import type { RunResult } from '../../../src/run/result.js';
 import { checkInSimulation } from '../../../src/run/simulate.js';
@@ -12,6 +11,7 @@ import { PACKAGE_ROOT } from '../../../src/support/package-root.js';
 import type { System } from '../../../src/system-api/system.js';
 import { expectGolden } from '../golden.js';
 import { findLeadingRules } from '../report/leading-rules.js';
+import { runTwice } from '../run-twice.js';
 
 /**
  * Maps the name of a reference scenario to the mutants that it detects. List each mutant under its cheapest scenario.
