@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { connect as dial, ErrorCode, Events, type Msg, type NatsConnection, NatsError, type TlsOptions } from 'nats';
+import type { Msg, NatsConnection, NatsError, TlsOptions } from 'nats';
 
 /** A minimal NATS client for runs. It hides the `nats` package from the rest of the harness. */
 
@@ -59,6 +59,8 @@ export async function connectNats(
   name: string,
   requireTls = url.startsWith('tls:'),
 ): Promise<NatsClient> {
+  // Loading the package takes 0.1 s, which a simulation should not pay.
+  const { connect: dial, ErrorCode, Events } = await import('nats');
   let connection: NatsConnection;
   try {
     connection = await dial({
@@ -102,8 +104,7 @@ export async function connectNats(
     for await (const status of connection.status()) {
       if (status.type !== Events.Error) continue;
       const { operation, subject } = status.permissionContext ?? { operation: '', subject: '' };
-      const description =
-        operation === '' ? String(status.data as ErrorCode) : `${operation} to "${subject}" is not permitted`;
+      const description = operation === '' ? String(status.data) : `${operation} to "${subject}" is not permitted`;
       for (const listener of errorListeners) listener(description);
     }
   })();
@@ -243,7 +244,8 @@ export function isNoResponders(message: NatsMessage): boolean {
 }
 
 export function describeConnectionError(error: unknown): string {
-  const text = error instanceof NatsError ? `${error.code} ${error.message}` : (error as Error).message;
+  const { name, code, message } = error as NatsError;
+  const text = name === 'NatsError' ? `${code} ${message}` : message;
   if (/CONNECTION_REFUSED/.test(text)) return 'connection refused; is the server running?';
   if (/SERVER_OPT_NA/.test(text)) return 'the server does not support TLS, which tls:// requires';
   if (/AUTHORIZATION/i.test(text)) return 'the server rejected the user name or password';

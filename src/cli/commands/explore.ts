@@ -9,7 +9,6 @@ import { parseRunRequest } from '../../app/options/run-request.js';
 import { createHtmlWriter } from '../../app/reports/html-file.js';
 import { UsageError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
-import { createDistributedSearch } from '../../distributed/executors/distribute-search.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AddCommand } from '../command.js';
 import { type CliConsole, contextOf } from '../console.js';
@@ -132,8 +131,14 @@ async function exploreFile(file: string, flags: ExploreFlags, console: CliConsol
   const htmlWriter = createHtmlWriter(flags.html);
   const writeHtml = (report: ExploreReport): void =>
     htmlWriter.write({ isOverview: true, arrange: (saved) => buildExploreOverview(report, saved) });
+  const distribution = { shard: flags.shard, merge: flags.merge, workers };
   const hooks: ExploreHooks = {
-    search: createDistributedSearch({ shard: flags.shard, merge: flags.merge, workers }, context),
+    search: Object.values(distribution).some((value) => value !== undefined)
+      ? (await import('../../distributed/executors/distribute-search.js')).createDistributedSearch(
+          distribution,
+          context,
+        )
+      : undefined,
     onSaved: htmlWriter.add,
     onExplored(report) {
       const { stop, tally } = report.exploration;
