@@ -222,10 +222,10 @@ export function createFaultInjector(
   }
 
   function decide(plan: KeyedFault, options: unknown, message: MessageInfo): AttributedDecision[] {
-    const link = `${message.from}->${message.to}`;
-    const random = (purpose: string) => randomFor(plan, purpose, link)(message.nth);
+    const random = (purpose: string) => randomFor(plan, purpose, `${message.from}->${message.to}`)(message.nth);
     const decision = FAULTS[plan.fault]!.decide(options, message, random);
-    return decision === undefined ? [] : [{ ...decision, why: plan.fault }];
+    // After a leading spread, V8 would give each object a hidden class of its own.
+    return decision === undefined ? [] : [{ why: plan.fault, ...decision }];
   }
 
   /**

@@ -31,13 +31,13 @@ export function integerIn(sample: number, low: number, high: number): number {
 
 /** Maps a sample from [0, 1) to a key, in proportion to the weights. At least one weight must be positive. */
 export function pickWeighted<Key extends string>(sample: number, weights: Readonly<Record<Key, number>>): Key {
-  const entries = Object.entries(weights) as [Key, number][];
-  let remaining = sample * entries.reduce((sum, [, weight]) => sum + weight, 0);
-  for (const [key, weight] of entries) {
-    if (remaining < weight) return key;
-    remaining -= weight;
+  const keys = Object.keys(weights) as Key[];
+  let remaining = sample * keys.reduce((sum, key) => sum + weights[key], 0);
+  for (const key of keys) {
+    if (remaining < weights[key]) return key;
+    remaining -= weights[key];
   }
-  return entries[entries.length - 1]![0];
+  return keys.at(-1)!;
 }
 
 /**

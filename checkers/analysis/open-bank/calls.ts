@@ -100,7 +100,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
       const known = ending === ENDED_FAIL ? { is: 'failed' as const, end, result } : outcomeIn(result, end);
       const outcome = known ?? resolveDoubt(operation);
       const stamps = stampsIn(outcome.result, outcome.is === 'refused' ? [from] : [from, to]);
-      calls.push({ ...call, is: outcome.is, tx, from, to, amount, invoke, end: outcome.end, timeout: end, stamps });
+      calls.push({ is: outcome.is, ...call, tx, from, to, amount, invoke, end: outcome.end, timeout: end, stamps });
     } else if (ending === ENDED_OK && (args.do === totals!.read || args.account !== undefined)) {
       const isFull = args.do === totals!.read;
       const returned: [string, unknown][] = isFull
@@ -111,7 +111,7 @@ function collectCalls(history: History, accounts: ReadonlyMap<string, number>): 
       );
       const names = balances.map(([account]) => account);
       if (names.length > 0)
-        calls.push({ ...call, is: 'read', balances, isFull, invoke, end, stamps: stampsIn(result, names) });
+        calls.push({ is: 'read', ...call, balances, isFull, invoke, end, stamps: stampsIn(result, names) });
     }
   }
   return calls;

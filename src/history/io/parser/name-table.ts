@@ -50,14 +50,17 @@ export function findRecentShortName(names: NameTable, view: DataView, p: number)
  * LineError.
  */
 export function internNameAt(names: NameTable, bytes: Uint8Array, at: number): number {
-  const { list, interner, limit, label } = names;
+  const { list, interner } = names;
   const id = internJsonString(interner, bytes, at, validateJsonString);
-  if (id === list.length) {
-    if (id >= limit) throw new LineError(`too many ${label}`, `the limit is ${limit}`);
-    list.push(JSON.parse(internedText(interner, id)));
-  }
+  if (id === list.length) listName(names, JSON.parse(internedText(interner, id)));
   cacheShortName(names, bytes, at + 1, interner.end - 1, id);
   return id;
+}
+
+/** Lists a new name and returns its ID. It is not interned, so the caller must remember it. Throws LineError. */
+export function listName({ list, limit, label }: NameTable, text: string): number {
+  if (list.length >= limit) throw new LineError(`too many ${label}`, `the limit is ${limit}`);
+  return list.push(text) - 1;
 }
 
 /** Interns a name and returns its ID. */

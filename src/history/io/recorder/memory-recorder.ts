@@ -8,7 +8,7 @@ import { type ColumnBuilder, createColumnBuilder } from '../builder/state.js';
 import type { TextStore } from '../builder/text-store.js';
 import { HistoryError, LineError } from '../errors.js';
 import * as K from '../parser/keys.js';
-import { internName } from '../parser/name-table.js';
+import { listName } from '../parser/name-table.js';
 import type { ScannedLine } from '../parser/scan-line.js';
 import { internTransactionId } from '../parser/transaction-ids.js';
 import { createRecorder } from './jsonl-recorder.js';
@@ -122,7 +122,7 @@ const NULL_TEXT_STORE: TextStore = {
   why: () => '',
 };
 
-/** Caches the interned IDs of names and transactions by their text. */
+/** The IDs of names and transactions by their text. */
 interface IdCache {
   /** Indexed by key ID minus FIRST_NAME_KEY. */
   names: readonly Map<string, number>[];
@@ -130,7 +130,7 @@ interface IdCache {
 }
 
 function createIdCache({ line }: ColumnBuilder): IdCache {
-  const byTable = new Map(line.nameTables.map((table) => [table, new Map<string, number>()]));
+  const byTable = new Map(line.nameTables.map((table) => [table, new Map(table.list.map((name, id) => [name, id]))]));
   return { names: line.nameTables.map((table) => byTable.get(table)!), transactions: new Map() };
 }
 
@@ -178,7 +178,7 @@ function setName(line: ScannedLine, { names }: IdCache, key: number, text: strin
   if (text === undefined) return;
   const idsByName = names[key - K.FIRST_NAME_KEY]!;
   let id = idsByName.get(text);
-  if (id === undefined) idsByName.set(text, (id = internName(line.nameTables[key - K.FIRST_NAME_KEY]!, text)));
+  if (id === undefined) idsByName.set(text, (id = listName(line.nameTables[key - K.FIRST_NAME_KEY]!, text)));
   line.names[key - K.FIRST_NAME_KEY] = id;
   line.present |= 1 << key;
 }
