@@ -1,3 +1,5 @@
+import { parseGoRunCommand } from '../hosts/sim/lockstep/wasi/go-command.js';
+import { usesStdio } from '../node-api/transport.js';
 import type { Scenario } from '../scenario/scenario.js';
 
 /** Returns the commands that the scenario's nodes and clients run. It is empty if all of them are built in. */
@@ -8,6 +10,11 @@ export function userCommandsOf({ nodes, client }: Pick<Scenario, 'nodes' | 'clie
 
 export function hasUserPrograms(scenario: Pick<Scenario, 'nodes' | 'client'>): boolean {
   return userCommandsOf(scenario).length > 0;
+}
+
+/** Returns whether a node is a Go program that the simulator builds, so that its goroutines can stall. */
+export function hasGoroutines({ nodes }: Pick<Scenario, 'nodes'>): boolean {
+  return nodes.some(({ run }) => 'command' in run && usesStdio(run) && parseGoRunCommand(run.command) !== undefined);
 }
 
 /**

@@ -43,6 +43,7 @@ export const EVENT_KINDS = {
     'resharded',
     'exit',
     'crash',
+    'stall',
     'stop',
     'settled',
     'unsettled',

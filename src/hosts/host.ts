@@ -1,4 +1,5 @@
 import type { LazyJson } from '../history/json/lazy-json.js';
+import type { RecordedStall } from '../history/stall-events.js';
 import type { OrderClaims } from '../network/publication.js';
 import type { Envelope } from '../node-api/envelope.js';
 import type { ClockSkew, DiskCall, DiskFaults } from '../node-api/machine-faults.js';
@@ -32,6 +33,8 @@ export interface Host {
   setDisk?(node: string, faults: DiskFaults): void;
   /** Closes every node's connection, as a broker restart would. */
   disconnectAll?(): void;
+  /** Lets no more goroutines stall. Only the simulator stalls them. */
+  endStalls?(): void;
   /** Returns sentences, without the final period, about why an incarnation may not have replied to `init`. */
   explainMissingReply?(node: string, incarnation: number): string | undefined;
   /** Delivers a payload. `delivery` numbers an incarnation's deliveries from 1, without gaps. */
@@ -57,6 +60,8 @@ export interface HostListener {
   disk?(node: string, incarnation: number, kind: string, fields: Record<string, unknown>): void;
   /** A node has made a call to its simulated disk. */
   diskCalled?(node: string, call: DiskCall): void;
+  /** A goroutine of a simulated node has begun to stall. */
+  stalled?(node: string, incarnation: number, stall: RecordedStall): void;
   /** The harness itself failed, so the run cannot produce a verdict. */
   broken(problem: string): void;
 }

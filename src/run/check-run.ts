@@ -14,6 +14,7 @@ import { findUnmetExpectations, stallReason } from './expectations.js';
 import { hasAdminClient } from './header.js';
 import { ownCheckersOf } from './open-system.js';
 import type { RunResult, UnmetExpectation } from './result.js';
+import { warnUnreachedStalls } from './stall-plan.js';
 import { findUnsupportedFeature } from './unsupported-features.js';
 
 /**
@@ -52,7 +53,7 @@ export function checkRun(
     computeRunVerdict(checks, requests, history, { promises, blackBox, planned }),
     history,
   );
-  verdict.remarks.push(...warnUnmoved(scenario, history));
+  verdict.remarks.push(...warnUnmoved(scenario, history), ...warnUnreachedStalls(scenario, history));
   const expected = 'fail' in scenario.expect ? scenario.expect : scenario.expect.verdict;
   const isMet = matchesExpectedVerdict(expected, verdict.verdict, checks);
   // An `unknown` verdict caused by an aborted run does not satisfy a scenario that expects `unknown`.

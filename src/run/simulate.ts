@@ -16,6 +16,7 @@ import { createRunHeader, scenarioProcesses } from './header.js';
 import { sinkRecorderFactory } from './recording.js';
 import type { RunResult } from './result.js';
 import { createRunner, type Runner, type RunnerOptions } from './runner/runner.js';
+import { planStalls } from './stall-plan.js';
 import { findUnsupportedFault } from './unsupported-faults.js';
 
 /** What a simulation yields besides its history. */
@@ -103,7 +104,10 @@ export function startSimulation(
     identities: 'enforced',
   });
   const runner = createRunner({ scenario, system, header, driver, recorder: recorderOf(header) });
-  const simulator = createSimulator({ seed: scenario.seed, programs, inbox: scenario.network.inbox }, runner.listener);
+  const simulator = createSimulator(
+    { seed: scenario.seed, programs, inbox: scenario.network.inbox, stalls: planStalls(scenario) },
+    runner.listener,
+  );
   runner.start(simulator);
   return {
     header,

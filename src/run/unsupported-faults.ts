@@ -5,12 +5,13 @@ import type { Scenario } from '../scenario/scenario.js';
 /** Returns an error message for an outside system or a fault that the host does not support, or undefined if it supports them all. */
 export function findUnsupportedFault(
   host: keyof UnsupportedHosts,
-  { faults, outside }: Pick<Scenario, 'faults' | 'outside'>,
+  { faults, outside, stalls = [] }: Pick<Scenario, 'faults' | 'outside' | 'stalls'>,
 ): string | undefined {
   if (outside?.isRecorded)
     return 'the run used an outside system, and the commands in a history are never run. Run the scenario file again.';
   if (outside !== undefined && host === 'sim')
     return 'an outside system cannot be simulated, because it runs in real time. Run the scenario without --sim, or explore it with --nats.';
+  if (stalls.length > 0 && host === 'nats') return `only the simulator can stall goroutines. ${REMEDY.nats}.`;
   for (const { number, fault, options, trigger } of faults) {
     const hasDiskTrigger = 'when' in trigger && trigger.when !== undefined && 'disk' in trigger.when;
     const why =

@@ -48,6 +48,11 @@ export function withClientCommand(scenario: Scenario, command: readonly string[]
   return { ...scenario, client: { command: [...command] } };
 }
 
+/** Returns a copy of the scenario in which no goroutine stalls. */
+export function withoutStalls(scenario: Scenario): Scenario {
+  return { ...scenario, stalls: [], source: { ...documentOf(scenario), stalls: 'off' } };
+}
+
 function documentOf(scenario: Scenario): Record<string, unknown> {
   return scenario.source as Record<string, unknown>;
 }

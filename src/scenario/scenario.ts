@@ -2,6 +2,7 @@ import type { KeyDistribution } from '../clients/account-sampler.js';
 import type { PlannedFault, WaitCondition } from '../faults/fault.js';
 import type { OutsidePlan } from '../faults/outside-plan.js';
 import type { DurationDistribution } from '../node-api/duration.js';
+import type { ListedStall } from '../node-api/stalls.js';
 import type { Transport } from '../node-api/transport.js';
 import type { ReshardOptions } from '../reshard/problem.js';
 import type { System } from '../system-api/system.js';
@@ -34,6 +35,8 @@ export interface Scenario {
   /** `inbox` is the maximum time between the delivery of a message and its handling by a simulated node. */
   network: { delay: DurationDistribution; order: 'fifo' | 'any'; loss: number; duplicate: number; inbox: number };
   faults: PlannedFault[];
+  /** If set, goroutines stall only as listed. Otherwise they stall at random. */
+  stalls?: ListedStall[];
   outside?: OutsidePlan;
   /** The checks to run. `named` is false for those that come from the spec's default list. */
   checks: { name: string; options: Record<string, unknown>; named: boolean }[];

@@ -1,4 +1,5 @@
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
+import { hasGoroutines } from '../../explore/user-programs.js';
 import type { History } from '../../history/history.js';
 import { parseDuration } from '../../node-api/duration.js';
 import type { BenchmarkFigures } from '../../report/benchmark/figures.js';
@@ -7,6 +8,7 @@ import { computeBenchmarkFigures } from '../../report/benchmark/statistics.js';
 import type { Report } from '../../report/report.js';
 import { systemReference } from '../../run/open-system.js';
 import { findUnsupportedFeature } from '../../run/unsupported-features.js';
+import { withoutStalls } from '../../scenario/overrides.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { AppContext } from '../context.js';
 import { BENCHMARK_OPTIONS } from '../options/option-table.js';
@@ -57,7 +59,9 @@ export async function runBenchmark(
   request: RunRequest,
   context: AppContext,
 ): Promise<BenchmarkRun | undefined> {
-  const [planned] = planRuns([scenario], request, context);
+  const [plan] = planRuns([scenario], request, context);
+  // Stalls would add to the latencies.
+  const planned = hasGoroutines(plan.scenario) ? { ...plan, scenario: withoutStalls(plan.scenario) } : plan;
   const source = [system, ...formatOptions(request.flags, BENCHMARK_OPTIONS)];
   const again = ['bench', ...rerunArguments(planned, request, source).slice(1)];
   const { hooks, figures } = observeBenchmark(gates, warmupNs, again);

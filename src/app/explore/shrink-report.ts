@@ -25,10 +25,15 @@ export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: 
       ? ['  Time ran out, so this is the smallest scenario so far. Raise --shrink-timeout for a smaller one.']
       : []),
     ...(yaml.length > MAX_PRINTED_LINES || essence.length === 0 ? [] : yaml.map((line) => `    ${line}`)),
+    ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
     `  file     ${escapeTerminal(file.path)}`,
     `  rerun    ${formatRerun(file.path, flags, program)}`,
     '',
   ].join('\n');
+}
+
+function formatListedStall({ node, at, for: length }: Record<string, string | undefined>): string {
+  return `  stall    ${escapeTerminal(`a goroutine of ${node ?? 'any node'} stalls at ${at} for ${length}`)}`;
 }
 
 /** Returns an element of `shrunk` in the `--json` document. */

@@ -11,6 +11,7 @@ import { UsageError } from '../usage-error.js';
 import { chooseHost, externalNodesOf, type HostChoice, type HostFlags, UnsupportedHostError } from './host-choice.js';
 import { ensureProgramsRunnable } from './node-programs.js';
 import { createScenarioOverride, type RunOverrides } from './scenario-overrides.js';
+import { prepareUserPrograms } from './simulated-programs.js';
 
 /** A scenario and the host chosen for it. */
 export interface PlannedRun {
@@ -35,7 +36,7 @@ interface PlanOptions {
 export function planRuns(
   scenarios: readonly Scenario[],
   request: RunOverrides & HostFlags & Pick<RunRequest, 'out'>,
-  { env }: Pick<AppContext, 'env'>,
+  { env, onNotice }: Pick<AppContext, 'env' | 'onNotice'>,
   { onSkipped, mayWriteNothing = false }: PlanOptions = {},
 ): [PlannedRun, ...PlannedRun[]] {
   const [first, ...others] = scenarios.map(createScenarioOverride(request)).flatMap((scenario) => {
@@ -53,6 +54,7 @@ export function planRuns(
     externalNodesOf(first.hostChoice),
   );
   (mayWriteNothing ? ensureDirectoryWritable : createOutputDirectory)(request.out);
+  prepareUserPrograms([first, ...others], onNotice);
   return [first, ...others];
 }
 

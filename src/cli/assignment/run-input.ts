@@ -69,7 +69,7 @@ export async function runAssignmentInput(
     return parseScenario(JSON.stringify(document), displayName, RECORDED_SCENARIO_CONTEXT);
   });
   progress.clear();
-  const planned = planRuns(scenarios, request, console);
+  const planned = planRuns(scenarios, request, contextOf(console));
 
   const source = ['--system', name, '--input', file, ...formatOptions(options, ['config'])];
   for (const [i, run] of planned.entries()) {

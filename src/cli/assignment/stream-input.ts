@@ -106,7 +106,7 @@ async function openPartCluster(
 ): Promise<PartCluster> {
   const title = `${system.name} from ${STANDARD_INPUT}${index === 0 ? '' : `, part ${index + 1}`}`;
   const document = { scenario: title, system: system.name, nodes: { count: nodes.length }, config };
-  const [planned] = planRuns([parseLiveScenario(document, STANDARD_INPUT)], request, console);
+  const [planned] = planRuns([parseLiveScenario(document, STANDARD_INPUT)], request, contextOf(console));
   const cluster = await openLiveCluster(planned, request, contextOf(console), { system, nodes, signal });
   const { run } = cluster;
   for (const line of cluster.greeting) print(line);

@@ -11,6 +11,7 @@ import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
+import { contextOf } from '../console.js';
 import { declareOption } from '../flags/option-flags.js';
 import { parseBinFlag } from '../maelstrom/node-flags.js';
 import { printRequestedLogs } from '../maelstrom/print-logs.js';
@@ -84,7 +85,7 @@ async function runMaelstromTest(args: readonly string[], flags: Flags, console: 
 
   const reports = openReports(flags, console);
   const file = saveGeneratedScenario(request.out, flags.workload, text);
-  const [planned] = planRuns([{ ...parsed, file }], request, console);
+  const [planned] = planRuns([{ ...parsed, file }], request, contextOf(console));
   const review = (run: FinishedRun): FinishedRun => {
     printRequestedLogs(run, flags, console);
     const remarks = [...(run.report.remarks ?? []), ...noteOmittedPartitions(flags, document)];

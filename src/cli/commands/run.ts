@@ -14,6 +14,7 @@ import type { AssignmentFlags } from '../assignment/read-output.js';
 import { runAssignmentInput } from '../assignment/run-input.js';
 import type { AddCommand } from '../command.js';
 import type { CliConsole } from '../console.js';
+import { contextOf } from '../console.js';
 import { addOptions, addRequirementFlags, declareOption } from '../flags/option-flags.js';
 import { addReportFlags, HTML_OPTION, openReports, type ReportFlags } from '../output/report-files.js';
 import { runScenarios } from '../output/run-results.js';
@@ -92,7 +93,9 @@ export async function runScenarioFiles(
   const onSkipped = (why: string): void => console.err(`skipped: ${escapeTerminal(why)}\n`);
   let planned: PlannedRun[];
   try {
-    planned = planRuns(openScenarios(found, resolveSystemFlag(request.system)), request, console, { onSkipped });
+    planned = planRuns(openScenarios(found, resolveSystemFlag(request.system)), request, contextOf(console), {
+      onSkipped,
+    });
   } catch (error) {
     if (error instanceof ScenarioError) reportInvalidScenarios(error, flags, console);
     throw error;

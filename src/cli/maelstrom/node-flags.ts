@@ -1,9 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import { parseIntegerFlag } from '../../app/options/numbers.js';
 import { UsageError } from '../../app/usage-error.js';
 import { ID_PATTERN } from '../../history/event.js';
 import { findMissingScript, NOT_ON_PATH, whyNotRunnable } from '../../hosts/process/executable-check.js';
 import { MAX_SCENARIO_NODES } from '../../scenario/schema/nodes.js';
+import { findFolderContaining } from '../../support/package-root.js';
 import type { MaelstromFlags } from './test-flags.js';
 
 const DEFAULT_NODE_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -47,6 +49,7 @@ function readLines(file: string): string[] {
 export function parseBinFlag(bin: string | undefined, args: readonly string[]): string[] {
   if (bin === undefined || bin === '')
     throw new UsageError('--bin is required. Pass the executable that runs a node, as in --bin ./node.py.');
+  if (isGoPackage(bin)) return ['go', 'run', ...locateGoPackage(bin), ...args];
   // Maelstrom takes a bare name for a file in the current directory. Only if there is none is PATH searched.
   const program = !bin.includes('/') && existsSync(bin) ? `./${bin}` : bin;
   const why = whyNotRunnable(program);
@@ -58,4 +61,26 @@ export function parseBinFlag(bin: string | undefined, args: readonly string[]): 
   const script = findMissingScript([program, ...args]);
   if (script !== undefined) throw new UsageError(`--bin ${bin}: the script ${script} does not exist.`);
   return [program, ...args];
+}
+
+function isGoPackage(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory() && readdirSync(path).some((name) => name.endsWith('.go'));
+}
+
+/** Returns the arguments of `go run` for a package. Go takes a folder only from the module of the current directory. */
+function locateGoPackage(folder: string): string[] {
+  if (whyNotRunnable('go') !== undefined)
+    throw new UsageError(`--bin ${folder} is a Go package, but go ${NOT_ON_PATH}. Install Go, or add it to PATH.`);
+  const [own, current] = [folder, '.'].map((path) => findFolderContaining('go.mod', resolve(path)));
+  // Without a module, Go takes only a list of files.
+  if (own === undefined)
+    return [
+      '-C',
+      folder,
+      ...readdirSync(folder)
+        .filter((name) => /(?<!_test)\.go$/.test(name))
+        .sort(),
+    ];
+  const path = relative('.', folder) || '.';
+  return own === current ? [/^\.\.?(\/|$)/.test(path) ? path : `./${path}`] : ['-C', folder, '.'];
 }

@@ -39,7 +39,7 @@ export function planCluster(
   { definition: system }: SystemWithPrompt,
   setup: ClusterSetup,
   request: RunRequest,
-  context: Pick<AppContext, 'env'>,
+  context: Pick<AppContext, 'env' | 'onNotice'>,
 ): ClusterPlan {
   const fromFlags = applyClusterFlags(setup.nodes.length, {}, request);
   const config = { ...fromFlags.config, ...setup.config };

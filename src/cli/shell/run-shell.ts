@@ -7,6 +7,7 @@ import { truncateText } from '../../support/format-text.js';
 import { pluralize } from '../../support/pluralize.js';
 import { readTextArgument } from '../assignment/read-text.js';
 import type { CliConsole } from '../console.js';
+import { contextOf } from '../console.js';
 import { openReports } from '../output/report-files.js';
 import { type ClusterPlan, initialSetup, planCluster, type ShellFlags } from './cluster-plan.js';
 import { loadInputSets } from './commands/input-sets.js';
@@ -25,7 +26,7 @@ export async function runShell(name: string, flags: ShellFlags, console: CliCons
   const system = { ...definition, prompt, createPrinter, definition };
   const request = await parseRunRequest(flags);
   const reports = openReports(flags, console);
-  const plan = planCluster(system, initialSetup(system, request), request, console);
+  const plan = planCluster(system, initialSetup(system, request), request, contextOf(console));
   if (flags.input !== undefined) {
     if (flags.input === '-')
       throw new UsageError('--input needs a file, because the shell reads its commands from standard input.');

@@ -87,7 +87,7 @@ export async function openShellSession(
   }
 
   async function replaceCluster(setup: ClusterSetup): Promise<void> {
-    const plan = planCluster(system, setup, request, console);
+    const plan = planCluster(system, setup, request, contextOf(console));
     const isFresh = running !== undefined && !running.isUsed() && running.run.endReason() === undefined;
     if (isFresh && isDeepStrictEqual(plan.scenario.source, running!.plan.scenario.source)) return;
     await stopCluster(false);

@@ -4,6 +4,8 @@ import { splitCommand } from '../../app/split-command.js';
 import { resolveSystemFlag } from '../../app/system-argument.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import type { ScenarioSource } from '../../explore/scenario-source.js';
+import { rebuildGoModule } from '../../hosts/sim/lockstep/wasi/go-modules.js';
+import type { Transport } from '../../node-api/transport.js';
 import { escapeTerminal } from '../../report/escape.js';
 import { SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { parseScenario } from '../../scenario/parse.js';
@@ -178,13 +180,16 @@ function chooseNodePrograms(
 /** Returns the one of the worker's own commands that starts the same program as the job's. */
 function chooseCommand(
   role: 'node' | 'client',
-  wanted: ProgramDigest,
+  wanted: ProgramDigest & { transport?: Transport | undefined },
   commands: readonly string[][],
   { digests }: OwnPrograms,
 ): string[] {
   const candidates = commands.map((command) => {
     const key = JSON.stringify(command);
-    if (!digests.has(key)) digests.set(key, digestProgram(command));
+    if (!digests.has(key)) {
+      if (wanted.transport === 'stdio') rebuildGoModule(command, 'stdio');
+      digests.set(key, digestProgram(command));
+    }
     return { command, digest: digests.get(key)! };
   });
   const differenceOf = (digest: ProgramDigest) => findProgramDifference(role, wanted, digest, SIDES);

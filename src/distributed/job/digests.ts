@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { globSync } from 'tinyglobby';
-import { searchPathFolders, whyNotRunnable } from '../../hosts/process/executable-check.js';
+import { locateExecutable } from '../../hosts/process/executable-check.js';
+import { parseGoRunCommand } from '../../hosts/sim/lockstep/wasi/go-command.js';
+import { latestGoModule } from '../../hosts/sim/lockstep/wasi/go-modules.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
 import { redactUrls } from '../../support/redact.js';
 import type { FileDigests, ProgramDigest } from './job-description.js';
@@ -75,6 +77,13 @@ export function findProgramSources([program = '', ...args]: readonly string[]): 
     for (const [name, path] of found)
       sources.set((sources.get(name) ?? path) === path ? name : `${name} (${sources.size})`, path);
   };
+  // A Go program's module stands for all of its sources. Only its own arguments may name further files.
+  const module = latestGoModule([program, ...args]);
+  const firstFile = module === undefined ? 0 : args.length - parseGoRunCommand([program, ...args])!.args.length;
+  if (module !== undefined) {
+    sources.set(`module-${module.version}.wasm`, module.path);
+    hasCode = true;
+  }
   const interpreter = INTERPRETER.exec(basename(program))?.[1];
   const executable = interpreter === undefined ? locateExecutable(program) : undefined;
   // A program on the PATH is more often a build tool than the node.
@@ -89,7 +98,7 @@ export function findProgramSources([program = '', ...args]: readonly string[]): 
     const kind = kindOfPath(path!);
     // A plain word such as "run" may be the name of an unrelated folder.
     if (kind === undefined || (kind === 'folder' && !/^\.|\//.test(path!))) return redactUrls(word);
-    add(kind === 'file' ? findSources(resolve(path!)) : findFolderSources(resolve(path!)));
+    if (i >= firstFile) add(kind === 'file' ? findSources(resolve(path!)) : findFolderSources(resolve(path!)));
     return flag + (kind === 'file' ? basename(path!) : 'FOLDER');
   });
   // Users copy the command from messages, and many machines have no "python".
@@ -128,11 +137,6 @@ export function describeUncomparedPrograms(commands: readonly (readonly string[]
         `Warning: the files that "${words.join(' ')}" runs were not compared between the machines, because the command does not name them. ` +
         'Another machine may be testing another version. Name the program\'s file, as in "node node.mjs" or "./my-node".',
     );
-}
-
-function locateExecutable(program: string): string | undefined {
-  const paths = program.includes('/') ? [program] : searchPathFolders(process.env).map((dir) => join(dir, program));
-  return paths.map((path) => resolve(path)).find((path) => whyNotRunnable(path) === undefined);
 }
 
 function digestFiles(sources: SourceFiles): FileDigests {

@@ -19,6 +19,8 @@ export interface ShrinkCandidate {
   /** This field and the following ones use the syntax of a scenario file. */
   network: ScenarioFields;
   faults: readonly ScenarioFields[];
+  /** Undefined if the scenario says nothing about stalls, and its nodes have no goroutines. */
+  stalls?: 'random' | 'off' | readonly ScenarioFields[];
   config: ScenarioFields;
   limits: ScenarioFields;
 }
@@ -72,6 +74,7 @@ export function candidateToDocument(
     steps: [...(isSequence ? steps : [{ together: steps }]), ...end],
     ...(isNonEmpty(rest.network) && { network: rest.network }),
     ...(isNonEmpty(rest.faults) && { faults: rest.faults }),
+    ...(rest.stalls !== undefined && { stalls: rest.stalls }),
     ...(base.checks !== undefined && { checks: base.checks }),
     ...(isNonEmpty(rest.limits) && { limits: rest.limits }),
   };

@@ -41,6 +41,7 @@ import {
   valueSimplifications,
 } from './simplify.js';
 import { searchSlices } from './slice-search.js';
+import { isolateStalledLine, minimizeStalls, readStallSetting, removeStalls } from './stalls.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -53,7 +54,7 @@ export interface ShrunkScenario {
   /** Summary of the violation in the shrunk run. */
   summary: string;
   operations: number;
-  /** Number of faults, including delays. */
+  /** Number of faults, including delays and stalls. */
   faults: number;
   /** Number of operations before shrinking. */
   originalOperations: number;
@@ -198,7 +199,7 @@ export async function shrink(
     },
     summary: remaining.summary,
     operations: best.operations.length,
-    faults: best.faults.length,
+    faults: best.faults.length + (Array.isArray(best.stalls) ? best.stalls.length : 0),
     originalOperations,
     runs,
     timedOut,
@@ -272,6 +273,7 @@ async function toCandidate(failure: Failure, tester: CandidateTester): Promise<S
       ...(source.consistency !== undefined && { consistency: source.consistency }),
     },
     limits: (source.limits as ScenarioFields) ?? {},
+    ...readStallSetting(scenario, log),
   };
   const operations = classifyOperations(whole, scenario.definition, tester);
   const before = operations.slice(0, Math.max(1, extractOperations(log, end).length));
@@ -307,7 +309,9 @@ const REDUCTION_PASSES: readonly ((
   candidate: ShrinkCandidate,
   tester: CandidateTester,
 ) => Promise<ShrinkCandidate | undefined>)[] = [
+  (candidate, tester) => removeStalls(candidate, tester, FEW_SEEDS),
   searchSlices,
+  isolateStalledLine,
   (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
   minimizeMigrations,
   (candidate, tester) => applySimplifications(candidate, networkSimplifications(candidate), tester, FEW_SEEDS),
@@ -327,7 +331,7 @@ async function cleanUp(candidate: ShrinkCandidate, tester: CandidateTester): Pro
     renumberClients,
   ];
   const best = await applySimplifications(candidate, simplifications, tester, 0);
-  return applySimplifications(best, configSimplifications(best), tester, 0);
+  return minimizeStalls(await applySimplifications(best, configSimplifications(best), tester, 0), tester);
 }
 
 /** Removes faults, operations and nodes, and simplifies operations, until the candidate stops getting smaller. */

@@ -1,15 +1,28 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from 'node:fs';
-import { basename, delimiter, extname, join } from 'node:path';
+import { basename, delimiter, extname, join, resolve } from 'node:path';
 
 /**
  * Explains why the OS could not execute a program, given as a path or as a name on PATH. The result completes a sentence
  * whose subject is the program. Returns undefined if the program would start.
  */
 export function whyNotRunnable(program: string, environment: NodeJS.ProcessEnv = process.env): string | undefined {
+  if (isWasmFile(program)) return statSync(program, { throwIfNoEntry: false })?.isFile() ? undefined : MISSING;
   if (program.includes('/')) return checkFile(program, environment);
   const problems = searchPathFolders(environment).map((folder) => checkFile(join(folder, program), environment));
   if (problems.includes(undefined)) return undefined;
   return problems.find((why) => why !== MISSING) ?? NOT_ON_PATH;
+}
+
+/** Returns whether a program is a WebAssembly module. The simulator runs such a file, which need not be executable. */
+export function isWasmFile(program: string): boolean {
+  return program.endsWith('.wasm');
+}
+
+/** Returns the absolute path of the file that the OS would execute for a program, if there is one. */
+export function locateExecutable(program: string): string | undefined {
+  const isPath = program.includes('/') || isWasmFile(program);
+  const paths = isPath ? [program] : searchPathFolders(process.env).map((folder) => join(folder, program));
+  return paths.map((path) => resolve(path)).find((path) => whyNotRunnable(path) === undefined);
 }
 
 /** Returns the script argument of an interpreter command if that file does not exist: `nod.py` in `python3 nod.py`. */
@@ -75,7 +88,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 const MAX_SHEBANG_BYTES = 256;
 
 /** Returns the first bytes of a file, or '' if it is executable but not readable. */
-function readFileStart(path: string): string {
+export function readFileStart(path: string): string {
   try {
     const file = openSync(path, 'r');
     try {

@@ -1,7 +1,9 @@
 import type { LazyJson } from '../../history/json/lazy-json.js';
+import type { RecordedStall } from '../../history/stall-events.js';
 import type { OrderClaims } from '../../network/publication.js';
 import type { Envelope } from '../../node-api/envelope.js';
 import type { Timer } from '../../node-api/program.js';
+import type { LinkStalls } from '../../node-api/stalls.js';
 import type { ExitStatus } from '../host.js';
 import type { SimulatedClock } from './clock.js';
 import type { SimulatedDisk } from './disk.js';
@@ -29,6 +31,11 @@ export interface IncarnationContext {
   seed: number;
   clock: SimulatedClock;
   disk: SimulatedDisk;
+  stalls: LinkStalls;
+  /** Returns whether the run's faults have ended. */
+  isHealed(): boolean;
+  /** Reports that a goroutine has begun to stall. */
+  stalled(stall: RecordedStall): void;
   /** Returns virtual time, in ns. */
   now(): number;
   /** Passes `action` to `runCallback` after `delay` ns of virtual time. */

@@ -1,6 +1,7 @@
 import { SystemFileError } from '../../clients/system-file-error.js';
 import type { NodeProgram } from '../../node-api/program.js';
 import { integerIn, type KeyedRandom, keyedRandom } from '../../node-api/random.js';
+import type { LinkStalls } from '../../node-api/stalls.js';
 import type { ExitStatus, Host, HostListener } from '../host.js';
 import { startBuiltInNode } from './built-in-node.js';
 import { createSimulatedClock, type SimulatedClock } from './clock.js';
@@ -16,6 +17,8 @@ export interface SimulatorOptions {
   programs: Readonly<Record<string, NodeProgram<never> | LinkCommand>>;
   /** Maximum time that a delivered message waits in a node's inbox before it is consumed, in ns. */
   inbox: number;
+  /** Where goroutines stall. By default they do not. */
+  stalls?: LinkStalls;
 }
 
 export interface Simulator extends Host {
@@ -49,12 +52,13 @@ const REBOOT_TIME = 100e6;
  * does not consume a message on delivery: each waits in a FIFO inbox for a random time.
  */
 export function createSimulator(options: SimulatorOptions, listener: HostListener): Simulator {
-  const { seed } = options;
+  const { seed, stalls = { longest: 0, listed: [] } } = options;
   const queue = createEventQueue();
   const running = new Map<string, SimulatedNode>();
   const machines = new Map<string, Machine>();
   const output: NodeOutput[] = [];
   let hasHung = false;
+  let isHealed = false;
   /** Thrown by `run` rather than where it occurs, because that may be inside a call from the listener. */
   let failure: { error: unknown } | undefined;
 
@@ -104,6 +108,9 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       seed,
       clock,
       disk,
+      stalls,
+      isHealed: () => isHealed,
+      stalled: (stall) => listener.stalled?.(node, incarnation, stall),
       now: queue.now,
       after(delay, action) {
         // A timer that comes due during a pause is deferred, and an earlier deferred callback may still cancel it.
@@ -204,6 +211,7 @@ export function createSimulator(options: SimulatorOptions, listener: HostListene
       if (!paused) for (const action of instance.deferred.splice(0)) instance.runCallback(action);
     },
     explainMissingReply: (node) => machineOf(node).latestCode?.explainMissingReply?.(),
+    endStalls: () => void (isHealed = true),
     setClock: (node, skew) => machineOf(node).clock.setSkew(skew),
     setDisk: (node, faults) => void Object.assign(machineOf(node).disk.faults, faults),
     deliver(node, incarnation, delivery, payload) {

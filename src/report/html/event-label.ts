@@ -2,6 +2,7 @@ import { summarizeExit } from '../../../checkers/protocol/exit-summary.js';
 import { truncateText } from '../../support/format-text.js';
 import { escapeTerminal } from '../escape.js';
 import type { DescribableHistory } from '../terminal/event-line.js';
+import { describeStallEvent } from '../terminal/event-line.js';
 import { labelFault } from './fault-label.js';
 
 const MAX_LABEL_LENGTH = 72;
@@ -83,6 +84,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   const withFields = (name: string) => joinFields(name, history.body(row), focus);
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
+  if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
   if (v === 'run') return `${withFields(RUN_LABELS.get(k) ?? k)}${k === 'crash' ? '' : why}`;
   if (v === 'disk' && k === 'lost') return withFields('loses unsynced data:');
   if (v === 'node' && k === 'lead') return withFields('becomes leader,').replace(/,$/, '');

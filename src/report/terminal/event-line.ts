@@ -5,6 +5,7 @@ import { escapeTerminal } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
 import { formatFields, formatTimestamp } from '../format.js';
 import { displayWidth, PLAIN_LAYOUT, padToWidth, type TextLayout, truncateToWidth } from './layout.js';
+import { formatStallLength } from './stall-list.js';
 
 /** The part of a history that is needed to describe an event. The timeline script has only this part. */
 export interface DescribableHistory
@@ -90,9 +91,16 @@ function describeEventOfKind(history: DescribableHistory, row: number, v: string
       return `fault ${history.seq[row]} ${{ begin: 'begins', end: 'ends', strike: 'fires' }[k]}${why}`;
     case 'fault missed':
       return `fault ${history.seq[row]} has no target${why}`;
+    case 'run stall':
+      return describeStallEvent(history.body(row));
     default:
       return `${joinWithSpace(escapeTerminal(k), eventData(history, row))}${why}`;
   }
+}
+
+export function describeStallEvent({ at, length }: Record<string, unknown>): string {
+  const line = truncateText(escapeTerminal(String(at)), MAX_DETAIL_LENGTH);
+  return `a goroutine stalls for ${formatStallLength(Number(length))} at ${line}`;
 }
 
 function joinWithSpace(name: string, data: string): string {

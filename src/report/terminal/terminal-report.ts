@@ -30,6 +30,7 @@ import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layou
 import { formatMaelstromSummary } from './maelstrom-summary.js';
 import { formatMigrationSummary } from './migration-summary.js';
 import { outcomeColor } from './palette.js';
+import { describeStalls } from './stall-list.js';
 
 /**
  * Renders a report on about one screen: the result, what ran, statistics, one entry per check, the violations with
@@ -56,6 +57,9 @@ export function renderTerminalReport(
     formatCheckTable(report, layout, ' (--json gives the reasons)'),
     formatViolations(report, history, layout),
     formatUnmetExpectations(report, history, layout),
+    history === undefined || (report.asExpected && report.verdict !== 'fail')
+      ? []
+      : describeStalls(history).flatMap((line) => wrapText('  ', 4, line, layout, 2)),
     [...formatHistoryPointers(report), `rerun    ${rerunCommandOf(report)}`],
   ];
   return `${sections

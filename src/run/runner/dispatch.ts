@@ -77,6 +77,9 @@ export function createHostListener(
     disk(node, incarnation, k, fields) {
       current().run.record({ v: 'disk', k, node, life: incarnation, body: createLazyJson(fields) });
     },
+    stalled(node, incarnation, stall) {
+      current().run.record({ v: 'run', k: 'stall', node, life: incarnation, body: JSON.stringify(stall) });
+    },
     diskCalled: (node, call) => current().components.relay.onDiskCall(node, call),
   };
 }

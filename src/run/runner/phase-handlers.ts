@@ -97,6 +97,7 @@ const settling: PhaseHandler = {
     components.relay.heal();
     components.relay.whenSteady(() => {
       if (run.phase() !== 'settling') return;
+      run.host.endStalls?.();
       run.record({ v: 'run', k: 'healed' });
       const { recovery } = run.scenario.limits;
       if (recovery === undefined) settle(active);

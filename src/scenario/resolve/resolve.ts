@@ -16,6 +16,7 @@ import { findRequiredFeatures, hasResharding } from './features.js';
 import { resolveFinally } from './final-states.js';
 import { resolveNodeIds, resolveNodes } from './nodes.js';
 import { resolveOutside } from './outside.js';
+import { resolveStalls } from './stalls.js';
 import { resolveClientIds, resolveSteps } from './steps.js';
 import { resolveTargets } from './targets.js';
 import { resolveWorkload } from './workload.js';
@@ -91,6 +92,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
   const checks = document.isValid(['checks']) ? resolveChecks(document, system, isRelevant, checkOptions) : [];
   const network = document.isValid(['network']) ? resolveNetwork(document, traits) : undefined;
   const targets = resolveTargets(document, checks);
+  const stalls = resolveStalls(document, nodes);
 
   // The title is recorded with the source, because a history does not keep the file's name.
   const name = String(value.scenario ?? document.file.split(/[\\/]/).at(-1)!.slice(0, MAX_TITLE_LENGTH));
@@ -109,6 +111,7 @@ export function resolveScenario(document: ScenarioDocument, registries: Complete
     ...(finalStates && { finally: finalStates }),
     network: network ?? { delay: ZERO_SPAN, order: 'fifo', loss: 0, duplicate: 0, inbox: DEFAULT_INBOX },
     faults: resolveFaults(document, registries.faults, names),
+    ...(stalls && { stalls }),
     ...(outside && { outside }),
     checks,
     expect: resolveExpectation(document, checks),

@@ -6,6 +6,7 @@ import { faultsSchema, stepFaultSchema } from './faults.js';
 import { LIMITS_SCHEMA, NETWORK_SCHEMA } from './network.js';
 import { nodesSchema } from './nodes.js';
 import { OUTSIDE_SCHEMA } from './outside.js';
+import { STALLS_SCHEMA } from './stalls.js';
 import { FINALLY_SCHEMA, stepsSchema } from './steps.js';
 import { TARGETS_SCHEMA } from './targets.js';
 import { workloadSchema } from './workload.js';
@@ -101,6 +102,7 @@ function topLevelSchema(
     network: NETWORK_SCHEMA,
     outside: OUTSIDE_SCHEMA,
     faults: faultsSchema(registries),
+    stalls: STALLS_SCHEMA,
     checks: checksSchema(registries),
     expect: expectationSchema(registries),
     targets: TARGETS_SCHEMA,

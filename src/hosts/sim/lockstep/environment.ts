@@ -5,6 +5,7 @@ import type { Transport } from '../../../node-api/transport.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
 import { inheritedEnvironment } from '../../process/node-process.js';
 import { stdioVariables } from '../../stdio/environment.js';
+import { findWasiLaunch, type WasiLaunch } from './wasi/wasi-launch.js';
 
 /** How to start the user's program so that it loads a link. */
 export interface LinkCommand {
@@ -13,6 +14,8 @@ export interface LinkCommand {
   transport: Transport;
   cwd: string;
   environment: Record<string, string>;
+  /** Set if the WASI link runs the program. It is what is started in place of `command`. */
+  wasi?: WasiLaunch;
   /** Identifies all of the above. A process can be reused only for the same key. */
   key: string;
 }
@@ -29,7 +32,9 @@ export function createLinkCommandFactory(): (command: readonly string[], transpo
   let shared: SharedSettings | undefined;
   return (command, transport = 'nats') => {
     shared ??= captureEnvironment();
-    return { ...shared, command, transport, key: JSON.stringify(command) + transport + shared.key };
+    const wasi = findWasiLaunch(command, transport);
+    const key = JSON.stringify(wasi ? [command, wasi] : command) + transport + shared.key;
+    return { ...shared, command, transport, ...(wasi && { wasi }), key };
   };
 }
 

@@ -43,6 +43,7 @@ const ARGUMENT_COUNTS = new Map<string, readonly [number, number]>([
   ['remove', [1, 1]],
   ['mkdir', [1, 1]],
   ['sync', [2, 2]],
+  ['stall', [2, 2]],
   ['idle', [1, 1]],
   ['block', [1, 1]],
   ['exit', [1, 1]],

@@ -51,10 +51,11 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   // Output goes to a file because, unlike a pipe, a file never blocks the writer while the simulator is blocked too.
   const output = openUnnamedFile(join(tmpdir(), `${basename(folder)}.log`));
   const spawned = monitor.spawn({
-    command: command.command,
-    cwd: command.cwd,
+    command: command.wasi?.command ?? command.command,
+    cwd: command.wasi?.cwd ?? command.cwd,
     environment: {
       ...command.environment,
+      ...command.wasi?.variables,
       ...processVariables(command.transport, dataFolder),
       TOUCHSTONE_NATS_URL: UNLINKED_NATS_URL,
       TOUCHSTONE_SIM_IN: inPath,
@@ -124,12 +125,12 @@ export function startLinkProcess(command: LinkCommand, monitor: ProcessMonitor):
   }
 
   function acceptReady({ words }: Frame): void {
-    const [, version, signal] = words;
+    const [, version, signal = '-'] = words;
     if (version !== LOCKSTEP_VERSION)
       throw new LinkError(
         `speaks version ${version} of the lockstep protocol, but version ${LOCKSTEP_VERSION} is required`,
       );
-    if (signal !== undefined && !Object.hasOwn(osConstants.signals, signal)) throw malformedFrame(words);
+    if (signal !== '-' && !Object.hasOwn(osConstants.signals, signal)) throw malformedFrame(words);
     stackSignal = osConstants.signals[signal as NodeJS.Signals] ?? 0;
     hasLink = true;
     state = 'ready';

@@ -2,6 +2,7 @@ import type { OrderClaims } from '../../../network/publication.js';
 import { type Envelope, payloadBytes } from '../../../node-api/envelope.js';
 import type { Timer } from '../../../node-api/program.js';
 import { integerIn, keyedRandom } from '../../../node-api/random.js';
+import { selectIncarnationStalls } from '../../../node-api/stalls.js';
 import { formatInputLine } from '../../stdio/input-line.js';
 import type { OutputLine } from '../../stdio/output-line.js';
 import { createStdoutReader } from '../../stdio/stdout-reader.js';
@@ -25,7 +26,13 @@ import type { InputWords } from './hosted/link-api.js';
 import type { LinkProcess } from './link-process.js';
 import type { ProcessEnd } from './monitor.js';
 import { acquireProcess, releaseProcess } from './pool.js';
-import { refuseProgram, refuseUnlinkedProgram, refuseUnsupported, refuseWrapper } from './refusal.js';
+import {
+  refuseBusyGoroutine,
+  refuseProgram,
+  refuseUnlinkedProgram,
+  refuseUnsupported,
+  refuseWrapper,
+} from './refusal.js';
 import { createStampedLog } from './stamped-log.js';
 
 /**
@@ -55,6 +62,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   let alarm: { time: number; timer: Timer } | undefined;
   let minTimerDelay = MIN_TIMER_DELAY;
   let hasFailed = false;
+  /** Whether the link has announced that it can stall goroutines. */
+  let canStall = false;
   const stdout = command.transport === 'stdio' ? createStdoutReader(node, { onLine, onFlood }) : undefined;
 
   function onLine({ to, payload, order }: OutputLine): void {
@@ -74,13 +83,15 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     rebuildDataFolder(link.dataFolder, disk, EPOCH_SECONDS + clock.wall() / 1e9);
     const seed = integerIn(keyedRandom(context.seed, 'process', node)(context.incarnation), 0, 2 ** 32 - 1);
     const env = incarnationVariables(command.transport, node, link.dataFolder);
-    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify({ seed, env })));
+    const stalls = canStall ? selectIncarnationStalls(context.stalls, node, context.incarnation) : undefined;
+    step(stepWords('start', clock, context.now()), Buffer.from(JSON.stringify({ seed, env, stalls })));
   }
 
   function awaitLink(): void {
     for (;;) {
       const result = link.awaitReady();
       const unexpected = [...result.frames, result.last].find((frame) => frame && frame.words[0] !== 'log');
+      canStall = unexpected?.words[3] === 'stalls';
       if (unexpected?.words[0] === 'ready') return;
       if (unexpected?.words[0] === 'unsupported') throw refusalOf(unexpected);
       if (unexpected !== undefined) throw new LinkError(`sent "${unexpected.words[0]}" instead of "ready"`);
@@ -92,7 +103,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
 
   function step(words: InputWords, payload?: Uint8Array): void {
     state = 'stepping';
-    const result = link.step(words, payload);
+    const result = link.step(canStall && context.isHealed() ? [...words, 'healed'] : words, payload);
     // These two outcomes invalidate the run even if a crash would have cut the step short.
     if (result.last?.words[0] === 'unsupported') throw refusalOf(result.last);
     if (result.last === undefined && result.end.hang !== undefined) return reportHang(words, result.frames, result.end);
@@ -109,6 +120,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     else if (words[0] === 'event') context.report(payload, parseOrder(words[1]!, words[2]!));
     else if (words[0] === 'log') log.append(decode(frame), context.now());
     else if (words[0] === 'stdout') readStdout(payload);
+    else if (words[0] === 'stall')
+      context.stalled({ at: decode(frame), nth: integerArgument(frame, 1), length: integerArgument(frame, 2) });
     else changeFiles(frame);
   }
 
@@ -150,7 +163,8 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
     if (word === 'ready') throw new LinkError('sent "ready" before its incarnation had ended');
     if (word === 'exit') {
       if (!/^-?\d{1,10}$/.test(argument!)) throw malformedFrame(last.words);
-      const refusal = argument === '0' && context.incarnation === 1 && !hasPublished && refuseWrapper(command);
+      const refusal =
+        argument === '0' && context.incarnation === 1 && !hasPublished && !command.wasi && refuseWrapper(command);
       if (refusal) throw refusal;
       return exit({ code: Number(argument), signal: null }, decode(last));
     }
@@ -200,6 +214,7 @@ export function startLockstepNode(command: LinkCommand, context: IncarnationCont
   function reportHang([input]: InputWords, frames: readonly Frame[], { hang }: ProcessEnd): void {
     for (const frame of frames) if (frame.words[0] === 'log') apply(frame);
     const tail = outputTail();
+    if (command.wasi?.hasGoroutines) throw refuseBusyGoroutine(command, hang!, tail);
     const when = `at t=${(context.now() / 1e9).toFixed(3)} s, ${INPUT_DESCRIPTIONS[input!]}`;
     context.hang(
       `hung ${when}: it ${hang} without waiting for a message, a timer or a sync. Look for an endless loop, or for a ` +

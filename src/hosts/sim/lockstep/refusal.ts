@@ -1,13 +1,19 @@
 import { basename } from 'node:path';
+import type { Transport } from '../../../node-api/transport.js';
 import { NATS_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
 import { NotSimulableError } from '../not-simulable-error.js';
-import type { LinkCommand } from './environment.js';
 import type { ProcessEnd } from './monitor.js';
+
+/** A node's or client's program, as the user has given it. */
+export interface UserProgram {
+  command: readonly string[];
+  transport: Transport;
+}
 
 const INTERPRETER = /^(python[\d.]*|node)$/;
 
 /** Explains that the user's program cannot be simulated. `why` is a sentence, and `details` are further lines. */
-export function refuseProgram(link: LinkCommand, why: string, ...details: string[]): NotSimulableError {
+export function refuseProgram(link: UserProgram, why: string, ...details: string[]): NotSimulableError {
   const { command, transport } = link;
   const lines = [
     `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`,
@@ -18,7 +24,7 @@ export function refuseProgram(link: LinkCommand, why: string, ...details: string
 }
 
 /** Explains a link's `unsupported` frame. Its arguments, `wanted`, name the transports that the program may expect. */
-export function refuseUnsupported(link: LinkCommand, text: string, wanted: readonly string[]): NotSimulableError {
+export function refuseUnsupported(link: UserProgram, text: string, wanted: readonly string[]): NotSimulableError {
   return refuseProgram(
     link,
     text,
@@ -28,7 +34,7 @@ export function refuseUnsupported(link: LinkCommand, text: string, wanted: reado
 }
 
 /** Explains that a process ended, or was killed, before any link had announced itself. */
-export function refuseUnlinkedProgram(link: LinkCommand, end: ProcessEnd, outputTail: string): NotSimulableError {
+export function refuseUnlinkedProgram(link: UserProgram, end: ProcessEnd, outputTail: string): NotSimulableError {
   const what = end.hang ?? (end.signal === null ? `exited with code ${end.code}` : `was killed by ${end.signal}`);
   const ending = `${what} without connecting to the simulator`;
   const output = outputTail === '' ? [] : ['Its last output:', outputTail.replace(/^/gm, '  ')];
@@ -37,7 +43,7 @@ export function refuseUnlinkedProgram(link: LinkCommand, end: ProcessEnd, output
   // What such a program prints is usually a complaint about its missing input, which must not look like the cause.
   return refuseProgram(
     link,
-    'it has no link to the simulator. Only Python and Node.js programs run there unchanged',
+    'it has no link to the simulator. Only Python, Node.js, "go run" and WebAssembly programs run there unchanged',
     adviseOnLink(link.command),
     `A program without a link gets no messages and an empty stdin, so it may fail although it is correct. This one ${ending}.`,
     ...output,
@@ -48,7 +54,7 @@ export function refuseUnlinkedProgram(link: LinkCommand, end: ProcessEnd, output
  * Explains the successful exit of a program that has published nothing, if a wrapper started it. The link is loaded by the
  * first Python or Node.js process, which may be a build step rather than the node. Returns undefined if there is no wrapper.
  */
-export function refuseWrapper(link: LinkCommand): NotSimulableError | undefined {
+export function refuseWrapper(link: UserProgram): NotSimulableError | undefined {
   if (INTERPRETER.test(basename(link.command[0]!))) return undefined;
   return refuseProgram(
     link,
@@ -58,7 +64,18 @@ export function refuseWrapper(link: LinkCommand): NotSimulableError | undefined 
   );
 }
 
-function adviseOnStdin({ transport }: LinkCommand): string[] {
+/** Explains a step in which a goroutine never waited. Natively, Go would have preempted it. `stack` is from --trace-sigint. */
+export function refuseBusyGoroutine(link: UserProgram, hang: string, stack: string): NotSimulableError {
+  const functions = Array.from(stack.matchAll(/^ +at (\S+) \(wasm:/gm), ([, name]) => name!);
+  const name = functions.find((candidate) => !/^(runtime|internal|wasm_|_rt0)/.test(candidate));
+  return refuseProgram(
+    link,
+    `a goroutine ${hang}${name === undefined ? '' : ` in ${name}`} without ever waiting, and the simulator cannot preempt it`,
+    'Look for an endless loop. If the loop is meant to wait, make it wait for a channel, or call time.Sleep in it.',
+  );
+}
+
+function adviseOnStdin({ transport }: UserProgram): string[] {
   return transport === 'stdio' ? [] : [`${STDIO_HINT}.`];
 }
 

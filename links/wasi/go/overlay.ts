@@ -1,0 +1,122 @@
+import { ADDED_GO_FILES } from './overlay-files.js';
+
+/**
+ * Derives an overlay for `go build` from the user's own standard library. Every edit stays on an existing line, so that
+ * the line numbers in stack traces remain true.
+ */
+
+/** The first release with the wasip1 port. */
+export const OLDEST_GO_MINOR = 21;
+
+/** The standard library is not as an edit expects. Leaving the edit out would silently explore less. */
+export class OverlayError extends Error {
+  override name = 'OverlayError';
+}
+
+interface Edit {
+  pattern: RegExp;
+  replace: (...groups: string[]) => string;
+}
+
+/**
+ * Returns the changed and added files, by their path in GOROOT/src. `read` returns undefined for a file that does not
+ * exist. Throws OverlayError.
+ */
+export function deriveOverlay(minor: number, read: (path: string) => string | undefined): Record<string, string> {
+  const edited = Object.entries(listEdits(minor)).map(([path, edits]) => {
+    let text = read(path);
+    if (text === undefined) throw new OverlayError(`${path} is missing`);
+    for (const { pattern, replace } of edits) {
+      if (text.search(pattern) < 0) throw new OverlayError(`${path} has no match for ${pattern}`);
+      text = text.replace(pattern, replace);
+    }
+    return [path, addImports(text)];
+  });
+  return { ...Object.fromEntries(edited), ...ADDED_GO_FILES };
+}
+
+function listEdits(minor: number): Record<string, Edit[]> {
+  const runtimePoint = `TouchstonePoint(${minor < 24 ? 'getcallerpc()' : 'sys.GetCallerPC()'})`;
+  const point = `touchstone.TouchstonePoint(${minor < 24 ? 'touchstone.TouchstoneCallerPC()' : 'touchstoneSys.GetCallerPC()'})`;
+  const before = (receiver: string, ...names: string[]) => names.map((name) => atStart(receiver, name, point));
+  const after = (receiver: string, ...names: string[]) =>
+    names.map((name) => atStart(receiver, name, `defer ${point}`));
+  const refuse = (receiver: string, name: string, why: string) =>
+    atStart(receiver, name, `touchstone.TouchstoneRefuse("${why}")`);
+  const mapMethods = ['Load', 'Store', 'LoadOrStore', 'LoadAndDelete', 'Delete', 'Swap', 'CompareAndSwap', 'Range'];
+  return {
+    'runtime/chan.go': [
+      atStart('', 'chansend', 'TouchstonePoint(callerpc)'),
+      ...['chanrecv1', 'chanrecv2', 'selectnbrecv', 'closechan'].map((name) => atStart('', name, runtimePoint)),
+    ],
+    'runtime/select.go': [atStart('', 'selectgo', runtimePoint)],
+    'runtime/proc.go': [
+      atStart('', 'Gosched', runtimePoint),
+      atStart('', 'runqget', 'touchstoneShuffle(pp)'),
+      // After a `go` statement, the new goroutine may run first.
+      {
+        pattern: /^(func newproc\(.*\n(?:\t.*\n|\n)*?\t\}\))\n\}/m,
+        replace: (_, body) => `${body}; TouchstonePoint(pc)\n}`,
+      },
+    ],
+    // On wasip1 this function waits by spinning, which starves stdin and the timers. No signal ever arrives.
+    'runtime/sigqueue.go': [atStart('', 'signal_recv', 'timeSleep(1 << 62)')],
+    'sync/mutex.go': [...before('Mutex', 'Lock', 'TryLock'), ...after('Mutex', 'Unlock')],
+    'sync/rwmutex.go': [...before('RWMutex', 'Lock', 'RLock'), ...after('RWMutex', 'Unlock', 'RUnlock')],
+    'sync/waitgroup.go': before('WaitGroup', 'Add', 'Done', 'Wait'),
+    'sync/cond.go': before('Cond', 'Wait', 'Signal', 'Broadcast'),
+    'sync/map.go': before('Map', ...mapMethods),
+    ...((minor === 24 || minor === 25) && { 'sync/hashtriemap.go': before('Map', ...mapMethods) }),
+    'sync/atomic/value.go': before('Value', 'Load', 'Store', 'Swap', 'CompareAndSwap'),
+    'sync/atomic/type.go': before('Pointer\\[T\\]', 'Load', 'Store', 'Swap', 'CompareAndSwap'),
+    'sync/atomic/asm.s': [
+      { pattern: new RegExp(`^TEXT ·(${ATOMIC_FUNCTION})\\(`, 'gm'), replace: (_, name) => `TEXT ·touchstone${name}(` },
+    ],
+    'sync/atomic/doc.go': [wrapAtomicFunctions(point)],
+    ...(minor >= 24 && { 'sync/atomic/doc_64.go': [wrapAtomicFunctions(point)] }),
+    // A loop that polls the clock must let other goroutines run.
+    'time/time.go': before('', 'Now', 'Since', 'Until'),
+    'os/file.go': before('File', 'Write'),
+    'os/file_posix.go': [
+      ...before('File', 'Sync'),
+      { pattern: /f\.pfd\.Fsync\(\)/, replace: () => 'touchstoneSync(f)' },
+    ],
+    'syscall/env_unix.go': ['Getenv', 'Setenv', 'Unsetenv'].map((name) => atStart('', name, 'touchstoneInherit(key)')),
+    // These would succeed on a network inside the module, or fail as they never do natively.
+    'net/net_fake.go': [refuse('', 'socket', 'it opens a socket@. Exchange messages on stdin and stdout instead')],
+    'os/exec.go': [refuse('', 'StartProcess', 'it starts a process@')],
+    'os/exec/exec.go': [refuse('Cmd', 'Start', 'it starts a process@')],
+  };
+}
+
+/** Inserts a statement at the start of a function, or of a method of `*receiver`. */
+function atStart(receiver: string, name: string, statement: string): Edit {
+  const method = receiver === '' ? '' : `\\(\\w+ \\*${receiver}\\) `;
+  return {
+    pattern: new RegExp(`^func ${method}${name}\\(.*? \\{(?= |$)`, 'm'),
+    replace: (head) => `${head} ${statement};`,
+  };
+}
+
+/** The runtime itself calls the functions on pointers. The methods of the integer types call these. */
+const ATOMIC_FUNCTION = '(?:Add|CompareAndSwap|Load|Store|Swap)(?:Int|Uint)(?:32|64)';
+
+/** These functions are written in assembly. Each is renamed, and called by a new function with the old name. */
+function wrapAtomicFunctions(point: string): Edit {
+  return {
+    pattern: new RegExp(`^func (${ATOMIC_FUNCTION})\\((.*?)\\)(.*)$`, 'gm'),
+    replace(_, name, parameters, result) {
+      const names = parameters!.split(', ').map((parameter) => parameter.split(' ')[0]);
+      const call = `${result === '' ? '' : 'return '}touchstone${name}(${names.join(', ')})`;
+      return `func touchstone${name}(${parameters})${result}; func ${name}(${parameters})${result} { ${point}; ${call} }`;
+    },
+  };
+}
+
+/** Go rejects an unused import, so a file gets only those that its edits use. */
+function addImports(text: string): string {
+  const imports = Object.entries({ touchstone: 'runtime', touchstoneSys: 'internal/runtime/sys' })
+    .filter(([name]) => text.includes(`${name}.`))
+    .map(([name, path]) => `; import ${name} "${path}"`);
+  return text.replace(/^package \w+$/m, `$&${imports.join('')}`);
+}

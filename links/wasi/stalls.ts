@@ -1,0 +1,94 @@
+import { keyedRandom } from '../../src/node-api/random.js';
+import type { LinkStalls, ListedStall } from '../../src/node-api/stalls.js';
+
+/**
+ * Decides where goroutines stall. A stall stands for the operating system, which may deschedule a thread anywhere.
+ * Computing takes no virtual time, so yielding would not be enough: a goroutine must sleep for the next message to
+ * overtake it.
+ */
+
+/** A source line at which goroutines can stall. */
+export interface StallSite {
+  /** As `file:line`. */
+  readonly at: string;
+  /** How often the incarnation has passed the line. */
+  passes: number;
+  /** Counts a pass at the monotonic time `now`. Returns the length of the stall in ns, or 0. */
+  pass(now: number): number;
+}
+
+/**
+ * An incarnation picks one of these shares of the lines, and stalls only there. Most races need one goroutine to stall
+ * while another does not, which is unlikely if all lines stall.
+ */
+const SHARES_OF_LINES = [0, 0.15, 0.3, 0.3, 0.5, 0.5];
+/** A library's lines are passed far more often than the program's own, and are less likely to be wrong. */
+const LIBRARY_FACTOR = 0.3;
+/** A picked line stalls at one of these shares of its passes. */
+const SHARES_OF_PASSES = [1, 0.5, 0.2];
+/** The longest stall at a picked line, as a share of the longest that the run allows. */
+const SHARES_OF_LENGTH = [1, 1, 0.25, 0.05];
+
+/**
+ * Stalls must not overload a node. Some goroutine is stalled for at most TIME_SHARE of the time, plus a burst of this many
+ * of the longest stalls. Stalls that overlap count once, because together they delay nothing by more than that.
+ */
+const TIME_SHARE = 0.2;
+const BURST_STALLS = 2.5;
+
+/**
+ * Returns a function that finds the site for a source line. A random choice depends only on the seed, the line and the
+ * pass, and not on what ran before, so that it survives the removal of operations by the shrinker.
+ */
+export function createStallSites(seed: number, plan: LinkStalls): (at: string, isLibrary: boolean) => StallSite {
+  const { longest, listed } = plan;
+  const share = pick(SHARES_OF_LINES, keyedRandom(seed, 'stalls', '')(0));
+  const admit = createBudget(BURST_STALLS * Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
+  const sites = new Map<string, StallSite>();
+
+  function chooseAtRandom(at: string, isLibrary: boolean): Chooser {
+    const ofLine = keyedRandom(seed, 'stall site', at);
+    if (ofLine(0) >= share * (isLibrary ? LIBRARY_FACTOR : 1)) return () => 0;
+    const [chance, limit] = [pick(SHARES_OF_PASSES, ofLine(1)), longest * pick(SHARES_OF_LENGTH, ofLine(2))];
+    const ofPass = keyedRandom(seed, 'stall', at);
+    return (nth, now) => {
+      const sample = ofPass(nth) / chance;
+      // Whole microseconds are easier to read in a scenario.
+      return sample < 1 ? admit(Math.ceil((sample * limit) / 1000) * 1000, now) : 0;
+    };
+  }
+
+  function chooseListed(stalls: readonly ListedStall[]): Chooser {
+    const byPass = new Map(stalls.map(({ nth, length }) => [nth, length]));
+    return (nth, now) => byPass.get(nth) ?? admit(byPass.get(undefined) ?? 0, now);
+  }
+
+  return (at, isLibrary) => {
+    if (!sites.has(at)) {
+      const choose = listed ? chooseListed(listed.filter((stall) => stall.at === at)) : chooseAtRandom(at, isLibrary);
+      const site: StallSite = { at, passes: 0, pass: (now) => choose(++site.passes, now) };
+      sites.set(at, site);
+    }
+    return sites.get(at)!;
+  };
+}
+
+type Chooser = (nth: number, now: number) => number;
+
+/** Returns a function that returns the length of a stall if the budget has room for it, and 0 otherwise. */
+function createBudget(burst: number): (length: number, now: number) => number {
+  let [budget, refilledAt, stalledUntil] = [burst, 0, 0];
+  return (length, now) => {
+    budget = Math.min(burst, budget + (now - refilledAt) * TIME_SHARE);
+    refilledAt = now;
+    const cost = Math.max(0, now + length - Math.max(now, stalledUntil));
+    if (cost > budget) return 0;
+    budget -= cost;
+    stalledUntil = Math.max(stalledUntil, now + length);
+    return length;
+  };
+}
+
+function pick(values: readonly number[], sample: number): number {
+  return values[Math.floor(sample * values.length)]!;
+}

@@ -1,0 +1,31 @@
+import type { History } from './history.js';
+
+/** The body of a `stall` event: one goroutine of a node sleeps at a source line, while the others run. */
+export interface RecordedStall {
+  /** The source line, as `file:line`. */
+  at: string;
+  /** Which of the incarnation's passes through that line stalls, counting from 1. */
+  nth: number;
+  /** In ns. */
+  length: number;
+}
+
+export type StallEvent = RecordedStall & { node: string; life: number };
+
+export function readStallEvents(history: History): StallEvent[] {
+  const kind = history.kindOf('run', 'stall');
+  const stalls: StallEvent[] = [];
+  for (let row = 0; kind >= 0 && row < history.length; row++) {
+    const process = history.kind[row] === kind ? history.processes[history.process[row]!] : undefined;
+    if (process === undefined) continue;
+    const { at, nth, length } = history.body(row);
+    stalls.push({
+      node: process.participant,
+      life: process.life,
+      at: String(at),
+      nth: Number(nth),
+      length: Number(length),
+    });
+  }
+  return stalls;
+}

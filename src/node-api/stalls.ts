@@ -1,0 +1,26 @@
+/** A stall holds one goroutine of a node at a source line, while the node's other goroutines run. Lengths are in ns. */
+
+/** A stall that a scenario lists. */
+export interface ListedStall {
+  /** The source line, as `file:line`. */
+  at: string;
+  length: number;
+  /** Which pass through the line stalls, counting from 1 in each incarnation. By default every pass does. */
+  nth?: number;
+  /** By default, the stall applies to every node and incarnation. */
+  node?: string;
+  life?: number;
+}
+
+/** The stalls of a run, or of one incarnation as the payload of `start` gives them to its link. */
+export interface LinkStalls {
+  /** The limit for a random stall. */
+  longest: number;
+  /** If set, these are the only stalls. */
+  listed?: readonly ListedStall[];
+}
+
+export function selectIncarnationStalls({ longest, listed }: LinkStalls, node: string, life: number): LinkStalls {
+  const own = listed?.filter((stall) => (stall.node ?? node) === node && (stall.life ?? life) === life);
+  return { longest, ...(own && { listed: own.map(({ node: _node, life: _life, ...stall }) => stall) }) };
+}

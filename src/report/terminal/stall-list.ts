@@ -1,0 +1,29 @@
+import type { History } from '../../history/history.js';
+import { readStallEvents, type StallEvent } from '../../history/stall-events.js';
+import { pluralize } from '../../support/pluralize.js';
+
+/** More lines than this are random stalls, of which most have nothing to do with the failure. */
+const MAX_LISTED_LINES = 12;
+
+/** Returns sentences that say where goroutines stalled in a failing run. They are not escaped. */
+export function describeStalls(history: History): string[] {
+  const stalls = readStallEvents(history);
+  const byLine = new Map<string, StallEvent[]>();
+  for (const stall of stalls) {
+    const key = `${stall.node} ${stall.at}`;
+    if (!byLine.has(key)) byLine.set(key, []);
+    byLine.get(key)!.push(stall);
+  }
+  if (byLine.size > MAX_LISTED_LINES)
+    return [`Goroutines stalled ${stalls.length} times. "explore --shrink" finds the stalls that the failure needs.`];
+  return [...byLine.values()].map((group) => {
+    const { node, at } = group[0]!;
+    const longest = formatStallLength(group.reduce((max, { length }) => Math.max(max, length), 0));
+    const extent = group.length === 1 ? `for ${longest}` : `${pluralize(group.length, 'time')}, for up to ${longest}`;
+    return `A goroutine of ${node} stalled at ${at} ${extent}.`;
+  });
+}
+
+export function formatStallLength(ns: number): string {
+  return `${Number((ns / 1e6).toFixed(3))} ms`;
+}

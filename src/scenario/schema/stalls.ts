@@ -1,0 +1,32 @@
+import { type GrammarSchema, listSchema, recordSchema, schemaRef } from './definitions.js';
+
+const ordinal = { type: 'integer', minimum: 1, maximum: Number.MAX_SAFE_INTEGER };
+
+const LISTED_STALL = recordSchema(
+  {
+    at: {
+      title: 'source line',
+      description: "The source line, with the file's path relative to the root of the Go module.",
+      type: 'string',
+      pattern: '^[^\\n]{1,1000}:\\d{1,9}$',
+      examples: ['cmd/node/main.go:42'],
+    },
+    for: { ...schemaRef('duration'), description: 'How long the goroutine stalls.' },
+    node: { ...schemaRef('id'), description: 'The node. Default: every node.' },
+    life: { ...ordinal, description: "The node's incarnation, counting from 1. Default: every incarnation." },
+    nth: {
+      ...ordinal,
+      description:
+        'Which pass through the line stalls, counting from 1 in each incarnation. Default: every pass, as long as stalls take at most a fifth of the time.',
+    },
+  },
+  ['at', 'for'],
+);
+
+export const STALLS_SCHEMA: GrammarSchema = {
+  title: 'stalls',
+  description:
+    'Where the goroutines of simulated Go nodes stall: at random, nowhere, or only as listed. Default: random, or off if the scenario has targets.',
+  anyOf: [{ enum: ['random', 'off'] }, listSchema(LISTED_STALL)],
+  examples: ['off', '[{node: n1, at: main.go:42, for: 5ms}]'],
+};
