@@ -5,7 +5,7 @@
  */
 import { compileFunction } from 'node:vm';
 import type * as Acorn from 'acorn';
-import { realRequire } from './real.js';
+import { realRequire, type Untyped } from './real.js';
 
 export interface SplitModule {
   /** An ES module that calls `import.meta.runBody` with the imported values, and exports the values that it returns. */
@@ -20,7 +20,7 @@ export interface SplitModule {
 
 const META = '$importMeta';
 
-/** Returns undefined if the module has a top-level `await`, or an export that can change or has no name. */
+/** Returns undefined if the module has a top-level `await`, assigns to an import, or has an export that can change or has no name. */
 export function splitModule(text: string): SplitModule | undefined {
   const tokens: Acorn.Token[] = [];
   let program: Acorn.Program;
@@ -68,6 +68,9 @@ export function splitModule(text: string): SplitModule | undefined {
     } else for (const name of listConstants(statement) ?? []) constants.add(name);
   }
   if (!exports.every(({ local }) => constants.has(local) || imports.includes(local))) return undefined;
+  // An exported function or class can be replaced, and a parameter would accept an assignment that an import refuses.
+  const assigned = collectAssignedNames(program, new Set());
+  if ([...imports, ...exports.map(({ local }) => local)].some((name) => assigned.has(name))) return undefined;
 
   const labelAt = (index: number) => tokens[index]?.type.label;
   for (const [index, { start }] of tokens.entries())
@@ -94,6 +97,24 @@ function listConstants(node: Acorn.AnyNode): string[] | undefined {
   if (node.type !== 'VariableDeclaration' || node.kind !== 'const') return undefined;
   const names = node.declarations.flatMap(({ id }) => (id.type === 'Identifier' ? id.name : []));
   return names.length === node.declarations.length ? names : undefined;
+}
+
+/** By type of syntax node: the child that it assigns to. */
+const TARGET_KEYS: Record<string, string> = {
+  AssignmentExpression: 'left',
+  UpdateExpression: 'argument',
+  ForInStatement: 'left',
+  ForOfStatement: 'left',
+};
+
+/** Adds every name that `node` may assign to, in any scope, and returns `names`. */
+function collectAssignedNames(node: Untyped, names: Set<string>, isTarget = false): Set<string> {
+  if (isTarget && node.type === 'Identifier') names.add(node.name);
+  const isPattern = isTarget && node.type !== 'MemberExpression' && node.type !== 'VariableDeclaration';
+  for (const [key, child] of Object.entries(node))
+    if (typeof child === 'object' && child !== null)
+      collectAssignedNames(child, names, isPattern || TARGET_KEYS[node.type] === key);
+  return names;
 }
 
 /** A static block forbids the two words whose meaning would change in a function: `await` and `arguments`. */

@@ -110,6 +110,7 @@ const MODULES = {
     export * from './more.mjs';`,
   'more.mjs': 'export class Box {} export const file = import.meta.url, text = "import.meta", self = this;',
   'counter.mjs': 'export let count = 0; export function increment() { count++; }',
+  'mode.mjs': 'export function mode() { return 1; } export function change() { [mode] = [() => 2]; }',
   'ping.mjs': 'import { pong } from "./pong.mjs"; export const ping = 1; export const ask = () => pong();',
   'pong.mjs': 'import { ping } from "./ping.mjs"; export const pong = () => ping;',
 };
@@ -121,6 +122,8 @@ test.each([
     'isFresh && seen[0] === uno && new Box() && file.endsWith("/more.mjs") && text.length === 11 && self === undefined',
   ],
   ['a changing export', `import { count, increment } from './counter.mjs'; increment();`, 'count === 1'],
+  ['a replaced function', `import { mode, change } from './mode.mjs'; change();`, 'mode() === 2'],
+  ['an assignment to an import', 'let isRefused; try { fs = fs; } catch { isRefused = true; }', 'isRefused'],
   ['a cycle', `import { ask } from './ping.mjs';`, 'ask() === 1'],
   ['a top-level await', 'const one = await (Promise.resolve(1));', 'one === 1'],
   ['strict mode', 'const selfOf = function () { return this; };', 'selfOf() === undefined'],
