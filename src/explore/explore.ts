@@ -36,7 +36,8 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     : undefined;
   let isFirstCounted = false;
   // A worker reproduces the first seed before it hosts others. If it hosts all programs, that is the test of determinism.
-  if (hosting === undefined || !commands.every(nodeArgvOf) || first.batch.stop !== undefined)
+  // Only a pass may wait for that test, because an interrupt would lose the result.
+  if (hosting === undefined || !commands.every(nodeArgvOf) || first.batch.tally.pass === 0)
     countFirstSeed(first.confirm);
   const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
   const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));

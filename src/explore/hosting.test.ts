@@ -163,6 +163,18 @@ test('an exploration of a node that is not deterministic stops at its first seed
   expect([stop?.reason, stop?.seed, tally.runs]).toEqual(['nondeterministic', 1, 0]);
 });
 
+test('an interrupt does not lose a failure on the first seed', async () => {
+  const stopper = new AbortController();
+  const exploration = explore(echoScenario('', 'echo = 0;'), {
+    firstSeed: 1,
+    seeds: 4,
+    jobs: 1,
+    signal: stopper.signal,
+  });
+  stopper.abort();
+  expect((await exploration).tally).toMatchObject({ runs: 1, rules: { 'echo/mismatch': { seeds: [1] } } });
+});
+
 /** Math.random() is seeded, and this condition does not hold on the first seed. */
 const ON_SOME_SEEDS = 'if (Math.random() < 0.03)';
 
