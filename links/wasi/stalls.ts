@@ -21,13 +21,13 @@ export interface StallSite {
  * An incarnation picks one of these shares of the lines, and stalls only there. Most races need one goroutine to stall
  * while another does not, which is unlikely if all lines stall.
  */
-const SHARES_OF_LINES = [0, 0.15, 0.3, 0.3, 0.5, 0.5];
+const SHARES_OF_LINES = [0.15, 0.3, 0.5];
 /** A library's lines are passed far more often than the program's own, and are less likely to be wrong. */
-const LIBRARY_FACTOR = 0.3;
+const LIBRARY_FACTOR = 0.2;
 /** A picked line stalls at one of these shares of its passes. */
 const SHARES_OF_PASSES = [1, 0.5, 0.2];
 /** The longest stall at a picked line, as a share of the longest that the run allows. */
-const SHARES_OF_LENGTH = [1, 1, 0.25, 0.05];
+const SHARES_OF_LENGTH = [1, 1, 1, 0.2];
 
 /**
  * Stalls must not overload a node. Some goroutine is stalled for at most TIME_SHARE of the time, plus a burst of this many
@@ -43,7 +43,7 @@ const BURST_STALLS = 2.5;
 export function createStallSites(seed: number, plan: LinkStalls): (at: string, isLibrary: boolean) => StallSite {
   const { longest, listed } = plan;
   const share = pick(SHARES_OF_LINES, keyedRandom(seed, 'stalls', '')(0));
-  const admit = createBudget(BURST_STALLS * Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
+  const admit = createBudget(Math.max(longest, ...(listed ?? []).map(({ length }) => length)));
   const sites = new Map<string, StallSite>();
 
   function chooseAtRandom(at: string, isLibrary: boolean): Chooser {
@@ -76,13 +76,15 @@ export function createStallSites(seed: number, plan: LinkStalls): (at: string, i
 type Chooser = (nth: number, now: number) => number;
 
 /** Returns a function that returns the length of a stall if the budget has room for it, and 0 otherwise. */
-function createBudget(burst: number): (length: number, now: number) => number {
+function createBudget(longest: number): (length: number, now: number) => number {
+  const burst = BURST_STALLS * longest;
   let [budget, refilledAt, stalledUntil] = [burst, 0, 0];
   return (length, now) => {
     budget = Math.min(burst, budget + (now - refilledAt) * TIME_SHARE);
     refilledAt = now;
     const cost = Math.max(0, now + length - Math.max(now, stalledUntil));
-    if (cost > budget) return 0;
+    // Waiting until the longest stall would fit keeps short ones from using up the budget.
+    if (cost > 0 && budget < longest) return 0;
     budget -= cost;
     stalledUntil = Math.max(stalledUntil, now + length);
     return length;

@@ -13,6 +13,8 @@ export interface Steps {
   isHealed: boolean;
   /** Input that the module has not read yet. */
   stdin: Buffer;
+  /** Called before a step ends with `idle`. It may throw IncarnationEndError. */
+  onIdle?(): void;
   print(stream: 'stdout' | 'log', bytes: Buffer): void;
   send(header: string, payload?: string | Uint8Array): void;
   beginSync(handle: number): StartedSync;
@@ -76,6 +78,7 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
       return sync;
     },
     wait(state, until = Infinity) {
+      if (state === 'idle') steps.onIdle?.();
       flushPrinted();
       channel.wait(state, until < Number.MAX_SAFE_INTEGER ? until : undefined);
       begin(channel.read());

@@ -3,14 +3,18 @@
 import { integerIn, keyedRandom, randomSequence } from '../../../src/node-api/random.js';
 import type { LinkStalls } from '../../../src/node-api/stalls.js';
 import { FD_FLAGS } from '../descriptors.js';
-import { ErrnoError, refuseModule } from '../errors.js';
+import { ErrnoError, IncarnationEndError, refuseModule } from '../errors.js';
 import { beginDescriptorSync } from '../file-calls.js';
 import type { ModuleImports, Sandbox } from '../sandbox.js';
 import { createStallSites, type StallSite } from '../stalls.js';
+import { createDeadlockDetector } from './deadlocks.js';
 import { classifySourceLine, type GoSources, type SourceLine } from './sources.js';
 
 /** The standard library passes many points for one call, such as to encode a long list, without polling anything. */
 const STANDARD_POLL_WEIGHT = 1 / 16;
+
+/** The exit code of a fatal error in Go's runtime. */
+const FATAL_ERROR_CODE = 2;
 
 /**
  * Returns the variables that Go's runtime reads by itself. A Go module gets any other only when it asks for it by name.
@@ -37,6 +41,7 @@ export function createOverlayCalls(
    * looking up a source line draws on the random numbers of Go's runtime.
    */
   const sites = new Map<number, StallSite | null>();
+  const deadlocks = createDeadlockDetector();
   const inherited = new Set(Object.keys(own));
   /** The stack that the module is describing, innermost frame first. */
   let stack: SourceLine[] = [];
@@ -57,6 +62,11 @@ export function createOverlayCalls(
       `a goroutine loops${where} without ever waiting. Make it wait for a channel, or call time.Sleep in the loop`,
     );
   }
+
+  steps.onIdle = () => {
+    const deadlock = deadlocks.find();
+    if (deadlock !== undefined) throw new IncarnationEndError(`exit ${FATAL_ERROR_CODE}`, deadlock);
+  };
 
   return {
     point(pc: number): number {
@@ -82,6 +92,11 @@ export function createOverlayCalls(
       const caller = stack.find(({ origin }) => origin === 'own') ?? takeCaller();
       refuseModule(readText(text, length).replace('@', caller === undefined ? '' : ` at ${caller.at}`));
     },
+    request(goroutine: number, mutex: number, isShared: number, pc: number): void {
+      deadlocks.request(goroutine, mutex, isShared === 1, sites.get(pc)?.at);
+    },
+    acquire: deadlocks.acquire,
+    release: deadlocks.release,
     choose: (count: number): number => integerIn(random(), 0, count - 1),
     sync(fd: number): number {
       try {

@@ -22,6 +22,15 @@ func touchstone_site(pc uint32)
 //go:noescape
 func touchstone_refuse(text unsafe.Pointer, length uint32)
 
+//go:wasmimport touchstone request
+func touchstone_request(goroutine, mutex, isShared, pc uint32)
+
+//go:wasmimport touchstone acquire
+func touchstone_acquire(goroutine uint32)
+
+//go:wasmimport touchstone release
+func touchstone_release(goroutine, mutex uint32)
+
 // Returns a random number below count.
 //
 //go:wasmimport touchstone choose
@@ -30,7 +39,11 @@ func touchstone_choose(count uint32) uint32
 // A direct call of touchstoneDescribe would form an initialization cycle, because the allocator may yield.
 var touchstoneDescribeLater func(pcs []uintptr)
 
-func init() { touchstoneDescribeLater = touchstoneDescribe }
+func init() {
+	touchstoneDescribeLater = touchstoneDescribe
+	// Growing a stack is slow in WebAssembly, and a node starts a goroutine for each message.
+	startingStackSize, debug.adaptivestackstart = 16<<10, 0
+}
 
 // TouchstonePoint lets the link stall the calling goroutine. pc is a return address that identifies the source line.
 //
@@ -52,6 +65,20 @@ func TouchstonePoint(pc uintptr) {
 	if ns > 0 && !touchstoneIsRuntime(pc) {
 		timeSleep(int64(ns))
 	}
+}
+
+// TouchstoneRequest begins a Lock or an RLock. The caller must defer TouchstoneAcquire.
+func TouchstoneRequest(mutex unsafe.Pointer, isShared uint32, pc uintptr) {
+	TouchstonePoint(pc)
+	touchstone_request(uint32(getg().goid), uint32(uintptr(mutex)), isShared, uint32(pc))
+}
+
+func TouchstoneAcquire() { touchstone_acquire(uint32(getg().goid)) }
+
+// TouchstoneRelease ends an Unlock or an RUnlock.
+func TouchstoneRelease(mutex unsafe.Pointer, pc uintptr) {
+	touchstone_release(uint32(getg().goid), uint32(uintptr(mutex)))
+	TouchstonePoint(pc)
 }
 
 // The runtime's own code must neither sleep nor allocate where it does not expect to.

@@ -37,10 +37,12 @@ export function deriveOverlay(minor: number, read: (path: string) => string | un
 
 function listEdits(minor: number): Record<string, Edit[]> {
   const runtimePoint = `TouchstonePoint(${minor < 24 ? 'getcallerpc()' : 'sys.GetCallerPC()'})`;
-  const point = `touchstone.TouchstonePoint(${minor < 24 ? 'touchstone.TouchstoneCallerPC()' : 'touchstoneSys.GetCallerPC()'})`;
+  const caller = minor < 24 ? 'touchstone.TouchstoneCallerPC()' : 'touchstoneSys.GetCallerPC()';
+  const point = `touchstone.TouchstonePoint(${caller})`;
   const before = (receiver: string, ...names: string[]) => names.map((name) => atStart(receiver, name, point));
-  const after = (receiver: string, ...names: string[]) =>
-    names.map((name) => atStart(receiver, name, `defer ${point}`));
+  const lock = (mutex: string, isShared: number) =>
+    `touchstone.TouchstoneRequest(touchstoneUnsafe.Pointer(${mutex}), ${isShared}, ${caller}); defer touchstone.TouchstoneAcquire()`;
+  const unlock = (mutex: string) => `defer touchstone.TouchstoneRelease(touchstoneUnsafe.Pointer(${mutex}), ${caller})`;
   const refuse = (receiver: string, name: string, why: string) =>
     atStart(receiver, name, `touchstone.TouchstoneRefuse("${why}")`);
   const mapMethods = ['Load', 'Store', 'LoadOrStore', 'LoadAndDelete', 'Delete', 'Swap', 'CompareAndSwap', 'Range'];
@@ -61,8 +63,16 @@ function listEdits(minor: number): Record<string, Edit[]> {
     ],
     // On wasip1 this function waits by spinning, which starves stdin and the timers. No signal ever arrives.
     'runtime/sigqueue.go': [atStart('', 'signal_recv', 'timeSleep(1 << 62)')],
-    'sync/mutex.go': [...before('Mutex', 'Lock', 'TryLock'), ...after('Mutex', 'Unlock')],
-    'sync/rwmutex.go': [...before('RWMutex', 'Lock', 'RLock'), ...after('RWMutex', 'Unlock', 'RUnlock')],
+    'sync/mutex.go': [
+      atStart('Mutex', 'Lock', lock('m', 0)),
+      atStart('Mutex', 'Unlock', unlock('m')),
+      ...before('Mutex', 'TryLock'),
+    ],
+    // An RWMutex has the address of the Mutex inside it, so another field identifies it.
+    'sync/rwmutex.go': [
+      ...['Lock', 'RLock'].map((name, isShared) => atStart('RWMutex', name, lock('&rw.writerSem', isShared))),
+      ...['Unlock', 'RUnlock'].map((name) => atStart('RWMutex', name, unlock('&rw.writerSem'))),
+    ],
     'sync/waitgroup.go': before('WaitGroup', 'Add', 'Done', 'Wait'),
     'sync/cond.go': before('Cond', 'Wait', 'Signal', 'Broadcast'),
     'sync/map.go': before('Map', ...mapMethods),
@@ -115,7 +125,11 @@ function wrapAtomicFunctions(point: string): Edit {
 
 /** Go rejects an unused import, so a file gets only those that its edits use. */
 function addImports(text: string): string {
-  const imports = Object.entries({ touchstone: 'runtime', touchstoneSys: 'internal/runtime/sys' })
+  const imports = Object.entries({
+    touchstone: 'runtime',
+    touchstoneSys: 'internal/runtime/sys',
+    touchstoneUnsafe: 'unsafe',
+  })
     .filter(([name]) => text.includes(`${name}.`))
     .map(([name, path]) => `; import ${name} "${path}"`);
   return text.replace(/^package \w+$/m, `$&${imports.join('')}`);
