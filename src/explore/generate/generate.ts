@@ -3,6 +3,7 @@ import { rolesOf } from '../../history/groups.js';
 import { traitsOf } from '../../history/traits.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import type { SearchSetup, System } from '../../system-api/system.js';
+import { hasGoroutines } from '../user-programs.js';
 import { BACKGROUNDS } from './backgrounds.js';
 import { createDraws, type Draws, toDuration } from './draws.js';
 import type { FaultContext, FaultEntry, Ingredient, Tolerances } from './ingredient.js';
@@ -29,6 +30,8 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
     Object.keys(mix).every((name) => [undefined, ...profile.features].includes(system.operations[name]?.feature)),
   );
   const [setup = setups[0]!] = draw.sample(supported, 1, ({ weight = 1 }) => weight);
+  if (hasGoroutines(pilot) && createDraws(seed, 'contention').chance(CONTENTION_SHARE))
+    return generateContention({ pilot, profile }, setup, seed);
   const first = traitsOf(system.spec).firstNodeNumber;
   const nodes = Array.from({ length: setup.nodes }, (_, i) => `n${first + i}`);
   const config = system.configure(setup.config ?? {}, nodes);
@@ -72,6 +75,35 @@ export function generateScenario({ pilot, setups, profile }: ScenarioSpace, seed
     limits,
   });
 }
+
+/**
+ * Generates a short run without faults, in which every node handles several requests at once. Goroutines race only within
+ * the few milliseconds of a stall, and the other scenarios spread their operations over many failovers.
+ */
+function generateContention(
+  { pilot, profile }: Omit<ScenarioSpace, 'setups'>,
+  setup: SearchSetup,
+  seed: number,
+): Scenario {
+  const draw = createDraws(seed, 'concurrent requests');
+  const { startupMs, scaleMs, failoverMessages } = profile;
+  // Nodes with a leader may need several elections before they serve a request. Others may have periodic work.
+  const duration = 2 * startupMs + draw.pick(failoverMessages.length > 0 ? [3 * scaleMs] : [100, 300, 2 * scaleMs]);
+  const clients = setup.nodes * draw.pick([3, 5]);
+  const { duration: _, ...workload } = drawWorkload(draw, pilot, setup, profile, duration).workload;
+  const think = { uniform: ['0ms', toDuration((2 * clients * duration) / CONTENTION_OPERATIONS)] };
+  return deriveScenario(pilot, setup.nodes, {
+    scenario: `${pilot.definition.name} with concurrent requests`,
+    seed,
+    config: setup.config,
+    workload: { ...workload, clients, think, operations: CONTENTION_OPERATIONS },
+    network: { delay: { exponential: '1ms' } },
+    limits: { timeout: toDuration(patientTimeoutOf(profile)) },
+  });
+}
+
+const CONTENTION_SHARE = 0.4;
+const CONTENTION_OPERATIONS = 200;
 
 /** How long faults go on, in multiples of the time scale. */
 const LENGTHS = [12, 18, 24];
@@ -142,8 +174,12 @@ function drawWorkload(draw: Draws, pilot: Scenario, setup: SearchSetup, profile:
     ...(setup.amount && { amount: setup.amount }),
     route: setup.anyNode && draw.chance(0.8) ? 'any' : 'own',
   };
-  const timeout = isPatient ? Math.max(MIN_PATIENT_TIMEOUT_MS, 20 * scale) : scale * draw.pick([2, 4]);
+  const timeout = isPatient ? patientTimeoutOf(profile) : scale * draw.pick([2, 4]);
   return { isPatient, workload, limits: { timeout: toDuration(timeout) } };
+}
+
+function patientTimeoutOf({ scaleMs }: SystemProfile): number {
+  return Math.max(MIN_PATIENT_TIMEOUT_MS, 20 * scaleMs);
 }
 
 /** The load on a system that answers at once. */
