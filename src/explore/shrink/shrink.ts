@@ -41,7 +41,7 @@ import {
   valueSimplifications,
 } from './simplify.js';
 import { searchSlices } from './slice-search.js';
-import { isolateStalledLine, minimizeStalls, readStallSetting, removeStalls } from './stalls.js';
+import { minimizeStalls, readStallSetting, reduceStalls } from './stalls.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -309,9 +309,9 @@ const REDUCTION_PASSES: readonly ((
   candidate: ShrinkCandidate,
   tester: CandidateTester,
 ) => Promise<ShrinkCandidate | undefined>)[] = [
-  (candidate, tester) => removeStalls(candidate, tester, FEW_SEEDS),
+  (candidate, tester) => reduceStalls(candidate, tester, 0),
   searchSlices,
-  isolateStalledLine,
+  (candidate, tester) => reduceStalls(candidate, tester, FEW_SEEDS),
   (candidate, tester) => foldOntoFewerNodes(candidate, tester, FEW_SEEDS),
   minimizeMigrations,
   (candidate, tester) => applySimplifications(candidate, networkSimplifications(candidate), tester, FEW_SEEDS),

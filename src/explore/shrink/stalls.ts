@@ -8,12 +8,9 @@ import type { CandidateTester } from './candidate-tester.js';
 
 /** A longer list explains a failure less well than random stalls do. */
 const MAX_LISTED_STALLS = 12;
+const MAX_TRIED_LINES = 12;
 /** The lengths descend, so that the shortest that still fails is kept. */
-const SIMPLIFICATIONS = [
-  { life: undefined },
-  { nth: undefined },
-  ...[20, 10, 5, 2, 1].map((ms) => ({ length: ms * 1e6 })),
-];
+const ROUND_LENGTHS_NS = [10e6, 5e6, 2e6, 1e6];
 
 /** Returns a failing run's `stalls` for a candidate, which has no `targets` to turn them off. */
 export function readStallSetting(scenario: Scenario, history: History): Pick<ShrinkCandidate, 'stalls'> {
@@ -23,36 +20,24 @@ export function readStallSetting(scenario: Scenario, history: History): Pick<Shr
   return hasGoroutines(scenario) ? { stalls: 'off' } : {};
 }
 
-/** Tries the candidate without stalls. Most bugs need none. */
-export async function removeStalls(
+/**
+ * Tries the candidate without stalls, which most bugs do not need, and then with a stall at every pass through a single line.
+ * Such a failure no longer depends on which pass stalls, so it survives the removal of operations and nodes.
+ */
+export async function reduceStalls(
   candidate: ShrinkCandidate,
   tester: CandidateTester,
   seeds: number,
 ): Promise<ShrinkCandidate | undefined> {
   if (candidate.stalls === undefined || candidate.stalls === 'off') return undefined;
-  return tester.search({ ...candidate, stalls: 'off' }, seeds);
-}
-
-/**
- * Replaces the stalls with one at every pass through a single line. The failure then no longer depends on which pass
- * stalls, so it survives the removal of operations and nodes.
- */
-export async function isolateStalledLine(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-): Promise<ShrinkCandidate | undefined> {
-  const stalls = await observeStalls(candidate, tester);
+  const stalls = candidate.stalls === 'random' ? await observeStalls(candidate, tester) : [];
   const longest = new Map(stalls.toSorted((a, b) => a.length - b.length).map(({ at, length }) => [at, length]));
   // A line of the user's own explains more than one of a library, whose path has a version.
-  const lines = [...longest.keys()].reverse().sort((a, b) => Number(a.includes('@')) - Number(b.includes('@')));
-  for (const at of lines) {
-    const found = await tester.search(
-      { ...candidate, stalls: [{ at, for: formatScenarioDuration(longest.get(at)!) }] },
-      2,
-    );
-    if (found !== undefined) return found;
-  }
-  return undefined;
+  const lines = [...longest].sort(([a, x], [b, y]) => Number(a.includes('@')) - Number(b.includes('@')) || y - x);
+  let found = await tester.search({ ...candidate, stalls: 'off' }, seeds);
+  for (const [at, length] of lines.slice(0, MAX_TRIED_LINES))
+    found ??= await tester.search({ ...candidate, stalls: [{ at, for: formatScenarioDuration(length) }] }, seeds / 4);
+  return found;
 }
 
 /** Lists the stalls of the failing run one by one, removes those that it does not need, and simplifies the others. */
@@ -63,21 +48,32 @@ export async function minimizeStalls(candidate: ShrinkCandidate, tester: Candida
   });
   const fails = async (stalls: readonly Partial<StallEvent>[]) =>
     (await tester.fails(withStalls(stalls))) !== undefined;
+  if (candidate.stalls === undefined || candidate.stalls === 'off') return candidate;
   const all = await observeStalls(candidate, tester);
-  if (candidate.stalls === undefined || candidate.stalls === 'off' || !(await fails(all))) return candidate;
-  let needed: Partial<StallEvent>[] = await ddminAsync(all, fails);
+  if (!(await fails(all))) return candidate;
+  const needed = await ddminAsync(all, fails);
   if (needed.length > MAX_LISTED_STALLS) return candidate;
-  for (const index of needed.keys()) {
-    for (const change of SIMPLIFICATIONS) {
-      const simpler = needed.with(index, { ...needed[index], ...change } as Partial<StallEvent>);
-      if (await fails(simpler)) needed = simpler;
+
+  async function applyEach(stalls: Partial<StallEvent>[], changes: readonly object[]): Promise<Partial<StallEvent>[]> {
+    let best = stalls;
+    for (const index of stalls.keys()) {
+      for (const change of changes) {
+        const changed = best.with(index, { ...best[index], ...change });
+        if (await fails(changed)) best = changed;
+      }
     }
+    return best;
   }
-  return withStalls(needed);
+  // A longer and more frequent stall can make others unnecessary, which only shifted an operation into it.
+  const longest = all.reduce((max, { length }) => Math.max(max, length), 0);
+  const broader = await applyEach(needed, [{ life: undefined }, { nth: undefined }, { length: longest }]);
+  // No stall gets longer than the run has allowed, because it could then cause a timeout by itself.
+  const roundings = ROUND_LENGTHS_NS.filter((length) => length < longest).map((length) => ({ length }));
+  return withStalls(await applyEach(await ddminAsync(broader, fails), roundings));
 }
 
 async function observeStalls(candidate: ShrinkCandidate, tester: CandidateTester): Promise<StallEvent[]> {
-  const run = candidate.stalls === undefined || candidate.stalls === 'off' ? undefined : await tester.fails(candidate);
+  const run = await tester.fails(candidate);
   return run === undefined ? [] : readStallEvents(run.log);
 }
 
