@@ -33,7 +33,7 @@ const SHARES_OF_LENGTH = [1, 1, 1, 0.2];
  * Stalls must not overload a node. Some goroutine is stalled for at most TIME_SHARE of the time, plus a burst of this many
  * of the longest stalls. Stalls that overlap count once, because together they delay nothing by more than that.
  */
-const TIME_SHARE = 0.2;
+const TIME_SHARE = 1 / 3;
 const BURST_STALLS = 2.5;
 
 /**

@@ -1,8 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { devNull } from 'node:os';
 import { join } from 'node:path';
 import type { GoRunCommand } from '../../../src/hosts/sim/lockstep/wasi/go-command.js';
-import { describeSources, type GoPackage, listPackages } from './packages.js';
+import { describeSources, type GoPackage, isOwnPackage, listPackages } from './packages.js';
 import { SOURCES_SECTION } from './sources.js';
 import {
   cacheFolderOf,
@@ -34,6 +33,7 @@ export function buildGoModule(command: GoRunCommand, toolchain: GoToolchain, nat
   // Without paths and commit IDs, the same sources give the same module on every machine.
   const flags = [...command.flags, ...addTags(command, toolchain, native), '-trimpath', '-buildvcs=false'];
   const args = [...flags, '-overlay', overlay, ...command.targets];
+  const packages = listPackages(go, args, variables);
 
   const folder = join(cacheFolderOf(toolchain), 'modules');
   mkdirSync(folder, { recursive: true });
@@ -47,11 +47,13 @@ export function buildGoModule(command: GoRunCommand, toolchain: GoToolchain, nat
       module = readFileSync(output);
     } catch (error) {
       rmSync(output, { force: true });
-      throw error instanceof GoBuildError ? explainFailure(error, command, toolchain, native) : error;
+      throw error instanceof GoBuildError ? explainFailure(error, toolchain, native, packages) : error;
     }
   });
   trimCache(folder);
-  const sources = describeSources(listPackages(go, args, variables), toolchain);
+  // The link would take every line for a library's, and stall the standard library.
+  if (packages.length === 0) throw new GoBuildError('go list cannot list its packages.');
+  const sources = describeSources(packages, toolchain);
   return Buffer.concat([module, encodeCustomSection(SOURCES_SECTION, JSON.stringify(sources))]);
 }
 
@@ -73,30 +75,32 @@ function addTags({ flags }: GoRunCommand, { GOFLAGS }: GoToolchain, native: read
   return [`${given.replaceAll(' ', ',')},appengine`];
 }
 
-/** Finds out whether the fault lies with the program, with WebAssembly's limits or with the overlay. */
+/** Finds out whether the fault lies with the overlay, with WebAssembly's limits or with the program. */
 function explainFailure(
   failure: GoBuildError,
-  { go, flags, targets }: GoRunCommand,
   toolchain: GoToolchain,
   native: readonly GoPackage[],
+  wasi: readonly GoPackage[],
 ): GoBuildError {
   const output = failure.message.replace(/^.*\n/, '');
-  const failed = Array.from(output.matchAll(/^# (\S+)/gm), ([, name]) => name);
-  if (native.some(({ Standard, ImportPath }) => Standard && failed.includes(ImportPath)))
+  const names = Array.from(output.matchAll(/^# (\S+)/gm), ([, name]) => name);
+  const failed = wasi.filter(({ ImportPath, Error: error }) => error !== undefined || names.includes(ImportPath));
+  if (failed.some(({ Standard, Error: error }) => Standard && !error))
     return refuseToolchain(toolchain, `it does not compile with the changes.\n${output}`);
-  const cgo = native.find(({ Standard, CgoFiles }) => !Standard && CgoFiles !== undefined);
-  if (cgo !== undefined && (failed.length === 0 || failed.includes(cgo.ImportPath)))
+  const nativeOf = (one: GoPackage) => native.find(({ ImportPath }) => ImportPath === one.ImportPath);
+  const cgo = failed.map(nativeOf).find((one) => one?.CgoFiles !== undefined);
+  if (cgo !== undefined)
     return new GoBuildError(
       `${cgo.ImportPath} uses cgo in ${cgo.CgoFiles![0]}, and C code cannot run in the simulator. Replace it with pure Go.`,
     );
-  try {
-    runGo(go, ['build', '-o', devNull, ...flags, ...targets]);
-  } catch (error) {
-    return new GoBuildError((error as Error).message.replace(/^.*/, 'it does not compile.'), { cause: 'source' });
-  }
+  // A published dependency compiles natively. So may the user's own package, if it has other files or system calls there.
+  const isPortingProblem = (one: GoPackage) =>
+    !isOwnPackage(one) || String(one.GoFiles) !== String(nativeOf(one)?.GoFiles) || /\b(syscall|unix)\./.test(output);
+  if (native.length === 0 || native.some((one) => one.Error) || !failed.some(isPortingProblem))
+    return new GoBuildError(`it does not compile.\n${output}`, { cause: 'source' });
   return new GoBuildError(
-    `it compiles natively, but not for WebAssembly (GOOS=wasip1).\n${output}\n` +
-      'WebAssembly has no memory maps, file locks, cgo or raw system calls. Replace that code, or give it an alternative ' +
+    `it does not compile for WebAssembly (GOOS=wasip1).\n${output}\n` +
+      'WebAssembly has no memory maps, file locks, cgo or raw system calls. Replace such code, or give it an alternative ' +
       'in a file that begins with "//go:build wasip1".',
   );
 }

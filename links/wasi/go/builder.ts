@@ -7,13 +7,15 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GoBuildRequest, GoBuildResult } from '../../../src/hosts/sim/lockstep/wasi/go-modules.js';
 import { buildGoModule } from './build.js';
-import { type GoPackage, hasOwnLink, listPackages } from './packages.js';
+import { hasOwnLink, listPackages } from './packages.js';
 import { createAtomically, GoBuildError, inspectToolchain } from './toolchain.js';
 
 function build({ command, transport, folder }: GoBuildRequest): GoBuildResult {
   Object.assign(process.env, command.variables);
   process.chdir(command.directory);
-  const packages = listNativePackages(command);
+  // Without a C compiler, Go would leave out the files that use cgo.
+  const variables = { CGO_ENABLED: process.env.CGO_ENABLED ?? '1' };
+  const packages = listPackages(command.go, [...command.flags, ...command.targets], variables);
   if (hasOwnLink(packages)) return { kind: 'linked' };
   // A program on NATS may have a link in a package that is missing. Running it reports what is wrong.
   if (transport === 'nats')
@@ -24,17 +26,6 @@ function build({ command, transport, folder }: GoBuildRequest): GoBuildResult {
   const path = join(folder, `${digest}.wasm`);
   if (!existsSync(path)) createAtomically(path, (temporary) => writeFileSync(temporary, module));
   return { kind: 'module', path, version: toolchain.GOVERSION };
-}
-
-/** Returns no packages if they cannot be listed. Building the program reports why. */
-function listNativePackages({ go, flags, targets }: GoBuildRequest['command']): GoPackage[] {
-  try {
-    // Without a C compiler, Go would leave out the files that use cgo.
-    return listPackages(go, [...flags, ...targets], { CGO_ENABLED: process.env.CGO_ENABLED ?? '1' });
-  } catch (error) {
-    if (error instanceof GoBuildError) return [];
-    throw error;
-  }
 }
 
 function buildOrExplain(request: GoBuildRequest): GoBuildResult {

@@ -45,7 +45,8 @@ function listEdits(minor: number): Record<string, Edit[]> {
   const unlock = (mutex: string) => `defer touchstone.TouchstoneRelease(touchstoneUnsafe.Pointer(${mutex}), ${caller})`;
   const refuse = (receiver: string, name: string, why: string) =>
     atStart(receiver, name, `touchstone.TouchstoneRefuse("${why}")`);
-  const mapMethods = ['Load', 'Store', 'LoadOrStore', 'LoadAndDelete', 'Delete', 'Swap', 'CompareAndSwap', 'Range'];
+  const atomicMethods = ['Load', 'Store', 'Swap', 'CompareAndSwap'];
+  const mapMethods = [...atomicMethods, 'LoadOrStore', 'LoadAndDelete', 'Delete', 'Range'];
   return {
     'runtime/chan.go': [
       atStart('', 'chansend', 'TouchstonePoint(callerpc)'),
@@ -77,8 +78,15 @@ function listEdits(minor: number): Record<string, Edit[]> {
     'sync/cond.go': before('Cond', 'Wait', 'Signal', 'Broadcast'),
     'sync/map.go': before('Map', ...mapMethods),
     ...((minor === 24 || minor === 25) && { 'sync/hashtriemap.go': before('Map', ...mapMethods) }),
-    'sync/atomic/value.go': before('Value', 'Load', 'Store', 'Swap', 'CompareAndSwap'),
-    'sync/atomic/type.go': before('Pointer\\[T\\]', 'Load', 'Store', 'Swap', 'CompareAndSwap'),
+    'sync/atomic/value.go': before('Value', ...atomicMethods),
+    'sync/atomic/type.go': [
+      ...before('Pointer\\[T\\]', ...atomicMethods),
+      // The other methods call the functions below. TouchstoneCallerPC does not see into which function they were inlined.
+      ...(minor < 24
+        ? ['Int32', 'Int64', 'Uint32', 'Uint64'].flatMap((type) => before(type, 'Add', ...atomicMethods))
+        : []),
+      ...(minor < 24 ? before('Bool', ...atomicMethods) : []),
+    ],
     'sync/atomic/asm.s': [
       { pattern: new RegExp(`^TEXT ·(${ATOMIC_FUNCTION})\\(`, 'gm'), replace: (_, name) => `TEXT ·touchstone${name}(` },
     ],
@@ -108,7 +116,7 @@ function atStart(receiver: string, name: string, statement: string): Edit {
   };
 }
 
-/** The runtime itself calls the functions on pointers. The methods of the integer types call these. */
+/** The runtime itself calls the functions on pointers. */
 const ATOMIC_FUNCTION = '(?:Add|CompareAndSwap|Load|Store|Swap)(?:Int|Uint)(?:32|64)';
 
 /** These functions are written in assembly. Each is renamed, and called by a new function with the old name. */

@@ -17,7 +17,7 @@ const LISTED_STALL = recordSchema(
     nth: {
       ...ordinal,
       description:
-        'Which pass through the line stalls, counting from 1 in each incarnation. Default: every pass, as long as stalls take at most a fifth of the time.',
+        'Which pass through the line stalls, counting from 1 in each incarnation. Default: every pass, as long as stalls take at most a third of the time.',
     },
   },
   ['at', 'for'],

@@ -43,7 +43,7 @@ export function refuseUnlinkedProgram(link: UserProgram, end: ProcessEnd, output
   // What such a program prints is usually a complaint about its missing input, which must not look like the cause.
   return refuseProgram(
     link,
-    'it has no link to the simulator. Only Python, Node.js, "go run" and WebAssembly programs run there unchanged',
+    'it has no link to the simulator. Only Python and Node.js programs, "go run" commands and WebAssembly modules run there unchanged',
     adviseOnLink(link.command),
     `A program without a link gets no messages and an empty stdin, so it may fail although it is correct. This one ${ending}.`,
     ...output,
@@ -66,7 +66,7 @@ export function refuseWrapper(link: UserProgram): NotSimulableError | undefined 
 
 /** Explains a step in which a goroutine never waited. Natively, Go would have preempted it. `stack` is from --trace-sigint. */
 export function refuseBusyGoroutine(link: UserProgram, hang: string, stack: string): NotSimulableError {
-  const functions = Array.from(stack.matchAll(/^ +at (\S+) \(wasm:/gm), ([, name]) => name!);
+  const functions = Array.from(stack.matchAll(/^ +at \$?(\S+) \(wasm:/gm), ([, name]) => name!);
   const name = functions.find((candidate) => !/^(runtime|internal|wasm_|_rt0)/.test(candidate));
   return refuseProgram(
     link,

@@ -38,16 +38,17 @@ const LANGUAGES: readonly Language[] = [
 /** A file that lists dependencies. One that mentions Touchstone may bring a link. */
 const MANIFEST =
   /^(Cargo\.toml|Gemfile|pom\.xml|build\.\w+(\.kts)?|deps\.edn|mix\.exs|composer\.json|.*\.(cabal|\w\wproj))$/;
-/** Programs that have a link, or that are written in Go and only start another program. */
-const MAY_START_LINK = /^(python[\d.]*|node|npm|npx|yarn|pnpm|go|asdf|direnv|task|mage|aqua|devbox|gosu|doppler|op)$/;
+/** Programs on PATH that have a link, or that are written in Go and only start another program. */
+const KNOWN_PROGRAM = /^(python[\d.]*|node|npm|npx|yarn|pnpm|go|asdf|direnv|task|mage|aqua|devbox|gosu|doppler|op)$/;
+const LINKED_SCRIPT = /\.(py|[cm]?[jt]s)$/;
 const MAX_SEARCHED_ENTRIES = 5000;
 const MAX_SEARCHED_BYTES = 256 * 2 ** 20;
 
 /** Throws NotSimulableError if the command is known to have no link. */
 export function ensureLanguageSupported(link: UserProgram): void {
   const [program = '', ...args] = link.command;
-  const path = link.command.some((word) => MAY_START_LINK.test(basename(word))) ? undefined : locateExecutable(program);
-  if (path === undefined) return;
+  const path = KNOWN_PROGRAM.test(program) ? undefined : locateExecutable(program);
+  if (path === undefined || args.some((word) => LINKED_SCRIPT.test(word))) return;
   const start = readFileStart(path);
   const interpreter = /^#! ?(?:\S*\/env +(?:-S +)?)?(\S+)/.exec(start)?.[1] ?? '';
   const language = LANGUAGES.find(({ launcher }) =>
