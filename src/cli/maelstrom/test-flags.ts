@@ -42,7 +42,7 @@ const IGNORED_FLAGS = [
 export function addMaelstromFlags(command: Command): Command {
   const collect = (id: string, previous: string[] = []): string[] => [...previous, id];
   command
-    .option('--bin <file>', 'the executable that runs a node (required)')
+    .option('--bin <file>', 'the executable that runs a node, or the folder of a Go package (required)')
     .option('-w, --workload <name>', 'the workload to run', 'lin-kv')
     .option('--node-count <N>', 'run this many nodes, named from n0 (default: five nodes, n1 to n5)')
     .option('--nodes <ids>', 'the ids of the nodes, separated by commas; --node-count overrides them')
