@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 
-const SOURCE_FOLDERS = ['src', 'checkers', 'bench', 'test', 'tools'];
+const SOURCE_FOLDERS = ['src', 'links', 'checkers', 'bench', 'test', 'tools'];
 const TESTS = join('dist', 'tests');
 
 /**

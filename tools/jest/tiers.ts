@@ -31,7 +31,7 @@ export const SLOW_TESTS = [
   'src/selftest/run-mutations',
   'src/systems/paxos/replicated-log',
   'test/contracts/{assignment-prompts,example-nodes,go-link,outside-examples,partial-evidence}',
-  'test/contracts/{nats,node-link,python-link,saboteurs,stdio}/*',
+  'test/contracts/{nats,node-link,python-link,saboteurs,stdio,wasi}/*',
   'test/contracts/bank/checks',
   'test/contracts/branch-bank/{execution-search,output-variants}',
   'test/contracts/checkers/{contract,resharding,session-guarantees}',

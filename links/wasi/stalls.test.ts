@@ -1,0 +1,31 @@
+import { createStallSites } from './stalls.js';
+
+const MS = 1e6;
+
+test('random stalls repeat for a seed, and cover at most a third of the time', () => {
+  function stalledMilliseconds(seed: number): number[] {
+    const findSite = createStallSites(seed, { longest: 20 * MS });
+    const stalled = new Set<number>();
+    for (let now = 0; now < 1000; now++) {
+      const length = findSite(`main.go:${now % 30}`, false).pass(now * MS);
+      for (let ms = now; (ms + 1 - now) * MS <= length; ms++) stalled.add(ms);
+    }
+    return [...stalled];
+  }
+  for (const seed of [1, 2, 3]) {
+    expect(stalledMilliseconds(seed).length).toBeGreaterThan(50);
+    expect(stalledMilliseconds(seed).length).toBeLessThanOrEqual(1000 / 3 + 50);
+  }
+  expect(stalledMilliseconds(1)).toEqual(stalledMilliseconds(1));
+  expect(stalledMilliseconds(1)).not.toEqual(stalledMilliseconds(2));
+});
+
+test('with a list, only the listed passes stall', () => {
+  const listed = [
+    { at: 'a.go:1', nth: 2, length: 5 },
+    { at: 'a.go:2', length: 7 },
+  ];
+  const findSite = createStallSites(1, { longest: MS, listed });
+  const lengthsAt = (at: string) => [0, 1, 2].map((now) => findSite(at, false).pass(now));
+  expect(['a.go:1', 'a.go:2', 'a.go:3'].map(lengthsAt).join(' ')).toBe('0,5,0 7,7,7 0,0,0');
+});
