@@ -11,7 +11,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 test.each([
   ['mutex-ledger', 'python', ['node.py', 'link.py', 'requirements.txt']],
-  ['mutex-ledger', 'go', ['node/main.go', 'node/go.mod', 'node/touchstone/touchstone.go']],
+  ['mutex-ledger', 'go', ['main.go', 'go.mod', 'internal/stdio/stdio.go']],
+  ['bank', 'go', ['main.go', 'go.mod']],
+  ['shard-bank', 'go', ['main.go', 'go.mod', 'internal/cluster/paxos.go']],
   ['mutex-ledger', 'javascript', ['node.mjs', 'link.mjs']],
   ['bank', 'python', ['node.py']],
   ['snapshot-bank', 'python', ['node.py', 'link.py']],
@@ -46,6 +48,14 @@ test("rewrites the node's imports to the copied files", async () => {
   expect(readFileSync(join(to, 'node.mjs'), 'utf8')).toContain("from './link.mjs'");
 });
 
+test('imports the shared Go packages from a module that already exists', async () => {
+  const to = join(folder, 'module');
+  mkdirSync(to);
+  writeFileSync(join(to, 'go.mod'), 'module example.org/mine\n\ngo 1.24\n');
+  await runCli(['init', to, '--language', 'go']);
+  expect(readFileSync(join(to, 'main.go'), 'utf8')).toContain('"example.org/mine/internal/stdio"');
+});
+
 test('does not overwrite an existing file', async () => {
   writeFileSync(join(folder, 'node.py'), 'mine');
   const { out } = await runCli(['init', folder]);
@@ -73,7 +83,7 @@ test('says where to move the workflow if the directory is not the root of its re
 test.each([
   [['--language', 'pyton'], 'Did you mean python?'],
   [['--system', 'snapshotbank'], 'Did you mean snapshot-bank?'],
-  [['--system', 'branch-bank', '--language', 'go'], 'Available languages: python, javascript.'],
+  [['--system', 'lin-kv', '--language', 'go'], 'lin-kv is a Maelstrom workload, so it needs no starter files.'],
 ])('rejects %j', async (args, why) => {
   expect(await runCli(['init', folder, ...args])).toMatchObject({ code: 2, err: expect.stringContaining(why) });
 });

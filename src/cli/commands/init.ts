@@ -4,17 +4,20 @@ import { createOutputDirectory } from '../../app/reports/output-paths.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { SYSTEMS } from '../../catalog/registry.js';
 import { traitsOf } from '../../history/traits.js';
+import type { Transport } from '../../node-api/transport.js';
 import { escapeTerminal, quoteShellWord } from '../../report/escape.js';
 import { findFolderContaining, PACKAGE_ROOT, VERSION } from '../../support/package-root.js';
 import type { AddCommand } from '../command.js';
 
 /** The starter files and commands for one language. */
 interface Language {
-  /** The directory that receives the node's files. */
-  folder: string;
+  /** How the starters talk, except for the one of `bank`. */
+  transport: Transport;
+  /** The file in examples/ without which no starter builds. */
+  manifest?: string;
   /**
-   * Files that all systems need: destination to path in examples/. A file of the node with the same name takes
-   * precedence.
+   * The files that connect a node to Touchstone: destination to path in examples/. A file of the node with the same name
+   * takes precedence.
    */
   shared: Readonly<Record<string, string>>;
   /** Additional files for the systems that run Paxos clusters. */
@@ -29,7 +32,7 @@ interface Language {
 
 const LANGUAGES: Readonly<Record<string, Language>> = {
   python: {
-    folder: '.',
+    transport: 'nats',
     shared: { 'link.py': 'link.py', 'requirements.txt': 'mutex-ledger/python/requirements.txt' },
     clustered: ['paxos.py', 'replica.py'],
     command: 'python3 node.py',
@@ -37,18 +40,17 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     setup: ['uses: actions/setup-python@v7', "with: {python-version: '3.12'}"],
   },
   go: {
-    folder: 'node',
-    shared: {
-      'node/touchstone/touchstone.go': '../links/go/touchstone.go',
-      'node/touchstone/go.mod': '../links/go/go.mod',
-    },
-    clustered: [],
-    command: 'node/mutex-ledger',
-    prepare: 'go build -C node -o mutex-ledger',
+    transport: 'stdio',
+    manifest: 'go.mod',
+    shared: { 'internal/stdio/stdio.go': 'internal/stdio/stdio.go' },
+    clustered: ['execution', 'log', 'paxos', 'replica', 'values'].map((name) => `internal/cluster/${name}.go`),
+    command: 'go run .',
+    // With an empty build cache, `go run` can take longer than a node may take to start.
+    prepare: 'go build -o /dev/null',
     setup: ['uses: actions/setup-go@v7', "with: {go-version: 'stable'}"],
   },
   javascript: {
-    folder: '.',
+    transport: 'nats',
     shared: { 'link.mjs': 'link.mjs' },
     clustered: ['paxos.mjs', 'replica.mjs'],
     command: 'node node.mjs',
@@ -71,10 +73,14 @@ function starterCommands({ system, language }: Options): {
   nodeFlags: string;
   scenarioFlags: string;
 } {
-  const { prepare, command } = LANGUAGES[language]!;
-  const nodeFlags = ` --node "${command}"`;
-  if (system === OWN_BANK) return { prepare: [], nodeFlags: `${nodeFlags} --transport stdio`, scenarioFlags: '' };
-  return { prepare: [prepare], nodeFlags, scenarioFlags: nodeFlags };
+  const { prepare, command, transport } = LANGUAGES[language]!;
+  const isOwnBank = system === OWN_BANK;
+  const nodeFlags = ` --node "${command}"${isOwnBank || transport === 'stdio' ? ' --transport stdio' : ''}`;
+  return {
+    prepare: isOwnBank && transport === 'nats' ? [] : [prepare],
+    nodeFlags,
+    scenarioFlags: isOwnBank ? '' : nodeFlags,
+  };
 }
 
 /** `touchstone init`. */
@@ -87,7 +93,7 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
     .option('--language <name>', `the language of the node: ${Object.keys(LANGUAGES).join(', ')}`, 'python')
     .addHelpText('after', HELP)
     .action((folder: string, options: Options) => {
-      const texts = generateFiles(options);
+      const texts = generateFiles(folder, options);
       rejectOtherSystem(folder, options.system);
       createOutputDirectory(folder);
       for (const [file, text] of Object.entries(texts)) {
@@ -132,7 +138,7 @@ export const addInitCommand: AddCommand = (program, console, finish) => {
  */
 function rejectOtherSystem(folder: string, system: string): void {
   const file = join(folder, 'scenario.yaml');
-  const [, other] = /^system: *([\w-]+)/m.exec(existsSync(file) ? readFileSync(file, 'utf8') : '') ?? [];
+  const [, other] = /^system: *([\w-]+)/m.exec(readIfPresent(file)) ?? [];
   if (other === undefined || other === system) return;
   throw new UsageError(
     `${file} is a scenario for ${other}. Use a separate directory for ${system}: init ${system} --system ${system}`,
@@ -148,7 +154,7 @@ Examples:
 `;
 
 /** Returns the contents of the starter files, keyed by relative path. */
-function generateFiles(options: Options): Record<string, string> {
+function generateFiles(folder: string, options: Options): Record<string, string> {
   const { system, language: name } = options;
   if (!Object.hasOwn(SYSTEMS, system)) throw unknownValueError('system', system, Object.keys(SYSTEMS));
   if (!Object.hasOwn(LANGUAGES, name)) throw unknownValueError('language', name, Object.keys(LANGUAGES));
@@ -157,23 +163,21 @@ function generateFiles(options: Options): Record<string, string> {
     throw new UsageError(
       `${system} is a Maelstrom workload, so it needs no starter files. Run "touchstone maelstrom test -w ${system} --bin NODE". Example nodes are in ${join(examples, 'maelstrom')}.`,
     );
-  const available = Object.keys(LANGUAGES).filter((other) => existsSync(join(examples, system, other)));
-  if (!available.includes(name)) {
-    const hint = available.length === 0 ? '' : ` Available languages: ${available.join(', ')}.`;
-    throw new UsageError(`${system} has no starter node in ${name}.${hint}`);
-  }
   const language = LANGUAGES[name]!;
   const nodeFiles = readdirSync(join(examples, system, name)).filter((file) => !EXCLUDED_FILES.test(file));
-  const clusterFiles = CLUSTERED_SYSTEMS.has(system) ? language.clustered : [];
+  const rootFiles = [
+    ...(language.manifest === undefined ? [] : [language.manifest]),
+    ...(CLUSTERED_SYSTEMS.has(system) ? language.clustered : []),
+  ];
   const files = {
     ...(system !== OWN_BANK && language.shared),
-    ...Object.fromEntries(clusterFiles.map((file) => [file, file])),
-    ...Object.fromEntries(nodeFiles.map((file) => [join(language.folder, file), join(system, name, file)])),
+    ...Object.fromEntries(rootFiles.map((file) => [file, file])),
+    ...Object.fromEntries(nodeFiles.map((file) => [file, join(system, name, file)])),
   };
-  const readExample = (file: string) =>
-    readFileSync(join(examples, file), 'utf8')
-      .replace(/'\.\.\/\.\.\/(\w+\.mjs)'/g, "'./$1'")
-      .replace('../../../links/go', './touchstone');
+  const readExample = (file: string) => {
+    const text = readFileSync(join(examples, file), 'utf8');
+    return file.endsWith('.go') ? rewriteGoImports(text, folder) : text.replace(/'\.\.\/\.\.\/(\w+\.mjs)'/g, "'./$1'");
+  };
   return {
     'scenario.yaml': system === OWN_BANK ? bankScenarioTemplate(language) : scenarioTemplate(system),
     '.github/workflows/touchstone.yml': workflowTemplate(options),
@@ -181,10 +185,32 @@ function generateFiles(options: Options): Record<string, string> {
   };
 }
 
+/** The name in examples/go.mod. */
+const GO_MODULE = 'example.com/node';
+
+/**
+ * Imports the shared packages from the folder's own module, if it already has one. The example for mutex-ledger uses the
+ * NATS link, and the stdio package takes its place.
+ */
+function rewriteGoImports(source: string, folder: string): string {
+  const [, module = GO_MODULE] = /^module\s+"?([^\s"]+)/m.exec(readIfPresent(join(folder, 'go.mod'))) ?? [];
+  return source
+    .replace('"touchstone"', `"${GO_MODULE}/internal/stdio"`)
+    .replace(/\btouchstone\.(?=[A-Z])/g, 'stdio.')
+    .replaceAll(`"${GO_MODULE}/`, `"${module}/`);
+}
+
+function readIfPresent(file: string): string {
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
 const CLUSTERED_SYSTEMS: ReadonlySet<string> = new Set(['paxos-bank', 'shard-bank']);
 
-/** Files in an example's directory that are not part of the starter node: demonstration variants and build output. */
-const EXCLUDED_FILES = /^(impatient\.py|without_evidence\.py|mutex-ledger|__pycache__)$/;
+/**
+ * Files in an example's directory that are not part of the starter node: demonstration variants, build output, and the
+ * module that requires the NATS link.
+ */
+const EXCLUDED_FILES = /^(impatient\.py|without_evidence\.py|mutex-ledger|go|__pycache__|go\.(mod|sum))$/;
 
 /** The workload mix of the starter scenario, by system. */
 const OPERATION_MIX: Readonly<Record<string, string>> = {

@@ -1,0 +1,88 @@
+package main
+
+import (
+	"slices"
+
+	"example.com/node/internal/stdio"
+)
+
+// This file implements the Chandy-Lamport snapshot: record the local state first, then the transfers in flight on each
+// incoming channel.
+
+type snapshot struct {
+	balance     int
+	isInitiator bool
+	channels    map[string]*channel // by sender
+}
+
+type channel struct {
+	isClosed  bool
+	amount    int
+	transfers []string
+}
+
+func (n *node) startSnapshot(name string) fields {
+	if n.snapshots[name] == nil {
+		n.record(name, true)
+	}
+	if !n.snapshots[name].isInitiator {
+		return stdio.Failure(21, name+" was started by another node")
+	}
+	return fields{"type": "snapshot_ok", "result": "begun", "snapshot": name}
+}
+
+func (n *node) record(name string, isInitiator bool) {
+	n.report("record", fields{"snapshot": name, "balance": n.balance})
+	s := &snapshot{n.balance, isInitiator, map[string]*channel{}}
+	n.snapshots[name] = s
+	for _, other := range n.names {
+		if other != n.ID && n.members[other] {
+			s.channels[other] = &channel{transfers: []string{}}
+			n.sendTo(other, fields{"type": "SnapshotToken", "snapshot": name})
+		}
+	}
+	n.noteIfComplete(name)
+}
+
+func (n *node) recordInFlight(m *message) {
+	for _, s := range n.snapshots {
+		if c := s.channels[m.src]; c != nil && !c.isClosed {
+			c.amount += m.Amount
+			c.transfers = append(c.transfers, m.Tx)
+		}
+	}
+}
+
+func (n *node) closeChannel(name, from string) {
+	c := n.snapshots[name].channels[from]
+	c.isClosed = true
+	n.noteIfComplete(name)
+	n.report("channel", fields{"snapshot": name, "from": from, "amount": c.amount, "transfers": c.transfers})
+}
+
+func (n *node) noteIfComplete(name string) {
+	for _, c := range n.snapshots[name].channels {
+		if !c.isClosed {
+			return
+		}
+	}
+	n.complete = append(n.complete, name)
+}
+
+// collect returns what this node recorded. Without a name, it takes the snapshot that completed last.
+func (n *node) collect(name string) fields {
+	if name == "" && len(n.complete) > 0 {
+		name = n.complete[len(n.complete)-1]
+	}
+	if !slices.Contains(n.complete, name) {
+		return stdio.Failure(11, "the snapshot is not complete here")
+	}
+	s, channels := n.snapshots[name], []fields{}
+	for _, from := range n.names {
+		if c := s.channels[from]; c != nil {
+			channels = append(channels, fields{"from": from, "amount": c.amount})
+		}
+	}
+	return fields{"type": "collect_ok", "result": "collected", "snapshot": name, "account": n.ID,
+		"balance": s.balance, "channels": channels}
+}
