@@ -10,6 +10,7 @@ import { withNodeCommand } from '../src/scenario/overrides.js';
 import type { Scenario } from '../src/scenario/scenario.js';
 import { PACKAGE_ROOT } from '../src/support/package-root.js';
 import type { System } from '../src/system-api/system.js';
+import { goRunCommand, isGoInstalled } from './simulating-go.js';
 import { treeCpuSeconds } from './tree-cpu.js';
 
 interface PlantedBug {
@@ -26,9 +27,12 @@ interface PlantedBug {
  */
 export async function benchFinding({ only = [] as readonly string[], seed = 1, seeds = 200 }): Promise<void> {
   if (process.platform !== 'linux') return console.log('  skipped: it reads the CPU time of processes from /proc');
-  const bugs = [...listRaftBugs('raft'), ...listRaftBugs('raft+facts', '--facts'), ...listMutants()].filter(
-    ({ name }) => only.length === 0 || only.some((word) => name.startsWith(word)),
-  );
+  const bugs = [
+    ...listRaftBugs('raft'),
+    ...listRaftBugs('raft+facts', '--facts'),
+    ...listGoBugs(),
+    ...listMutants(),
+  ].filter(({ name }) => only.length === 0 || only.some((word) => name.startsWith(word)));
   const totals = new Map<string, { bugs: number; found: number; cpu: number }>();
   for (const bug of bugs) {
     const before = treeCpuSeconds();
@@ -60,6 +64,26 @@ function listRaftBugs(group: string, ...flags: string[]): PlantedBug[] {
     const command = [process.execPath, join(folder, 'raft-bank.mjs'), '--bug', bug, ...flags];
     const plant = (reference: Scenario) => withNodeCommand(reference, command, undefined, 'stdio');
     return { group, name: `${group}/${bug}`, system: SYSTEMS.bank!, plant };
+  });
+}
+
+/** The bugs in examples/go-raft. */
+const GO_BUGS = [
+  { system: 'bank', node: 'hashicorp-bank', bug: 'local-read' },
+  { system: 'bank', node: 'hashicorp-bank', bug: 'unsynced-vote' },
+  { system: 'lin-kv', node: 'etcd-kv', bug: 'read-before-apply' },
+  { system: 'lin-kv', node: 'etcd-kv', bug: 'send-before-sync' },
+];
+
+function listGoBugs(): PlantedBug[] {
+  if (!isGoInstalled()) {
+    console.log('  go/ is skipped: go is not on PATH');
+    return [];
+  }
+  return GO_BUGS.map(({ system, node, bug }) => {
+    const command = goRunCommand('go-raft', `./${node}`, '--bug', bug);
+    const plant = (reference: Scenario) => withNodeCommand(reference, command, undefined, 'stdio');
+    return { group: 'go', name: `go/${node}/${bug}`, system: SYSTEMS[system]!, plant };
   });
 }
 

@@ -12,6 +12,7 @@ import { benchRuns } from './runs.js';
 import { benchSessions } from './sessions.js';
 import { benchSharded } from './sharded.js';
 import { benchSimulating } from './simulating.js';
+import { benchSimulatingGo } from './simulating-go.js';
 import { benchSimulatingPrograms } from './simulating-programs.js';
 import { benchSnapshots } from './snapshots.js';
 import { benchTransactions, type TransactionBenchOptions } from './transactions.js';
@@ -33,6 +34,7 @@ const BENCHES: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   sessions: ({ beside }) => benchSessions(1_000_000, beside),
   sharded: ({ only, beside }) => benchSharded(only, beside),
   simulating: benchSimulating,
+  'simulating-go': benchSimulatingGo,
   'simulating-programs': benchSimulatingPrograms,
   snapshots: ({ beside }) => benchSnapshots(1_000_000, beside),
   transactions: benchTransactions,
@@ -42,9 +44,10 @@ const HELP = `
 For the transactions benchmark, --only selects rows by these keywords:
   append, versioned, register; 10k, 100k, 1M; an isolation level; aims (the rows that have a target)
   hostile, or the name of one adversarial log
-For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, bank or paxos-bank/vote
+For finding, --only selects rows by their beginning, such as raft/, raft+facts/figure-8, go/, bank or paxos-bank/vote
 For linearizability, --only selects a part: built-in, or porcupine (users' models beside Porcupine, which needs Go)
 For sharded, --only selects loads: within, 20%, 80%, reads
+For simulating-go, --only selects nodes: broadcast, hashicorp-bank, etcd-kv
 For outputs, --only selects rows by their words, such as shard-bank, accounts=10 or outcomes=none
 Examples:
   npm run bench -- finding --only raft --seeds 1000
@@ -65,7 +68,7 @@ await new Command('npm run bench --')
   .argument('[names...]', `any of: ${Object.keys(BENCHES).join(', ')} (default: all)`)
   .option(
     '--only <keywords...>',
-    'finding, linearizability, outputs, sharded, simulating-programs, transactions: select rows by keyword',
+    'finding, linearizability, outputs, sharded, simulating-go, simulating-programs, transactions: select rows by keyword',
   )
   .option(
     '--beside <folder>',

@@ -25,8 +25,11 @@ export async function benchSimulatingPrograms({ only = [] }: { only?: readonly s
       if (!only.every((keyword) => keyword === system || keyword === language)) continue;
       const file = join(PACKAGE_ROOT, 'scenarios', system, `${scenario}.yaml`);
       const command = [interpreter, join(PACKAGE_ROOT, 'examples', system, language, program)];
-      const simulated = await measure({ file, command, host: 'sim', runs: simulatedRuns }, SIMULATION_V8_FLAGS);
-      const real = await measure({ file, command, host: 'nats', runs: brokerRuns }, []);
+      const simulated = await measureProgramRuns(
+        { file, command, host: 'sim', runs: simulatedRuns },
+        SIMULATION_V8_FLAGS,
+      );
+      const real = await measureProgramRuns({ file, command, host: 'nats', runs: brokerRuns }, []);
       console.log(
         `  ${system}/${scenario}, ${language}: ${simulated.runsPerCpuSecond.toFixed(1)} runs per CPU second in the ` +
           `simulator (${Math.round(100 * simulated.ownShare)}% in Touchstone), ${real.runsPerCpuSecond.toFixed(2)} on a ` +
@@ -36,7 +39,7 @@ export async function benchSimulatingPrograms({ only = [] }: { only?: readonly s
   }
 }
 
-function measure(request: ProgramRunsRequest, execArgv: string[]): Promise<ProgramRunsCost> {
+export function measureProgramRuns(request: ProgramRunsRequest, execArgv: string[]): Promise<ProgramRunsCost> {
   const entry = 'bench/simulating-programs/worker.ts';
   const worker = startCheckoutWorker<ProgramRunsRequest, ProgramRunsCost>(entry, [], execArgv);
   return worker.request(request).finally(worker.close);

@@ -1,3 +1,4 @@
+import type { Transport } from '../../src/node-api/transport.js';
 import { openScenario } from '../../src/run/open-scenario.js';
 import { runScenario } from '../../src/run/run.js';
 import { checkInSimulation } from '../../src/run/simulate.js';
@@ -10,6 +11,7 @@ import { treeCpuSeconds } from '../tree-cpu.js';
 export interface ProgramRunsRequest {
   file: string;
   command: string[];
+  transport?: Transport;
   host: 'sim' | 'nats';
   runs: number;
 }
@@ -31,8 +33,12 @@ process.on('message', async (request: ProgramRunsRequest) => {
   process.send!(cost);
 });
 
-async function runSeeds({ file, command, host }: ProgramRunsRequest, first: number, count: number): Promise<void> {
-  const base = withNodeCommand(openScenario(file), command);
+async function runSeeds(
+  { file, command, transport, host }: ProgramRunsRequest,
+  first: number,
+  count: number,
+): Promise<void> {
+  const base = withNodeCommand(openScenario(file), command, undefined, transport);
   for (let seed = first; seed < first + count; seed++) {
     const scenario = withSeed(base, seed);
     const { broken } =
