@@ -1,5 +1,5 @@
-import { existsSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import { NODE_KINDS } from '../../history/event.js';
 import type { SystemSpec } from '../../history/header.js';
 import { defineSystem } from '../../system-api/define-system.js';
@@ -77,10 +77,27 @@ export function compileSystem(source: SystemFileSource, document: SystemDocument
 /** Makes the words that name a file in `folder` absolute, so that the command works from any directory. */
 export function resolveNodeCommand(node: NonNullable<System['node']>, folder: string): NonNullable<System['node']> {
   const isFile = (path: string) => existsSync(path) && statSync(path).isFile();
+  const command = node.command.map((word) => (isFile(resolve(folder, word)) ? resolve(folder, word) : word));
   return {
     ...node,
-    command: node.command.map((word) => (isFile(resolve(folder, word)) ? resolve(folder, word) : word)),
+    command: needsGoDirectory(node.command, folder) ? command.toSpliced(2, 0, '-C', resolve(folder)) : command,
   };
+}
+
+/** Go finds a package and its module from the current directory, so an absolute path would not do. */
+function needsGoDirectory([program = '', verb, ...words]: readonly string[], folder: string): boolean {
+  if (
+    basename(program) !== 'go' ||
+    verb !== 'run' ||
+    /^--?C\b/.test(words[0] ?? '') ||
+    resolve(folder) === process.cwd()
+  )
+    return false;
+  const isPackage = (path: string) =>
+    existsSync(path) && statSync(path).isDirectory() && readdirSync(path).some((name) => name.endsWith('.go'));
+  return (
+    existsSync(resolve(folder, 'go.mod')) || words.some((word) => /^\./.test(word) && isPackage(resolve(folder, word)))
+  );
 }
 
 function compileSpec(
