@@ -41,7 +41,7 @@ import {
   valueSimplifications,
 } from './simplify.js';
 import { searchSlices } from './slice-search.js';
-import { minimizeStalls, readStallSetting, reduceStalls } from './stalls.js';
+import { findShortRace, minimizeStalls, readStallSetting, reduceStalls } from './stalls.js';
 
 /** The result of shrinking a failing run. */
 export interface ShrunkScenario {
@@ -294,6 +294,7 @@ async function toCandidate(failure: Failure, tester: CandidateTester): Promise<S
       tester,
       faults.length > FEW_FAULTS ? 0 : FEW_SEEDS,
     )) ??
+    (await findShortRace({ ...whole, operations }, tester)) ??
     (await searchWithStepFaults()) ??
     (await tester.search({ ...whole, operations: before, faults }, 0)) ??
     (await tester.search({ ...whole, operations, faults: freezeRandomFaults(declaredFaults, log), tailNs }, 0)) ??

@@ -9,6 +9,8 @@ import type { CandidateTester } from './candidate-tester.js';
 /** A longer list explains a failure less well than random stalls do. */
 const MAX_LISTED_STALLS = 12;
 const MAX_TRIED_LINES = 12;
+const RACING_OPERATIONS = 20;
+const RACE_SEEDS = 12;
 /** The lengths descend, so that the shortest that still fails is kept. */
 const ROUND_LENGTHS_NS = [10e6, 5e6, 2e6, 1e6];
 
@@ -18,6 +20,21 @@ export function readStallSetting(scenario: Scenario, history: History): Pick<Shr
   if (stalls !== undefined) return { stalls };
   if (readStallEvents(history).length > 0) return { stalls: 'random' };
   return hasGoroutines(scenario) ? { stalls: 'off' } : {};
+}
+
+/**
+ * Tries the first few operations all at once, without faults. A race often needs no more, and such runs are so short that
+ * many seeds cost less than one run of the whole scenario.
+ */
+export async function findShortRace(
+  candidate: ShrinkCandidate,
+  tester: CandidateTester,
+): Promise<ShrinkCandidate | undefined> {
+  if (candidate.stalls !== 'random') return undefined;
+  const operations = candidate.operations
+    .slice(0, RACING_OPERATIONS)
+    .map((operation, index) => ({ ...operation, client: `c${index + 1}`, after: 0 }));
+  return tester.search({ ...candidate, operations, faults: [] }, RACE_SEEDS);
 }
 
 /**
