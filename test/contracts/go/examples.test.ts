@@ -36,12 +36,13 @@ describe.each([
     });
 });
 
-/** Returns the starter's folder. Its scenario is shortened, to save time. */
+/** Returns the starter's folder. Its scenario gets few operations and nodes, to save time. */
 async function createStarter(system: string): Promise<string> {
   const to = mkdtempSync(join(folder, system));
   expect(await runCli(['init', to, '--system', system, '--language', 'go'])).toMatchObject({ code: 0 });
   const scenario = join(to, 'scenario.yaml');
-  writeFileSync(scenario, readFileSync(scenario, 'utf8').replace(/operations: \d+/, 'operations: 15'));
+  const text = readFileSync(scenario, 'utf8');
+  writeFileSync(scenario, text.replace(/operations: \d+/, 'operations: 15').replace(/count: \d+/, 'count: 3'));
   return to;
 }
 
