@@ -66,6 +66,10 @@ test('rejects an unsafe integer at any depth', () => {
   );
 });
 
+test('summarizes the exit of a Go program by its panic', () => {
+  expect(summarizeExit('code 2: started\npanic: boom\n\nlog.Panicf()\n\tlog.go:3')).toBe('code 2: panic: boom');
+});
+
 test('summarizes an exit by its last error line, or else its last line, truncated to 200 characters', () => {
   expect(['code 1', 'code 1\none\ntwo\n', 'code 1\nError: one\n  Fatal: two\nthree'].map(summarizeExit)).toEqual([
     'code 1',

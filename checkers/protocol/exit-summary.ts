@@ -2,6 +2,8 @@ import { splitExitWhy } from '../../src/history/recorded-why.js';
 import { truncateText } from '../../src/support/format-text.js';
 
 const ERROR_WORDS = /error|exception|panic|fatal/i;
+/** Go prints the cause first. The frames below it may have such words in their names. */
+const GO_CAUSE = /^(panic|fatal error): /;
 
 /**
  * Summarizes an exit as its status plus the last output line that mentions an error, or else the last non-empty line.
@@ -9,9 +11,11 @@ const ERROR_WORDS = /error|exception|panic|fatal/i;
  */
 export function summarizeExit(recorded: string): string {
   const [status, ...output] = recorded.split('\n').map((line) => line.trim());
+  const [code, first] = splitExitWhy(status);
+  const cause = [first ?? '', ...output].findLast((line) => GO_CAUSE.test(line));
+  if (cause !== undefined) return truncateNodeText(`${code}: ${cause}`);
   const errors = output.filter((line) => ERROR_WORDS.test(line));
   const last = (errors.length > 0 ? errors : output.filter((line) => line !== '')).at(-1);
-  const [code, first] = splitExitWhy(status);
   if (errors.length > 0 && first !== undefined && !ERROR_WORDS.test(first) && !first.startsWith('Traceback'))
     return truncateNodeText(`${code}: ${last}`);
   return truncateNodeText(last === undefined ? status : `${status.replace(/ \.{3}$/, '')} ... ${last}`);

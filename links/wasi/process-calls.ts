@@ -1,10 +1,11 @@
 /** The calls of WASI preview 1 for a module's arguments, environment, randomness and exit. */
 import { createCipheriv, createHash } from 'node:crypto';
 import { IncarnationEndError, refuseModule } from './errors.js';
+import { explainGoExit } from './go/exits.js';
 import type { ModuleImports, Sandbox } from './sandbox.js';
 
 export function createProcessCalls(
-  { program, seed, memory }: Sandbox,
+  { program, seed, memory, steps }: Sandbox,
   variables: Readonly<Record<string, string>>,
 ): ModuleImports {
   const environment = Object.entries(variables).map((pair) => pair.join('='));
@@ -31,9 +32,11 @@ export function createProcessCalls(
     environ_sizes_get: (count: number, size: number) => writeSizes(environment, count, size),
     environ_get: (pointers: number, at: number) => writeStrings(environment, pointers, at),
     random_get: (at: number, length: number) => memory.bytes().set(random.update(Buffer.alloc(length)), at),
-    proc_exit(code: number) {
+    proc_exit(status: number) {
       // A parent process sees only the low byte.
-      throw new IncarnationEndError(`exit ${code & 255}`);
+      const code = status & 255;
+      if (program.isGo && code !== 0) throw explainGoExit(code, steps.recentLog(), program.sources);
+      throw new IncarnationEndError(`exit ${code}`);
     },
     sock_accept: refuseSocket,
     sock_recv: refuseSocket,

@@ -16,6 +16,8 @@ export interface Steps {
   /** Called before a step ends with `idle`. It may throw IncarnationEndError. */
   onIdle?(): void;
   print(stream: 'stdout' | 'log', bytes: Buffer): void;
+  /** Returns the end of what the module has logged in this step. */
+  recentLog(): string;
   send(header: string, payload?: string | Uint8Array): void;
   beginSync(handle: number): StartedSync;
   /** Ends the step and blocks until the next one begins. Throws IncarnationEndError if there is none. */
@@ -28,15 +30,20 @@ export interface StartedSync {
 }
 
 const MAX_JOINED_BYTES = 1 << 16;
+const MAX_RECENT_FRAMES = 16;
 
 export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
   const syncs = new Map<string, StartedSync>();
   let syncCount = 0;
   /** Consecutive writes to one stream are joined, because frames are costly. */
   let printed: { stream: string; parts: Buffer[]; length: number } | undefined;
+  let logged: Buffer[] = [];
 
   function flushPrinted(): void {
-    if (printed !== undefined) channel.write(printed.stream, Buffer.concat(printed.parts, printed.length));
+    if (printed === undefined) return;
+    const bytes = Buffer.concat(printed.parts, printed.length);
+    channel.write(printed.stream, bytes);
+    if (printed.stream === 'log' && logged.push(bytes) > MAX_RECENT_FRAMES) logged.shift();
     printed = undefined;
   }
 
@@ -47,6 +54,7 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
     steps.now = Math.max(steps.now, Number(monotonic));
     steps.wallOffset = BigInt(wall!) - BigInt(monotonic!);
     steps.count++;
+    logged = [];
     steps.isHealed = words.at(-1) === 'healed';
     if (word === 'deliver') steps.stdin = steps.stdin.length === 0 ? payload : Buffer.concat([steps.stdin, payload]);
     if (word === 'synced') {
@@ -66,6 +74,10 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
       printed ??= { stream, parts: [], length: 0 };
       printed.parts.push(bytes);
       printed.length += bytes.length;
+    },
+    recentLog() {
+      flushPrinted();
+      return Buffer.concat(logged).toString();
     },
     send(header, payload = '') {
       flushPrinted();

@@ -3,8 +3,11 @@
  * node always has one that reads stdin. Its operations would just time out, which many systems allow.
  */
 export interface DeadlockDetector {
-  /** A goroutine begins to lock a mutex. `at` is the source line, or undefined in the standard library. */
-  request(goroutine: number, mutex: number, isShared: boolean, at: string | undefined): void;
+  /**
+   * A goroutine begins to lock a mutex. `at` is the source line, or undefined in the standard library. Returns a warning if
+   * the goroutine must wait for itself.
+   */
+  request(goroutine: number, mutex: number, isShared: boolean, at: string | undefined): string | undefined;
   /** The goroutine's latest request has succeeded. */
   acquire(goroutine: number): void;
   release(goroutine: number, mutex: number): void;
@@ -59,7 +62,13 @@ export function createDeadlockDetector(): DeadlockDetector {
   }
 
   return {
-    request: (goroutine, mutex, isShared, at) => add(waiters, goroutine, { goroutine, mutex, isShared, at }),
+    request(goroutine, mutex, isShared, at) {
+      const waiter = { goroutine, mutex, isShared, at };
+      add(waiters, goroutine, waiter);
+      if (isShared || at === undefined || handedOver.has(mutex)) return undefined;
+      const holder = holders.get(mutex)?.find((one) => one.goroutine === goroutine);
+      return holder && describeDependency({ waiter, holder });
+    },
     acquire(goroutine) {
       if (!waiters.has(goroutine)) return;
       const request = remove(waiters, goroutine, -1);
@@ -84,13 +93,13 @@ export function createDeadlockDetector(): DeadlockDetector {
   };
 }
 
+const where = ({ at }: LockRequest) => (at === undefined ? 'in the standard library' : `at ${at}`);
+
+function describeDependency({ waiter, holder }: Dependency): string {
+  return `goroutine ${waiter.goroutine} waits ${where(waiter)} for what goroutine ${holder.goroutine} locked ${where(holder)}`;
+}
+
 function describeCycle(cycle: readonly Dependency[]): string {
-  const where = ({ at }: LockRequest) => (at === undefined ? 'in the standard library' : `at ${at}`);
-  const lines = cycle.map(
-    ({ waiter, holder }) =>
-      `  goroutine ${waiter.goroutine} waits ${where(waiter)} for what goroutine ${holder.goroutine} locked ${where(holder)}`,
-  );
-  return [`fatal error: deadlock on mutexes ${cycle.map(({ waiter }) => where(waiter)).join(' and ')}`, ...lines].join(
-    '\n',
-  );
+  const cause = `fatal error: deadlock on mutexes ${cycle.map(({ waiter }) => where(waiter)).join(' and ')}`;
+  return [cause, ...cycle.map(describeDependency)].join('\n  ');
 }

@@ -93,7 +93,8 @@ export function createOverlayCalls(
       refuseModule(readText(text, length).replace('@', caller === undefined ? '' : ` at ${caller.at}`));
     },
     request(goroutine: number, mutex: number, isShared: number, pc: number): void {
-      deadlocks.request(goroutine, mutex, isShared === 1, sites.get(pc)?.at);
+      const warning = deadlocks.request(goroutine, mutex, isShared === 1, sites.get(pc)?.at);
+      if (warning !== undefined) steps.send('log', `touchstone: ${warning}\n`);
     },
     acquire: deadlocks.acquire,
     release: deadlocks.release,

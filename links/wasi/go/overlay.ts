@@ -1,3 +1,4 @@
+import { MODULE_WORKING_FOLDER } from '../file-system.js';
 import { ADDED_GO_FILES } from './overlay-files.js';
 
 /**
@@ -94,6 +95,12 @@ function listEdits(minor: number): Record<string, Edit[]> {
     ...(minor >= 24 && { 'sync/atomic/doc_64.go': [wrapAtomicFunctions(point)] }),
     // A loop that polls the clock must let other goroutines run.
     'time/time.go': before('', 'Now', 'Since', 'Until'),
+    'time/zoneinfo_wasip1.go': [
+      { pattern: /(var platformZoneSources = \[\]string\{)\}/, replace: (_, head) => `${head}"/usr/share/zoneinfo/"}` },
+    ],
+    'os/executable_wasm.go': [atStart('', 'executable', `return "${MODULE_WORKING_FOLDER}/node", nil`)],
+    // The profiler's goroutine would spin.
+    'runtime/pprof/pprof.go': [refuse('', 'StartCPUProfile', 'it starts a CPU profile@')],
     'os/file.go': before('File', 'Write'),
     'os/file_posix.go': [
       ...before('File', 'Sync'),

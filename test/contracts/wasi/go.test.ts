@@ -98,12 +98,19 @@ testGo('a lost update is found, and shrunk to a few operations and one stall', a
   expect(window).toContain(/A goroutine of n0 stalled at (\S+)/.exec(out)?.[1]);
 });
 
+testGo('a node finds time zones and its executable, and locking a mutex again is logged', async () => {
+  expect(printedLines(simulate('machine'))).toEqual([
+    '<nil> <nil>',
+    expect.stringContaining(`waits at ${findLines('probes.go', '// again')} for what`),
+  ]);
+});
+
 testGo('time passes for a loop that polls', async () => {
   expect(printedLines(simulate('poll'))).toEqual(['done']);
 });
 
 for (const [probe, exit] of Object.entries({
-  panic: /^code 2: panic: boom\n.*cmd\/node\/probes\.go:\d+/s,
+  panic: /^code 2: panic: boom\n.*\npanic: boom at cmd\/node\/probes\.go:\d+$/s,
   exit: /^code 7$/,
   deadlock: /^code 2: fatal error: deadlock on mutexes at cmd\/node\/probes\.go:\d+ and at /,
 }))
@@ -114,6 +121,7 @@ for (const [probe, exit] of Object.entries({
 for (const [probe, why] of Object.entries({
   listen: `it opens a socket at ${findLines('probes.go', 'net.Listen')}.`,
   exec: `it starts a process at ${findLines('probes.go', 'exec.Command')}.`,
+  pipe: 'it exits after a call that WebAssembly lacks: panic: pipe',
   recurse: 'it recurses more deeply in main.recurse',
   'sync-elsewhere': 'only files in TOUCHSTONE_DATA_DIR survive a crash',
   'poll-forever': `a goroutine loops through ${findLines('probes.go', 'time.Hour')} without ever waiting`,

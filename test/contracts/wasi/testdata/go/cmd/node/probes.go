@@ -36,6 +36,18 @@ var probes = map[string]func(){
 		}
 		show(bytes, rand.Int(), order, time.Now().UnixNano())
 	},
+	"machine": func() {
+		_, zoneErr := time.LoadLocation("Europe/Paris")
+		_, pathErr := os.Executable()
+		show(zoneErr, pathErr)
+		var lock sync.Mutex
+		lock.Lock()
+		lock.Lock() // again
+	},
+	"pipe": func() {
+		_, _, err := os.Pipe()
+		panic(err)
+	},
 	"files": func() {
 		folder := filepath.Join(os.Getenv("TOUCHSTONE_DATA_DIR"), "a b")
 		state, _ := os.ReadFile(folder + "/state")
