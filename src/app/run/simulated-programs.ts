@@ -41,7 +41,7 @@ function prepareForSimulator(command: readonly string[], transport: Transport, o
   if (go !== undefined) {
     if (transport === 'stdio')
       onNotice(
-        `Building ${go.targets.join(' ')}${go.directory === '.' ? '' : ` in ${go.directory}`} for the simulator. The first build with a release of Go takes about 30 s.`,
+        `Building ${go.targets.join(' ')}${go.directory === '.' ? '' : ` in ${go.directory}`} for the simulator (about 30 s if nothing is cached).`,
       );
     rebuildGoModule(command, transport);
   } else if (!isWasmFile(command[0]!)) ensureLanguageSupported({ command, transport });

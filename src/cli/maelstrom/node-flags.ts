@@ -50,6 +50,10 @@ export function parseBinFlag(bin: string | undefined, args: readonly string[]): 
   if (bin === undefined || bin === '')
     throw new UsageError('--bin is required. Pass the executable that runs a node, as in --bin ./node.py.');
   if (isGoPackage(bin)) return ['go', 'run', ...locateGoPackage(bin), ...args];
+  if (bin.includes('/') && isFolder(bin))
+    throw new UsageError(
+      `--bin ${bin} is a folder without Go files. Pass an executable, or the folder that has func main.`,
+    );
   // Maelstrom takes a bare name for a file in the current directory. Only if there is none is PATH searched.
   const program = !bin.includes('/') && existsSync(bin) ? `./${bin}` : bin;
   const why = whyNotRunnable(program);
@@ -63,8 +67,12 @@ export function parseBinFlag(bin: string | undefined, args: readonly string[]): 
   return [program, ...args];
 }
 
+function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
 function isGoPackage(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory() && readdirSync(path).some((name) => name.endsWith('.go'));
+  return isFolder(path) && readdirSync(path).some((name) => name.endsWith('.go'));
 }
 
 /** Returns the arguments of `go run` for a package. Go takes a folder only from the module of the current directory. */

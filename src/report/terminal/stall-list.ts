@@ -2,8 +2,8 @@ import type { History } from '../../history/history.js';
 import { readStallEvents, type StallEvent } from '../../history/stall-events.js';
 import { pluralize } from '../../support/pluralize.js';
 
-/** More lines than this are random stalls, of which most have nothing to do with the failure. */
-const MAX_LISTED_LINES = 12;
+/** Most random stalls have nothing to do with the failure, so their lines are listed only if there are few. */
+const MAX_RANDOM_LINES = 3;
 
 /** Returns sentences that say where goroutines stalled in a failing run. They are not escaped. */
 export function describeStalls(history: History): string[] {
@@ -14,7 +14,8 @@ export function describeStalls(history: History): string[] {
     if (!byLine.has(key)) byLine.set(key, []);
     byLine.get(key)!.push(stall);
   }
-  if (byLine.size > MAX_LISTED_LINES)
+  const areListed = Array.isArray((history.header.scenario as { stalls?: unknown } | null)?.stalls);
+  if (!areListed && byLine.size > MAX_RANDOM_LINES)
     return [`Goroutines stalled ${stalls.length} times. "explore --shrink" finds the stalls that the failure needs.`];
   return [...byLine.values()].map((group) => {
     const { node, at } = group[0]!;

@@ -15,6 +15,10 @@ export function resolveStalls(document: ScenarioDocument, nodes: readonly string
         message: `there is no node ${stall.node}`,
         expected: `one of ${nodes.join(', ')}`,
       });
-    return { ...stall, length: resolvePositiveDuration(document, ['stalls', i, 'for'], duration) };
+    return {
+      ...stall,
+      at: stall.at.replace(/^\.\//, ''),
+      length: resolvePositiveDuration(document, ['stalls', i, 'for'], duration),
+    };
   });
 }

@@ -24,7 +24,7 @@ const LISTED_STALL = recordSchema(
 );
 
 export const STALLS_SCHEMA: GrammarSchema = {
-  title: 'stalls',
+  title: 'choice of stalls',
   description:
     'Where the goroutines of simulated Go nodes stall: at random, nowhere, or only as listed. Default: random, or off if the scenario has targets.',
   anyOf: [{ enum: ['random', 'off'] }, listSchema(LISTED_STALL)],

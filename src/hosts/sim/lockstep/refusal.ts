@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { Transport } from '../../../node-api/transport.js';
+import { isWasmFile } from '../../process/executable-check.js';
 import { NATS_HINT, STDIO_HINT } from '../../stdio/transport-hints.js';
 import { NotSimulableError } from '../not-simulable-error.js';
 import type { ProcessEnd } from './monitor.js';
@@ -15,11 +16,9 @@ const INTERPRETER = /^(python[\d.]*|node)$/;
 /** Explains that the user's program cannot be simulated. `why` is a sentence, and `details` are further lines. */
 export function refuseProgram(link: UserProgram, why: string, ...details: string[]): NotSimulableError {
   const { command, transport } = link;
-  const lines = [
-    `"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`,
-    ...details,
-    `To test this program as it is, run it ${transport === 'stdio' ? 'in real time: omit --sim' : 'on a broker: omit --sim, or pass --nats embedded'}.`,
-  ];
+  const lines = [`"${command.join(' ')}" cannot be simulated: ${why.trim().replace(/\.$/, '')}.`, ...details];
+  const how = transport === 'stdio' ? 'in real time: omit --sim' : 'on a broker: omit --sim, or pass --nats embedded';
+  if (!isWasmFile(command[0]!)) lines.push(`To test this program as it is, run it ${how}.`);
   return new NotSimulableError(lines.join('\n'));
 }
 
