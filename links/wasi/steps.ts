@@ -16,7 +16,7 @@ export interface Steps {
   /** Called before a step ends with `idle`. It may throw IncarnationEndError. */
   onIdle?(): void;
   print(stream: 'stdout' | 'log', bytes: Buffer): void;
-  /** Returns the end of what the module has logged in this step. */
+  /** Returns the end of what the module has logged. */
   recentLog(): string;
   send(header: string, payload?: string | Uint8Array): void;
   beginSync(handle: number): StartedSync;
@@ -37,7 +37,7 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
   let syncCount = 0;
   /** Consecutive writes to one stream are joined, because frames are costly. */
   let printed: { stream: string; parts: Buffer[]; length: number } | undefined;
-  let logged: Buffer[] = [];
+  const logged: Buffer[] = [];
 
   function flushPrinted(): void {
     if (printed === undefined) return;
@@ -54,7 +54,6 @@ export function createSteps(channel: LinkChannel, start: InputFrame): Steps {
     steps.now = Math.max(steps.now, Number(monotonic));
     steps.wallOffset = BigInt(wall!) - BigInt(monotonic!);
     steps.count++;
-    logged = [];
     steps.isHealed = words.at(-1) === 'healed';
     if (word === 'deliver') steps.stdin = steps.stdin.length === 0 ? payload : Buffer.concat([steps.stdin, payload]);
     if (word === 'synced') {

@@ -1,14 +1,17 @@
 import { IncarnationEndError } from '../errors.js';
 import { classifySourceLine, type GoSources } from './sources.js';
 
+/** The exit code of a panic, and of a fatal error in Go's runtime. */
+export const FATAL_ERROR_CODE = 2;
+
 const CAUSE = /^(?:panic|fatal error): .*/gm;
 const STACK_FRAME = /^\t(\S.*\.go):(\d+)/gm;
 /** Go's text for the calls that WASI lacks, such as os.Pipe. */
 const MISSING_CALL = /not implemented (on|for) wasip1/i;
 
-/** Returns the end of a Go program that has exited with an error. `log` is what it printed in its last step. */
+/** Returns the end of a Go program that has exited with an error. `log` is the end of what it has printed. */
 export function explainGoExit(code: number, log: string, sources: GoSources | undefined): IncarnationEndError {
-  const cause = [...log.matchAll(CAUSE)].at(-1);
+  const cause = code === FATAL_ERROR_CODE ? [...log.matchAll(CAUSE)].at(-1) : undefined;
   const lastWords = cause?.[0] ?? log.trimEnd().split('\n').at(-1)!;
   // Natively, the call would have succeeded.
   if (MISSING_CALL.test(lastWords))

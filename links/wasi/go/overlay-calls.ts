@@ -8,13 +8,11 @@ import { beginDescriptorSync } from '../file-calls.js';
 import type { ModuleImports, Sandbox } from '../sandbox.js';
 import { createStallSites, type StallSite } from '../stalls.js';
 import { createDeadlockDetector } from './deadlocks.js';
+import { FATAL_ERROR_CODE } from './exits.js';
 import { classifySourceLine, type GoSources, type SourceLine } from './sources.js';
 
 /** The standard library passes many points for one call, such as to encode a long list, without polling anything. */
 const STANDARD_POLL_WEIGHT = 1 / 16;
-
-/** The exit code of a fatal error in Go's runtime. */
-const FATAL_ERROR_CODE = 2;
 
 /**
  * Returns the variables that Go's runtime reads by itself. A Go module gets any other only when it asks for it by name.
