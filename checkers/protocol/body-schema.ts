@@ -129,8 +129,8 @@ function createValidator(schema: object) {
       if (matchesShape(shape, history.bodyBytes(row), history.bodyStart(row))) return undefined;
     }
     const body = history.body(row);
-    const path = traitsOf(history.header.spec).allowsAnyNumber ? undefined : findUnsafeNumber(body, '');
-    if (path !== undefined) return `the number at ${path} is not an integer below 2^53`;
+    const path = traitsOf(history.header.spec).allowsAnyNumber ? undefined : findUnsafeNumber(body);
+    if (path !== undefined) return `the number at ${path.join('.')} is not an integer below 2^53`;
     const fields = isClosed ? withoutEnvelope(body) : body;
     if (interpreted === COMPILE_THRESHOLD || !isCertainlyValid(fields, schema as Record<string, unknown>)) {
       compiled ??= compile(schema);
@@ -165,13 +165,17 @@ function formatSchemaError({ instancePath, message, params }: ErrorObject): stri
 /**
  * Returns the path of the first number that is not a safe integer. Other languages may parse such numbers differently.
  */
-function findUnsafeNumber(value: object, path: string): string | undefined {
+function findUnsafeNumber(value: unknown): string[] | undefined {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? undefined : [];
+  if (typeof value !== 'object') return undefined;
+  if (Array.isArray(value)) {
+    // `for in` would create a string for each index.
+    const index = value.findIndex(findUnsafeNumber);
+    return index < 0 ? undefined : [String(index), ...findUnsafeNumber(value[index])!];
+  }
   for (const key in value) {
-    const field = (value as Record<string, unknown>)[key];
-    if (typeof field === 'number' && !Number.isSafeInteger(field)) return path + key;
-    if (typeof field !== 'object' || field === null) continue;
-    const inner = findUnsafeNumber(field, `${path}${key}.`);
-    if (inner !== undefined) return inner;
+    const path = findUnsafeNumber((value as Record<string, unknown>)[key]);
+    if (path !== undefined) return [key, ...path];
   }
   return undefined;
 }
