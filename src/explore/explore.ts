@@ -17,8 +17,8 @@ const MAX_BATCH_SIZE = 10;
 const MAX_RETRIED_SHARE = 0.05;
 
 /**
- * Simulates the scenarios of `seeds` consecutive seeds. The first runs in this process, so that a node that cannot be
- * simulated is noticed before any worker starts. The others run in parallel worker processes.
+ * Simulates the scenarios of `seeds` consecutive seeds, in parallel worker processes. The first runs in this process if it
+ * may end the exploration, as when a user's program cannot be simulated. No worker then has to start.
  */
 export async function explore(scenario: ScenarioSource, options: ExploreOptions): Promise<Exploration> {
   const { firstSeed, seeds, jobs = availableParallelism(), requirements, failFast, signal } = options;
@@ -30,30 +30,31 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     if (collector.isComplete()) stopper.abort();
   };
   const commands = userCommandsOf(scenario);
-  const first = runFirstSeed(scenario, firstSeed, options);
+  const hasUserCode = commands.length > 0 || scenario.definition.file !== undefined;
+  const mayEndAtOnce = hasUserCode || failFast === true || seeds === 1;
+  /** The first seed, if it has run here and is not counted yet. */
+  let pending = mayEndAtOnce ? runFirstSeed(scenario, firstSeed, options) : undefined;
   let hosting = commands.some(nodeArgvOf)
-    ? first.history && { seed: firstSeed, digest: digestRun(first.history) }
+    ? pending!.history && { seed: firstSeed, digest: digestRun(pending!.history) }
     : undefined;
-  let isFirstCounted = false;
   // A worker reproduces the first seed before it hosts others. If it hosts all programs, that is the test of determinism.
   // Only a pass may wait for that test, because an interrupt would lose the result.
-  if (hosting === undefined || !commands.every(nodeArgvOf) || first.batch.tally.pass === 0)
-    countFirstSeed(first.confirm);
+  if (hosting === undefined || !commands.every(nodeArgvOf) || pending!.batch.tally.pass === 0) confirmFirstSeed();
   const maxBatchSize = hasUserPrograms(scenario) ? 1 : MAX_BATCH_SIZE;
   const batchSize = Math.max(1, Math.min(maxBatchSize, Math.floor(seeds / jobs / 4)));
-  let assigned = 1;
+  let assigned = mayEndAtOnce ? 1 : 0;
   const retries: ExploreTask[] = [];
   let retried = 0;
 
-  function countFirstSeed(result: () => SeedBatchResult): void {
-    if (!isFirstCounted) collect(result());
-    isFirstCounted = true;
+  function confirmFirstSeed(): void {
+    if (pending !== undefined) collect(pending.confirm());
+    pending = undefined;
   }
 
   /** A hosted program has hung, crashed its worker, or done something that needs a process of its own. */
   function retryInProcesses(task: ExploreTask, problem: string): void {
     if (task.hosting === undefined) throw new Error(problem);
-    countFirstSeed(first.confirm);
+    confirmFirstSeed();
     retries.push({ ...task, hosting: undefined });
     if (++retried > assigned * MAX_RETRIED_SHARE) hosting = undefined;
   }
@@ -64,13 +65,15 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
     signal: signal === undefined ? stopper.signal : AbortSignal.any([signal, stopper.signal]),
     next() {
       if (retries.length > 0) return retries.shift();
-      if (assigned === seeds || !collector.wantsMore()) return undefined;
-      const count = Math.min(batchSize, seeds - assigned);
+      const isFirstSeed = assigned === 0;
+      if (assigned === seeds || !(isFirstSeed || collector.wantsMore())) return undefined;
+      const count = isFirstSeed ? 1 : Math.min(batchSize, seeds - assigned);
       assigned += count;
       return {
         scenario: toPortableScenario(scenario),
         first: firstSeed + assigned - count,
         count,
+        isFirstSeed,
         earlier: collector.current().tally,
         requirements,
         failFast,
@@ -78,13 +81,14 @@ export async function explore(scenario: ScenarioSource, options: ExploreOptions)
       };
     },
     onResult(result) {
-      countFirstSeed(() => first.batch);
+      if (pending !== undefined) collect(pending.batch);
+      pending = undefined;
       collect(result);
     },
     onTaskError: retryInProcesses,
     onWorkerExit: (task, cause) => retryInProcesses(task, `a worker process that runs scenarios exited with ${cause}`),
     timeLimitMs: (task) => task.hosting && 1000 * stepLimitSeconds(),
   });
-  if (!signal?.aborted) countFirstSeed(first.confirm);
+  if (!signal?.aborted) confirmFirstSeed();
   return collector.finish();
 }

@@ -35,8 +35,8 @@ export interface WorkerPoolOptions<Task, TaskResult> {
  * V8 flags for a process that simulates many runs in a row. All objects of one run are garbage when the next starts, so
  * with a young generation that fits several runs, little is ever copied. Pretenuring is off, because objects allocated
  * directly in the old generation would keep half a run alive. There is one process per core, so the garbage collector
- * uses a single thread. The work is spread over hundreds of functions, so inlining is limited: it costs more time in the
- * compiler than it saves. Events and bodies come in more than the four shapes that V8 caches per property access.
+ * uses a single thread. The work is spread over hundreds of functions, so inlining is limited and loops are not peeled:
+ * both cost more time in the compiler than they save. Events and bodies come in more than the four shapes that V8 caches per property access.
  */
 export const SIMULATION_V8_FLAGS = [
   '--min-semi-space-size=64',
@@ -44,6 +44,7 @@ export const SIMULATION_V8_FLAGS = [
   '--no-allocation-site-pretenuring',
   '--single-threaded-gc',
   '--max-inlined-bytecode-size-cumulative=200',
+  '--no-turbo-loop-peeling',
   '--max-valid-polymorphic-map-count=12',
 ];
 

@@ -7,7 +7,7 @@ import { runInSimulation, simulate } from '../run/simulate.js';
 import { digestRun } from './determinism.js';
 import { type ScenarioSource, scenarioOfSeed } from './scenario-source.js';
 import { listNewFailingSeeds, type SeedTally } from './tally.js';
-import { type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
+import { runFirstSeed, type SeedBatchResult, searchPolicyOf, trySeeds, withoutHungSeed } from './try-seeds.js';
 import { serveTasks } from './worker-pool.js';
 
 /** A range of seeds of one scenario or generator. */
@@ -15,6 +15,8 @@ export interface ExploreTask {
   scenario: PortableScenario & Pick<ScenarioSource, 'generator'>;
   first: number;
   count: number;
+  /** Asks for the thorough test of determinism. The count is then 1. */
+  isFirstSeed?: boolean;
   /** The results that were known when the batch was assigned. */
   earlier: SeedTally;
   requirements: CheckOverrides | undefined;
@@ -62,6 +64,7 @@ function sourceOf({ scenario }: ExploreTask): ScenarioSource {
 function runTask(task: ExploreTask): ExploreTaskResult {
   const { first, count, earlier, requirements, failFast, keepHistories } = task;
   const source = sourceOf(task);
+  if (task.isFirstSeed) return runFirstSeed(source, first, task).confirm();
   const seeded = (seed: number) => scenarioOfSeed(source, seed);
   const batch = trySeeds(seeded, first, count, earlier, requirements, searchPolicyOf(source, failFast));
   if (keepHistories !== true) return batch;
