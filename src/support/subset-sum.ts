@@ -13,7 +13,6 @@ export function hasSubsetSum(sum: number, numbers: readonly number[]): boolean |
   if (numbers.length > MAX_NUMBERS) return undefined;
   const sums = new Set([0]);
   for (const number of numbers) {
-    if (sums.has(sum) || sums.has(sum - number)) return true;
     for (const other of [...sums]) sums.add(other + number);
     if (sums.size > MAX_SUMS) return undefined;
   }
