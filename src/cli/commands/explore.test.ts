@@ -178,7 +178,8 @@ test('reports a nondeterministic node before exploring', async () => {
   const program = mutexLedger.program;
   mutexLedger.program = nondeterministic as never;
   try {
-    const { code, out } = await runExplore(scenario('reference-contention'), '--seeds', '10');
+    // With --fail-fast, the first seed runs in this process, which alone has the changed program.
+    const { code, out } = await runExplore(scenario('reference-contention'), '--seeds', '10', '--fail-fast');
     expect(out).toMatch(/: n3 is not deterministic: two runs of seed 3 differ at event #\d+\.\n/);
     expect(code).toBe(EXIT.notAsExpected);
   } finally {
