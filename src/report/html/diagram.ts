@@ -5,17 +5,17 @@ import { truncateText } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
 import { hasRealTimes } from '../event-times.js';
+import { describeDiskAtCrash } from '../explanation/crash-label.js';
+import { buildDiagramRows, type DiagramArrow, type DiagramRow } from '../explanation/diagram-rows.js';
+import { type Focus, labelEvent, NO_FOCUS } from '../explanation/event-label.js';
+import { faultSpansOf } from '../explanation/faults.js';
+import { followsTimer, kindNameAt, mayBeUnreadAt, participantAt } from '../explanation/messages.js';
+import type { Story } from '../explanation/select-events.js';
 import { formatTimestamp } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
-import { type Focus, labelEvent, NO_FOCUS } from './event-label.js';
 import { clientsFirst } from './lane-order.js';
-import { describeDiskAtCrash } from './story/crash-label.js';
-import { buildDiagramRows, type DiagramArrow, type DiagramRow } from './story/diagram-rows.js';
-import { faultSpansOf } from './story/faults.js';
 import { renderLineMarks } from './story/marks.js';
-import { followsTimer, kindNameAt, mayBeUnreadAt, participantAt } from './story/messages.js';
 import { describeOmissionCount, findOmissions, type Omission } from './story/omissions.js';
-import type { Story } from './story/select-events.js';
 
 /** Up to this many nodes all get a lane, because a node that nobody talked to can be the point. */
 const MAX_IDLE_LANES = 6;

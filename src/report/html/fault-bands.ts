@@ -2,9 +2,9 @@ import type { History } from '../../history/history.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
-import { describeFaultEvent, labelFault } from './fault-label.js';
+import { describeFaultEvent, labelFault } from '../explanation/fault-label.js';
+import { faultSpansOf } from '../explanation/faults.js';
 import type { FaultBand } from './packed-format.js';
-import { faultSpansOf } from './story/faults.js';
 import { lowerBoundOnAxis } from './timeline/axis.js';
 
 const MAX_LABEL_LENGTH = 60;

@@ -1,6 +1,7 @@
 import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { escapeXml } from '../escape.js';
+import { groupByCause } from '../explanation/cause-groups.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
 import { witnessRowsOf } from '../terminal/event-list.js';
@@ -16,7 +17,6 @@ import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import type { NodeLog } from './place-logs.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
-import { groupByCause } from './story/cause-groups.js';
 import { renderTimelineSection } from './timeline-section.js';
 
 /** How many events a report without violations shows, starting at the first client operation. */

@@ -2,6 +2,7 @@ import type { Verdict, Violation, ViolationStep } from '../../../checkers/core/v
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
+import { selectStory } from '../explanation/select-events.js';
 import { formatCounter } from '../format.js';
 import { deriveReportOutcome } from '../outcome.js';
 import type { Report } from '../report.js';
@@ -10,7 +11,6 @@ import { EVIDENCE_SOURCES, witnessRowsOf } from '../terminal/event-list.js';
 import { countViolations, type NumberedViolation } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderViolationPicture } from './pictures/picture.js';
-import { selectStory } from './story/select-events.js';
 
 /** A further violation of a rule links to this many events of its last step. */
 const MAX_REPEAT_LINKS = 2;

@@ -1,7 +1,7 @@
 import type { History } from '../../../history/history.js';
-import type { DiagramArrow, DiagramRow } from './diagram-rows.js';
-import type { FaultSpan } from './faults.js';
-import { kindNameAt, participantAt } from './messages.js';
+import type { DiagramArrow, DiagramRow } from '../../explanation/diagram-rows.js';
+import type { FaultSpan } from '../../explanation/faults.js';
+import { kindNameAt, participantAt } from '../../explanation/messages.js';
 
 /** The vertical position of arrows and dots in a line, in pixels. */
 const MIDDLE = 11;

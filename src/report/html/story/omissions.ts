@@ -1,8 +1,8 @@
 import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
 import { NODE_KINDS } from '../../../history/event.js';
 import type { History } from '../../../history/history.js';
-import type { DiagramRow } from './diagram-rows.js';
-import { faultSpansOf } from './faults.js';
+import type { DiagramRow } from '../../explanation/diagram-rows.js';
+import { faultSpansOf } from '../../explanation/faults.js';
 
 /** What a diagram leaves out between a line and the previous one. */
 export interface Omission {

@@ -9,14 +9,14 @@ import { RECORDED_SCENARIO_CONTEXT } from '../../../run/open-scenario.js';
 import { runInSimulation } from '../../../run/simulate.js';
 import { parseScenario } from '../../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../../support/package-root.js';
+import { buildDiagramRows } from '../../explanation/diagram-rows.js';
+import { labelEvent, NO_FOCUS } from '../../explanation/event-label.js';
+import { findRequiredEvents } from '../../explanation/required-events.js';
 import { describeEvent } from '../../terminal/event-line.js';
 import { renderSequenceDiagram } from '../diagram.js';
-import { labelEvent, NO_FOCUS } from '../event-label.js';
 import { createOverviewEntry } from '../overview-entry.js';
 import { findConsumingEvents } from '../pack.js';
 import { renderHtmlReport } from '../page.js';
-import { buildDiagramRows } from './diagram-rows.js';
-import { findRequiredEvents } from './required-events.js';
 
 describe('the first screen', () => {
   test('labels each crash with its disk, and points out a second leader in a term', () => {

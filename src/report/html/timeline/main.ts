@@ -1,9 +1,9 @@
 import { escapeTerminal } from '../../escape.js';
+import { labelEvent } from '../../explanation/event-label.js';
+import { findFaultBegin } from '../../explanation/fault-label.js';
 import { formatTimestamp } from '../../format.js';
 import { describeEvent, eventActor } from '../../terminal/event-line.js';
 import { computeCausalCone } from '../causal-cone.js';
-import { labelEvent } from '../event-label.js';
-import { findFaultBegin } from '../fault-label.js';
 import { type AxisRange, buildAxis, clampRange, lowerBoundOnAxis, panRange, zoomRange } from './axis.js';
 import { drawTimeline, MAX_DRAWN_EVENTS } from './draw.js';
 import { headerHeight, LABEL_WIDTH, LANE_HEIGHT, laneAt, laneCenter } from './geometry.js';

@@ -1,6 +1,6 @@
-import { harnessOf, NODE_KINDS } from '../../../history/event.js';
-import type { History } from '../../../history/history.js';
-import type { Focus } from '../event-label.js';
+import { harnessOf, NODE_KINDS } from '../../history/event.js';
+import type { History } from '../../history/history.js';
+import type { Focus } from './event-label.js';
 import { faultSpansOf } from './faults.js';
 import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
@@ -23,7 +23,6 @@ const MAX_MENTIONS = 3;
 const INTERNAL_KINDS = new Set(Object.values(NODE_KINDS).map((k) => `node ${k}`));
 /** Disk events that destroy data. The others are routine. */
 const DISK_DAMAGE = new Set(['lost', 'torn', 'flipped', 'failed', 'undone'].map((k) => `disk ${k}`));
-/** What a violation says if the election matters to it. */
 
 /**
  * Scores the events around a violation's witness. An event matters if it is about the same transaction, slot or key, if

@@ -1,7 +1,7 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
-import type { History } from '../../../history/history.js';
-import { witnessRowsOf } from '../../terminal/event-list.js';
-import type { Focus } from '../event-label.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { witnessRowsOf } from '../terminal/event-list.js';
+import type { Focus } from './event-label.js';
 import { findCarrier, kindNameAt } from './messages.js';
 
 const VERSIONS = ['version', 'previous'];

@@ -1,9 +1,9 @@
-import type { Violation } from '../../../../checkers/core/verdict.js';
-import type { History } from '../../../history/history.js';
-import type { NumberedViolation } from '../../violations.js';
-import { type Focus, labelEvent } from '../event-label.js';
-import { describeFaultEvent, labelFault } from '../fault-label.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import type { NumberedViolation } from '../violations.js';
 import { buildDiagramRows } from './diagram-rows.js';
+import { type Focus, labelEvent } from './event-label.js';
+import { describeFaultEvent, labelFault } from './fault-label.js';
 import { type FaultSpan, faultSpansOf } from './faults.js';
 import { findFocus } from './focus.js';
 import { findCarrier, kindNameAt } from './messages.js';

@@ -1,5 +1,5 @@
-import type { History } from '../../../history/history.js';
-import type { Focus } from '../event-label.js';
+import type { History } from '../../history/history.js';
+import type { Focus } from './event-label.js';
 import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
 
 export interface DiagramArrow {

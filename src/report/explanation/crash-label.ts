@@ -1,6 +1,6 @@
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
-import type { History } from '../../../history/history.js';
-import { pluralize } from '../../../support/pluralize.js';
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import type { History } from '../../history/history.js';
+import { pluralize } from '../../support/pluralize.js';
 import { kindNameAt } from './messages.js';
 
 const WRITE_KINDS = ['append', 'overwrite', 'truncate', 'replace'];

@@ -1,6 +1,6 @@
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
-import type { History } from '../../../history/history.js';
-import { type Focus, labelEvent } from '../event-label.js';
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import type { History } from '../../history/history.js';
+import { type Focus, labelEvent } from './event-label.js';
 
 /** How far the copies of a broadcast, or a client's event and its message, may be apart in the history. */
 const SEARCH_RADIUS = 200;

@@ -1,4 +1,4 @@
-import type { History } from '../../../history/history.js';
+import type { History } from '../../history/history.js';
 import { findCarrier, findCompletion, findTrigger, kindNameAt } from './messages.js';
 import { deservesLine } from './relevance.js';
 

@@ -1,6 +1,6 @@
-import { oncePerHistory } from '../../../../checkers/analysis/once-per-history.js';
-import type { History } from '../../../history/history.js';
-import { describeFaultEvent } from '../fault-label.js';
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import type { History } from '../../history/history.js';
+import { describeFaultEvent } from './fault-label.js';
 import { participantAt } from './messages.js';
 
 /** A stretch of a history during which a node was down or a fault was active. */
