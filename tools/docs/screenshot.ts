@@ -7,19 +7,17 @@ import { launchBrowser } from '../../test/support/report/browser.js';
 
 /** This script takes the README's screenshot of a report's first screen. */
 const folder = mkdtempSync(join(tmpdir(), 'touchstone-picture-'));
-const WIDTH = 1280;
+const VIEWPORT = { width: 1360, height: 800 };
 const page = join(folder, 'report.html');
 const scenario = 'scenarios/paxos-bank/mutant-answered-before-agreed.yaml';
 const words = ['dist/src/cli/main.js', 'run', scenario, '--sim', '--out', join(folder, 'runs'), '--html', page];
 spawnSync(process.execPath, words, { cwd: PACKAGE_ROOT, stdio: 'ignore' });
 
 const browser = await launchBrowser();
-const view = await browser.newPage({ viewport: { width: WIDTH, height: 900 }, colorScheme: 'light' });
+const view = await browser.newPage({ viewport: VIEWPORT, colorScheme: 'light' });
 await view.goto(`file://${page}`);
 await view.waitForSelector('body[data-ready]');
 mkdirSync(join(PACKAGE_ROOT, 'docs'), { recursive: true });
-const figure = (await view.locator('section.first figure').first().boundingBox())!;
-const clip = { x: 0, y: 0, width: WIDTH, height: Math.ceil(figure.y + figure.height) + 8 };
-await view.screenshot({ path: join(PACKAGE_ROOT, 'docs', 'report.png'), clip, fullPage: true });
+await view.screenshot({ path: join(PACKAGE_ROOT, 'docs', 'report.png') });
 await browser.close();
 rmSync(folder, { recursive: true });

@@ -50,21 +50,27 @@ export function failsConformance(run: ConformanceRun, baseline: Baseline | undef
   return !run.report.asExpected && deriveReportOutcome(run.report).kind !== 'unknown';
 }
 
-/**
- * Suggests one thing to fix: the easiest scenario that makes the test fail, or else the easiest one that did not pass.
- * If there is none, claims success only for what ran.
- */
+/** Returns the easiest run that makes the test fail, or else the easiest one that did not pass. */
+export function chooseRunToFix(
+  runs: readonly ConformanceRun[],
+  baseline: Baseline | undefined,
+): ConformanceRun | undefined {
+  const gaps = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
+  return (
+    gaps.find((run) => failsConformance(run, baseline)) ??
+    gaps.find((run) => failsConformance(run, undefined)) ??
+    gaps[0]
+  );
+}
+
+/** Suggests one thing to fix. If there is none, claims success only for what ran. */
 export function formatConformanceConclusion(
   runs: readonly ConformanceRun[],
   { scenarios, notRun, notSupported, host }: ConformanceSummary,
   baseline: Baseline | undefined,
   program: readonly string[],
 ): string {
-  const gaps = runs.filter(({ report, interrupted }) => !report.asExpected && interrupted !== true);
-  const first =
-    gaps.find((run) => failsConformance(run, baseline)) ??
-    gaps.find((run) => failsConformance(run, undefined)) ??
-    gaps[0];
+  const first = chooseRunToFix(runs, baseline);
   if (first === undefined) {
     if (scenarios.passed < scenarios.started || notRun.some(({ reason }) => reason === 'interrupted'))
       return 'Interrupted before all scenarios had run.';

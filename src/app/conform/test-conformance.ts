@@ -29,7 +29,7 @@ import { resolveSystemArgument } from '../system-argument.js';
 import { UsageError } from '../usage-error.js';
 import { compareWithBaseline, createBaseline } from './baseline/apply-baseline.js';
 import { type Baseline, parseBaseline } from './baseline/parse-baseline.js';
-import { failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
+import { chooseRunToFix, failsConformance, formatConformanceConclusion, formatSearchConclusion } from './conclusion.js';
 import {
   type ConformanceSearch,
   findSearchFailure,
@@ -50,8 +50,8 @@ export interface ConformHooks extends ShrinkObserver {
   onUnsupported?(run: ConformanceRun, feature: string): void;
   /** Receives the run at which the generated search failed. */
   onSearchFailure?(report: Report, history: History | undefined): void;
-  /** Called when all runs have ended. */
-  onSummary?(results: ConformanceResults): void;
+  /** Called when all runs have ended. `next` is what the conclusion will say to fix: a run, or else an explanation. */
+  onSummary?(results: ConformanceResults, next: Report | string | undefined): void;
   /** Called before shrinking, which takes long and may be interrupted. */
   onConclusion?(text: string): void;
 }
@@ -106,23 +106,25 @@ export async function testConformance(
   const canSearch = summary.host === 'sim' && system.outside === undefined && guard.stopReason() === undefined;
   // A baseline has no line for a known bug that a search finds again, and `--first` and `--workers` ask to spare this machine.
   const wantsSearch = request.baseline === undefined && request.first === undefined && hooks.distribute === undefined;
+  let searchFailure: Report | undefined;
   if (canSearch && wantsSearch && !results.interrupted && (code === EXIT.asExpected || code === EXIT.undecided))
-    results.search = await searchAfterScenarios(nameOrPath, summary.seeds, request, context, (report, history) =>
-      hooks.onSearchFailure?.(report, history),
-    );
+    results.search = await searchAfterScenarios(nameOrPath, summary.seeds, request, context, (report, history) => {
+      if (report.verdict === 'fail') searchFailure ??= report;
+      hooks.onSearchFailure?.(report, history);
+    });
   const search = results.search && 'report' in results.search ? results.search : undefined;
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
-  hooks.onSummary?.(results);
+  const searchConclusion = formatSearchConclusion(search);
+  const searchFix = searchConclusion === undefined ? undefined : (searchFailure ?? searchConclusion);
+  hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
   if (search !== undefined) code = worstExitCode([code, search.code]);
   const addNote = (text: string): void => void (conclusion += text);
   if (baseline !== undefined) code = compareWithBaseline(baseline, runs, addNote);
   else if (request.baseline !== undefined) code = createBaseline(request.baseline, runs, summary, interrupted, addNote);
   conclusion +=
-    guard.explain() ??
-    formatSearchConclusion(search) ??
-    formatConformanceConclusion(runs, summary, baseline, context.program);
+    guard.explain() ?? searchConclusion ?? formatConformanceConclusion(runs, summary, baseline, context.program);
   hooks.onConclusion?.(conclusion);
 
   const canShrink =

@@ -39,6 +39,8 @@ export interface HtmlWriteOptions {
   subject?: string;
   /** What the overview counts. The default is `run`. */
   noun?: string;
+  /** What to fix next: a run that was added, or else an explanation. */
+  next?: Report | string | undefined;
   /** Replaces the usual headline and grouping of the overview. */
   arrange?(entries: readonly OverviewEntry[]): Overview;
 }
@@ -70,10 +72,7 @@ export function createHtmlWriter(file: string | undefined): HtmlWriter {
         overview.add(...single);
         single = undefined;
       }
-      const page =
-        single === undefined
-          ? overview.render(options)
-          : renderPage(...single).replace('<main>', (tag) => tag + (options.summary ?? ''));
+      const page = single === undefined ? overview.render(options) : renderPage(...single, undefined, options.summary);
       writeOutputFile('--html', file, page);
     },
   };
@@ -88,12 +87,14 @@ function createOverviewBuilder(file: string) {
   // A browser finds no folder beside a stream.
   const pages = isStream(file) ? undefined : openPageFolder(file);
   const entries: OverviewEntry[] = [];
+  const entryOf = new WeakMap<Report, OverviewEntry>();
   const groupSizes = new Map<string, number>();
   let [detailsSize, pagesSize, omittedPages] = [0, 0, 0];
 
   function add(report: Report, history: History | undefined): void {
     const entry = createOverviewEntry(report);
     entries.push(entry);
+    entryOf.set(report, entry);
     const key = overviewGroupKey(entry);
     groupSizes.set(key, (groupSizes.get(key) ?? 0) + 1);
     const isAmongFirst = groupSizes.get(key)! <= FIRST_RUNS_OF_GROUP;
@@ -109,21 +110,23 @@ function createOverviewBuilder(file: string) {
     } else omittedPages++;
   }
 
-  function render({ summary, subject, noun = 'run', arrange }: HtmlWriteOptions): string {
+  function render({ summary, subject, noun = 'run', next, arrange }: HtmlWriteOptions): string {
     pages?.removeOldPages();
     const overview = arrange?.(entries) ?? groupOverviewEntries(entries, noun);
     const omitted = `To save space, no page was written for ${pluralize(omittedPages, noun)}. Add --html to the command in a row to get its page.`;
     const notes = [subject ?? [], ...overview.notes, pages?.problem() ?? [], omittedPages === 0 ? [] : omitted].flat();
-    return renderOverviewPage({ subject, ...overview, notes }, summary);
+    const run = typeof next === 'object' ? entryOf.get(next) : undefined;
+    const fix = typeof next === 'string' ? { text: next } : run && { cause: run.rule, row: run };
+    return renderOverviewPage({ subject, fix, ...overview, notes }, summary);
   }
 
   return { add, render };
 }
 
-function renderPage(report: Report, history: History, violationNumber?: number): string {
+function renderPage(report: Report, history: History, violationNumber?: number, summary?: string): string {
   // The page of one violation is an excerpt for sharing, so it leaves the logs out.
   const logs = violationNumber === undefined ? readNodeLogs(report.history, history) : [];
-  return renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), violationNumber, logs);
+  return renderHtmlReport(report, history, readFileSync(TIMELINE_SCRIPT, 'utf8'), violationNumber, logs, summary);
 }
 
 /** Writes the HTML report of a history, or of one violation. `flag` names the option in error messages. */

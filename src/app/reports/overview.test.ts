@@ -41,6 +41,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const read = (path: string) => readFileSync(path, 'utf8');
 const linksOf = (html: string) => [...html.matchAll(/<a href="([^#][^"]*)"/g)].map(([, link]) => link!);
+const fixOf = (html: string) => /<section class="fix">.*?<\/section>/s.exec(html)?.[0];
 const groupsOf = (html: string) =>
   [...html.matchAll(/class="group" id="\w+"><h2>(.*?)<\/h2>/g)].map(([, title]) =>
     title!.replace(/<.*?>/g, '').replace(/ +/g, ' '),
@@ -86,7 +87,7 @@ test('with thousands of runs, folds the rows and still shows a rare failure in f
   writer.write();
   const html = read(file);
   expect(html.length).toBeLessThan(6e6);
-  expect(html).toContain('<summary>2,990 more</summary>');
+  expect(html).toContain('<summary>3,000 passed</summary>');
   expect(html).toContain('class="diagram"');
   expect(linksOf(html)).toHaveLength(1);
 });
@@ -128,8 +129,33 @@ test('explore counts all seeds and links to the saved ones', async () => {
   expect((await runCli([...args, '--html', file])).code).toBe(0);
   expect(groupsOf(read(file))).toEqual(['FAIL mutual-exclusion/stale-reply 5 seeds, as expected']);
   expect(linksOf(read(file))).toHaveLength(3);
+  expect(fixOf(read(file))).toBeUndefined();
   expect(read(join(pages, 'run-3.html'))).toContain('in simulation, seed 3');
 });
+
+test('leads with the run to fix next, and folds the passes', () => {
+  const writer = createHtmlWriter(file);
+  const easiest = failure('rare', 'n1 did the first wrong thing.');
+  for (const report of [PASS, easiest, failure('overlap'), failure('overlap')]) writer.add(report, sampleHistory());
+  writer.write({ next: easiest });
+  const html = read(file);
+  expect(fixOf(html)).toMatch(/mutual-exclusion\/rare.*run-1\.html.*n1 did the first wrong thing/s);
+  expect(html.indexOf('Fix next')).toBeLessThan(html.indexOf('class="group"'));
+  expect(html).toMatch(/1 run<\/small><\/h2>\s*<details class="more"><summary>1 passed/);
+});
+
+test('conform and explore lead with what the terminal says to fix', async () => {
+  const node = ['--node', 'node examples/bank/primary-backup.mjs --ack-early', '--transport', 'stdio'];
+  const flags = [...node, '--jobs', '1', '--no-shrink', '--out', join(folder, 'runs'), '--html', file];
+  const { out } = await runCli(['conform', 'bank', '--sim', '--seeds', '1', '--first', '2', ...flags]);
+  const [, rule, sentence] = /Fix next: (\S+): (.*)/.exec(out)!;
+  expect(fixOf(read(file))).toContain(rule);
+  expect(fixOf(read(file))).toContain(escapeXml(sentence!));
+
+  const explored = await runCli(['explore', 'bank', '--first-seed', '1', '--seeds', '4', '--no-fail-fast', ...flags]);
+  expect(fixOf(read(file))).toContain(`>seed ${/first on seed (\d+)/.exec(explored.out)![1]}<`);
+  expect(read(file)).toContain(` ${/(\d+) behaviours/.exec(explored.out)![1]} in all<`);
+}, 60_000);
 
 test('explore lists a node that dies at its start only once', async () => {
   const program = join(folder, 'die.mjs');

@@ -116,12 +116,12 @@ async function printConformance(system: string, flags: ConformFlags, console: Cl
     },
     onSearchFailure: (report, history) => reports.add(report, history),
     // The files are written before shrinking, which the user may interrupt. Only the JSON document waits for it.
-    onSummary(results) {
+    onSummary(results, next) {
       const { summary, skipped, plannedRuns, search } = results;
       lines.flush();
       print(`\n${formatConformanceResults(results, layout)}\n`);
       const subject = `${summary.system}, ${summary.scenarios.started} of ${summary.scenarios.total} scenarios`;
-      const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject };
+      const html = { isOverview: plannedRuns > 1, summary: renderSummaryHtml(summary), subject, next };
       reports.write({ markdown: renderSummaryMarkdown(summary), skipped, html });
       const hasSearchFailed = search !== undefined && 'code' in search && search.code === EXIT.notAsExpected;
       if (flags.badge !== undefined) writeOutputFile('--badge', flags.badge, renderBadge(summary, hasSearchFailed));

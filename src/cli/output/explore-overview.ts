@@ -11,8 +11,10 @@ import {
 } from '../../app/explore/explore-report.js';
 import { formatSearchProgress } from '../../app/explore/search-progress.js';
 import { formatShrunkFile } from '../../app/explore/shrink-report.js';
+import type { Exploration } from '../../explore/exploration.js';
 import type { ExplorationOutcome } from '../../explore/outcome.js';
 import { listViolatedRules, type SeedFinding } from '../../explore/tally.js';
+import { renderBehaviourChart } from '../../report/html/behaviour-chart.js';
 import type { OverviewEntry, OverviewRow } from '../../report/html/overview-entry.js';
 import type { Overview, OverviewGroup } from '../../report/html/overview-groups.js';
 import { pluralize } from '../../support/pluralize.js';
@@ -31,6 +33,19 @@ const DIED_RULE = 'protocol/died';
 function linkToRule(run: OverviewEntry | undefined, rule = ''): string | undefined {
   const number = run?.rule === rule ? undefined : run?.numbers.get(rule);
   return run?.link === undefined || number === undefined ? run?.link : `${run.link}#v${number}`;
+}
+
+/** Plots the behaviours of a search, unless it had only one seed or recorded none. */
+function renderProgress({ behaviours, ran, tally }: Exploration): string | undefined {
+  if (tally.runs < 2 || behaviours.firstSeeds.size === 0) return undefined;
+  const positionOf = (seed: number) =>
+    ran.reduce((earlier, { first, count }) => earlier + Math.min(Math.max(seed - first, 0), count), 0);
+  return renderBehaviourChart({
+    seeds: tally.runs,
+    firstSeen: [...behaviours.firstSeeds.values()].map(positionOf),
+    weight: 2 ** behaviours.level,
+    failures: listViolatedRules(tally).map((rule) => ({ label: rule, seed: positionOf(tally.rules[rule]!.seeds[0]!) })),
+  });
 }
 
 /** Arranges an exploration for `--html`. Each finding lists its first seeds. `saved` are the runs that were kept. */
@@ -73,7 +88,9 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
     ...sortByRunCount(tally.broken)
       .filter(([, finding]) => !listedAsDeaths.has(finding))
       .map(([, finding]) => toGroup('broken', undefined, finding)),
-  ];
+  ].sort((a, b) => Number(a.asExpected) - Number(b.asExpected));
+  const [worst] = groups;
+  const needsFix = worst?.asExpected === false && outcome.kind !== 'as expected';
   return {
     kind: interrupted ? 'unknown' : HEADLINE_KINDS[outcome.kind],
     headline: interrupted ? 'INTERRUPTED' : outcome.kind.toUpperCase(),
@@ -92,6 +109,8 @@ export function buildExploreOverview(report: ExploreReport, saved: readonly Over
       ...(durationMs === undefined ? [] : ran).map((range) => `Rerun: ${rerunRangeCommand(report, range)}`),
       ...formatExploreWarnings(exploration).map((warning) => `Note: ${warning}`),
     ],
-    groups: groups.sort((a, b) => Number(a.asExpected) - Number(b.asExpected)),
+    fix: needsFix ? { cause: worst.cause, row: worst.rows[0], text: worst.shrunk } : undefined,
+    chart: renderProgress(exploration),
+    groups: groups.map((group) => (needsFix && group === worst ? { ...group, shrunk: undefined } : group)),
   };
 }

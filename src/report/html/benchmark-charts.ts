@@ -1,4 +1,5 @@
-import { type ChartBand, type ChartLine, createLinearScale, createLogScale, renderTimeChart } from './time-chart.js';
+import { createLinearScale, createLogScale } from './chart-scale.js';
+import { type ChartLine, createTimeAxis, renderTimeChart } from './time-chart.js';
 
 /** The operations that ended in one interval. The latencies are null if there were none. */
 interface ChartInterval {
@@ -23,7 +24,7 @@ export interface BenchmarkChartOptions {
 /** Renders throughput and latency over time as a section of a report page. Times count from the workload's start. */
 export function renderBenchmarkCharts(
   series: readonly ChartInterval[],
-  faults: readonly ChartBand[],
+  faults: readonly { label: string; startMs: number; endMs?: number }[],
   { targetTps = null, warmupEndMs = series[0]?.startMs ?? 0, resharding }: BenchmarkChartOptions = {},
 ): string {
   const heading = '<section><h2>Throughput and latency over time</h2>';
@@ -34,7 +35,7 @@ export function renderBenchmarkCharts(
   const line = (label: string, style: string, read: (interval: ChartInterval) => number | null): ChartLine => ({
     label,
     style,
-    steps: intervals.map((interval) => ({ startMs: interval.startMs, endMs: interval.endMs, value: read(interval) })),
+    steps: intervals.map((interval) => ({ start: interval.startMs, end: interval.endMs, value: read(interval) })),
   });
   const perSecond = (key: 'ok' | 'failed') => (one: ChartInterval) => (one[key] * 1000) / (one.endMs - one.startMs);
   const throughput = [line('successful', 'ok', perSecond('ok'))];
@@ -52,7 +53,8 @@ export function renderBenchmarkCharts(
       ? [{ label: 'migration', style: 'migration', startMs: resharding.startMs, endMs: resharding.endMs }]
       : []),
     ...faults.filter(({ startMs }) => startMs <= endMs).map((fault) => ({ ...fault, style: 'fault' })),
-  ];
+  ].map(({ label, style, startMs, endMs: end }) => ({ label, style, start: startMs, end }));
+  const axis = createTimeAxis('time since the workload started', endMs);
   const maxRate = valuesOf(throughput).reduce((a, b) => Math.max(a, b));
 
   return [
@@ -60,17 +62,17 @@ export function renderBenchmarkCharts(
     '<p class="rule">Each operation counts in the interval in which it ended. A gap in latency means that none ended.</p>',
     renderTimeChart({
       title: 'Throughput',
-      axisLabel: 'Operations per second',
+      valueLabel: 'operations per second',
       scale: createLinearScale(maxRate),
-      endMs,
+      axis,
       lines: throughput,
       bands,
     }),
     renderTimeChart({
       title: 'Latency',
-      axisLabel: 'Latency (ms, log scale)',
+      valueLabel: 'ms (log scale)',
       scale: createLogScale(valuesOf(latency)),
-      endMs,
+      axis,
       lines: latency,
       bands,
     }),

@@ -1,6 +1,6 @@
-import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { ViolationStep } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
+import { nemesisLogOf } from '../../history/nemesis-log.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeTerminal, escapeXml } from '../escape.js';
@@ -13,7 +13,7 @@ import { followsTimer, kindNameAt, mayBeUnreadAt, participantAt } from '../expla
 import type { Story } from '../explanation/select-events.js';
 import { formatTimestamp } from '../format.js';
 import { eventActor } from '../terminal/event-line.js';
-import { clientsFirst } from './lane-order.js';
+import { clientsFirst, untangleLanes } from './lane-order.js';
 import { renderLineMarks } from './story/marks.js';
 import { describeOmissionCount, findOmissions, type Omission } from './story/omissions.js';
 
@@ -30,7 +30,7 @@ const OUTCOME_NOTES = {
 };
 
 const NEMESIS_NOTE =
-  "<small>Nemesis operations are not shown, so event numbers may differ from the log's :index. Click a line for its log entry.</small>";
+  "<small>Nemesis operations are not shown here, so event numbers may differ from the log's :index. Click a line for its log entry.</small>";
 
 type DiagramOptions = Partial<Omit<Story, 'rows'>> & { steps?: readonly ViolationStep[] };
 
@@ -64,7 +64,7 @@ export function renderSequenceDiagram(
     const classes = [witnessLines.has(i) && 'witness', isFault && 'fault', omitted > 0 && 'after-gap'];
     return [
       renderOmittedCrashes(omissions[i]!),
-      `<details class="${classes.filter(Boolean).join(' ')}"><summary>`,
+      `<details class="${classes.filter(Boolean).join(' ')}" data-events="${line.events.join(' ')}"><summary>`,
       `<span class="omitted">${omitted === 0 ? '' : `+${formatThousands(omitted)}`}</span>`,
       `<span class="marks">${renderLineMarks(history, { lines, lanes, spans, witnessLines }, i, stepsOfLines[i]!)}</span>`,
       `<span class="label">${renderLabel(history, line, focus, times?.get(line.row) ?? 1, stepsOfLines.slice(i + 1))}${renderEarlyEffect(history, line, lines[i - 1])}${renderUnread(history, lines, i, stepsOfLines)}</span>`,
@@ -78,7 +78,7 @@ export function renderSequenceDiagram(
     `${renderNodeLabels(history, lanes)}<div class="heads"><span></span><span class="lanes${isCrowded ? ' crowded' : ''}">${lanes.map((lane) => `<b${lane.length > 5 ? ' class="long"' : ''}>${escapeXml(lane)}</b>`).join('')}</span>`,
     `<small>Time runs down. ${describeOmissionCount(history)} Click a line for its body.</small></div>`,
     ...rendered,
-    hasNemesisOperations(history) ? NEMESIS_NOTE : '',
+    nemesisLogOf(history).length > 0 ? NEMESIS_NOTE : '',
     '</div>',
   ].join('\n');
 }
@@ -106,7 +106,11 @@ function selectLanes(history: History, lines: readonly DiagramRow[]): string[] {
     participantAt(history, row) ?? [],
   ]);
   const idle = nodes.length <= MAX_IDLE_LANES && lines.some(({ arrows }) => arrows.length > 0) ? nodes : [];
-  return [...new Set([...involved.flat(), ...idle])].sort(clientsFirst(nodes));
+  const lanes = [...new Set([...involved.flat(), ...idle])].sort(clientsFirst(nodes));
+  return untangleLanes(
+    lanes,
+    lines.flatMap(({ arrows }) => arrows),
+  );
 }
 
 /** `laterSteps` are the step numbers of the lines that follow. */
@@ -213,17 +217,3 @@ function renderBodies(history: History, { events }: DiagramRow): string {
     })
     .join('');
 }
-
-/** What precedes the name of a process in an operation, in EDN or JSON. */
-const PROCESS_KEY = /process[\s,:"]+$/;
-const MAX_KEY_LENGTH = 40;
-
-/** Whether an imported log has operations of Jepsen's nemesis. They have no events, so the log's text is searched. */
-const hasNemesisOperations = oncePerHistory((history: History): boolean => {
-  if (history.header.host !== 'import' || history.length === 0) return false;
-  const { buffer, byteOffset, length } = history.bodyBytes(0);
-  const log = Buffer.from(buffer, byteOffset, length);
-  for (let at = log.indexOf('nemesis'); at >= 0; at = log.indexOf('nemesis', at + 1))
-    if (PROCESS_KEY.test(log.toString('latin1', Math.max(0, at - MAX_KEY_LENGTH), at))) return true;
-  return false;
-});

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { escapeXml } from '../escape.js';
+import { CHART_CSS } from './chart-style.js';
 import { PICTURE_CSS } from './pictures/style.js';
 import { STORY_CSS } from './story/style.js';
 import { REPORT_CSS } from './style.js';
@@ -21,7 +22,7 @@ export function renderHtmlDocument(title: string, parts: readonly string[], scri
   return [
     `${HTML_DOCUMENT_START}${hash}'">`,
     `<title>${escapeXml(title)}</title>`,
-    `<style>${REPORT_CSS}${STORY_CSS}${PICTURE_CSS}</style></head><body>`,
+    `<style>${REPORT_CSS}${CHART_CSS}${STORY_CSS}${PICTURE_CSS}</style></head><body>`,
     ...parts,
     `${script === '' ? '' : `<script type="module">${script}</script>`}</body></html>`,
     '',

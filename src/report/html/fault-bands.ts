@@ -1,26 +1,47 @@
+import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
 import type { History } from '../../history/history.js';
+import { nemesisLogOf } from '../../history/nemesis-log.js';
 import { truncateText } from '../../support/format-text.js';
 import { formatThousands } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { describeFaultEvent, labelFault } from '../explanation/fault-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
+import { findNemesisFaults } from './nemesis-faults.js';
 import type { FaultBand } from './packed-format.js';
 import { lowerBoundOnAxis } from './timeline/axis.js';
 
 const MAX_LABEL_LENGTH = 60;
 
-/** Returns the faults of a history and the times when nodes were down, positioned among the events `rows`. */
+/** A fault between two events of the history. One of Jepsen's nemesis has no events, and so has its own times. */
+export interface FaultPeriod extends FaultBand {
+  fromTime?: number;
+  toTime?: number | undefined;
+}
+
+/** Returns the faults of a history and the times when nodes were down, in the order in which they began. */
+export const findFaultPeriods = oncePerHistory((history: History): FaultPeriod[] =>
+  [...findLastingFaults(history), ...findMessageFaults(history), ...findImportedFaults(history)]
+    .sort((a, b) => a.from - b.from)
+    .map((fault) => ({ ...fault, label: truncateText(escapeTerminal(fault.label), MAX_LABEL_LENGTH) })),
+);
+
+/** Returns the same faults, positioned among the events `rows`. */
 export function findFaultBands(history: History, rows: ArrayLike<number>): FaultBand[] {
   const positionOf = (row: number) => Math.min(lowerBoundOnAxis(rows, row), rows.length - 1);
-  return [...findLastingFaults(history), ...findMessageFaults(history)]
+  return findFaultPeriods(history)
     .filter(({ from }) => from <= rows[rows.length - 1]!)
-    .sort((a, b) => a.from - b.from)
-    .map(({ label, from, to, nodes }) => ({
-      label: truncateText(escapeTerminal(label), MAX_LABEL_LENGTH),
-      from: positionOf(from),
-      to: positionOf(to),
-      nodes,
-    }));
+    .map(({ label, from, to, nodes }) => ({ label, from: positionOf(from), to: positionOf(to), nodes }));
+}
+
+function findImportedFaults(history: History): FaultPeriod[] {
+  return findNemesisFaults(nemesisLogOf(history)).map(({ label, begin, end, nodes }) => ({
+    label,
+    from: begin.row,
+    to: end?.row ?? Infinity,
+    fromTime: begin.time,
+    toTime: end?.time,
+    nodes,
+  }));
 }
 
 function findLastingFaults(history: History): FaultBand[] {

@@ -10,7 +10,19 @@ export interface Overview {
   subject?: string | undefined;
   /** The lines below the headline. The first is the most prominent. */
   notes: readonly string[];
+  fix?: OverviewFix | undefined;
+  /** HTML about the progress of a search. */
+  chart?: string | undefined;
   groups: readonly OverviewGroup[];
+}
+
+/** What to fix next. */
+export interface OverviewFix {
+  /** The violated rule. */
+  cause?: string | undefined;
+  row?: OverviewRow | undefined;
+  /** Lines as the terminal prints them, such as a shrunk scenario. */
+  text?: string | undefined;
 }
 
 /** Runs that ended in the same way. */

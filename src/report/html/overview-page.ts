@@ -5,22 +5,25 @@ import { escapeXml } from '../escape.js';
 import { OUTCOME_LABELS } from '../outcome.js';
 import { renderHtmlDocument } from './document.js';
 import type { OverviewRow } from './overview-entry.js';
-import type { Overview, OverviewGroup } from './overview-groups.js';
+import type { Overview, OverviewFix, OverviewGroup } from './overview-groups.js';
 
 /** The other rows of a group are folded, so that a frequent failure does not bury a rare one. */
 const MAX_OPEN_ROWS = 10;
 const MAX_SENTENCE_LENGTH = 500;
 
 /** Renders a page that lists many runs by cause. `summary` is HTML about all runs together. */
-export function renderOverviewPage({ kind, headline, subject, notes, groups }: Overview, summary = ''): string {
+export function renderOverviewPage(overview: Overview, summary = ''): string {
+  const { kind, headline, subject, notes, fix, chart = '', groups } = overview;
   const sections = groups.map(renderGroup);
   // The summary says what was not tested. That qualifies a pass, but matters less than a failure.
   if (summary !== '') sections.splice(kind === 'pass' ? 0 : sections.length, 0, `<section>${summary}</section>`);
   return renderHtmlDocument(subject === undefined ? headline : `${headline}: ${subject}`, [
     `<style>${OVERVIEW_CSS}</style>`,
-    `<header class="${kind}"><p class="verdict">${escapeXml(headline)}</p>`,
-    ...notes.map((note, index) => `<p${index === 0 ? '' : ' class="where"'}>${escapeXml(note)}</p>`),
-    '</header><main class="overview">',
+    `<header class="${kind}"><div class="top"><p class="verdict">${escapeXml(headline)}</p>`,
+    `<p>${escapeXml(notes[0] ?? '')}</p></div></header><main class="overview">`,
+    fix === undefined ? '' : renderFix(fix),
+    ...notes.slice(1).map((note) => `<p class="where">${escapeXml(note)}</p>`),
+    chart,
     groups.length < 3 ? '' : `<ul class="contents">${groups.map(renderContentsItem).join('\n')}</ul>`,
     ...sections,
     '</main>',
@@ -29,7 +32,22 @@ export function renderOverviewPage({ kind, headline, subject, notes, groups }: O
 
 /** Adds a link back to the overview at the top of a run's page. */
 export function linkToOverview(page: string, link: string): string {
-  return page.replace('<body>', (tag) => `${tag}<nav><small><a href="${escapeXml(link)}">← Overview</a></small></nav>`);
+  return page.replace('<div class="top">', (tag) => `${tag}<a class="button" href="${escapeXml(link)}">← Overview</a>`);
+}
+
+function renderFix({ cause, row, text }: OverviewFix): string {
+  const run = row && [
+    `<p class="because">${escapeXml(truncateText(firstLineOf(row.sentence), MAX_SENTENCE_LENGTH))}</p>`,
+    `<p class="where">${escapeXml([row.title, row.origin].filter(Boolean).join(', '))}</p>`,
+    `<p>Rerun: <code>${escapeXml(row.rerun)}</code></p>`,
+  ];
+  return [
+    `<section class="fix"><h2>Fix next <small>${escapeXml(cause ?? '')}</small></h2>`,
+    row?.link === undefined ? '' : `<a class="button primary" href="${escapeXml(row.link)}">Open the report</a>`,
+    ...(run ?? []),
+    text === undefined ? '' : `<pre>${escapeXml(text)}</pre>`,
+    '</section>',
+  ].join('\n');
 }
 
 function renderContentsItem(group: OverviewGroup, index: number): string {
@@ -44,7 +62,8 @@ function renderGroupTitle({ kind, cause, count, asExpected }: OverviewGroup): st
 
 function renderGroup(group: OverviewGroup, index: number): string {
   const rows = group.rows.map(renderRow);
-  const folded = rows.length > MAX_OPEN_ROWS + 1 ? rows.splice(MAX_OPEN_ROWS) : [];
+  const isPass = group.kind === 'pass';
+  const folded = isPass ? rows.splice(0) : rows.length > MAX_OPEN_ROWS + 1 ? rows.splice(MAX_OPEN_ROWS) : [];
   const description = describeRule(group.cause);
   return [
     `<section class="group" id="g${index + 1}"><h2>${renderGroupTitle(group)}</h2>`,
@@ -53,7 +72,7 @@ function renderGroup(group: OverviewGroup, index: number): string {
     ...rows,
     folded.length === 0
       ? ''
-      : `<details class="more"><summary>${formatThousands(folded.length)} more</summary>${folded.join('\n')}</details>`,
+      : `<details class="more"><summary>${formatThousands(folded.length)} ${isPass ? 'passed' : 'more'}</summary>${folded.join('\n')}</details>`,
     group.note === undefined ? '' : `<p class="rule">${escapeXml(group.note)}</p>`,
     '</section>',
   ].join('\n');
@@ -79,10 +98,15 @@ function renderRow({ title, origin, sentence, rerun, otherRules = [], link, deta
 }
 
 const OVERVIEW_CSS = `
+.overview { max-width: 90rem; margin: 0 auto; } .overview > .where { margin: .1rem 0; font-size: 13px; overflow-wrap: anywhere; }
+.fix { position: relative; margin: 1rem 0; padding: .8rem 1rem; border: 1px solid var(--line); border-left: 4px solid var(--bad); border-radius: 6px; } .fix p { margin: .3rem 0; overflow-wrap: anywhere; }
+.fix h2 small { margin-left: .4rem; font-size: 14px; font-weight: 400; } .fix pre { margin: .5rem 0 0; padding: .5rem .7rem; border-radius: 4px; background: var(--panel); }
+.progress { margin-top: 1rem; padding: 0; border: 0; } .progress .rule { font-size: 13px; }
+@media (min-width: 50rem) { .fix > .button { position: absolute; top: .7rem; right: 1rem; } }
 .contents { margin: 1rem 0 0; padding: 0; list-style: none; overflow-wrap: anywhere; } .contents small { white-space: nowrap; }
 .contents a { color: inherit; text-decoration: none; } .contents a:hover { text-decoration: underline; }
 .outcome { color: var(--bad); } .outcome.pass { color: var(--good); } .outcome.unknown { color: var(--open); } .outcome.expected { color: var(--faint); }
-.group { margin-top: 1.6rem; padding: 0; border: 0; } .group > h2 { padding: .3rem .6rem; background: var(--panel); font-size: 1.1rem; } .group > h2 small { font-weight: 400; white-space: nowrap; }
+.group { margin-top: 1.6rem; padding: 0; border: 0; } .group > h2 { padding: .3rem .6rem; border-radius: 4px; background: var(--panel); font-size: 1rem; } .group > h2 small { font-weight: 400; white-space: nowrap; }
 .group > .rule, .group > pre { margin: .3rem .6rem; font-size: 14px; }
 .run { padding: .4rem 0; border-top: 0; border-bottom: 1px solid var(--line); } .run > p, .run > pre { margin: .5rem 0 0 1.6rem; } .run > section { margin: 1rem 0 .5rem 1.6rem; }
 .run > summary { position: relative; display: grid; gap: .2rem 1.5rem; padding-left: 1.6rem; font-size: 15px; line-height: 1.35; }

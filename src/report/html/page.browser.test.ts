@@ -6,7 +6,7 @@ import type { Browser, Page } from 'playwright-core';
 import { launchBrowser, MISSING_BROWSER } from '../../../test/support/report/browser.js';
 import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
-import { sampleReport } from '../../../test/support/report/sample-report.js';
+import { sampleReport, sampleVerdict } from '../../../test/support/report/sample-report.js';
 import type { EventLine } from '../../history/event.js';
 import { LOG_FORMATS, readLog } from '../../history/import/formats.js';
 import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
@@ -93,15 +93,16 @@ inBrowser('the HTML report in a browser', () => {
 
   test('selects events by link, arrow key and search, and filters by participant and type', async () => {
     const tab = await openPage(failedRun());
-    const waitForSelected = (hasText: string | RegExp) => tab.locator('[aria-current]', { hasText }).waitFor();
+    const waitForSelected = (hasText: string | RegExp) =>
+      tab.locator('#events [aria-current]', { hasText }).waitFor({ state: 'attached' });
     const [first, second] = await tab.locator('.steps a').allInnerTexts();
     await waitForSelected(second!);
     await tab.click('.steps li:nth-child(1) a');
     await waitForSelected(first!);
-    await tab.focus('#lanes');
     await tab.keyboard.press('ArrowRight');
     await waitForSelected(`#${Number(first!.slice(1)) + 1}`);
-    await tab.fill('#text', 'RELEASE request=1');
+    await tab.keyboard.press('/');
+    await tab.keyboard.type('RELEASE request=1');
     await tab.keyboard.press('Enter');
     await waitForSelected('RELEASE request=1');
     await tab.selectOption('#participant', 'n2');
@@ -156,14 +157,14 @@ inBrowser('the HTML report in a browser', () => {
     expect(await accept.innerText()).not.toContain('"entries"');
     await accept.locator('summary').click();
     expect(await accept.innerText()).toContain('"entries"');
-    await tab.click('header a[href="#timeline"]');
+    await tab.click('#views a[href="#timeline"]');
     expect(await tab.innerText('#timeline')).toContain('The timeline needs JavaScript.');
     await tab.close();
   });
 
   test('one click leads to the timeline, which shows the violation with times, faults and labels', async () => {
     const tab = await openPage(failedRun('scenarios/paxos-bank/mutant-answered-before-agreed.yaml'), DESKTOP);
-    const link = tab.locator('header a[href="#timeline"]');
+    const link = tab.locator('#views a[href="#timeline"]');
     expect((await link.boundingBox())!.y).toBeLessThan(DESKTOP.viewport.height);
     await link.click();
     const { y, height } = (await tab.locator('#lanes').boundingBox())!;
@@ -172,7 +173,7 @@ inBrowser('the HTML report in a browser', () => {
     const texts = await waitForDrawn(tab, /^ACCEPT slot 1/);
     expect(texts).toEqual(expect.arrayContaining(['n1 down', 'loss of ACCEPT from n1 to n2']));
     const ticks = texts.filter((text) => /^[\d.]+ ms$/.test(text)).map(Number.parseFloat);
-    expect(ticks.length).toBeGreaterThan(4);
+    expect(ticks.length).toBeGreaterThan(3);
     expect(ticks).toEqual(ticks.toSorted((a, b) => a - b));
     const witnessMs = Number.parseFloat(witness.split(/ +/)[1]!);
     expect([ticks[0]! <= witnessMs, witnessMs <= ticks.at(-1)!]).toEqual([true, true]);
@@ -187,6 +188,59 @@ inBrowser('the HTML report in a browser', () => {
     await tab.close();
   });
 
+  test('shows explanation, diagram and details as fixed panes, which keys and clicks drive', async () => {
+    const tab = await openPage(failedRun('scenarios/paxos-bank/mutant-answered-before-agreed.yaml'), DESKTOP);
+    for (const pane of ['#run-chart', '.explanation', '.diagram', '#details', '#keys'])
+      expect([pane, await isOnScreen(tab, pane)]).toEqual([pane, true]);
+    expect(await tab.locator('html').evaluate((root) => root.scrollHeight)).toBe(900);
+    const waitForDetails = (hasText: string) => tab.locator('#event h3', { hasText }).waitFor();
+    await tab.locator('.diagram summary', { hasText: 'ACCEPT slot 1' }).first().click();
+    await waitForDetails('n1 ACCEPT slot 1');
+    expect(await tab.innerText('#event')).toContain('"entries"');
+    await tab.keyboard.press('j');
+    await waitForDetails('transfer_ok c1-1');
+    expect(await tab.innerText('.diagram .selected')).toContain('transfer_ok c1-1');
+    await tab.keyboard.press('3');
+    expect([await tab.isVisible('#checks'), await tab.isVisible('.diagram')]).toEqual([true, false]);
+    await tab.keyboard.press('c');
+    expect(await tab.isVisible('#run-chart')).toBe(false);
+    await tab.setViewportSize({ width: 390, height: 800 });
+    expect([await tab.isVisible('#checks'), await tab.isVisible('.diagram')]).toEqual([true, true]);
+    await tab.close();
+  });
+
+  test('shows one violation at a time, and a key leads to the next', async () => {
+    const violation = (rule: string, event: number) => ({
+      ...sampleVerdict('fail').violations[0]!,
+      rule,
+      events: [event],
+      steps: [{ why: `step of ${rule}`, events: [event] }],
+    });
+    const checks = [{ ...sampleVerdict('fail'), violations: [violation('one', 20), violation('two', 1)] }];
+    const tab = await openPage(
+      renderHtmlReport({ ...sampleReport(), checks }, simulate(FUNDS_CHECKED_EARLY).log!, script),
+    );
+    const shown = () => tab.locator('.steps:visible').allInnerTexts();
+    const [first] = await shown();
+    await tab.keyboard.press('n');
+    await tab.locator('#violations a:last-child[aria-current]').waitFor();
+    expect([first, ...(await shown())].sort()).toEqual(
+      ['one', 'two'].map((rule) => expect.stringContaining(`step of ${rule}`)),
+    );
+    await tab.close();
+  });
+
+  test('a click on a lost write or a fault in the chart leads to its event in the timeline', async () => {
+    const tab = await openPage(failedRun('scenarios/paxos-bank/mutant-answered-before-agreed.yaml'), DESKTOP);
+    const { x, y, width, height } = (await tab.locator('.plot .lost').boundingBox())!;
+    await tab.mouse.click(x + width / 2, y + height / 2);
+    await tab.locator('#events [aria-current]', { hasText: /c1 ok .*c1-1/ }).waitFor();
+    await tab.keyboard.press('1');
+    await tab.locator('.band-labels a', { hasText: 'n1 down' }).click();
+    await tab.locator('#events [aria-current]', { hasText: 'n1 crash' }).waitFor();
+    await tab.close();
+  });
+
   // The other tests open Touchstone's own histories.
   test.each(Object.keys(LOG_FORMATS).filter((format) => format !== 'touchstone'))(
     'draws the timeline of a log in the format %s',
@@ -195,6 +249,7 @@ inBrowser('the HTML report in a browser', () => {
       writeFileSync(file, WRITES_OF_SEVEN[format]!);
       const tab = await openPage(renderHtmlReport({ ...sampleReport(), checks: [] }, readLog(file, format), script));
       await waitForDrawn(tab, 'event');
+      expect(await tab.innerText('#run-chart')).toContain('by event number');
       expect(await tab.innerText('#events')).toContain('7');
       await tab.close();
     },
@@ -235,8 +290,7 @@ inBrowser('the HTML report in a browser', () => {
     await tab.evaluate(`location.hash = "e${block}"`);
     await tab.locator('#log-lines .current', { hasText: 'appending' }).waitFor();
     expect(await tab.locator('#log-lines .later').allInnerTexts()).toEqual([expect.stringMatching(/ms stopping$/)]);
-    const [events, pane] = [await tab.locator('#events').boundingBox(), await tab.locator('#log-pane').boundingBox()];
-    expect(pane!.y).toBe(events!.y);
+    expect(await isOnScreen(tab, '#log-pane')).toBe(true);
     await tab.click('#log-lines .later a');
     await tab.locator('#log-lines .current', { hasText: 'stopping' }).waitFor();
 
@@ -257,6 +311,12 @@ inBrowser('the HTML report in a browser', () => {
     expect(await countElements(hostile)).toBe(await countElements(hostile.map((_, i) => `harmless ${i}`)));
   });
 });
+
+async function isOnScreen(tab: Page, selector: string): Promise<boolean> {
+  const element = tab.locator(selector).first();
+  const { y, height } = (await element.boundingBox())!;
+  return (await element.isVisible()) && y >= 0 && y + height <= tab.viewportSize()!.height;
+}
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const FUNDS_CHECKED_EARLY = 'scenarios/mutex-ledger/mutant-funds-checked-early.yaml';

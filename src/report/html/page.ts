@@ -15,7 +15,9 @@ import {
 } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
+import { KEY_HINTS, PANES_CSS } from './panes.js';
 import type { NodeLog } from './place-logs.js';
+import { type RunLandmark, renderRunChart } from './run-chart.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { renderTimelineSection } from './timeline-section.js';
 
@@ -27,9 +29,10 @@ const MAX_DETAILED_VIOLATIONS = 20;
 const MAX_LISTED_VIOLATIONS = 50;
 
 /**
- * Renders a report as one self-contained HTML file: the outcome, a diagram of each violation, and an interactive
- * timeline driven by `script`. Everything but the timeline works without scripts. If `violationNumber` is given, the
- * page contains only that violation and its causal past. `logs` are shown beside the timeline's events.
+ * Renders a report as one self-contained HTML file: the outcome, a chart of the run, a diagram of each violation, and
+ * an interactive timeline driven by `script`. Everything but the timeline works without scripts. If `violationNumber`
+ * is given, the page contains only that violation and its causal past. `logs` are shown beside the selected event.
+ * `summary` is HTML that the command adds, such as a benchmark's figures.
  */
 export function renderHtmlReport(
   report: Report,
@@ -37,6 +40,7 @@ export function renderHtmlReport(
   script: string,
   violationNumber?: number,
   logs: readonly NodeLog[] = [],
+  summary = '',
 ): string {
   const title = reportTitle(report);
   const all = numberViolations(report.checks).filter(
@@ -60,24 +64,41 @@ export function renderHtmlReport(
   // Caveats qualify a pass. Above a violation they would only push its evidence down.
   const caveats = caveatsOf(report).map((caveat) => `<p>${escapeXml(caveat)}</p>`);
   const hasNotesSection = headline !== undefined && caveats.length > 0;
+  const leading = groups.map(([first]) => first!);
+  const views = [
+    ...(summary === '' ? [] : [['summary', 'Summary']]),
+    ['diagram', featured.length === 0 ? 'First events' : 'Diagram'],
+    ['timeline', 'Timeline'],
+    ...(featured.length === 0 ? [] : [['results', hasNotesSection ? 'Checks and notes' : 'Checks']]),
+  ];
   const parts = [
+    `<style>${PANES_CSS}</style>`,
     `<header class="${outcome.kind}"><div class="top"><p class="verdict">${OUTCOME_LABELS[outcome.kind]}</p><h1 class="title">${escapeXml(title)}</h1>`,
-    `<nav><a href="#timeline">Timeline</a> <a href="#checks">Checks</a>${hasNotesSection ? ' <a href="#notes">Notes</a>' : ''}</nav></div>`,
+    `<p class="where">${escapeXml(describeOrigin(report))}</p></div>`,
     `<p class="because">${renderSummary(headline?.violation ?? { summary: describeOutcome(report) })}</p>`,
     ...describeRuledOutLevels(report.checks).map((sentence) => `<p>${escapeXml(sentence)}</p>`),
     ...(report.broken === undefined || report.broken === outcome.summary
       ? []
       : [`<p>The run broke: ${escapeXml(report.broken)}</p>`]),
     ...(hasNotesSection ? [] : caveats),
-    `<p class="where">${escapeXml(describeOrigin(report))}</p></header><main>`,
+    `</header><main class="panes${featured.length === 0 ? ' no-violation' : ''}${violationNumber === undefined ? '' : ' excerpt'}">`,
+    // The chart is about the whole run, and the page of one violation lacks most of its events.
+    violationNumber === undefined ? renderRunChart(history, report.checks, listLandmarks(leading)) : '',
+    `<nav id="views" class="bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}</nav>`,
+    `<p id="explanation-title" class="bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
+    renderViolationLinks(leading),
+    summary === '' ? '' : `<div id="summary">${summary}</div>`,
+    '<div id="diagram">',
     ...groups.map(([first, ...related]) =>
       renderViolationSection(history, first!, { isInHeadline: first === headline, hasTimeline: true, related }),
     ),
+    featured.length === 0 ? renderFirstEvents(history) : '',
+    '</div>',
+    renderTimelineSection(history, { rows, witness, focus, logs }),
+    '<div id="results">',
     ...(others.length === 0
       ? []
       : [`<section><h2>More violations</h2><ul>${others.map(renderViolationItem).join('')}</ul></section>`]),
-    ...(featured.length === 0 ? [renderFirstEvents(history)] : []),
-    renderTimelineSection(history, { rows, witness, focus, logs }),
     renderChecksSection(report),
     ...(hasNotesSection ? [`<section id="notes"><h2>Notes</h2>${caveats.join('')}</section>`] : []),
     `<section><h2>Statistics</h2><pre>${escapeXml(
@@ -86,9 +107,22 @@ export function renderHtmlReport(
         .join('\n'),
     ).replaceAll('&#10;', '\n')}</pre>`,
     `<p>Rerun: <code>${escapeXml(rerunCommandOf(report))}</code></p></section>`,
-    '</main>',
+    `</div></main>${KEY_HINTS}`,
   ];
   return renderHtmlDocument(`${outcome.kind}: ${title}`, parts, script);
+}
+
+/** Marks each violation at its last event, where it has become certain. */
+function listLandmarks(violations: readonly NumberedViolation[]): RunLandmark[] {
+  return violations.flatMap((one) => {
+    const event = one.violation.events.at(-1);
+    return event === undefined ? [] : { label: ruleNameOf(one), event };
+  });
+}
+
+function renderViolationLinks(violations: readonly NumberedViolation[]): string {
+  const links = violations.map((one) => `<a href="#v${one.number}">${escapeXml(ruleNameOf(one))}</a>`);
+  return links.length < 2 ? '' : `<nav id="violations" aria-label="Violations">${links.join('')}</nav>`;
 }
 
 function renderViolationItem({ checker, violation }: NumberedViolation): string {
@@ -104,7 +138,7 @@ function renderFirstEvents(history: History): string {
   );
   return rows.length === 0
     ? ''
-    : `<section><h2>First events</h2>${renderSequenceDiagram(history, rows, new Set())}</section>`;
+    : `<section class="first-events"><h2>First events</h2>${renderSequenceDiagram(history, rows, new Set())}</section>`;
 }
 
 /** Returns the given events and all events that may have happened before them, in ascending order. */

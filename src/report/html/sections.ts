@@ -41,9 +41,9 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
     return `<details id="v${one.number}"><summary>${summary}</summary>${evidence}</details>`;
   });
   return [
-    `<section id="v${number}"${isInHeadline ? ' class="first"' : ''}>`,
+    `<section id="v${number}" class="violation${isInHeadline ? ' first' : ''}">`,
+    `<div class="story${diagram === '' ? '' : ' beside'}${picture === undefined ? '' : ' illustrated'}"><div class="explanation">`,
     isInHeadline ? '' : `<h2>${renderSummary(violation)}</h2>`,
-    `<div class="story${diagram === '' ? '' : ' beside'}${picture === undefined ? '' : ' illustrated'}"><div>`,
     renderEvidence(entry, hasTimeline),
     picture ?? '',
     related.length === 0 ? '' : `<h3>Probably the same cause</h3><div class="related">${relatedItems.join('')}</div>`,

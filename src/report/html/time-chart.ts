@@ -1,148 +1,276 @@
+import { getOrCreate } from '../../support/collections.js';
 import { truncateText } from '../../support/format-text.js';
+import { formatThousands } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
+import { type ChartScale, createLinearScale } from './chart-scale.js';
 
-/** A period to highlight. Without `endMs`, only its start is marked. */
+/** A period to highlight. Without `end`, only its start is marked. */
 export interface ChartBand {
   label: string;
-  startMs: number;
-  endMs?: number;
+  /** A class in the style sheet. */
+  style: string;
+  start: number;
+  end?: number | undefined;
+  /** The indexes of the rows to shade. The default is all of them. */
+  rows?: readonly number[] | undefined;
+  /** The event to which the label links. */
+  event?: number;
 }
 
 export interface ChartLine {
   label: string;
-  /** A class in the style sheet. */
   style: string;
   /** The line is level within each step, and has a gap where the value is null. */
-  steps: { startMs: number; endMs: number; value: number | null }[];
+  steps: { start: number; end: number; value: number | null }[];
 }
 
-/** A vertical axis. `position` maps a value to the range from 0 (bottom) to 1 (top). */
-export interface ChartScale {
-  ticks: number[];
-  position(value: number): number;
+/** Points of one kind. Each is a dot, unless `shape` gives an SVG path around the origin. */
+export interface ChartPoints {
+  label: string;
+  style: string;
+  shape?: string;
+  /** A point without a value is drawn at the top of its row. A click on a point leads to its event. */
+  points: readonly { row: number; at: number; value?: number; event: number }[];
+}
+
+/** The horizontal axis, from 0 to `end`. */
+export interface ChartAxis {
+  label: string;
+  end: number;
+  format(value: number): string;
 }
 
 export interface TimeChart {
   title: string;
-  axisLabel: string;
+  /** What the vertical axis measures. */
+  valueLabel: string;
   scale: ChartScale;
-  endMs: number;
-  lines: ChartLine[];
-  bands: (ChartBand & { style: string })[];
+  formatValue?(value: number): string;
+  axis: ChartAxis;
+  /** The names of the rows, which share both axes. The default is one row without a name. Lines are in the first. */
+  rows?: readonly string[];
+  rowHeight?: number;
+  lines?: readonly ChartLine[];
+  /** Later kinds are drawn over earlier ones. */
+  points?: readonly ChartPoints[];
+  bands: readonly ChartBand[];
 }
 
+/** Horizontal positions are in thousandths of the plot's width, so that it fits any screen. Vertical ones are pixels. */
 const WIDTH = 1000;
-const LEFT = 76;
-const RIGHT = WIDTH - 24;
-const PLOT_HEIGHT = 220;
-const LABEL_HEIGHT = 18;
-const MAX_LABEL_ROWS = 4;
+const DEFAULT_ROW_HEIGHT = 200;
+const ROW_PADDING = 6;
+const MIN_TICK_DISTANCE = 11;
+/** Of the points of one kind, only the first in each square of this size is drawn. */
+const CELL_SIZE = 3;
+const MAX_ROW_NAME_LENGTH = 10;
+const MAX_LABEL_ROWS = 3;
 const MAX_LABEL_LENGTH = 48;
-/** An estimate, because text cannot be measured without a browser. */
-const CHARACTER_WIDTH = 7.5;
+const MAX_LISTED_BANDS = 200;
+/** An estimate, because text cannot be measured without a browser. A label that turns out too long is cut off. */
+const CHARACTER_WIDTH = 5.6;
 
-/** Returns a scale from 0 to at least `max`, with ticks at round numbers. */
-export function createLinearScale(max: number, intervals = 5): ChartScale {
-  const rough = (max || 1) / intervals;
-  const power = 10 ** Math.floor(Math.log10(rough));
-  const step = power * [1, 2, 5, 10].find((factor) => factor * power >= rough)!;
-  const count = Math.ceil((max || 1) / step);
-  return { ticks: Array.from({ length: count + 1 }, (_, i) => i * step), position: (value) => value / (count * step) };
+interface Geometry {
+  x(at: number): number;
+  y(row: number, value: number | undefined): number;
+  rowHeight: number;
+  height: number;
 }
 
-/** Returns a scale of whole powers of ten that covers the positive values. Zero is drawn at the bottom. */
-export function createLogScale(values: readonly number[]): ChartScale {
-  const exponents = values.filter((value) => value > 0).map(Math.log10);
-  const low = exponents.length === 0 ? 0 : Math.floor(exponents.reduce((a, b) => Math.min(a, b)));
-  const high = Math.ceil(exponents.reduce((a, b) => Math.max(a, b), low + 1));
-  return {
-    ticks: Array.from({ length: high - low + 1 }, (_, i) => 10 ** (low + i)),
-    position: (value) => Math.max(Math.log10(value) - low, 0) / (high - low),
+/** Renders lines or points over an axis as HTML and SVG with a legend. It needs no script. */
+export function renderTimeChart(chart: TimeChart): string {
+  const { title, valueLabel, scale, axis, rows = [''], rowHeight = DEFAULT_ROW_HEIGHT, lines = [], bands } = chart;
+  const geometry: Geometry = {
+    x: (at) => round(WIDTH * Math.min(Math.max(at / (axis.end || 1), 0), 1)),
+    y: (row, value) =>
+      Math.round(
+        row * rowHeight +
+          ROW_PADDING +
+          (value === undefined ? 0 : (rowHeight - 2 * ROW_PADDING) * (1 - scale.position(value))),
+      ),
+    rowHeight,
+    height: rows.length * rowHeight,
   };
-}
-
-/** Renders lines over time as an inline SVG with a legend. It needs no script. */
-export function renderTimeChart({ title, axisLabel, scale, endMs, lines, bands }: TimeChart): string {
-  const x = (ms: number) => round(LEFT + (RIGHT - LEFT) * Math.min(Math.max(ms / endMs, 0), 1));
-  const labels = placeLabels(bands.map(({ label, startMs }) => ({ label, at: x(startMs) })));
-  const top = 12 + LABEL_HEIGHT * labels.reduce((rows, label) => Math.max(rows, (label?.row ?? -1) + 1), 0);
-  const bottom = top + PLOT_HEIGHT;
-  const y = (value: number) => round(bottom - PLOT_HEIGHT * scale.position(value));
-  const baselineOf = (row: number) => top - 8 - LABEL_HEIGHT * row;
-  const [unit, unitMs] = endMs < 2000 ? (['ms', 1] as const) : (['s', 1000] as const);
-
-  const bandShapes = bands.map(({ label, style, startMs, endMs: bandEndMs = startMs }, i) => {
-    const placed = labels[i];
-    // A bar under the label shows the band's extent, which the shading alone does not where bands overlap.
-    const barY = baselineOf(placed?.row ?? 0) + 4;
-    return [
-      `<g class="band ${style}"><title>${escapeXml(label)}</title>`,
-      `<rect x="${x(startMs)}" y="${top}" width="${round(x(bandEndMs) - x(startMs))}" height="${PLOT_HEIGHT}"/>`,
-      `<path d="M${x(bandEndMs)} ${barY}H${x(startMs)}V${bottom}"/></g>`,
-    ].join('');
-  });
-  const bandLabels = labels.flatMap((placed, i) =>
-    placed === undefined
-      ? []
-      : `<text class="band ${bands[i]!.style}" x="${placed.x}" y="${baselineOf(placed.row)}" text-anchor="${placed.anchor}">${escapeXml(placed.text)}</text>`,
-  );
-  const valueTicks = scale.ticks.map(
-    (tick) =>
-      `<path class="grid" d="M${LEFT} ${y(tick)}H${RIGHT}"/><text x="${LEFT - 8}" y="${y(tick) + 4}" text-anchor="end">${formatTick(tick)}</text>`,
-  );
-  const timeTicks = createLinearScale(endMs, 12)
-    .ticks.filter((tick) => tick <= endMs)
-    .map(
-      (tick) =>
-        `<path class="grid" d="M${x(tick)} ${bottom}v5"/><text x="${x(tick)}" y="${bottom + 20}" text-anchor="middle">${formatTick(tick / unitMs)}</text>`,
-    );
-  const paths = lines.map(({ style, steps }) => {
-    const commands = steps.map((step, i) => {
-      if (step.value === null) return '';
-      const isContinued = (steps[i - 1]?.value ?? null) !== null;
-      return `${isContinued ? 'L' : 'M'}${x(step.startMs)} ${y(step.value)}H${x(step.endMs)}`;
-    });
-    return `<path class="series ${style}" d="${commands.join('')}"/>`;
-  });
-  const legend = lines.map(
-    ({ label, style }) =>
-      `<span><svg width="26" height="10" aria-hidden="true"><path class="series ${style}" d="M0 5H26"/></svg> ${escapeXml(label)}</span>`,
-  );
-  const unlabelled = labels.filter((label) => label === undefined).length;
-  if (unlabelled > 0)
-    legend.push(`<small>No room for ${unlabelled} of the labels. Point at a band to see its name.</small>`);
-
+  const kinds = (chart.points ?? []).filter(({ points }) => points.length > 0);
+  const binned = kinds.map((kind) => ({ ...kind, cells: binPoints(kind, geometry) }));
+  const targets = binned.flatMap(({ cells }) => cells.map(({ x, y, event }) => `${x} ${y} ${event}`));
+  const names = rows.map((name) => truncateText(name, MAX_ROW_NAME_LENGTH));
+  const labels = placeLabels(bands, geometry);
+  const legend = [
+    ...lines.map(({ label, style }) => renderLegendItem(label, `<path class="series ${style}" d="M-8 0H8"/>`)),
+    ...kinds.map(({ label, style, shape = 'M0 0h0' }) =>
+      renderLegendItem(label, `<path class="points ${style}" d="${shape}"/>`),
+    ),
+  ];
   return [
-    `<figure class="chart"><figcaption><b>${escapeXml(title)}</b>${legend.join('')}</figcaption>`,
-    `<svg viewBox="0 0 ${WIDTH} ${bottom + 46}" role="img" aria-label="${escapeXml(title)} over time">`,
-    ...valueTicks,
-    ...timeTicks,
-    ...bandShapes,
-    ...bandLabels,
-    ...paths,
-    `<text transform="translate(14 ${top + PLOT_HEIGHT / 2}) rotate(-90)" text-anchor="middle">${escapeXml(axisLabel)}</text>`,
-    `<text x="${(LEFT + RIGHT) / 2}" y="${bottom + 40}" text-anchor="middle">Time since the workload started (${unit})</text>`,
-    '</svg></figure>',
+    `<figure class="chart" style="--names:${Math.max(...names.map(({ length }) => length))}ch">`,
+    `<figcaption><b>${escapeXml(title)}</b><small>${escapeXml(`${valueLabel} by ${axis.label}`)}</small>${legend.join('')}</figcaption>`,
+    ...labels.map((row) => `<div class="band-labels">${row.map(renderBandLabel).join('')}</div>`).reverse(),
+    '<div class="plot"><div class="row-names">',
+    ...names.map((name, i) => `<b style="height:${rowHeight}px" title="${escapeXml(rows[i]!)}">${escapeXml(name)}</b>`),
+    `</div><svg height="${geometry.height}" role="img" aria-label="${escapeXml(`${title}: ${valueLabel} by ${axis.label}`)}" data-targets="${targets.join(',')}">`,
+    ...renderGrid(chart, rows.length, geometry),
+    `<svg viewBox="0 0 ${WIDTH} ${geometry.height}" preserveAspectRatio="none">`,
+    ...renderBands(bands, geometry),
+    ...lines.map((line) => renderLine(line, geometry)),
+    ...binned.map(({ style, shape, cells }) =>
+      shape === undefined
+        ? `<path class="points ${style}" d="${cells.map(({ x, y }) => `M${x} ${y}h0`).join('')}"/>`
+        : '',
+    ),
+    '</svg>',
+    // Shapes stay outside the stretched drawing, which would distort them.
+    ...binned.flatMap(({ style, shape, cells }) =>
+      shape === undefined
+        ? []
+        : cells.map(({ x, y }) => `<svg x="${percent(x)}" y="${y}"><path class="points ${style}" d="${shape}"/></svg>`),
+    ),
+    '</svg></div>',
+    renderBandList(bands, axis, bands.length - labels.flat().length),
+    '</figure>',
   ].join('\n');
 }
 
-/** Puts each label in the lowest row above the plot in which it overlaps no other, or nowhere if all rows are taken. */
-function placeLabels(labels: readonly { label: string; at: number }[]) {
-  const rows = Array.from({ length: MAX_LABEL_ROWS }, (): { from: number; to: number }[] => []);
-  return labels.map(({ label, at }) => {
-    const text = truncateText(label, MAX_LABEL_LENGTH);
-    const width = text.length * CHARACTER_WIDTH + 8;
-    const fitsRight = at + width <= WIDTH;
-    const [from, to] = fitsRight ? [at, at + width] : [at - width, at];
-    const row = rows.findIndex((taken) => taken.every((other) => other.to < from || other.from > to));
-    if (row < 0) return undefined;
-    rows[row]!.push({ from, to });
-    return { text, row, x: round(at + (fitsRight ? 4 : -4)), anchor: fitsRight ? 'start' : 'end' };
-  });
+function renderLegendItem(label: string, sample: string): string {
+  return `<span><svg width="16" height="12" viewBox="-8 -6 16 12" aria-hidden="true">${sample}</svg> ${escapeXml(label)}</span>`;
 }
 
-function formatTick(value: number): string {
+/** Keeps one point per cell. The size then depends only on the plot's area, and a point that stands alone is never lost. */
+function binPoints({ points }: ChartPoints, geometry: Geometry) {
+  const cells = new Map<number, { x: number; y: number; event: number }>();
+  for (const { row, at, value, event } of points) {
+    const [x, y] = [geometry.x(at), geometry.y(row, value)];
+    getOrCreate(cells, Math.floor(y / CELL_SIZE) * WIDTH + Math.floor(x / CELL_SIZE), () => ({ x, y, event }));
+  }
+  return [...cells.values()];
+}
+
+function renderGrid({ scale, axis, formatValue = formatNumber }: TimeChart, rowCount: number, geometry: Geometry) {
+  const { x, y, rowHeight, height } = geometry;
+  const ticks = thinTicks(scale.ticks, geometry);
+  const rows = Array.from({ length: rowCount }, (_, row) => [
+    row % 2 === 0 ? `<rect class="stripe" y="${row * rowHeight}" width="100%" height="${rowHeight}"/>` : '',
+    ...ticks.map((tick) => {
+      const at = y(row, tick);
+      return `<line class="grid" x2="100%" y1="${at}" y2="${at}"/><text class="value" x="-5" y="${at + 3}">${formatValue(tick)}</text>`;
+    }),
+  ]);
+  const times = createLinearScale(axis.end, Math.min(10, Math.ceil(axis.end)) || 1)
+    .ticks.filter((tick) => tick <= axis.end)
+    .map((tick, i) => {
+      const at = percent(x(tick));
+      return `<g class="tick${i % 2 === 0 ? '' : ' minor'}"><line class="grid" x1="${at}" x2="${at}" y2="${height + 4}"/><text x="${at}" y="${height + 15}">${axis.format(tick)}</text></g>`;
+    });
+  return [...rows.flat(), ...times];
+}
+
+/** Returns as many evenly spaced ticks as fit in a row, from the highest down. */
+function thinTicks(ticks: readonly number[], { y }: Geometry): number[] {
+  const descending = ticks.toReversed();
+  const step = descending.findIndex((tick) => y(0, tick) - y(0, descending[0]) >= MIN_TICK_DISTANCE);
+  return descending.filter((_, i) => (step < 0 ? i === 0 : i % step === 0));
+}
+
+function renderLine({ style, steps }: ChartLine, { x, y }: Geometry): string {
+  const commands = steps.map(({ start, end, value }, i) => {
+    if (value === null) return '';
+    const isContinued = (steps[i - 1]?.value ?? null) !== null;
+    return `${isContinued ? 'L' : 'M'}${x(start)} ${y(0, value)}H${x(end)}`;
+  });
+  return `<path class="series ${style}" d="${commands.join('')}"/>`;
+}
+
+/** Bands that would look the same are drawn once. */
+function renderBands(bands: readonly ChartBand[], { x, rowHeight, height }: Geometry): string[] {
+  const shapes = new Map<string, string>();
+  for (const { label, style, start, end = start, rows } of bands) {
+    const [left, right] = [Math.round(x(start)), Math.round(x(end))];
+    const areas = rows?.map((row) => [row * rowHeight, rowHeight]) ?? [[0, height]];
+    const shape = areas.map(
+      ([top, size]) =>
+        `<rect x="${left}" y="${top}" width="${right - left}" height="${size}"/><path d="M${left} ${top}v${size}"/>`,
+    );
+    getOrCreate(
+      shapes,
+      `${style} ${shape}`,
+      () => `<g class="band ${style}"><title>${escapeXml(label)}</title>${shape.join('')}</g>`,
+    );
+  }
+  return [...shapes.values()];
+}
+
+interface PlacedLabel {
+  band: ChartBand;
+  text: string;
+  /** The extent of the band, and the room that it takes together with its text. */
+  start: number;
+  end: number;
+  from: number;
+  to: number;
+}
+
+/**
+ * Puts each label in the lowest row above the plot in which it overlaps no other, or nowhere if all rows are taken. It
+ * stands after the start of its band, or else before it.
+ */
+function placeLabels(bands: readonly ChartBand[], { x }: Geometry): PlacedLabel[][] {
+  const rows = Array.from({ length: MAX_LABEL_ROWS }, (): PlacedLabel[] => []);
+  const isInstant = ({ start, end = start }: ChartBand) => Number(x(end) - x(start) < 1);
+  // An instant fits in more places, so it chooses last.
+  for (const band of bands.toSorted((a, b) => isInstant(a) - isInstant(b))) {
+    const text = truncateText(band.label, MAX_LABEL_LENGTH);
+    const width = text.length * CHARACTER_WIDTH + 8;
+    const [start, end] = [Math.round(x(band.start)), Math.round(x(band.end ?? band.start))];
+    const sides = [
+      { from: start, to: Math.max(start + width, end) },
+      { from: start - width, to: end },
+    ].filter(({ from, to }) => from >= 0 && to <= WIDTH);
+    const place = rows
+      .flatMap((row) => sides.map((side) => ({ row, ...side })))
+      .find(({ row, from, to }) => row.every((other) => other.to <= from || other.from >= to));
+    place?.row.push({ band, text, start, end, from: place.from, to: place.to });
+  }
+  return rows.filter((row) => row.length > 0).map((row) => row.sort((a, b) => a.from - b.from));
+}
+
+/** A bar behind the label shows the band's extent, which the shading alone does not where bands overlap. */
+function renderBandLabel({ band, text, start, end, from }: PlacedLabel, index: number, row: PlacedLabel[]): string {
+  const place =
+    from < start
+      ? `right:${percent(WIDTH - start)};max-width:${percent(index === 0 ? start : start - from)}`
+      : `left:${percent(start)};max-width:${percent((row[index + 1]?.from ?? WIDTH) - start)}`;
+  const bar = `<i class="band ${band.style}" style="left:${percent(start)};width:${percent(end - start)}"></i>`;
+  return `${bar}<a class="band ${band.style}" style="${place}" title="${escapeXml(band.label)}"${renderHref(band)}>${escapeXml(text)}</a>`;
+}
+
+/** Names the bands in full. It is needed where labels have no room, which on a phone is always. */
+function renderBandList(bands: readonly ChartBand[], { format }: ChartAxis, unlabelled: number): string {
+  if (bands.length === 0) return '';
+  const items = bands.slice(0, MAX_LISTED_BANDS).map((band) => {
+    const [start, end] = [band.start, band.end ?? band.start].map((at) => format(Number(at.toPrecision(4))));
+    return `<li><a${renderHref(band)}>${escapeXml(band.label)}</a> <small>${start === end ? start : `${start} to ${end}`}</small></li>`;
+  });
+  if (bands.length > items.length) items.push(`<li>and ${formatThousands(bands.length - items.length)} more</li>`);
+  const note = unlabelled === 0 ? '' : ` (no room above for ${formatThousands(unlabelled)})`;
+  return `<details class="band-list${unlabelled === 0 ? ' spare' : ''}"><summary>All labels${note}</summary><ul>${items.join('')}</ul></details>`;
+}
+
+function renderHref({ event }: ChartBand): string {
+  return event === undefined ? '' : ` href="#e${event}"`;
+}
+
+/** Returns an axis of milliseconds, whose ticks are in seconds if it is long. */
+export function createTimeAxis(label: string, endMs: number): ChartAxis {
+  const format = (ms: number) => (endMs < 2000 ? `${formatNumber(ms)} ms` : `${formatNumber(ms / 1000)} s`);
+  return { label, end: endMs, format };
+}
+
+function formatNumber(value: number): string {
   return value.toLocaleString('en-US', { maximumSignificantDigits: 6 });
+}
+
+function percent(coordinate: number): string {
+  return `${Math.round(coordinate * 10) / 100}%`;
 }
 
 function round(coordinate: number): number {

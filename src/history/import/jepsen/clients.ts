@@ -128,7 +128,7 @@ export function isNonClientOperation(op: OperationMap, client: JepsenClient | un
   return isNemesis(op, tokens);
 }
 
-function isNemesis({ process }: OperationMap, tokens: TokenTable): boolean {
+export function isNemesis({ process }: OperationMap, tokens: TokenTable): boolean {
   return process !== NO_TOKEN && formatToken(tokens, process).replace(/^:/, '') === 'nemesis';
 }
 

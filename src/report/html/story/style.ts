@@ -2,9 +2,9 @@
 export const STORY_CSS = `
 .story { display: grid; grid-template-columns: minmax(0, 1fr); gap: .6rem 1.6rem; align-items: start; }
 .story h3 { margin: .9rem 0 .2rem; font-size: 13px; color: var(--faint); } .story .rule { margin: 0 0 .4rem; font-size: 13px; }
-.steps { margin: 0 0 .6rem; padding: 0; list-style: none; counter-reset: step; font-size: 15px; line-height: 1.35; }
+.steps { margin: 0 0 .6rem; padding: 0; list-style: none; counter-reset: step; font-size: 14px; line-height: 1.4; }
 .steps li { position: relative; margin-bottom: .35rem; padding-left: 1.7rem; overflow-wrap: anywhere; counter-increment: step; }
-.steps li::before, .step { position: absolute; top: 2px; min-width: 18px; padding: 0 4px; box-sizing: border-box; border-radius: 9px; background: var(--bad); color: var(--page); font: 700 12px/18px system-ui, sans-serif; text-align: center; white-space: nowrap; }
+.steps li::before, .step { position: absolute; top: 1px; min-width: 18px; padding: 0 4px; box-sizing: border-box; border-radius: 9px; background: var(--bad); color: var(--page); font: 700 12px/18px system-ui, sans-serif; text-align: center; white-space: nowrap; }
 .steps li::before { content: counter(step); left: 0; } .step { z-index: 2; transform: translateX(-50%); }
 .related, .repeats { font-size: 13px; line-height: 1.35; } .related > details, .repeats { padding: 0 0 .4rem; border: 0; } .related .steps { font-size: 13px; } .repeats > summary { color: var(--faint); } .repeats ul { margin: .2rem 0; padding-left: 1.1rem; overflow-wrap: anywhere; }
 .diagram { font-size: 13px; line-height: 16px; } .diagram details { border: 0; padding: 0; }
@@ -23,6 +23,7 @@ export const STORY_CSS = `
 .marks .late line, .marks .undelivered line { stroke-dasharray: 1 3; } .marks .late path, .marks .undelivered path { fill: var(--page); }
 .marks .active { stroke: var(--open); stroke-width: 3; } .marks .down, .marks .pause, .marks .operation { stroke: var(--faint); stroke-width: 14; opacity: .45; } .marks .pause { stroke: var(--open); } .marks .operation { stroke: var(--past); stroke-width: 6; opacity: .3; }
 .diagram .fault .label { color: var(--open); font-weight: 600; } .diagram .witness summary { background: var(--bad-tint); }
+.diagram .selected > summary { background: var(--past-tint); box-shadow: inset 3px 0 var(--past); } .diagram .time { padding-right: .4rem; }
 .diagram pre { margin: 0; padding: .2rem .5rem; font-size: 12px; }
 @media (min-width: 64rem) { .story.beside { grid-template-columns: minmax(0, 3fr) minmax(0, 8fr); } .story.beside.illustrated { grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); } }
 @media (max-width: 40rem) { .diagram { font-size: 12px; } .diagram summary .time { display: none; } .lanes b { writing-mode: vertical-rl; align-items: center; max-height: 6rem; } }

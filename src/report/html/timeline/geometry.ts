@@ -6,7 +6,7 @@ export const LABEL_WIDTH = 76;
 export const RULER_HEIGHT = 20;
 export const FAULT_ROW_HEIGHT = 18;
 
-const MAX_FAULT_ROWS = 4;
+const MAX_FAULT_ROWS = 3;
 
 export function faultRowCount({ faults }: PackedMetadata): number {
   return Math.min(faults.length, MAX_FAULT_ROWS);

@@ -1,23 +1,26 @@
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
 import { findFaultBegin } from '../../explanation/fault-label.js';
-import { formatTimestamp } from '../../format.js';
-import { describeEvent, eventActor } from '../../terminal/event-line.js';
+import { eventActor } from '../../terminal/event-line.js';
 import { computeCausalCone } from '../causal-cone.js';
 import { type AxisRange, buildAxis, clampRange, lowerBoundOnAxis, panRange, zoomRange } from './axis.js';
+import { describeListedEvent, renderEventDetails, renderEventItem } from './details.js';
+import { byId } from './dom.js';
 import { drawTimeline, MAX_DRAWN_EVENTS } from './draw.js';
 import { headerHeight, LABEL_WIDTH, LANE_HEIGHT, laneAt, laneCenter } from './geometry.js';
 import { buildLanes } from './lanes.js';
 import { createLogPane } from './log-pane.js';
 import { drawRuler, drawWholeRun } from './ruler.js';
+import { connectRunChart } from './run-chart-clicks.js';
 import type { TimelineColors, TimelineState } from './state.js';
 import { unpackHistory } from './unpack.js';
+import { createViews } from './views.js';
 
 /**
  * The browser script of the HTML report's timeline. The selected event is kept in the URL fragment (`#e34`), so it can
  * be linked to. Text from nodes is only ever inserted as DOM text nodes.
  */
-const byId = <T extends HTMLElement>(name: string) => document.getElementById(name) as T;
+const views = createViews();
 const canvas = byId<HTMLCanvasElement>('lanes');
 const [wholeRun, laneWindow] = [byId<HTMLCanvasElement>('whole-run'), byId('lane-window')];
 const list = byId<HTMLOListElement>('events');
@@ -29,7 +32,7 @@ const [searchInput, searchStatus, evenSpacing] = [
 ];
 
 /** How many events the list shows before and after the selected one. */
-const CONTEXT_EVENTS = matchMedia('(max-width: 40rem)').matches ? 4 : 9;
+const CONTEXT_EVENTS = matchMedia('(max-width: 40rem)').matches ? 4 : 20;
 /** Pixels per event at the initial zoom level, which is enough for a label. */
 const INITIAL_EVENT_WIDTH = 30;
 /** The timeline zooms out by at most this factor to show all events of a violation. */
@@ -53,10 +56,14 @@ const state: TimelineState = {
   labelOf,
 };
 const showLog = createLogPane(history);
+const markInRunChart = connectRunChart(history, (row) => {
+  views.show('timeline');
+  location.hash = `e${row}`;
+});
 let isRedrawScheduled = false;
 populateFilters();
 addListeners();
-byId('timeline').hidden = false;
+byId('timeline').hidden = byId('details').hidden = false;
 byId('zoom-focus').hidden = history.focus.length === 0;
 evenSpacing.parentElement!.hidden = !history.hasTimes;
 const laneCount = state.lanes.length + (history.money.at.length > 0 ? 1 : 0);
@@ -74,7 +81,7 @@ else {
   await renderEventList(firstInvoke);
 }
 // The section was still hidden when the browser looked for the fragment.
-if (linked !== undefined || location.hash === '#timeline') byId('timeline').scrollIntoView();
+if (linked !== undefined || location.hash === '#timeline') views.show('timeline');
 document.body.dataset.ready = 'yes';
 
 /** Selects the last step of the first violation, and shows as many of its other events as fit. */
@@ -185,7 +192,12 @@ async function selectEvent(position: number): Promise<void> {
   redraw(at < state.span.from || at > state.span.to ? rangeAround(position) : state.span);
   if (process[position]! >= 0) scrollToLane(state.laneOfProcess[process[position]!]!);
   showLog(position);
+  markInRunChart(position);
   await renderEventList(position);
+  if (state.selected !== position) return;
+  // A long list may have evicted the block of this event.
+  await loadWithCause(position);
+  byId('event').replaceChildren(...renderEventDetails(history, position, views.markLine(history.row[position]!)));
 }
 
 function scrollToLane(lane: number): void {
@@ -195,14 +207,16 @@ function scrollToLane(lane: number): void {
     laneWindow.scrollTop = laneCenter(lane) - height / 2;
 }
 
-/** Lists the events around a position that pass the filters, with the body of the selected event. */
+/** Lists the events around a position that pass the filters. */
 async function renderEventList(position: number): Promise<void> {
   const near = [
     ...visibleEventsFrom(position, -1, CONTEXT_EVENTS).reverse(),
     ...visibleEventsFrom(position - 1, 1, CONTEXT_EVENTS + 1),
   ];
   for (const one of near) await loadWithCause(one);
-  list.replaceChildren(...near.map(renderListItem));
+  const items = near.map((one) => renderEventItem(state, one));
+  list.replaceChildren(...items);
+  list.scrollTop = (items[near.indexOf(position)]?.offsetTop ?? 0) - list.clientHeight / 2;
 }
 
 function visibleEventsFrom(position: number, step: 1 | -1, maxCount: number): number[] {
@@ -211,48 +225,6 @@ function visibleEventsFrom(position: number, step: 1 | -1, maxCount: number): nu
     if (state.isShown(i) || i === state.selected) positions.push(i);
   }
   return positions;
-}
-
-function renderListItem(position: number): HTMLLIElement {
-  const time = history.hasTimes ? ` ${formatTimestamp(history.time[position]!)}` : '';
-  const line = link(position, `#${history.row[position]}${time}  ${describe(position)}`);
-  const entry = element('li', line);
-  if (state.witness.has(position)) entry.className = 'witness';
-  if (position !== state.selected) return entry;
-  line.setAttribute('aria-current', 'true');
-  const bodyText = escapeTerminal(JSON.stringify(history.body(position), null, 2)).replaceAll('\\n', '\n');
-  if (bodyText !== '{}') entry.append(element('pre', bodyText));
-  const cause = history.ref[position]!;
-  if (cause >= 0) entry.append(element('p', `${describeCause(position)} `, link(cause, `#${history.row[cause]}`)));
-  return entry;
-}
-
-/** Says how an event is related to the one that it refers to. */
-function describeCause(position: number): string {
-  const { v, k } = history.kinds[history.kind[position]!]!;
-  if (v === 'client') return 'invoked at';
-  if (v === 'relay') return k === 'send' ? 'replies to' : 'sent at';
-  return 'after';
-}
-
-function describe(position: number): string {
-  const isFault = history.kinds[history.kind[position]!]!.v === 'fault';
-  return `${eventActor(history, position)} ${(isFault ? labelEvent : describeEvent)(history, position)}`;
-}
-
-function link(position: number, text: string): HTMLAnchorElement {
-  const anchor = element('a', text);
-  anchor.href = `#e${history.row[position]}`;
-  return anchor;
-}
-
-function element<K extends keyof HTMLElementTagNameMap>(
-  name: K,
-  ...children: (Node | string)[]
-): HTMLElementTagNameMap[K] {
-  const created = document.createElement(name);
-  created.append(...children);
-  return created;
 }
 
 /** Selects the next event whose description or body contains the search text. The search wraps around. */
@@ -264,7 +236,7 @@ async function search(): Promise<void> {
     if (i % 20_000 === 0) searchStatus.textContent = `searching: ${Math.floor((100 * i) / history.length)}%`;
     if (!state.isShown(position)) continue;
     await history.load(position);
-    const searchText = `${describe(position)} ${JSON.stringify(history.body(position))}`;
+    const searchText = `${describeListedEvent(history, position)} ${JSON.stringify(history.body(position))}`;
     if (!searchText.toLowerCase().includes(text)) continue;
     searchStatus.textContent = `found at #${history.row[position]}`;
     location.hash = `e${history.row[position]}`;
@@ -278,9 +250,9 @@ function addListeners(): void {
     const position = positionFromHash(location.hash);
     if (position === undefined) return;
     void selectEvent(position);
-    if (!byId('timeline').contains(document.activeElement)) byId('timeline').scrollIntoView();
+    views.reveal(history.row[position]!);
   });
-  addEventListener('resize', () => redraw());
+  new ResizeObserver(() => redraw()).observe(laneWindow);
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => redraw());
   byId('search').addEventListener('submit', (event) => {
     event.preventDefault();
@@ -316,7 +288,7 @@ function addListeners(): void {
     const position = Math.min(lowerBoundOnAxis(state.axis, value), history.length - 1);
     if (position >= 0) location.hash = `e${history.row[position]}`;
   });
-  canvas.addEventListener('keydown', handleKey);
+  addEventListener('keydown', handleKey);
   addPointerListeners();
 }
 
@@ -324,14 +296,30 @@ function zoom(factor: number, at = (state.span.from + state.span.to) / 2): void 
   redraw(zoomRange(state.span, factor, at, state.axis));
 }
 
-function handleKey(event: KeyboardEvent): void {
-  const next = { ArrowLeft: -1, ArrowRight: 1 }[event.key] as 1 | -1 | undefined;
-  const factor = { '+': 2, '=': 2, '-': 0.5 }[event.key];
-  if (next === undefined && factor === undefined) return;
-  event.preventDefault();
-  if (factor !== undefined) return zoom(factor);
-  const [position] = visibleEventsFrom(state.selected, next!, 1);
+function stepThroughEvents(step: 1 | -1): void {
+  const [position] = visibleEventsFrom(state.selected, step, 1);
   if (position !== undefined) location.hash = `e${history.row[position]}`;
+}
+
+function handleKey(event: KeyboardEvent): void {
+  const target = event.target as HTMLElement;
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  if (target.matches('input[type=search], select')) return event.key === 'Escape' ? target.blur() : undefined;
+  const actions: Record<string, () => void> = {
+    ...views.keys,
+    ArrowLeft: () => stepThroughEvents(-1),
+    ArrowRight: () => stepThroughEvents(1),
+    '+': () => zoom(2),
+    '=': () => zoom(2),
+    '-': () => zoom(0.5),
+    '/': () => {
+      views.show('timeline');
+      searchInput.focus();
+    },
+  };
+  if (actions[event.key] === undefined) return;
+  event.preventDefault();
+  actions[event.key]!();
 }
 
 /** Dragging pans, a click selects the nearest event in a lane, and the wheel zooms while Ctrl or Cmd is held. */

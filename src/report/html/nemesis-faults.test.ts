@@ -1,0 +1,23 @@
+import { findNemesisFaults } from './nemesis-faults.js';
+
+/** Returns each fault as its label and the indexes of its first and last entry. */
+function faultsOf(names: string, values: Record<number, unknown> = {}): string[] {
+  const entries = names.split(' ').map((f, row) => ({ f, row, time: row, value: values[row] }));
+  return findNemesisFaults(entries).map(({ label, begin, end }) => `${label} ${begin.row}-${end?.row ?? ''}`);
+}
+
+test.each([
+  ['start start stop stop start start', ['nemesis 0-3', 'nemesis 4-']],
+  ['start stop', ['nemesis 0-1']],
+  ['start-partition kill stop-partition pause start resume', ['partition 0-2', 'kill 1-4', 'pause 3-5']],
+  ['start start kill kill', ['kill 2-']],
+  ['kill isolate heal', ['kill 0-', 'isolate 1-2']],
+  ['bump-clock bump-clock compact compact reset-clock', ['bump clock 0-4', 'compact 2-3']],
+  ['stop-partition resume', []],
+])('pairs %s', (names, faults) => expect(faultsOf(names)).toEqual(faults));
+
+test('names the sides of a partition and the killed nodes', () => {
+  const grudge = { n1: '#{"n2" "n3"}', n3: ['n1'], n2: '#{"n1"}' };
+  expect(faultsOf('start start', { 1: ['isolated', grudge] })).toEqual(['partition n1 | n2, n3 0-']);
+  expect(faultsOf('kill kill', { 0: 'one', 1: { n2: 'killed' } })).toEqual(['kill of n2 0-']);
+});

@@ -1,0 +1,56 @@
+import { escapeTerminal } from '../../escape.js';
+import { labelEvent } from '../../explanation/event-label.js';
+import { formatTimestamp } from '../../format.js';
+import { describeEvent, eventActor } from '../../terminal/event-line.js';
+import { createElement } from './dom.js';
+import type { TimelineState } from './state.js';
+import type { UnpackedHistory } from './unpack.js';
+
+/** Renders a line of the event list. */
+export function renderEventItem({ history, witness, selected }: TimelineState, position: number): HTMLLIElement {
+  const line = link(history, position, `${locate(history, position)}  ${describeListedEvent(history, position)}`);
+  if (position === selected) line.setAttribute('aria-current', 'true');
+  const item = createElement('li', line);
+  if (witness.has(position)) item.className = 'witness';
+  return item;
+}
+
+/** Renders the content of the details pane. `line` is the event's line in the diagram, if it has one. */
+export function renderEventDetails(history: UnpackedHistory, position: number, line: Element | undefined): Node[] {
+  const origin = createElement('p', locate(history, position));
+  origin.className = 'rule';
+  const cause = history.ref[position]!;
+  if (cause >= 0)
+    origin.append(`, ${describeCause(history, position)} `, link(history, cause, `#${history.row[cause]}`));
+  const body = escapeTerminal(JSON.stringify(history.body(position), null, 2)).replaceAll('\\n', '\n');
+  const recorded = [...(line?.querySelectorAll('pre') ?? [])].map((entry) => entry.cloneNode(true));
+  return [
+    createElement('h3', `${eventActor(history, position)} ${labelEvent(history, position)}`),
+    origin,
+    ...(body === '{}' ? [] : [createElement('pre', body)]),
+    ...(recorded.length === 0 ? [] : [createElement('h4', 'Events of this line in the diagram'), ...recorded]),
+  ];
+}
+
+export function describeListedEvent(history: UnpackedHistory, position: number): string {
+  const isFault = history.kinds[history.kind[position]!]!.v === 'fault';
+  return `${eventActor(history, position)} ${(isFault ? labelEvent : describeEvent)(history, position)}`;
+}
+
+function locate({ row, time, hasTimes }: UnpackedHistory, position: number): string {
+  return `#${row[position]}${hasTimes ? ` ${formatTimestamp(time[position]!)}` : ''}`;
+}
+
+/** Says how an event is related to the one that it refers to. */
+function describeCause({ kinds, kind }: UnpackedHistory, position: number): string {
+  const { v, k } = kinds[kind[position]!]!;
+  if (v === 'client') return 'invoked at';
+  if (v === 'relay') return k === 'send' ? 'replies to' : 'sent at';
+  return 'after';
+}
+
+function link({ row }: UnpackedHistory, position: number, text: string): HTMLAnchorElement {
+  const anchor = createElement('a', text);
+  anchor.href = `#e${row[position]}`;
+  return anchor;
+}

@@ -1,0 +1,31 @@
+import type { UnpackedHistory } from './unpack.js';
+
+/**
+ * Makes a click on the chart of the run open the event of the nearest point. Returns a function that marks the selected
+ * event in the chart.
+ */
+export function connectRunChart(history: UnpackedHistory, open: (row: number) => void): (position: number) => void {
+  const chart = document.getElementById('run-chart');
+  if (chart === null) return () => {};
+  const plot = chart.querySelector<SVGSVGElement>('.plot > svg')!;
+  plot.addEventListener('click', ({ clientX, clientY }) => {
+    const { left, top, width } = plot.getBoundingClientRect();
+    let [nearest, least] = [Number.NaN, Infinity];
+    for (const target of plot.dataset.targets!.split(',')) {
+      const [thousandths, y, row] = target.split(' ').map(Number);
+      const distance = Math.hypot(left + (thousandths! * width) / 1000 - clientX, top + y! - clientY);
+      // Of two points in one place, the later one is on top.
+      if (distance <= least) [nearest, least] = [row!, distance];
+    }
+    if (!Number.isNaN(nearest)) open(nearest);
+  });
+  const { origin = 0, length } = chart.dataset;
+  const cursor = document.createElementNS('http://www.w3.org/2000/svg', 'line');
+  cursor.classList.add('cursor');
+  cursor.setAttribute('y2', '100%');
+  return (position) => {
+    const at = history.hasTimes ? history.time[position]! - Number(origin) : history.row[position]!;
+    for (const name of ['x1', 'x2']) cursor.setAttribute(name, `${(100 * at) / (Number(length) || 1)}%`);
+    plot.append(cursor);
+  };
+}
