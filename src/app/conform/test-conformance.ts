@@ -116,7 +116,7 @@ export async function testConformance(
   results.interrupted ||= search?.code === EXIT.interrupted;
   const { interrupted } = results;
   const searchConclusion = formatSearchConclusion(search);
-  const searchFix = searchConclusion === undefined ? undefined : (searchFailure ?? searchConclusion);
+  const searchFix = searchConclusion === undefined || interrupted ? undefined : (searchFailure ?? searchConclusion);
   hooks.onSummary?.(results, guard.explain() ?? searchFix ?? chooseRunToFix(runs, baseline)?.report);
 
   if (search !== undefined) code = worstExitCode([code, search.code]);

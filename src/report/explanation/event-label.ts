@@ -189,7 +189,8 @@ function isNestedMessage(value: Record<string, unknown>): boolean {
 
 /** Formats a value like JSON without the quotes, and stops early in long or deep ones. */
 function formatValue(value: unknown, focus = NO_FOCUS, depth = 0): string {
-  if (typeof value === 'string') return /^[0-9a-f]{32,}$/.test(value) ? value.slice(0, 6) : value.slice(0, 80) || '""';
+  if (typeof value === 'string')
+    return /^[0-9a-f]{32,}$/.test(value) ? value.slice(0, 6) : truncateText(value, 80) || '""';
   if (typeof value !== 'object' || value === null) return String(value);
   if (depth > MAX_DEPTH) return '…';
   const format = (element: unknown) => formatValue(element, focus, depth + 1);

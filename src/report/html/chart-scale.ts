@@ -13,11 +13,16 @@ export function createLinearScale(max: number, intervals = 5): ChartScale {
   return { ticks: Array.from({ length: count + 1 }, (_, i) => i * step), position: (value) => value / (count * step) };
 }
 
-/** Returns a scale that covers the positive values, with ticks at powers of ten. Zero is drawn at the bottom. */
-export function createLogScale(values: readonly number[]): ChartScale {
+/**
+ * Returns a scale that covers the positive values, with ticks at powers of ten. Zero is drawn at the bottom. It
+ * begins and ends at a tick unless it `isTight`, which suits a low plot.
+ */
+export function createLogScale(values: readonly number[], { isTight = false } = {}): ChartScale {
   const exponents = values.filter((value) => value > 0).map(Math.log10);
-  const low = exponents.length === 0 ? 0 : exponents.reduce((a, b) => Math.min(a, b));
-  const high = exponents.reduce((a, b) => Math.max(a, b), low + 1);
+  const least = exponents.length === 0 ? 0 : exponents.reduce((a, b) => Math.min(a, b));
+  const low = isTight ? least : Math.floor(least);
+  const greatest = exponents.reduce((a, b) => Math.max(a, b), low + 1);
+  const high = isTight ? greatest : Math.ceil(greatest);
   const firstTick = Math.ceil(low);
   return {
     ticks: Array.from({ length: Math.floor(high) - firstTick + 1 }, (_, i) => 10 ** (firstTick + i)),

@@ -72,7 +72,7 @@ export function renderSequenceDiagram(
       `</summary>${renderBodies(history, line)}</details>`,
     ].join('');
   });
-  const isCrowded = lanes.length > 12 || lanes.some((lane) => lane.length > 8);
+  const isCrowded = lanes.length > 12 || lanes.some((lane) => lane.length > (lanes.length > 6 ? 4 : 8));
   return [
     `<div class="diagram" style="--lanes:${lanes.length}">`,
     `${renderNodeLabels(history, lanes)}<div class="heads"><span></span><span class="lanes${isCrowded ? ' crowded' : ''}">${lanes.map((lane) => `<b${lane.length > 5 ? ' class="long"' : ''}>${escapeXml(lane)}</b>`).join('')}</span>`,

@@ -42,7 +42,9 @@ function renderFix({ cause, row, text }: OverviewFix): string {
     `<p>Rerun: <code>${escapeXml(row.rerun)}</code></p>`,
   ];
   return [
-    `<section class="fix"><h2>Fix next <small>${escapeXml(cause ?? '')}</small></h2>`,
+    '<section class="fix">',
+    // Without a run, the text is the terminal's conclusion, which has its own lead-in.
+    row === undefined ? '' : `<h2>Fix next <small>${escapeXml(cause ?? '')}</small></h2>`,
     row?.link === undefined ? '' : `<a class="button primary" href="${escapeXml(row.link)}">Open the report</a>`,
     ...(run ?? []),
     text === undefined ? '' : `<pre>${escapeXml(text)}</pre>`,
@@ -101,6 +103,7 @@ const OVERVIEW_CSS = `
 .overview { max-width: 90rem; margin: 0 auto; } .overview > .where { margin: .1rem 0; font-size: 13px; overflow-wrap: anywhere; }
 .fix { position: relative; margin: 1rem 0; padding: .8rem 1rem; border: 1px solid var(--line); border-left: 4px solid var(--bad); border-radius: 6px; } .fix p { margin: .3rem 0; overflow-wrap: anywhere; }
 .fix h2 small { margin-left: .4rem; font-size: 14px; font-weight: 400; } .fix pre { margin: .5rem 0 0; padding: .5rem .7rem; border-radius: 4px; background: var(--panel); }
+.overview > section:not([class]) > section:first-child, .overview > section:not([class]):first-child { margin-top: 0; border: 0; }
 .progress { margin-top: 1rem; padding: 0; border: 0; } .progress .rule { font-size: 13px; }
 @media (min-width: 50rem) { .fix > .button { position: absolute; top: .7rem; right: 1rem; } }
 .contents { margin: 1rem 0 0; padding: 0; list-style: none; overflow-wrap: anywhere; } .contents small { white-space: nowrap; }

@@ -84,8 +84,8 @@ export function renderHtmlReport(
     `</header><main class="panes${featured.length === 0 ? ' no-violation' : ''}${violationNumber === undefined ? '' : ' excerpt'}">`,
     // The chart is about the whole run, and the page of one violation lacks most of its events.
     violationNumber === undefined ? renderRunChart(history, report.checks, listLandmarks(leading)) : '',
-    `<nav id="views" class="bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}</nav>`,
-    `<p id="explanation-title" class="bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
+    `<nav id="views" class="pane-bar" aria-label="Views">${views.map(([id, name]) => `<a href="#${id}">${name}</a>`).join('')}</nav>`,
+    `<p id="explanation-title" class="pane-bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
     renderViolationLinks(leading),
     summary === '' ? '' : `<div id="summary">${summary}</div>`,
     '<div id="diagram">',

@@ -4,7 +4,7 @@
  * pane, and the hidden ones keep their size so that the timeline can draw itself at any time.
  */
 export const PANES_CSS = `
-.bar { display: flex; align-items: center; height: 32px; margin: 0; padding: 0 .8rem; border-bottom: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 13px; font-weight: 600; }
+.pane-bar { display: flex; align-items: center; height: 32px; margin: 0; padding: 0 .8rem; border-bottom: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 13px; font-weight: 600; }
 #views { margin: .6rem -1rem 0; padding: 0 .2rem; } #views a { padding: 0 .8rem; color: inherit; line-height: 31px; text-decoration: none; white-space: nowrap; } #views a:hover { color: var(--text); }
 #run-chart { margin: 0; padding: .5rem 0 0; border: 0; } #run-chart .chart { margin: 0; } [data-view] #run-chart .plot > svg { cursor: pointer; } .plot .cursor { stroke: var(--text); stroke-dasharray: 2 2; }
 #explanation-title, #violations, #keys { display: none; } .first-events { margin-top: 0; border: 0; }
@@ -22,9 +22,10 @@ body[data-view] { --panes: fixed; display: flex; flex-direction: column; height:
 [data-view] :is(#explanation-title, #violations, .explanation), [data-view] .no-violation #results { border-right: 1px solid var(--line); }
 [data-view] :is(#results, #summary) { font-size: 13px; } [data-view] :is(#results, #summary) > section:first-child { margin: 0; padding: 0; border: 0; } [data-view] #results :is(pre, code) { font-size: 12px; }
 [data-view] .no-violation #checks tr { display: grid; grid-template-columns: auto 1fr; padding: .2rem 0; } [data-view] .no-violation #checks :is(td, th) { padding: 0 .5rem 0 0; } [data-view] .no-violation #checks td:last-child { grid-column: span 2; color: var(--faint); }
-[data-view] .panes .diagram { padding-top: 0; } [data-view] .diagram .heads { position: sticky; top: 0; z-index: 3; margin-bottom: 8px; padding-top: .4rem; background: var(--page); } [data-view] .diagram details { scroll-margin-top: 3rem; }
+[data-view] #diagram .diagram { padding-top: 0; } [data-view] .diagram .heads { position: sticky; top: 0; z-index: 3; margin-bottom: 8px; padding-top: .4rem; background: var(--page); } [data-view] .diagram details { scroll-margin-top: 3rem; }
 [data-view] #timeline { display: flex; flex-direction: column; padding-bottom: 0; } [data-view] #lane-window { flex: 0 1 auto; min-height: 8rem; max-height: none; } [data-view] #events { flex: 1 0 5rem; }
-[data-view] #details { grid-area: details; display: flex; flex-direction: column; min-height: 0; margin: 0; border-left: 1px solid var(--line); } [data-view] #details .bar { flex: none; } [data-view] #event { flex: 1; }
+[data-view] #details { grid-area: details; display: flex; flex-direction: column; min-height: 0; margin: 0; border-left: 1px solid var(--line); } [data-view] #details .pane-bar { flex: none; } [data-view] #event { flex: 1; }
+[data-view=summary] .panes #summary { grid-column-end: details; } [data-view=summary] .panes #details { display: none; } [data-view=summary] .panes #views { grid-column-end: details; }
 [data-view] #log-pane:not([hidden]) { flex: 1; display: flex; flex-direction: column; min-height: 0; border-top: 1px solid var(--line); }
 [data-view] #keys { display: flex; flex-wrap: wrap; gap: 0 1.2rem; padding: .2rem 1rem; border-top: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 12px; }
 }

@@ -11,7 +11,7 @@ import { type ChartBand, type ChartPoints, createTimeAxis, renderTimeChart } fro
 /** With more rows than this, neighbours share one. */
 const MAX_ROWS = 12;
 /** Sizes in pixels. The rows divide the height of the plot among them, within these limits. */
-const [PLOT_HEIGHT, MIN_ROW_HEIGHT, MAX_ROW_HEIGHT] = [160, 20, 90];
+const [PLOT_HEIGHT, MIN_ROW_HEIGHT, MAX_ROW_HEIGHT] = [160, 24, 90];
 /** So few operations show no distribution, and so get low rows that leave room for the rest of the page. */
 const [FEW_OPERATIONS, LOW_ROW_HEIGHT] = [30, 28];
 
@@ -98,7 +98,7 @@ export function renderRunChart(
   const chart = renderTimeChart({
     title: 'Operations',
     valueLabel: `${hasTimes ? 'latency' : 'duration in events'} (log scale, up to ${longest})`,
-    scale: createLogScale(latencies),
+    scale: createLogScale(latencies, { isTight: true }),
     formatValue,
     axis: hasTimes
       ? createTimeAxis('time of invocation', clock.end)

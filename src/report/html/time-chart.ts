@@ -59,9 +59,9 @@ export interface TimeChart {
 /** Horizontal positions are in thousandths of the plot's width, so that it fits any screen. Vertical ones are pixels. */
 const WIDTH = 1000;
 const DEFAULT_ROW_HEIGHT = 200;
-const ROW_PADDING = 6;
+const MAX_ROW_PADDING = 6;
 const MIN_TICK_DISTANCE = 11;
-/** Of the points of one kind, only the first in each square of this size is drawn. */
+/** Of the points of one kind, only the highest in each square of this size is drawn. */
 const CELL_SIZE = 3;
 const MAX_ROW_NAME_LENGTH = 10;
 const MAX_LABEL_ROWS = 3;
@@ -80,14 +80,13 @@ interface Geometry {
 /** Renders lines or points over an axis as HTML and SVG with a legend. It needs no script. */
 export function renderTimeChart(chart: TimeChart): string {
   const { title, valueLabel, scale, axis, rows = [''], rowHeight = DEFAULT_ROW_HEIGHT, lines = [], bands } = chart;
+  const padding = Math.min(MAX_ROW_PADDING, Math.floor((rowHeight - 10) / 3));
   const geometry: Geometry = {
     x: (at) => round(WIDTH * Math.min(Math.max(at / (axis.end || 1), 0), 1)),
-    y: (row, value) =>
-      Math.round(
-        row * rowHeight +
-          ROW_PADDING +
-          (value === undefined ? 0 : (rowHeight - 2 * ROW_PADDING) * (1 - scale.position(value))),
-      ),
+    y(row, value) {
+      const depth = value === undefined ? 0 : 1 - scale.position(value);
+      return Math.round(row * rowHeight + padding + (rowHeight - 2 * padding) * depth);
+    },
     rowHeight,
     height: rows.length * rowHeight,
   };
@@ -140,7 +139,8 @@ function binPoints({ points }: ChartPoints, geometry: Geometry) {
   const cells = new Map<number, { x: number; y: number; event: number }>();
   for (const { row, at, value, event } of points) {
     const [x, y] = [geometry.x(at), geometry.y(row, value)];
-    getOrCreate(cells, Math.floor(y / CELL_SIZE) * WIDTH + Math.floor(x / CELL_SIZE), () => ({ x, y, event }));
+    const cell = Math.floor(y / CELL_SIZE) * WIDTH + Math.floor(x / CELL_SIZE);
+    if (y < (cells.get(cell)?.y ?? Infinity)) cells.set(cell, { x, y, event });
   }
   return [...cells.values()];
 }

@@ -20,8 +20,8 @@ const TIMELINE_MARKUP = `<section id="timeline" hidden><h2>Timeline</h2>
 <details id="legend"><summary><span class="witness">witness</span> <span class="past">causal past</span> <span class="future">causal future</span> <span class="concurrent">concurrent</span> <span class="fault">fault, × lost message</span></summary>
 <i class="text"></i><i class="faint"></i><i class="line"></i><i class="page"></i> Drag to pan and click to select. A witness proves a violation, and the other colours are relative to the selected event. If a node does not report when it reads a message, the causal past includes every message delivered to it. n1.2 is n1 after its first restart.</details>
 <ol id="events"></ol></section>
-<aside id="details" hidden><p class="bar">Details</p><div id="event"><p class="rule">Select an event in the chart, the diagram or the timeline.</p></div>
-<div id="log-pane" hidden><label class="bar">Log <select id="log-file"></select></label><p id="log-note"></p><ol id="log-lines"></ol></div></aside>`;
+<aside id="details" hidden><p class="pane-bar">Details</p><div id="event"><p class="rule">Select an event in the chart, the diagram or the timeline.</p></div>
+<div id="log-pane" hidden><label class="pane-bar">Log <select id="log-file"></select></label><p id="log-note"></p><ol id="log-lines"></ol></div></aside>`;
 
 const TIMELINE_CSS = `
 #search, #search .zoom { display: flex; flex-wrap: wrap; gap: .3rem; align-items: center; font-size: 13px; } #search { margin-bottom: .5rem; } #search select { width: 6.4rem; } #search label { margin-right: .3rem; }

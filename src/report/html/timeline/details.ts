@@ -23,9 +23,10 @@ export function renderEventDetails(history: UnpackedHistory, position: number, l
   if (cause >= 0)
     origin.append(`, ${describeCause(history, position)} `, link(history, cause, `#${history.row[cause]}`));
   const body = escapeTerminal(JSON.stringify(history.body(position), null, 2)).replaceAll('\\n', '\n');
+  const actor = history.process[position]! < 0 ? '' : `${eventActor(history, position)} `;
   const recorded = [...(line?.querySelectorAll('pre') ?? [])].map((entry) => entry.cloneNode(true));
   return [
-    createElement('h3', `${eventActor(history, position)} ${labelEvent(history, position)}`),
+    createElement('h3', `${actor}${labelEvent(history, position)}`),
     origin,
     ...(body === '{}' ? [] : [createElement('pre', body)]),
     ...(recorded.length === 0 ? [] : [createElement('h4', 'Events of this line in the diagram'), ...recorded]),

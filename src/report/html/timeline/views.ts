@@ -68,9 +68,8 @@ export function createViews(): ReportViews {
     if (section !== undefined) location.hash = section.id;
   }
 
-  setView('timeline');
+  setView(document.getElementById('summary') === null ? 'timeline' : 'summary');
   setViolation(0);
-  if (document.getElementById('summary') !== null) setView('summary');
   followFragment();
   addEventListener('hashchange', followFragment);
   // A click on a link to the current fragment changes nothing, although a key may have switched the view since.
