@@ -8,7 +8,7 @@ function faultsOf(names: string, values: Record<number, unknown> = {}): string[]
 
 test.each([
   ['start start stop stop start start', ['nemesis 0-3', 'nemesis 4-']],
-  ['start stop', ['nemesis 0-1']],
+  ['start compact stop', ['nemesis 0-2', 'compact 1-1']],
   ['start-partition kill stop-partition pause start resume', ['partition 0-2', 'kill 1-4', 'pause 3-5']],
   ['start start kill kill', ['kill 2-']],
   ['kill isolate heal', ['kill 0-', 'isolate 1-2']],

@@ -75,7 +75,8 @@ function subjectOf(f: string): string[] {
 function endsFault(ending: string, beginning: string): boolean {
   const [ended, begun] = [subjectOf(ending), subjectOf(beginning)];
   if (Object.hasOwn(ENDED_BY_WORD, ending)) return begun.some((word) => ENDED_BY_WORD[ending]!.includes(word));
-  // A bare `stop` or `heal` does not bring back killed or paused nodes.
+  if (ending === 'stop') return splitWords(beginning).includes('start');
+  // A bare `heal` does not bring back killed or paused nodes.
   if (ended.length === 0) return !begun.some((word) => NODE_FAULTS.includes(word));
   return ended.some((word) => begun.includes(word));
 }
