@@ -65,7 +65,7 @@ export function renderSequenceDiagram(
     return [
       renderOmittedCrashes(omissions[i]!),
       `<details class="${classes.filter(Boolean).join(' ')}" data-events="${line.events.join(' ')}"><summary>`,
-      `<span class="omitted">${omitted === 0 ? '' : `+${formatThousands(omitted)}`}</span>`,
+      `<span class="omitted">${omitted === 0 ? '' : `+${formatOmitted(omitted)}`}</span>`,
       `<span class="marks">${renderLineMarks(history, { lines, lanes, spans, witnessLines }, i, stepsOfLines[i]!)}</span>`,
       `<span class="label">${renderLabel(history, line, focus, times?.get(line.row) ?? 1, stepsOfLines.slice(i + 1))}${renderEarlyEffect(history, line, lines[i - 1])}${renderUnread(history, lines, i, stepsOfLines)}</span>`,
       `<span class="time">${timestamps[i] === timestamps[i - 1] ? '' : timestamps[i]}</span>`,
@@ -89,6 +89,11 @@ function renderNodeLabels({ header }: History, lanes: readonly string[]): string
   if (labels.every(([node, label]) => node === `n${label}`)) return '';
   const names = labels.map(([node, label]) => `${node} is node ${label}`).join(', ');
   return `<p class="aside">Inside the program, ${escapeXml(truncateText(names, 200))}.</p>`;
+}
+
+/** The count has room for four digits. */
+function formatOmitted(count: number): string {
+  return count < 10_000 ? formatThousands(count) : count.toLocaleString('en-US', { notation: 'compact' });
 }
 
 function renderOmittedCrashes({ crashes, restarts }: Omission): string {

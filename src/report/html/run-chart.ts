@@ -149,10 +149,13 @@ function listOperations(history: History): PlottedOperation[] {
   }));
 }
 
-/** A Jepsen client may add the `:node` only to the completion. */
+/** A Jepsen client may add the `:node` only to the completion. Parsing an entry is slow, so its text is searched first. */
 function findPlace(history: History, invoke: number, completion: number | undefined): string {
-  const { at, node, do: action, f } = history.body(invoke);
-  const place = at ?? node ?? (completion === undefined ? undefined : history.body(completion).node) ?? action ?? f;
+  const hasNode = completion !== undefined && history.bodyText(completion).includes('node');
+  const { node } = hasNode ? history.body(completion) : {};
+  if (typeof node === 'string') return node;
+  const call = history.body(invoke);
+  const place = call.at ?? call.node ?? call.do ?? call.f;
   return typeof place === 'string' ? place : 'other';
 }
 

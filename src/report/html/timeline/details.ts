@@ -1,3 +1,4 @@
+import { truncateText } from '../../../support/format-text.js';
 import { escapeTerminal } from '../../escape.js';
 import { labelEvent } from '../../explanation/event-label.js';
 import { formatTimestamp } from '../../format.js';
@@ -5,6 +6,9 @@ import { describeEvent, eventActor } from '../../terminal/event-line.js';
 import { createElement } from './dom.js';
 import type { TimelineState } from './state.js';
 import type { UnpackedHistory } from './unpack.js';
+
+/** A browser takes seconds to lay out the megabytes that a final read can have. */
+const MAX_DETAILS_LENGTH = 50_000;
 
 /** Renders a line of the event list. */
 export function renderEventItem({ history, witness, selected }: TimelineState, position: number): HTMLLIElement {
@@ -22,7 +26,8 @@ export function renderEventDetails(history: UnpackedHistory, position: number, l
   const cause = history.ref[position]!;
   if (cause >= 0)
     origin.append(`, ${describeCause(history, position)} `, link(history, cause, `#${history.row[cause]}`));
-  const body = escapeTerminal(JSON.stringify(history.body(position), null, 2)).replaceAll('\\n', '\n');
+  const json = truncateText(JSON.stringify(history.body(position), null, 2), MAX_DETAILS_LENGTH);
+  const body = escapeTerminal(json).replaceAll('\\n', '\n');
   const actor = history.process[position]! < 0 ? '' : `${eventActor(history, position)} `;
   const recorded = [...(line?.querySelectorAll('pre') ?? [])].map((entry) => entry.cloneNode(true));
   return [
