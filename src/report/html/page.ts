@@ -71,6 +71,21 @@ export function renderHtmlReport(
     ['timeline', 'Timeline'],
     ...(featured.length === 0 ? [] : [['results', hasNotesSection ? 'Checks and notes' : 'Checks']]),
   ];
+  const results = [
+    '<div id="results">',
+    ...(others.length === 0
+      ? []
+      : [`<section><h2>More violations</h2><ul>${others.map(renderViolationItem).join('')}</ul></section>`]),
+    renderChecksSection(report),
+    ...(hasNotesSection ? [`<section id="notes"><h2>Notes</h2>${caveats.join('')}</section>`] : []),
+    `<section><h2>Statistics</h2><pre>${escapeXml(
+      formatStatistics(history, PLAIN_LAYOUT)
+        .map((one) => one.trim())
+        .join('\n'),
+    ).replaceAll('&#10;', '\n')}</pre>`,
+    `<p>Rerun: <code>${escapeXml(rerunCommandOf(report))}</code></p></section>`,
+    '</div>',
+  ];
   const parts = [
     `<style>${PANES_CSS}</style>`,
     `<header class="${outcome.kind}"><div class="top"><p class="verdict">${OUTCOME_LABELS[outcome.kind]}</p><h1 class="title">${escapeXml(title)}</h1>`,
@@ -88,6 +103,8 @@ export function renderHtmlReport(
     `<p id="explanation-title" class="pane-bar">${featured.length === 0 ? 'Result' : 'Explanation'}</p>`,
     renderViolationLinks(leading),
     summary === '' ? '' : `<div id="summary">${summary}</div>`,
+    // Without a violation, the checks are the explanation.
+    ...(featured.length === 0 ? results : []),
     '<div id="diagram">',
     ...groups.map(([first, ...related]) =>
       renderViolationSection(history, first!, { isInHeadline: first === headline, hasTimeline: true, related }),
@@ -95,19 +112,8 @@ export function renderHtmlReport(
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',
     renderTimelineSection(history, { rows, witness, focus, logs }),
-    '<div id="results">',
-    ...(others.length === 0
-      ? []
-      : [`<section><h2>More violations</h2><ul>${others.map(renderViolationItem).join('')}</ul></section>`]),
-    renderChecksSection(report),
-    ...(hasNotesSection ? [`<section id="notes"><h2>Notes</h2>${caveats.join('')}</section>`] : []),
-    `<section><h2>Statistics</h2><pre>${escapeXml(
-      formatStatistics(history, PLAIN_LAYOUT)
-        .map((one) => one.trim())
-        .join('\n'),
-    ).replaceAll('&#10;', '\n')}</pre>`,
-    `<p>Rerun: <code>${escapeXml(rerunCommandOf(report))}</code></p></section>`,
-    `</div></main>${KEY_HINTS}`,
+    ...(featured.length === 0 ? [] : results),
+    `</main>${KEY_HINTS}`,
   ];
   return renderHtmlDocument(`${outcome.kind}: ${title}`, parts, script);
 }

@@ -7,7 +7,7 @@ export const PANES_CSS = `
 .pane-bar { display: flex; align-items: center; height: 32px; margin: 0; padding: 0 .8rem; border-bottom: 1px solid var(--line); background: var(--panel); color: var(--faint); font-size: 13px; font-weight: 600; }
 #views { margin: .6rem -1rem 0; padding: 0 .2rem; } #views a { padding: 0 .8rem; color: inherit; line-height: 31px; text-decoration: none; white-space: nowrap; } #views a:hover { color: var(--text); }
 #run-chart { margin: 0; padding: .5rem 0 0; border: 0; } #run-chart .chart { margin: 0; } [data-view] #run-chart .plot > svg { cursor: pointer; } .plot .cursor { stroke: var(--text); stroke-dasharray: 2 2; }
-#explanation-title, #violations, #keys { display: none; } .first-events { margin-top: 0; border: 0; }
+#explanation-title, #violations, #keys { display: none; } :is(.no-violation #results, #summary) > section:first-child { margin-top: 0; border: 0; }
 @media screen and (min-width: 64rem) and (min-height: 36rem) {
 body[data-view] { --panes: fixed; display: flex; flex-direction: column; height: 100vh; } [data-view] > header { flex: none; max-height: 25vh; overflow-y: auto; }
 [data-view] .panes { flex: 1; min-height: 0; padding: 0; display: grid; grid-template: "chart chart chart" auto "title views details" auto "violations view details" auto "explanation view details" minmax(0, 1fr) / minmax(0, 27fr) minmax(0, 52fr) minmax(0, 21fr); }
