@@ -106,7 +106,14 @@ test.each([
   ['snapshot-consistency', 'fail-first-marker-none', ['0: a client requests snapshot s1', '2: n2 records its state']],
   ['snapshot-consistency', 'fail-initiator', ['2: n1 receives the request to begin', '4: n1 records its state']],
   ['exactly-once', 'fail-twice', ['1: n1 applies c1-1 as block 1', '3: n1 applies c1-1 again as block 2']],
-  ['mutual-exclusion', 'fail-overlap', ['10: n1 enters', '11: n1 leaves']],
+  [
+    'mutual-exclusion',
+    'fail-overlap',
+    [
+      '0: n1 requests the critical section at clock 1',
+      '2: n2 requests the critical section at clock 1, the same timestamp',
+    ],
+  ],
   ['money-conservation', 'fail-credit-twice', ['5: n2 credits t1', '6: n2 credits t1 again']],
   ['replica-agreement', 'fail-missing-blocks', ['2: n1 applies c2-1 as block 2']],
 ])('%s explains %s step by step', (checker, name, first) => {

@@ -160,7 +160,8 @@ function findLostInFault(anomaly: Anomaly): Mistake[] | undefined {
   const faults = [...recentRows('fault', 'begin'), ...recentRows('fault', 'end')];
   for (const row of [...crashes, ...faults]) {
     const missing = findMissingBefore(anomaly, row);
-    if (missing === undefined || !isNeverSeenAgain(anomaly)) continue;
+    // A fault cannot be blamed for a transfer that was acknowledged only after it.
+    if (missing === undefined || missing[0].end > row || !isNeverSeenAgain(anomaly)) continue;
     const isCrash = crashes.includes(row);
     const fault = isCrash ? `the crash of ${nodeAt(history, row)}` : `the fault ${formatFault(history, row)}`;
     const description = `${formatMissing(missing)} ${missing.length > 1 ? 'were' : 'was'} lost ${isCrash ? 'in' : 'at about the time of'} ${fault}`;

@@ -10,6 +10,7 @@ import { clientRepliesOf } from '../analysis/replies.js';
 import { type Checker, type Findings, livenessRules, safetyRules } from '../core/checker.js';
 import { createFindings, extendFindings, step, unsupportedFindings } from '../core/findings.js';
 import { whyNoFinalState } from '../core/preconditions.js';
+import type { ViolationStep } from '../core/verdict.js';
 import { createReplyTracker } from './replies.js';
 import { type CriticalSection, createSectionReader, findUnreportedSectionEvents } from './sections.js';
 
@@ -162,10 +163,26 @@ function checkExclusion(state: State, second: CriticalSection, holders: Readonly
     first.left === undefined
       ? `${b} entered the critical section, but ${a} had crashed inside it and never left.`
       : `${b} entered the critical section${formatLock(second)} without having learned that ${a} had left it.`,
+    ...requestSteps(history, first, second),
     step(`${a} enters`, first.entered),
     step(`${a} leaves`, first.left),
     step(`${b} enters, with no chain of messages from ${a} to show that ${a} has left`, second.entered),
   ]);
+}
+
+/** Shows the timestamps that should have ordered two sections. Requests without one explain nothing. */
+function requestSteps(history: History, ...sections: [CriticalSection, CriticalSection]): ViolationStep[] {
+  if (sections.some(({ clock }) => Number.isNaN(clock))) return [];
+  const isTie = sections[0].clock === sections[1].clock;
+  return sections
+    .toSorted((a, b) => a.requested! - b.requested!)
+    .map(({ process, clock, requested }, i) => {
+      const tie = isTie && i > 0 ? ', the same timestamp' : '';
+      return step(
+        `${formatIncarnation(history, process)} requests the critical section at clock ${clock}${tie}`,
+        requested,
+      );
+    });
 }
 
 function formatLock({ lock }: CriticalSection): string {
@@ -180,6 +197,7 @@ function reportPhysicalOverlap(
   const [a, b] = [formatIncarnation(history, first.process), formatIncarnation(history, second.process)];
   lazyViolation('physical-overlap', () => [
     `${a} and ${b} were in the critical section${formatLock(second)} at the same time.`,
+    ...requestSteps(history, first, second),
     step(`${a} enters`, first.entered),
     step(`${b} enters while ${a} is still inside`, second.entered),
     first.left === undefined ? step(`${a} never leaves`) : step(`${a} leaves`, first.left),

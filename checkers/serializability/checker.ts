@@ -77,6 +77,8 @@ function check(history: History, options: Record<string, unknown>, timeLimit?: T
   for (const warning of result.warnings ?? []) findings.warn(warning);
   if (result.anomalies.length > 0) {
     const levels = findOtherLevels(result, level);
+    // No level holds if a value came out of thin air, and the log does not say whether it did.
+    if (transactions.assumedInitialValue !== undefined) levels.holding = [];
     findings.warn(`this failure ${formatRuledOutLevels(levels)}`, { levels });
   }
   const isUndecided = transactions.assumedInitialValue !== undefined && result.anomalies.length === 0;

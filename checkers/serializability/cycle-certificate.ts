@@ -11,7 +11,7 @@ import type { DependencyEdge } from './result.js';
 export function buildCycleCertificate(level: IsolationLevel, cycle: readonly DependencyEdge[]): CycleCertificate {
   const lemmas = collectLemmas(cycle);
   const lemmaIndexes = new Map([...lemmas].map((edge, lemmaIndex) => [edge, lemmaIndex]));
-  const flatten = ({ because, ...edge }: DependencyEdge): CycleEdge =>
+  const flatten = ({ because, orderedWrites: _forReports, ...edge }: DependencyEdge): CycleEdge =>
     because === undefined ? edge : { ...edge, because: because.map((reason) => lemmaIndexes.get(reason)!) };
   return { kind: 'cycle', level, edges: cycle.map(flatten), ...(lemmas.length > 0 && { lemmas: lemmas.map(flatten) }) };
 }

@@ -17,9 +17,9 @@ function checkLog(level: string, ...lines: string[]) {
     return `{:process ${process}, :type ${sign === '+' ? ':invoke' : ':ok'}, :f :txn, :value ${value}}`;
   });
   const history = readJepsen(createLogSource(Buffer.from(log.join('\n')), 'log.edn'), false);
-  const { verdict, violations, certificate } = runChecker(serializability, history, { level });
+  const { verdict, violations, certificate, coverage } = runChecker(serializability, history, { level });
   expect(findCertificateFlaw(certificate as Certificate, transactionsOf(history) as Transactions)).toBeUndefined();
-  return { verdict, rules: violations.map(({ rule }) => rule), violations };
+  return { verdict, rules: violations.map(({ rule }) => rule), violations, levels: coverage.levels };
 }
 
 /** Expands each transaction into an invocation that is directly followed by its completion. */
@@ -109,4 +109,40 @@ test.each([
   },
 ])('reports a lost update together with $description', ({ lines, rules }) => {
   expect(checkLog('serializable', ...lines).rules.sort()).toEqual(rules);
+});
+
+test.each([
+  ['after its own write', sequential('0 [[:w :x 1]]', '0 [[:r :x 777]]')],
+  ["after another client's write", sequential('0 [[:w :x 1]]', '1 [[:r :y nil] [:r :x 777]]')],
+])('says that nobody wrote a value that is read %s, and claims no level', (_, lines) => {
+  const { verdict, violations, levels } = checkLog('strict-serializable', ...lines);
+  expect(verdict).toBe('fail');
+  expect(violations[0]!.summary).toMatch(/^p\d's transaction \d read :x = 777, which no transaction wrote\. /);
+  expect(levels!.holding).toEqual([]);
+});
+
+test.each([
+  ['[1 2]', "p0's transaction 1", "p1's transaction 1"],
+  ['[2 1]', "p1's transaction 1", "p0's transaction 1"],
+])('labels the edges of a lost update by the order %s of its appends', (order, earlier, later) => {
+  const updates = ['0 [[:r 1 nil] [:append 1 1]]', '1 [[:r 1 nil] [:append 1 2]]'];
+  const invokes = updates.map((line) => line.replace(' ', '+ '));
+  const { violations, rules } = checkLog('serializable', ...invokes, ...updates, ...sequential(`2 [[:r 1 ${order}]]`));
+  const { details } = violations[0]!;
+  const edges = details?.kind === 'cycle' ? details.transactions.map(({ name, edge }) => [name, edge.type]) : [];
+  expect(rules).toEqual(['lost-update']);
+  expect(Object.fromEntries(edges)).toEqual({ [earlier]: 'ww', [later]: 'rw' });
+});
+
+test.each([
+  [
+    'lists with unread appends',
+    ['0 [[:r 1 nil] [:append 2 1]]', '1 [[:r 2 nil] [:append 1 1]]'],
+    ['2 [[:append 1 2]]'],
+  ],
+  ['registers', ['0 [[:r 1 nil] [:w 2 1]]', '1 [[:r 2 nil] [:w 1 1]]'], []],
+])('names the strongest level that write skew on %s leaves', (_, skewed, later) => {
+  const lines = [...skewed.map((line) => line.replace(' ', '+ ')), ...skewed, ...sequential(...later)];
+  expect(checkLog('serializable', ...lines).levels!.holding).toEqual(['strict-snapshot-isolation']);
+  expect(checkLog('strict-snapshot-isolation', ...lines).verdict).toBe('pass');
 });

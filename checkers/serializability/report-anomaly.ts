@@ -1,5 +1,5 @@
 import type { History } from '../../src/history/history.js';
-import { MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
+import { INITIAL_VERSION, MICRO_OP, type Transactions, TX_OUTCOME } from '../../src/history/transactions/model.js';
 import {
   type Diagnosis,
   type Explanation,
@@ -53,7 +53,7 @@ function explainDirect(
     );
   };
   return [
-    `${format.name(format.transactionOf(op))} ${description} (key ${format.key(op)}).`,
+    `${describeUnwrittenRead(operations, format, transactions)}${format.name(format.transactionOf(op))} ${description} (key ${format.key(op)}).`,
     ...others.map(stepFor),
     stepFor(op),
   ];
@@ -96,15 +96,37 @@ function explainCycle(
   const all = [...collectLemmas(cycle).filter(({ because = [] }) => because.length > 0), ...cycle];
   // A long proof is cut down to its beginning and its last step.
   const shownEdges = all.length <= MAX_STEPS ? all : [...all.slice(0, MAX_STEPS - 1), all.at(-1)!];
-  const steps = shownEdges.map((edge) => stepOf(edge, format, transactions));
+  const steps = shownEdges.map((edge) => stepOf(preferWriteOrder(edge), format, transactions));
   const [read, ...others] = cycle.filter(({ type }) => type === 'rw');
   const cause = read === undefined || others.length > 0 ? undefined : explainStaleRead(history, format.row(read.from));
-  return withCause(cause, summarizeCycle(rule, cycle, format), ...steps);
+  const operations = all.flatMap(({ by = [], shownBy = [] }) => [by, shownBy].flat());
+  const unwritten = describeUnwrittenRead(operations, format, transactions);
+  return withCause(cause, `${unwritten}${summarizeCycle(rule, cycle, format)}`, ...steps);
+}
+
+/** Justifies an edge by the order of its writes, if that is known. */
+function preferWriteOrder(edge: DependencyEdge): DependencyEdge {
+  return edge.orderedWrites === undefined ? edge : { ...edge, by: edge.orderedWrites };
+}
+
+/** Returns the opening of a summary whose proof takes a value that nobody wrote for the initial one, or else ''. */
+function describeUnwrittenRead(
+  operations: readonly number[],
+  format: TransactionFormatter,
+  { assumedValues, key, version }: Transactions,
+): string {
+  const read = operations.find(
+    (op) => format.isRead(op) && version[op] === INITIAL_VERSION && assumedValues?.has(key[op]!),
+  );
+  if (read === undefined) return '';
+  const value = `${format.subject(read)} = ${assumedValues!.get(key[read]!)}`;
+  return `${format.name(format.transactionOf(read))} read ${value}, which no transaction wrote. The log fails even if that was the initial value: `;
 }
 
 const MAX_DETAILS = { transactions: 8, operations: 6 };
 
-function describeCycle({ cycle }: CycleAnomaly, format: TransactionFormatter, { first }: Transactions): CycleDetails {
+function describeCycle(anomaly: CycleAnomaly, format: TransactionFormatter, { first }: Transactions): CycleDetails {
+  const cycle = anomaly.cycle.map(preferWriteOrder);
   const causes = new Set(cycle.flatMap(({ by = [] }) => by));
   const listed = cycle.filter((_, i) => i < MAX_DETAILS.transactions - 1 || i === cycle.length - 1);
   const transactions = listed.map((edge) => {
@@ -119,7 +141,8 @@ function describeCycle({ cycle }: CycleAnomaly, format: TransactionFormatter, { 
       operations: shown.map((op) => ({ text: truncateMessage(format.brief(op)), inCycle: causes.has(op) })),
       omittedOperations: all.length - shown.length,
       edge: {
-        type,
+        // A ww edge that starts at a read stands for a missed write, which is an anti-dependency.
+        type: type === 'ww' && by !== undefined && format.isRead(by[0]) ? ('rw' as const) : type,
         ...(by && { key: truncateMessage(format.key(by[1])) }),
         reason: truncateMessage(formatReason(edge, format)),
         numberedReason: truncateMessage(formatReason(edge, format, [`T${number}`, `T${(number % cycle.length) + 1}`])),

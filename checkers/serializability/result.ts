@@ -68,4 +68,6 @@ export interface DependencyEdge {
    * version of `from`.
    */
   because?: DependencyEdge[];
+  /** For the edge of a lost update that follows a known version order: the two writes. Only reports use it. */
+  orderedWrites?: [number, number];
 }

@@ -15,3 +15,9 @@ test('measures until the last read that lacks an element, and leaves out lost an
   const history = historyFromEvents({ clients: ['c1'], host: 'sim' }, events.flat());
   expect(stableLatencies(history)?.sort()).toEqual([0, 200]);
 });
+
+test("an element that one client's final read lacks is lost, even if the last read has it", () => {
+  const byOther = read(9000, 1).map((event) => ({ ...event, node: 'c2' }));
+  const events = [add(100, 1), add(200, 2), byOther, read(9100, 1, 2)];
+  expect(stableLatencies(historyFromEvents({ clients: ['c1', 'c2'], host: 'sim' }, events.flat()))).toEqual([0]);
+});

@@ -8,11 +8,13 @@ import { SYSTEMS } from '../catalog/registry.js';
 import type { History } from '../history/history.js';
 import { comparedValuesOf, importWarningsOf, skippedWriteOf } from '../history/import/warnings.js';
 import { traitsOf } from '../history/traits.js';
+import { explainChecks } from '../report/explanation/explain.js';
 import { IMPORTED_WHERE, type Report } from '../report/report.js';
 import { describeRuledOutLevels } from '../report/violations.js';
 import { type CheckOverrides, checkMinOk, downgradeIfStopped } from '../run/check-run.js';
 import { type CheckSelection, selectChecks } from './check-selection.js';
 import { checkRecordedExpectations, completedScenarioOf, earlyStopReason } from './recorded-expectations.js';
+import { readNodeLogs } from './reports/node-logs.js';
 
 /** Runs the selected checks on a history, or by default the checks that its header lists. */
 export function runSelectedChecks(
@@ -81,6 +83,7 @@ export function buildHistoryReport(
     verdict,
     because: ruledOut.length === 0 ? because : [endSentence(because), ...ruledOut].join(' '),
     checks,
+    ...(verdict === 'fail' && { explanations: explainChecks(history, checks, readNodeLogs(file, history)) }),
     notExercised,
     remarks: [...remarks, ...(recorded.warning === undefined ? [] : [recorded.warning]), ...advice],
     onTrust,

@@ -10,12 +10,26 @@ export interface HistoryDifference {
   rows: readonly [first: number | undefined, second: number | undefined];
 }
 
+export interface ComparedEvents {
+  rows: Iterable<number>;
+  signatureOf(row: number): string;
+}
+
 /**
  * Finds the earliest event of `first` that differs from the same participant's corresponding event in `second`.
  * Participants are compared separately, because on a broker their events interleave differently in every run.
+ * `select` returns the events that count, each with the text by which it is compared. By default all do.
  */
-export function findFirstDifference(first: History, second: History): HistoryDifference | undefined {
-  const [firstRows, secondRows] = [rowsByParticipant(first), rowsByParticipant(second)];
+export function findFirstDifference(
+  first: History,
+  second: History,
+  select = selectAll,
+): HistoryDifference | undefined {
+  const [firstEvents, secondEvents] = [select(first), select(second)];
+  const [firstRows, secondRows] = [
+    rowsByParticipant(first, firstEvents.rows),
+    rowsByParticipant(second, secondEvents.rows),
+  ];
   const differences = [...new Set([...firstRows.keys(), ...secondRows.keys()])].flatMap(
     (participant): HistoryDifference[] => {
       const [a, b] = [firstRows.get(participant) ?? [], secondRows.get(participant) ?? []];
@@ -23,7 +37,7 @@ export function findFirstDifference(first: History, second: History): HistoryDif
       while (
         equalEvents < a.length &&
         equalEvents < b.length &&
-        eventSignature(first, a[equalEvents]!) === eventSignature(second, b[equalEvents]!)
+        firstEvents.signatureOf(a[equalEvents]!) === secondEvents.signatureOf(b[equalEvents]!)
       )
         equalEvents++;
       return equalEvents === a.length && equalEvents === b.length
@@ -35,9 +49,9 @@ export function findFirstDifference(first: History, second: History): HistoryDif
   return differences.sort((a, b) => position(a) - position(b))[0];
 }
 
-function rowsByParticipant({ length, process, processes }: History): Map<string, number[]> {
+function rowsByParticipant({ process, processes }: History, selected: Iterable<number>): Map<string, number[]> {
   const rows = new Map<string, number[]>();
-  for (let row = 0; row < length; row++) {
+  for (const row of selected) {
     const participant = processes[process[row]!]?.participant;
     if (participant === undefined) continue;
     if (!rows.has(participant)) rows.set(participant, []);
@@ -46,6 +60,9 @@ function rowsByParticipant({ length, process, processes }: History): Map<string,
   return rows;
 }
 
-function eventSignature(history: History, row: number): string {
-  return `${describeEvent(history, row)}\n${history.bodyText(row)}`;
+function selectAll(history: History): ComparedEvents {
+  return {
+    rows: history.kind.keys(),
+    signatureOf: (row) => `${describeEvent(history, row)}\n${history.bodyText(row)}`,
+  };
 }

@@ -20,6 +20,7 @@ export function runToJson(report: Report): Record<string, unknown> {
     asExpected: report.asExpected,
     because: report.because,
     checks: report.checks.map(withShortCertificate),
+    ...(report.explanations !== undefined && { explanations: report.explanations }),
     notExercised: report.notExercised,
     unmet: report.unmet,
     remarks: report.remarks ?? [],

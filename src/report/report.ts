@@ -4,6 +4,7 @@ import type { ExpectedVerdict } from '../../checkers/core/expected-verdict.js';
 import type { Verdict } from '../../checkers/core/verdict.js';
 import { pluralize } from '../support/pluralize.js';
 import { quoteShellWord } from './escape.js';
+import type { ViolationExplanation } from './explanation/step.js';
 
 /**
  * Everything known about one checked history, whether it was just recorded or read from a file. Every reporter is a
@@ -37,6 +38,8 @@ export interface Report {
   /** The reason for the verdict. */
   because: string;
   checks: readonly Verdict[];
+  /** What led to the first violations. Absent if there are none, or if there is no history. */
+  explanations?: readonly ViolationExplanation[];
   /** Names of the checkers that ran by default and found nothing to check. */
   notExercised: readonly string[];
   /** Warnings that do not affect the verdict, such as a fault that never fired. */

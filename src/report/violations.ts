@@ -1,4 +1,4 @@
-import type { Verdict, Violation } from '../../checkers/core/verdict.js';
+import type { Verdict, Violation, ViolationStep } from '../../checkers/core/verdict.js';
 import { violationsInReportOrder } from '../../checkers/core/violation-order.js';
 import { formatRuledOutLevels } from '../../checkers/serializability/checker.js';
 
@@ -54,4 +54,25 @@ export function describeRuledOutLevels(checks: readonly Verdict[]): string[] {
   return checks.flatMap(({ coverage: { levels } }) =>
     levels ? [`This failure ${formatRuledOutLevels(levels)}.`] : [],
   );
+}
+
+/**
+ * Returns a violation's steps in the order of their first events, so that their numbers ascend down the diagram. A step
+ * without events stays behind its predecessor. The steps of a cycle keep the cycle's order.
+ */
+export function stepsInTimeOrder({ steps, details }: Violation): readonly ViolationStep[] {
+  if (details?.kind === 'cycle') return steps;
+  let start = -1;
+  return steps
+    .map((step) => {
+      if (step.events.length > 0) start = step.events.reduce((a, b) => Math.min(a, b));
+      return { step, start };
+    })
+    .sort((a, b) => a.start - b.start)
+    .map(({ step }) => step);
+}
+
+/** Returns the witness events of a violation and of its steps. */
+export function witnessRowsOf({ events, steps }: Violation): Set<number> {
+  return new Set([...events, ...steps.flatMap((step) => step.events)]);
 }

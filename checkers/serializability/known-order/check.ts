@@ -115,7 +115,9 @@ function checkOtherLevel(analysis: KnownOrderAnalysis, level: IsolationLevel): b
   if (anomalies.some(({ rule }) => levelForbids(level, rule))) return false;
   try {
     const found = findOrderForLevel(analysis, level);
-    return found.holds && (ambiguity !== '' || dependsOnUnreadOrder(analysis, level, found)) ? undefined : found.holds;
+    if (!found.holds || (ambiguity === '' && !dependsOnUnreadOrder(analysis, level, found))) return found.holds;
+    const resolved = resolveAmbiguity(analysis, level);
+    return resolved && 'order' in resolved;
   } catch (error) {
     if (error instanceof BudgetExhaustedError) return undefined;
     throw error;

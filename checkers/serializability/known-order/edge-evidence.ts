@@ -59,10 +59,19 @@ export function findLostUpdateEdges(
     const isSame = (read: number) =>
       transactions.key[read] === transactions.key[by[0]] && source[read] === source[by[0]];
     const other = backward.find(([read]) => isSame(read));
-    if (other !== undefined)
-      return [edgeWithEvidence(from, to, 'ww', by, index), edgeWithEvidence(to, from, 'ww', other, index)];
+    if (other === undefined) continue;
+    return [
+      withWriteOrder(edgeWithEvidence(from, to, 'ww', by, index), [other[1], by[1]], index),
+      withWriteOrder(edgeWithEvidence(to, from, 'ww', other, index), [by[1], other[1]], index),
+    ];
   }
   return undefined;
+}
+
+function withWriteOrder(edge: DependencyEdge, writes: [number, number], index: VersionIndex): DependencyEdge {
+  const [earlier, later] = writes.map((op) => index.version[op]!) as [number, number];
+  const isOrdered = earlier >= 0 && later >= 0 && isLaterVersion(index, earlier, later);
+  return isOrdered ? { ...edge, orderedWrites: writes } : edge;
 }
 
 function addEvidence({ from, to, type }: BareEdge, index: VersionIndex): DependencyEdge {

@@ -22,10 +22,10 @@ export function checkUnknownOrder(
   const result = checkLevel(index, level, budget);
   if (result.anomalies.length === 0) return result;
   const holds = checkOtherLevels(level, transactions, (other) => {
-    // Check weaker levels, and every unqualified level: `serializable` does not imply `prefix`. The rest are too
-    // expensive.
-    if (!levelImplies(level, other) && ISOLATION_LEVELS[other].family !== other) return undefined;
-    const subBudget = createSubBudget(budget, Math.min(OTHER_LEVEL_STEPS, budget.steps));
+    // Weaker levels and unqualified ones say most: `serializable` does not imply `prefix`. The rest get a short search.
+    const isMain = levelImplies(level, other) || ISOLATION_LEVELS[other].family === other;
+    const subBudget = createSubBudget(budget, Math.min(isMain ? OTHER_LEVEL_STEPS : MINOR_LEVEL_STEPS, budget.steps));
+    if (!isMain && transactions.count > MAX_TRANSACTIONS_FOR_MINOR_LEVELS) return undefined;
     const before = subBudget.steps;
     const { anomalies, unknown } = checkLevel(index, other, subBudget);
     budget.steps -= before - Math.max(0, subBudget.steps);
@@ -36,6 +36,8 @@ export function checkUnknownOrder(
 
 /** After a failure, the budget for checking each other level. */
 const OTHER_LEVEL_STEPS = 200_000_000;
+const MINOR_LEVEL_STEPS = 2_000_000;
+const MAX_TRANSACTIONS_FOR_MINOR_LEVELS = 10_000;
 
 function checkLevel(index: ReadsFromIndex, level: IsolationLevel, budget: SearchBudget): IsolationResult {
   const transactions = index.log;

@@ -1,11 +1,13 @@
 import type { ShrunkFile } from '../../explore/shrink/scenario-file.js';
 import { formatScenarioYaml } from '../../explore/shrink/yaml-writer.js';
 import { escapeTerminal } from '../../report/escape.js';
+import { PLAIN_LAYOUT, wrapText } from '../../report/terminal/layout.js';
 import { pluralize } from '../../support/pluralize.js';
 import { asPathArgument, formatCommandLine } from '../options/command-line.js';
 import { optionSpecOf, PROGRAM_OPTIONS, VERDICT_OPTIONS } from '../options/option-table.js';
 import type { OptionFlags } from '../options/run-request.js';
 import { formatOptions } from '../options/run-request.js';
+import { explainShrunkScenario, formatShrunkCause } from './shrunk-cause.js';
 
 /** The steps and faults of a shrunk scenario are printed if they fit into this many lines. */
 const MAX_PRINTED_LINES = 14;
@@ -14,7 +16,8 @@ const MAX_PRINTED_LINES = 14;
 export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: readonly string[]): string {
   const rule = escapeTerminal(file.rule);
   if ('problem' in file) return `${rule} was not shrunk: ${escapeTerminal(file.problem)}\n`;
-  const { originalOperations, operations, faults, runs, timedOut, document } = file.shrunk;
+  const { originalOperations, operations, faults, runs, timedOut, document, summary } = file.shrunk;
+  const cause = explainShrunkScenario(file.shrunk);
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
   const essence = Object.entries(document).filter(([key]) => ['steps', 'faults'].includes(key));
   const yaml = formatScenarioYaml(Object.fromEntries(essence), []).split('\n').slice(0, -1);
@@ -26,6 +29,9 @@ export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: 
       : []),
     ...(yaml.length > MAX_PRINTED_LINES || essence.length === 0 ? [] : yaml.map((line) => `    ${line}`)),
     ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
+    ...(cause === undefined
+      ? []
+      : [...wrapText('  ', 2, summary, PLAIN_LAYOUT), ...formatShrunkCause(cause, PLAIN_LAYOUT)]),
     `  file     ${escapeTerminal(file.path)}`,
     `  rerun    ${formatRerun(file.path, flags, program)}`,
     '',
@@ -41,7 +47,18 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
   if ('problem' in file) return file;
   const { rule, path } = file;
   const { operations, faults, runs, summary, timedOut } = file.shrunk;
-  return { rule, path, operations, faults, runs, summary, timedOut, again: formatRerun(path, flags, program) };
+  const cause = explainShrunkScenario(file.shrunk);
+  return {
+    rule,
+    path,
+    operations,
+    faults,
+    runs,
+    summary,
+    timedOut,
+    ...(cause && { cause }),
+    again: formatRerun(path, flags, program),
+  };
 }
 
 function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {

@@ -4,7 +4,8 @@ import type { History } from '../../history/history.js';
 import { MAX_LOG_BYTES } from '../../hosts/process/bounded-log.js';
 import { lineTimesPath, parseLineTimes } from '../../hosts/process/line-times.js';
 import { splitStamp } from '../../hosts/sim/lockstep/stamped-log.js';
-import type { NodeLog } from '../../report/html/place-logs.js';
+import type { NodeLog } from '../../report/node-log.js';
+import type { RunResult } from '../../run/result.js';
 import { createStreamRedactor, isSecretName } from '../../support/redact.js';
 
 /** Shorter values, such as `1` or `true`, would mask ordinary text. */
@@ -23,13 +24,32 @@ export function readNodeLogs(path: string | undefined, { header, processes }: Hi
   );
 }
 
+/** Returns the logs of a run. A simulation has them in memory, whether or not it was saved. */
+export function nodeLogsOfRun(
+  { output, history: path }: Pick<RunResult, 'output' | 'history'>,
+  history: History,
+): NodeLog[] {
+  if (output === undefined) return readNodeLogs(path, history);
+  return output.flatMap(({ node, incarnation, text }) => {
+    const process = history.processes.findIndex(
+      ({ participant, life }) => participant === node && life === incarnation,
+    );
+    const read = () => parseSimulatedLog(Buffer.from(text));
+    return process < 0 ? [] : [{ file: `${node}.${incarnation}.log`, process, read }];
+  });
+}
+
 function readSimulatedLog(path: string): ReturnType<NodeLog['read']> {
-  const stamped = readLines(path).map(splitStamp);
+  return parseSimulatedLog(readOrExplain(path));
+}
+
+function parseSimulatedLog(bytes: Buffer): ReturnType<NodeLog['read']> {
+  const stamped = splitLines(bytes).map(splitStamp);
   return { lines: stamped.map(({ text }) => text), times: stamped.map(({ time }) => time) };
 }
 
 function readProcessLog(path: string): ReturnType<NodeLog['read']> {
-  const lines = readLines(path);
+  const lines = splitLines(readOrExplain(path));
   const timesPath = lineTimesPath(path);
   return {
     lines,
@@ -48,11 +68,10 @@ function isLogFile(path: string): boolean {
 }
 
 /** Programs inherit the environment and may print it, so the secrets in it are masked. */
-function readLines(path: string): string[] {
+function splitLines(bytes: Buffer): string[] {
   const secrets = Object.entries(process.env).flatMap(([name, value = '']) =>
     isSecretName(name) ? value.split('\n').filter((line) => line.length >= MIN_SECRET_LENGTH) : [],
   );
-  const bytes = readOrExplain(path);
   const redact = createStreamRedactor(...secrets);
   const masked = secrets.length === 0 ? bytes : Buffer.concat([redact(bytes), redact()]);
   return masked

@@ -1,7 +1,9 @@
 import { reportedStatisticsOf } from '../../../checkers/analysis/maelstrom-statistics.js';
+import { explainChecks } from '../../report/explanation/explain.js';
 import type { Report } from '../../report/report.js';
 import { systemReference } from '../../run/open-system.js';
 import type { RunResult } from '../../run/result.js';
+import { nodeLogsOfRun } from '../reports/node-logs.js';
 
 /** Builds the report for a completed run. */
 export function buildRunReport(
@@ -10,7 +12,7 @@ export function buildRunReport(
   again: readonly string[],
   program: readonly string[],
 ): Report {
-  const { scenario, verdict, broken, silent, history } = result;
+  const { scenario, verdict, broken, silent, history, log } = result;
   const { definition } = scenario;
   // `show` runs a system's own checkers only if it is given the file.
   const needsFile = definition.file !== undefined && (definition.checkers ?? []).length > 0;
@@ -27,6 +29,8 @@ export function buildRunReport(
     verdict: verdict.verdict,
     because: isExplainedBySilence(result) ? `${silent}; ${verdict.because}` : verdict.because,
     checks: result.checks,
+    ...(verdict.verdict === 'fail' &&
+      log && { explanations: explainChecks(log, result.checks, nodeLogsOfRun(result, log)) }),
     notExercised: verdict.notExercised,
     remarks: verdict.remarks,
     onTrust: verdict.onTrust,

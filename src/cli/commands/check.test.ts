@@ -196,13 +196,13 @@ describe('show', () => {
       );
   });
 
-  test('prints a violation with its steps and surrounding events', async () => {
+  test('prints a violation with its steps and what led to it', async () => {
     const { code, out } = await show(bad, '--violation', '1');
     expect(code).toBe(0);
     expect(out).toMatch(/^Violation 1 of \d+: mutual-exclusion\/\S+\n\S.*\n/);
     expect(out).toMatch(/\n1\. \S.*\n +#\d+ /);
-    expect(out).toMatch(/\nSurrounding events at n\d.*:\n/);
-    expect(out).toMatch(/\n ▶ +#\d+ /);
+    expect(out).toMatch(/\nWhat led to it .*:\n/);
+    expect(out).toMatch(/\n▶1 +#\d+ /);
   });
 
   test('selects events by range, node and transaction', async () => {

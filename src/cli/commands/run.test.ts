@@ -50,7 +50,7 @@ test('exits with 1 on a violation, and prints its summary, its events and comman
   const { code, out } = await run(file);
   expect(code).toBe(1);
   expect(out).toMatch(/\n {2}fail {5}/);
-  expect(out).toMatch(/\n {2}1\. [a-z-]+\/[a-z-]+.*\n {5}\S.*\n +#\d+ +[\d.]+ ms /);
+  expect(out).toMatch(/\n {2}1\. [a-z-]+\/[a-z-]+.*\n {5}\S.*\n +What led to it .*\n +#\d+ +[\d.]+ ms /);
   expect(out).toMatch(/^FAIL {2}\S.*\n/);
   expect(out).toMatch(
     /\ninspect {2}npx touchstone show \S+ --violation 1\nrerun {4}npx touchstone run \S+ --seed 1 --sim\n$/,

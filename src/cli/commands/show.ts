@@ -1,11 +1,13 @@
 import type { CheckSelection } from '../../app/check-selection.js';
 import { buildHistoryReport, runSelectedChecks } from '../../app/history-report.js';
 import { parseEventRange, parseIntegerFlag } from '../../app/options/numbers.js';
+import { readNodeLogs } from '../../app/reports/node-logs.js';
 import { UsageError, unknownValueError } from '../../app/usage-error.js';
 import { computeNodeCounters } from '../../history/counters/node-counters.js';
 import { formatNodeCounters } from '../../history/counters/table.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal, stringifySafely } from '../../report/escape.js';
+import { explainAmong } from '../../report/explanation/explain.js';
 import { deriveReportOutcome } from '../../report/outcome.js';
 import {
   type EventFilter,
@@ -48,7 +50,7 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
     .option('--events <A..B>', 'print the events with these indexes; a single index prints 10 events on each side')
     .option('--node <name>', 'print the events of this node or client, including deliveries to it')
     .option('--txn <id>', 'print the events of this transaction: its operation, messages and replies')
-    .option('--violation <K>', 'print violation number K with its steps and the surrounding events')
+    .option('--violation <K>', 'print violation number K with its steps and what led to it')
     .option('--counters', 'print the performance counters of every node, or of the one given with --node')
     .option('--json', 'with --counters, print JSON instead of a table')
     .option(...CHECK_OPTIONS.checker)
@@ -72,7 +74,7 @@ export const addShowCommand: AddCommand = (program, console, finish) => {
       const lines = options.counters
         ? showCounters(history, options, console)
         : number !== undefined
-          ? showViolation(history, number, checkSelection, console)
+          ? showViolation(history, file, number, checkSelection, console)
           : events === undefined && options.node === undefined && options.txn === undefined
             ? showOverview(history, file, checkSelection, options, console)
             : showEvents(history, { ...(events && { events }), ...eventFilterOf(options) }, console);
@@ -109,6 +111,7 @@ function showCounters(history: History, { node, json }: ShowFlags, console: CliC
 
 function showViolation(
   history: History,
+  file: string,
   number: number,
   checkSelection: CheckSelection,
   console: CliConsole,
@@ -124,7 +127,8 @@ function showViolation(
         : `--violation ${number} is out of range: this history has ${pluralize(total, 'violation')}${total > all.length ? ` (${all.length} listed)` : ''}. Use a number from 1 to ${all.length}.`,
     );
   }
-  return formatViolationDetails(history, { ...chosen, of: total }, showLayout(console));
+  const { steps } = explainAmong(history, checks, chosen, readNodeLogs(file, history));
+  return formatViolationDetails(history, { ...chosen, of: total }, steps, showLayout(console));
 }
 
 function showEvents(history: History, filter: EventFilter, console: CliConsole): Iterable<string> {

@@ -1,5 +1,6 @@
 import type { TimeBudget } from '../../../checkers/core/checker.js';
 import { violatedRules } from '../../../checkers/core/expected-verdict.js';
+import type { RunResult } from '../../run/result.js';
 import { checkInSimulation } from '../../run/simulate.js';
 import type { Scenario } from '../../scenario/scenario.js';
 import { ddminAsync } from '../../support/ddmin.js';
@@ -26,6 +27,8 @@ import {
 } from './candidate-tester.js';
 import { classifyOperations } from './classify-operations.js';
 import { extractOperations, freezeRandomFaults, measureTailNs, selectNodeFaults } from './freeze.js';
+import { type RemovalTrial, tryRemovals } from './necessity.js';
+import { findFailingPrefix } from './prefix-search.js';
 import { freezeSchedule, minimizeFaults } from './schedule.js';
 import {
   configSimplifications,
@@ -62,6 +65,8 @@ export interface ShrunkScenario {
   runs: number;
   /** True if time ran out, so that a smaller scenario may exist. */
   timedOut: boolean;
+  /** The shrunk run, and the runs without each of its parts. Absent if time ran out before anything was removed. */
+  evidence?: { run: RunResult; trials: RemovalTrial[] };
 }
 
 export interface ShrinkOptions {
@@ -85,6 +90,8 @@ const MIN_RUNS = 250;
 const CLEANUP_LIMITS = { budget: 200_000, maxEventsPerRun: 50_000, maxGrowth: Infinity };
 /** The share of the time that is left for that work. */
 const CLEANUP_TIME_SHARE = 0.15;
+/** The time for the runs without each part, as a share of the timeout and in addition to it. */
+const TRIAL_TIME_SHARE = 0.25;
 /** The share of the time that a checker may search one history. A few histories would otherwise take all of it. */
 const CHECK_TIME_SHARE = 0.04;
 /** Seeds to try for a candidate that would be much smaller, and for one that would be only slightly smaller. */
@@ -92,8 +99,6 @@ const MANY_SEEDS = 60;
 const FEW_SEEDS = 8;
 /** Settle timeout during shrinking. With a longer one, a system that never settles would use up most of the budget. */
 const SHORT_SETTLE_NS = 3e9;
-/** The longest prefix of the operations that is tried without any faults. If it fails, nothing else is needed. */
-const MAX_PREFIX_LENGTH = 8;
 /** A failure that followed more faults than this probably needs one, so such a prefix is tried with only one seed. */
 const FEW_FAULTS = 3;
 /**
@@ -191,7 +196,16 @@ export async function shrink(
   const remaining = findRuleViolation(result.checks, rule);
   // Only a node that is not deterministic can pass a candidate that it failed before.
   if (remaining === undefined) return undefined;
+  const trialsEnd = now() + timeoutMs * TRIAL_TIME_SHARE;
+  onProgress?.('running it without each part');
+  const trials = await tryRemovals(base, best, rule, {
+    maxEventsPerRun: result.log!.length + CLEANUP_LIMITS.maxEventsPerRun,
+    isOutOfTime: () => now() > trialsEnd || signal?.aborted === true,
+    createCheckBudget: () => (timeoutMs === Infinity ? undefined : { isOver: () => now() > trialsEnd }),
+  });
+  if (signal?.aborted) return undefined;
   return {
+    evidence: { run: result, trials },
     rule,
     document: {
       ...candidateToDocument(base, best),
@@ -356,19 +370,6 @@ async function applySimplifications(
     if (JSON.stringify(simpler) !== JSON.stringify(best)) best = (await tester.search(simpler, seeds)) ?? best;
   }
   return best;
-}
-
-/** Returns the shortest failing prefix of the operations, trying lengths 1, 2, 4 and so on. */
-async function findFailingPrefix(
-  candidate: ShrinkCandidate,
-  tester: CandidateTester,
-  seeds: number,
-): Promise<ShrinkCandidate | undefined> {
-  for (let count = 1; count <= candidate.operations.length && count <= MAX_PREFIX_LENGTH; count *= 2) {
-    const found = await tester.search({ ...candidate, operations: candidate.operations.slice(0, count) }, seeds);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }
 
 /** Removes the operations that the failure does not need. */

@@ -26,7 +26,7 @@ function formatEntry(key: string, value: unknown, indent: string): string[] {
   ];
 }
 
-function formatFlow(value: unknown): string {
+export function formatFlow(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(formatFlow).join(', ')}]`;
   if (!isMap(value)) return formatScalar(value);
   return `{${Object.entries(value)

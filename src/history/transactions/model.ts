@@ -70,6 +70,8 @@ export interface Transactions {
    * 700`.
    */
   readonly assumedInitialValue?: string;
+  /** All such values, by key. */
+  readonly assumedValues?: ReadonlyMap<number, string>;
   /** Format a key, and the value of a version, as they appear in the log. */
   keyName(key: number): string;
   valueName(version: number): string;

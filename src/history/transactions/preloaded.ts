@@ -6,6 +6,8 @@ export interface PreloadedLog {
   log: Transactions;
   /** One such value, for messages: `x = 700`. */
   example: string;
+  /** All such values, by key. */
+  values: ReadonlyMap<number, string>;
 }
 
 /**
@@ -44,13 +46,17 @@ export function assumePreloaded(log: Transactions): PreloadedLog | undefined {
       else if (initial !== null && `${initial}` !== `${found}`) initialValues.set(k, null);
     }
   }
-  const [example] = [...initialValues].filter(([, initial]) => initial !== null && initial.length > 0);
+  const values = new Map<number, string>();
+  for (const [k, initial] of initialValues) {
+    const found = initial?.map(log.valueName).join(' ');
+    if (initial?.length) values.set(k, list === undefined ? found! : `[${found}]`);
+  }
+  const [example] = values;
   if (example === undefined || log.model === 'versioned') return undefined;
   const isInitial = new Uint8Array(versions);
   for (const initial of initialValues.values()) for (const v of initial ?? []) isInitial[v] = 1;
-  const found = example[1]!.map(log.valueName).join(' ');
-  const name = `${log.keyName(example[0])} = ${list === undefined ? found : `[${found}]`}`;
-  return { log: list === undefined ? rebaseRegisters(log, isInitial) : rebaseLists(log, isInitial), example: name };
+  const rebased = list === undefined ? rebaseRegisters(log, isInitial) : rebaseLists(log, isInitial);
+  return { log: rebased, example: `${log.keyName(example[0])} = ${example[1]}`, values };
 }
 
 function rebaseRegisters(log: Transactions, isInitial: Uint8Array): Transactions {

@@ -1,6 +1,6 @@
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
-import { witnessRowsOf } from '../terminal/event-list.js';
+import { witnessRowsOf } from '../violations.js';
 import { findCarrier } from './messages.js';
 
 /**

@@ -1,5 +1,8 @@
+import { rowsOfKind as eventsOfKind } from '../../../checkers/analysis/event-index.js';
 import { oncePerHistory } from '../../../checkers/analysis/once-per-history.js';
+import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
+import { getOrCreate } from '../../support/collections.js';
 import { pluralize } from '../../support/pluralize.js';
 import { kindNameAt } from './messages.js';
 
@@ -22,6 +25,45 @@ export function describeDiskAtCrash(history: History, row: number): string {
   if (!['run crash', 'run exit', 'run start'].includes(kind)) return '';
   const rows = diskEventsByProcess(history)[history.process[row]!] ?? [];
   return kind === 'run start' ? describeRecovery(history, rows) : describeLoss(history, rows);
+}
+
+/** The state of an incarnation's disk at each of its events that follows a write or finds one unsynced. */
+const diskNotesByProcess = oncePerHistory((_: History) => new Map<number, Map<number, string>>());
+
+/**
+ * Says what a node had written when it sent a message or reported an event, as in `with 1 unsynced write`. That matters
+ * only in an incarnation that crashes, so the others get no note.
+ */
+export function describeDiskBefore(history: History, row: number): string[] {
+  const process = history.process[row]!;
+  if (history.position[row]! < 0 || !diskEventsByProcess(history)[process]?.length) return [];
+  const note = getOrCreate(diskNotesByProcess(history), process, () => collectDiskNotes(history, process)).get(row);
+  return note === undefined ? [] : [note];
+}
+
+function collectDiskNotes(history: History, process: number): Map<number, string> {
+  const notes = new Map<number, string>();
+  const crash = eventsOfKind(history, 'run', 'crash').find((row) => history.process[row] === process) ?? -1;
+  const unsynced = new Map<unknown, number>();
+  let synced = 0;
+  for (let row = diskEventsByProcess(history)[process]![0]!; row < crash; row++) {
+    if (history.process[row] !== process) continue;
+    const { v, k } = history.kinds[history.kind[row]!]!;
+    if (v === 'disk') {
+      const { inode, file, writes } = history.body(row);
+      const pending = unsynced.get(inode ?? file) ?? 0;
+      const done = k === 'sync' ? Math.min(pending, Number(writes) || 0) : 0;
+      unsynced.set(inode ?? file, pending - done + Number(WRITE_KINDS.includes(k)));
+      synced += done;
+    } else if (history.position[row]! >= 0 && !(v === 'node' && Object.hasOwn(NODE_KINDS, k))) {
+      const pending = [...unsynced.values()].reduce((total, count) => total + count, 0);
+      if (pending > 0) notes.set(row, `with ${pluralize(pending, 'unsynced write')}`);
+      else if (synced > 0) notes.set(row, `after syncing ${pluralize(synced, 'write')}`);
+      // A local event often has no line, so the message that follows it gets the note too.
+      if (v === 'relay') synced = 0;
+    }
+  }
+  return notes;
 }
 
 function describeLoss(history: History, rows: readonly number[]): string {

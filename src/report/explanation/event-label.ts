@@ -7,8 +7,8 @@ import { labelFault } from './fault-label.js';
 
 const MAX_LABEL_LENGTH = 72;
 const MAX_VALUE_LENGTH = 44;
-/** The value of an operation in an imported log is all that its label has to show. */
-const MAX_OPERATION_LENGTH = 150;
+/** In an explanation, any field may be the one that shows the mistake. */
+const MAX_FOCUSED_LENGTH = 160;
 /** A longer list of values is shortened to its ends and the values in focus. */
 const MAX_LIST_LENGTH = 8;
 /** How many elements of a list are named. */
@@ -22,7 +22,6 @@ const DETAIL_FIELDS = new Set([
   'clock',
   'vclock',
   'hash',
-  'prev',
   'version',
   'previous',
   'legs',
@@ -34,6 +33,8 @@ const DETAIL_FIELDS = new Set([
   'more',
   'confirm_within_ms',
 ]);
+/** Fields that hold the actual message. */
+const WRAPPER_FIELDS = new Set(['payload', 'body', 'args', 'params', 'msg']);
 /** Fields whose values explain themselves. */
 const UNNAMED_FIELDS = new Set(['tx', 'result', 'outcome', 'phase', 'text']);
 /** Fields that identify what an event is about. They come first. */
@@ -62,6 +63,8 @@ export interface Focus {
   values: ReadonlySet<unknown>;
   /** The types of its messages, as indexes into `History.types`. */
   types: ReadonlySet<number>;
+  /** Fields that are left out of the messages between nodes. */
+  noise?: ReadonlySet<string> | undefined;
 }
 
 export const NO_FOCUS: Focus = { fields: [], accounts: [], values: new Set(), types: new Set() };
@@ -72,8 +75,7 @@ export const NO_FOCUS: Focus = { fields: [], accounts: [], values: new Set(), ty
  * is plain text that must still be escaped for HTML.
  */
 export function labelEvent(history: DescribableHistory, row: number, focus = NO_FOCUS): string {
-  const isOperation = history.kinds[history.kind[row]!]!.v === 'client';
-  const maxLength = focus === NO_FOCUS ? MAX_LABEL_LENGTH : isOperation ? MAX_OPERATION_LENGTH : MAX_LABEL_LENGTH + 48;
+  const maxLength = focus === NO_FOCUS ? MAX_LABEL_LENGTH : MAX_FOCUSED_LENGTH;
   return truncateText(escapeTerminal(buildLabel(history, row, focus)), maxLength);
 }
 
@@ -81,7 +83,7 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
   const { v, k } = history.kinds[history.kind[row]!]!;
   const cause = history.ref[row]!;
   const why = history.why(row) === '' ? '' : ` (${v === 'run' ? summarizeExit(history.why(row)) : history.why(row)})`;
-  const withFields = (name: string) => joinFields(name, history.body(row), focus);
+  const withFields = (name: string) => joinFields(name, history.body(row), { ...focus, noise: undefined });
   if (v === 'fault') return labelFault(history, row);
   if (v === 'run' && k === 'start' && (history.processes[history.process[row]!]?.life ?? 1) > 1) return 'restarts';
   if (v === 'run' && k === 'stall') return describeStallEvent(history.body(row));
@@ -96,13 +98,19 @@ function buildLabel(history: DescribableHistory, row: number, focus: Focus): str
     const request = isBare
       ? joinFields(history.types[history.type[cause]!] ?? 'message', history.body(cause), NO_FOCUS)
       : '';
-    return `${withFields(type)}${isBare ? ` (answers ${request})` : ''}`;
+    const sender = history.processes[history.process[row]!];
+    const receiver = history.processes.find(
+      ({ participant }) => participant === history.participants[history.to[row]!],
+    );
+    const isInternal = sender?.role === 'node' && receiver?.role === 'node';
+    return `${joinFields(type, history.body(row), isInternal ? focus : { ...focus, noise: undefined })}${isBare ? ` (answers ${request})` : ''}`;
   }
   if (v === 'relay' && k === 'garbled') return `malformed message${why}`;
   if (v === 'relay' && cause >= 0) return buildLabel(history, cause, focus);
   if (v === 'node' && k === 'recv' && cause >= 0) return `consumes ${buildLabel(history, cause, focus)}`;
   if (v !== 'client') return `${withFields(k)}${why}`;
-  return `${labelOperation(k, history.body(k === 'invoke' || cause < 0 ? row : cause), history.body(row), focus)}${why}`;
+  const call = history.body(k === 'invoke' || cause < 0 ? row : cause);
+  return `${labelOperation(k, call, history.body(row), { ...focus, noise: undefined })}${why}`;
 }
 
 function joinFields(name: string, body: Record<string, unknown>, focus: Focus): string {
@@ -141,11 +149,15 @@ function listFields(body: Record<string, unknown>, focus: Focus, depth = 0): str
   const isTransfer = isScalar(body.from) && isScalar(body.to) && isScalar(body.amount);
   const rank = (name: string) => {
     if (LEADING_FIELDS.includes(name)) return LEADING_FIELDS.indexOf(name);
-    return LEADING_FIELDS.length + (DETAIL_FIELDS.has(name) ? 0 : 1);
+    return LEADING_FIELDS.length + (isDetail(name, body[name]) ? 0 : 1);
   };
+  const isCited = (value: unknown) => typeof value === 'string' && focus.values.has(value);
+  const isNoise = (name: string) =>
+    focus.noise?.has(name) && !isTransfer && !focus.fields.includes(name) && !isCited(body[name]);
   const parts = Object.keys(body)
     .filter((name) => !ENVELOPE_FIELDS.has(name) || (depth > 0 && name === 'type'))
-    .filter((name) => !DETAIL_FIELDS.has(name) || focus.fields.includes(name) || isOnlyField(body, name))
+    .filter((name) => !isNoise(name))
+    .filter((name) => !isDetail(name, body[name]) || focus.fields.includes(name) || isOnlyField(body, name))
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((name) => {
       if (!isTransfer || !['from', 'to', 'amount'].includes(name)) return formatField(name, body, focus, depth);
@@ -154,6 +166,11 @@ function listFields(body: Record<string, unknown>, focus: Focus, depth = 0): str
       return name === 'amount' && !isNamed ? [`amount ${body.amount} (${body.from} → ${body.to})`] : [];
     });
   return [...new Set(parts)];
+}
+
+/** `prev` is a hash in a chain of blocks, but a position in a log. */
+function isDetail(name: string, value: unknown): boolean {
+  return DETAIL_FIELDS.has(name) || (name === 'prev' && typeof value === 'string');
 }
 
 /** Whether a message would have no content without this field, like a Paxos PREPARE without its ballot. */
@@ -171,7 +188,8 @@ function formatField(name: string, body: Record<string, unknown>, focus: Focus, 
   // A forwarded message may still be in its envelope.
   if (depth < MAX_DEPTH && isRecord(value) && isRecord(value.body) && isNestedMessage(value.body))
     return listFields(value.body, focus, depth + 1);
-  if (depth < MAX_DEPTH && isRecord(value) && isNestedMessage(value)) return listFields(value, focus, depth + 1);
+  if (depth < MAX_DEPTH && isRecord(value) && (isNestedMessage(value) || WRAPPER_FIELDS.has(name)))
+    return listFields(value, focus, depth + 1);
   if (depth < MAX_DEPTH && Array.isArray(value) && value.length > 0 && value.every(isRecord)) {
     const mentioned = value.filter(({ account }) => focus.accounts.includes(String(account)));
     const shown = (mentioned.length > 0 ? mentioned : value).slice(0, MAX_ELEMENTS);

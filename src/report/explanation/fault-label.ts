@@ -6,29 +6,34 @@ export interface FaultDescription {
   nodes: string[];
   /** The sides of a partition. */
   sides: string[][];
+  /** The user's command or proxy, for a fault of an outside system. */
+  target?: string;
 }
 
 /** Describes the fault of a fault event. An `end` event has no body, so its `begin` event is read instead. */
 export function describeFaultEvent(history: DescribableHistory, row: number): FaultDescription {
   const { name, options } = history.body(findFaultBegin(history, row));
   const groups = field(field(options, 'form'), 'groups');
+  const target = field(options, 'name');
   return {
+    ...(typeof target === 'string' && { target }),
     name: typeof name === 'string' ? name : `fault ${history.seq[row]}`,
     nodes: strings(field(options, 'nodes')),
     sides: Array.isArray(groups) ? groups.map(strings) : [],
   };
 }
 
-/** Returns a label such as `partition n1 | n2, n3`, `pause of n1 ends` or `loss of ACCEPT from n1`. */
+/** Returns a label such as `partition n1 | n2, n3`, `pause of n1 ends`, `command wipe-disk` or `loss of ACCEPT from n1`. */
 export function labelFault(history: DescribableHistory, row: number): string {
   const { k } = history.kinds[history.kind[row]!]!;
-  const { name, nodes, sides } = describeFaultEvent(history, row);
+  const { name, nodes, sides, target } = describeFaultEvent(history, row);
   const body = history.body(findFaultBegin(history, row));
   const only = field(body.entry, 'only') ?? body;
   const clause = (word: string, names: string[]) => (names.length === 0 ? [] : [`${word} ${names.join(', ')}`]);
   const skew = field(body.options, 'skew');
   return [
     name,
+    ...(target === undefined ? [] : [target]),
     ...(sides.length === 0 ? [] : [sides.map((side) => side.join(', ')).join(' | ')]),
     ...(field(field(body.options, 'form'), 'oneWay') === true ? ['(one way)'] : []),
     ...clause('of', [...nodes, ...strings(field(only, 'message'))]),

@@ -1,7 +1,8 @@
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
-import { witnessRowsOf } from '../terminal/event-list.js';
+import { witnessRowsOf } from '../violations.js';
 import type { Focus } from './event-label.js';
+import { fieldUsageOf } from './field-usage.js';
 import { findCarrier, kindNameAt } from './messages.js';
 
 const VERSIONS = ['version', 'previous'];
@@ -52,6 +53,7 @@ export function findFocus(
     ],
     accounts: violation.accounts ?? [...listField('account')],
     values: new Set(bodies.flatMap((body) => listScalars(body, 0))),
+    noise: fieldUsageOf(history).noise,
     types: new Set(rows.map((row) => history.type[findCarrier(history, row)]!)),
   };
 }

@@ -48,6 +48,22 @@ export function participantAt({ processes, process }: History, row: number): str
   return processes[process[row]!]?.participant;
 }
 
+/** Whether an event is a message from one node to another. */
+export function isBetweenNodes(history: History, send: number): boolean {
+  const { processes, process, participants, to, header } = history;
+  return processes[process[send]!]?.role === 'node' && header.nodes.includes(participants[to[send]!]!);
+}
+
+/** Returns the send of the last message from another node that reached a node's program before an event. */
+export function findLastReceived(history: History, event: number): number | undefined {
+  const { process, ref } = history;
+  for (let row = event - 1; row >= Math.max(0, event - SEARCH_RADIUS); row--) {
+    if (process[row] !== process[event] || kindNameAt(history, row) !== 'relay deliver' || ref[row]! < 0) continue;
+    if (isBetweenNodes(history, ref[row]!) && findConsumption(history, row) < event) return ref[row];
+  }
+  return undefined;
+}
+
 export function findSendOutcome(history: History, send: number): SendOutcome {
   const eventsAfter = (row: number, kind: string) =>
     referrersOf(history, row).filter((one) => kindNameAt(history, one) === kind);
@@ -90,9 +106,10 @@ export function mayBeUnreadAt(history: History, message: number, reply: number):
   const arrivalOf = (send: number) => findSendOutcome(history, send).arrivals[0] ?? -1;
   const arrival = kindNameAt(history, message) === 'relay send' ? arrivalOf(message) : message;
   const request = arrivalOf(ref[reply]!);
-  // A node that sends a request of its own while it serves one usually waits for the answer.
-  const ownRequest = ref[ref[arrival] ?? -1] ?? -1;
-  if (ownRequest > request && process[ownRequest] === process[reply]) return false;
+  // A node that sends a message of its own while it serves a request usually waits for the answer.
+  for (let row = Math.max(request, reply - SEARCH_RADIUS) + 1; row < reply; row++)
+    if (process[row] === process[reply] && isBetweenNodes(history, row)) return false;
+  if (reply - request > SEARCH_RADIUS) return false;
   return (
     process[request] === process[reply] &&
     process[arrival] === process[reply] &&
@@ -138,23 +155,38 @@ export function findCompletion(history: History, invocation: number): number | u
 /** Returns the consecutive sends of one process that have the same label as `send` and different destinations. */
 export function findBroadcast(history: History, send: number, focus: Focus): number[] {
   const { process, position, type, to, length } = history;
-  const sends = [send];
+  const isClient = history.processes[process[send]!]?.role === 'client';
+  const copies = [send];
   for (const direction of [-1, 1]) {
     for (let row = send + direction; row >= 0 && row < length; row += direction) {
       if (Math.abs(row - send) > SEARCH_RADIUS) break;
-      if (process[row] !== process[send] || position[row]! < 0) continue;
+      // A client that tries another node after an answer does not broadcast.
+      if (process[row] !== process[send] || (position[row]! < 0 && !isClient)) continue;
       const isCopy =
         type[row] === type[send] &&
         Number.isNaN(history.inReplyTo[row]) &&
         history.seen[row] === history.seen[send] &&
         Math.abs(history.time[row]! - history.time[send]!) <= MAX_BROADCAST_NS &&
-        sends.every((other) => to[other] !== to[row]) &&
         labelEvent(history, row, focus) === labelEvent(history, send, focus);
       if (!isCopy) break;
-      sends.push(row);
+      copies.push(row);
     }
   }
-  return sends.sort((a, b) => a - b);
+  // A destination that comes up again begins the next broadcast.
+  let sends: number[] = [];
+  for (const row of copies.sort((a, b) => a - b)) {
+    const isNext = sends.some((other) => to[other] === to[row]);
+    if (isNext && sends.includes(send)) break;
+    sends = isNext ? [row] : [...sends, row];
+  }
+  return sends;
+}
+
+/** Whether a message is a client's request that got an error, or is that error. */
+export function isRejection(history: History, send: number): boolean {
+  const isError = (row: number) => history.types[history.type[row]!] === 'error';
+  const request = isError(send) ? history.ref[send]! : send;
+  return history.processes[history.process[request]!]?.role === 'client' && referrersOf(history, request).some(isError);
 }
 
 /**

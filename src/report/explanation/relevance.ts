@@ -2,7 +2,17 @@ import { harnessOf, NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import type { Focus } from './event-label.js';
 import { faultSpansOf } from './faults.js';
-import { findBroadcast, findCarrier, findConsumption, findSendOutcome, kindNameAt, participantAt } from './messages.js';
+import { fieldUsageOf } from './field-usage.js';
+import {
+  findBroadcast,
+  findCarrier,
+  findConsumption,
+  findLastReceived,
+  findSendOutcome,
+  isRejection,
+  kindNameAt,
+  participantAt,
+} from './messages.js';
 
 /** An event that could explain a violation. A send stands for its whole broadcast and for its retransmissions. */
 export interface Candidate {
@@ -10,14 +20,14 @@ export interface Candidate {
   score: number;
   /** Candidates of one category tell the reader less with each further one. */
   category: string;
-  /** How many messages differ from it only in their counters, including itself. */
-  times: number;
+  /** The later messages that differ from it only in their counters. */
+  repeats: number[];
 }
 
 /** How many events around the witness are read. It keeps the cost independent of the length of the history. */
 const MAX_SCANNED_EVENTS = 8000;
 /** In a run with few operations each one is part of the story. In a longer run most are unrelated. */
-const MAX_SCRIPTED_OPERATIONS = 10;
+export const MAX_SCRIPTED_OPERATIONS = 10;
 /** A node may need this many messages of one type for a transaction, such as one for each phase. */
 const MAX_MENTIONS = 3;
 const INTERNAL_KINDS = new Set(Object.values(NODE_KINDS).map((k) => `node ${k}`));
@@ -60,6 +70,9 @@ export function scoreCandidates(
   const nextCrash =
     faultSpansOf(history).find(({ name, begin }) => name === 'down' && begin > last)?.begin ?? history.length;
   const votes = hasFaults ? findDecidingVotes(history, rows) : new Set<number>();
+  const { counters, noise } = fieldUsageOf(history);
+  // The `msg_id` of a nested message stays, because it tells forwarded requests apart.
+  const withoutCounters = (name: string, value: unknown) => (counters.has(name) || noise.has(name) ? undefined : value);
   const candidates = new Map<string, Candidate>();
   const [covered, epochs] = [new Set<number>(), new Set<string>()];
   const mentions = new Map<string, number>();
@@ -68,9 +81,17 @@ export function scoreCandidates(
     if (covered.has(row)) continue;
     const kind = kindNameAt(history, row);
     if (kind.startsWith('client ')) {
-      candidates.set(`${row}`, { row, category: 'operation', times: 1, score: scoreOperation(history, row, witness) });
+      candidates.set(`${row}`, {
+        row,
+        category: 'operation',
+        repeats: [],
+        score: scoreOperation(history, row, witness),
+      });
       continue;
     }
+    if (isUnrelatedInvariant(history, row, witness)) continue;
+    // A client that searches for the leader says little about the nodes.
+    if (kind === 'relay send' && isRejection(history, row) && !requests.has(row) && unanswered === undefined) continue;
     const sends = kind === 'relay send' ? findBroadcast(history, row, focus) : [];
     for (const send of sends) covered.add(send);
     const outcomes = sends.map((send) => findSendOutcome(history, send));
@@ -78,11 +99,15 @@ export function scoreCandidates(
     const content = history.body(row);
     const results = outcomes.map(({ to, lost, held }) => [to, lost, held]).sort();
     const attempt = attempts.get(row) ?? attempts.get(findRequest(history, row));
-    const identity = [history.process[row], attempt?.invocation, { ...content, msg_id: undefined }, results];
+    const identity = [
+      history.process[row],
+      attempt?.invocation,
+      { ...content, msg_id: undefined, in_reply_to: undefined },
+      results,
+    ];
     const key = sends.length === 0 || requests.has(row) ? `${row}` : JSON.stringify(identity, withoutCounters);
     const near = Math.max(...[row, ...sends].map((one) => nearness.get(one) ?? 0));
     const repeated = candidates.get(key);
-    const times = (repeated?.times ?? 0) + (row <= last || repeated === undefined ? 1 : 0);
 
     const category = sends.length === 0 ? kind : `send ${history.type[row]}`;
     const isClientTraffic = [actor!, ...outcomes.map(({ to }) => to)].some(
@@ -119,9 +144,13 @@ export function scoreCandidates(
     if (sends.length > 0 && transactions.length > 0) score += 1.5;
     if ([row, ...sends].some((one) => related.has(one))) score += row > nextCrash ? 12.5 : 8;
     // Among equals, the event closest to the end of the evidence wins.
-    // Of a message's retransmissions, the first stands for all unless a later one is clearly more relevant.
-    if (repeated !== undefined && score < repeated.score + 1) repeated.times = times;
-    else candidates.set(key, { row, category, times, score: score + 1 / (2 + Math.abs(last - row) / 50) });
+    // The first of a message's retransmissions stands for all, unless in a long run a later one is clearly more relevant.
+    if (repeated === undefined || (isBusy && score >= repeated.score + 1))
+      candidates.set(key, { row, category, repeats: [], score: score + 1 / (2 + Math.abs(last - row) / 50) });
+    else if (row <= last) {
+      repeated.repeats.push(row);
+      repeated.score = Math.max(repeated.score, score);
+    }
   }
   return [...candidates.values()];
 }
@@ -147,11 +176,18 @@ function scoreOperation(history: History, row: number, witness: readonly number[
 }
 
 /**
- * A JSON replacer that leaves out the fields in which a retransmission differs from the original. The
- * `msg_id` of a nested message stays, because it tells forwarded requests apart.
+ * Nodes report invariants all the time. A value that only grows matters where the witness has it, and one that the nodes
+ * agree on matters unless the witness is about keys of another family, such as `vote/…` instead of `apply/…`.
  */
-function withoutCounters(name: string, value: unknown): unknown {
-  return ['clock', 'vclock', 'round'].includes(name) ? undefined : value;
+function isUnrelatedInvariant(history: History, row: number, witness: readonly number[]): boolean {
+  const isInvariant = (one: number) => ['node agree', 'node monotonic'].includes(kindNameAt(history, one));
+  if (!isInvariant(row)) return false;
+  const familyOf = (one: number) => String(history.body(one).key).replace(/[/\d].*/, '');
+  const cited = witness.filter(isInvariant);
+  const related = cited.filter((one) => familyOf(one) === familyOf(row));
+  return kindNameAt(history, row) === 'node agree'
+    ? cited.length > 0 && related.length === 0
+    : !related.some((one) => participantAt(history, one) === participantAt(history, row));
 }
 
 function scannedRows(history: History, witness: readonly number[]): number[] {
@@ -200,15 +236,9 @@ function numberAttempts(
 /** Returns the last message that each new leader received before it took over, and the request that led to it. */
 function findDecidingVotes(history: History, rows: readonly number[]): Set<number> {
   const leads = rows.filter((row) => kindNameAt(history, row) === 'node lead');
-  const findLastReceived = (event: number) =>
-    rows.findLast(
-      (row) =>
-        row < event &&
-        history.participants[history.to[row]!] === participantAt(history, event) &&
-        findSendOutcome(history, row).arrivals.some((arrival) => findConsumption(history, arrival) < event),
-    ) ?? [];
-  const votes = leads.flatMap(findLastReceived);
-  return new Set([...votes, ...votes.flatMap(findLastReceived)]);
+  const causesOf = (events: readonly number[]) => events.flatMap((row) => findLastReceived(history, row) ?? []);
+  const votes = causesOf(leads);
+  return new Set([...votes, ...causesOf(votes)]);
 }
 
 /** Returns the request that an event answers, or the event itself. */

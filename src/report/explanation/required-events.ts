@@ -1,5 +1,13 @@
 import type { History } from '../../history/history.js';
-import { findCarrier, findCompletion, findTrigger, kindNameAt } from './messages.js';
+import {
+  findCarrier,
+  findCompletion,
+  findLastReceived,
+  findSendOutcome,
+  findTrigger,
+  followsTimer,
+  kindNameAt,
+} from './messages.js';
 import { deservesLine } from './relevance.js';
 
 /** Up to this many events between a request and its reply are all shown. */
@@ -16,8 +24,27 @@ export function findRequiredEvents(history: History, row: number): number[] {
   const trigger = findTrigger(history, carrier);
   // The receipt of a message is a step of its receiver, so the sender's reasons do not matter.
   const isReceipt = carrier !== row && !kindNameAt(history, row).startsWith('client ');
-  const context = isReceipt ? [] : [trigger ?? [], eventsBeforeReply(history, carrier)].flat();
+  const context = isReceipt
+    ? []
+    : [trigger ?? [], findInput(history, row) ?? [], eventsBeforeReply(history, carrier)].flat();
   return [findCompletion(history, row) ?? [], context.filter((one) => deservesLine(history, one))].flat();
+}
+
+/**
+ * Returns the message that a node handled last before an event of the witness, if another node sent it. A node that
+ * answers a request at once has handled only that request.
+ */
+export function findInput(history: History, row: number): number | undefined {
+  const carrier = findCarrier(history, row);
+  const isOutput = history.position[carrier]! >= 0 && history.processes[history.process[carrier]!]!.role === 'node';
+  const isReceipt = carrier !== row && !kindNameAt(history, row).startsWith('client ');
+  if (!(isOutput || kindNameAt(history, row) === 'run exit') || isReceipt || followsTimer(history, carrier))
+    return undefined;
+  const input = findLastReceived(history, carrier);
+  if (input === undefined) return undefined;
+  const arrivalOf = (send: number) => findSendOutcome(history, send).arrivals.findLast((one) => one < carrier) ?? -1;
+  const request = kindNameAt(history, carrier) === 'relay send' ? history.ref[carrier]! : -1;
+  return request >= 0 && arrivalOf(request) > arrivalOf(input) ? undefined : input;
 }
 
 function eventsBeforeReply(history: History, reply: number): number[] {

@@ -1,3 +1,4 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
 import type { Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import type { NumberedViolation } from '../violations.js';
@@ -6,12 +7,14 @@ import { type Focus, labelEvent } from './event-label.js';
 import { describeFaultEvent, labelFault } from './fault-label.js';
 import { type FaultSpan, faultSpansOf } from './faults.js';
 import { findFocus } from './focus.js';
-import { findCarrier, kindNameAt } from './messages.js';
-import { type Candidate, scoreCandidates } from './relevance.js';
+import { findCarrier, kindNameAt, participantAt } from './messages.js';
+import { type Candidate, MAX_SCRIPTED_OPERATIONS, scoreCandidates } from './relevance.js';
 import { findRequiredEvents } from './required-events.js';
 
 /** How many lines fit on the first screen. */
 const MAX_LINES = 31;
+/** In a run as small as a shrunk one, the mistake may be in any message, and a missing one would mislead. */
+const MAX_LINES_OF_SMALL_RUN = 60;
 /** A label of more characters usually wraps, which adds this fraction of a line. */
 const WRAP = { length: 70, lengthLostToLanes: 20, height: 0.7 };
 /** The usual length of a note such as `to n2 lost (partition)`. */
@@ -33,8 +36,8 @@ const REPETITION_PENALTY = 0.6;
 export interface Story {
   rows: number[];
   focus: Focus;
-  /** How often a message was sent, by its first send. */
-  times: ReadonlyMap<number, number>;
+  /** The retransmissions of a message, by its first send. */
+  repeats: ReadonlyMap<number, readonly number[]>;
 }
 
 /** Selects the steps of a violation, the faults around them, and as many related events as fit on a screen. */
@@ -45,11 +48,13 @@ export function selectStory(
 ): Story {
   const focus = findFocus(history, checker, violation, related);
   const witness = sampleWitness(violation);
-  if (witness.length === 0) return { rows: [], focus, times: new Map() };
+  if (witness.length === 0) return { rows: [], focus, repeats: new Map() };
   const lastWitness = Math.max(...witness);
+  const isSmall = isSmallRunWithFaults(history, lastWitness);
   const candidates = rankCandidates(
     scoreCandidates(history, witness, related.flatMap(sampleWitness), focus),
     lastWitness,
+    isSmall ? Infinity : SHORT_RUN.events,
   );
   const faults = selectFaults(history, witness);
   const laterCrashes = faultSpansOf(history).filter(
@@ -61,14 +66,23 @@ export function selectStory(
     // A band must not stop without a line that says why.
     return [...events, ...spans.flatMap(({ begin, end }) => (end <= last ? [begin, end] : [begin]))];
   };
-  const room = MAX_LINES - Math.min(Math.floor(violation.summary.length / HEADLINE_LENGTH), MAX_HEADLINE_LINES);
+  const room =
+    (isSmall ? MAX_LINES_OF_SMALL_RUN : MAX_LINES) -
+    Math.min(Math.floor(violation.summary.length / HEADLINE_LENGTH), MAX_HEADLINE_LINES);
   const chosen = witness.flatMap((row) => [...withInvocation(history, row), ...findRequiredEvents(history, row)]);
-  for (const { row } of candidates.slice(0, 2 * MAX_LINES)) {
+  for (const { row } of candidates.slice(0, 2 * room)) {
     const added = withInvocation(history, row);
     if (estimateHeight(history, withFaults([...chosen, ...added]), focus) <= room) chosen.push(...added);
   }
   const rows = withFaults(chosen);
-  return { rows, focus, times: new Map(candidates.map(({ row, times }) => [row, times])) };
+  return { rows, focus, repeats: new Map(candidates.map(({ row, repeats }) => [row, repeats])) };
+}
+
+function isSmallRunWithFaults(history: History, lastWitness: number): boolean {
+  const operations = rowsOfKind(history, 'client', 'invoke').filter((row) =>
+    history.header.clients.includes(participantAt(history, row)!),
+  );
+  return operations.length <= MAX_SCRIPTED_OPERATIONS && faultSpansOf(history).some(({ begin }) => begin < lastWitness);
 }
 
 /** Returns the height of a diagram in lines. */
@@ -97,9 +111,9 @@ function sampleWitness({ events, steps }: Violation): number[] {
   return [...new Set([...ends, ...lists.flat()])].slice(0, MAX_WITNESS_EVENTS);
 }
 
-function rankCandidates(candidates: readonly Candidate[], lastWitness: number): Candidate[] {
+function rankCandidates(candidates: readonly Candidate[], lastWitness: number, maxShownAnyway: number): Candidate[] {
   const earlier = candidates.filter(({ row, score }) => row < lastWitness && score > SHORT_RUN.minScore);
-  const shownAnyway = new Set(earlier.length <= SHORT_RUN.events ? earlier.map(({ row }) => row) : []);
+  const shownAnyway = new Set(earlier.length <= maxShownAnyway ? earlier.map(({ row }) => row) : []);
   const byScore = (a: Candidate, b: Candidate) => b.score - a.score;
   const counts = new Map<string, number>();
   return [...candidates]

@@ -6,7 +6,7 @@ import { formatThousands } from '../../support/pluralize.js';
 import { escapeTerminal } from '../escape.js';
 import { describeFaultEvent, labelFault } from '../explanation/fault-label.js';
 import { faultSpansOf } from '../explanation/faults.js';
-import { findNemesisFaults } from './nemesis-faults.js';
+import { findNemesisFaults } from '../explanation/nemesis-faults.js';
 import type { FaultBand } from './packed-format.js';
 import { lowerBoundOnAxis } from './timeline/axis.js';
 

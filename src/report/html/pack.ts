@@ -3,6 +3,7 @@ import { computeConsumption } from '../../history/consumption.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { hasRealTimes } from '../event-times.js';
+import type { NodeLog } from '../node-log.js';
 import { findFaultBands } from './fault-bands.js';
 import { totalMoneyOverTime } from './money-totals.js';
 import {
@@ -12,7 +13,7 @@ import {
   type PackedMetadata,
   REASON_SEPARATOR,
 } from './packed-format.js';
-import { type NodeLog, placeLogs } from './place-logs.js';
+import { placeLogs } from './place-logs.js';
 
 /** What a timeline shows. Events are given by their index in the history. */
 export interface TimelineContent {

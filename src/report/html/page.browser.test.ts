@@ -13,8 +13,8 @@ import { RECORDED_SCENARIO_CONTEXT } from '../../run/open-scenario.js';
 import { runInSimulation } from '../../run/simulate.js';
 import { parseScenario } from '../../scenario/parse.js';
 import { PACKAGE_ROOT } from '../../support/package-root.js';
+import type { NodeLog } from '../node-log.js';
 import { renderHtmlReport } from './page.js';
-import type { NodeLog } from './place-logs.js';
 
 /** These tests open the HTML report in Chromium. Without Chromium they are skipped locally, but fail in CI. */
 const isRequired = process.env.CI === 'true';

@@ -2,9 +2,9 @@ import { createHappensBefore } from '../../history/happens-before.js';
 import type { History } from '../../history/history.js';
 import { escapeXml } from '../escape.js';
 import { groupByCause } from '../explanation/cause-groups.js';
+import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome, OUTCOME_LABELS } from '../outcome.js';
 import { caveatsOf, describeOrigin, type Report, reportTitle, rerunCommandOf } from '../report.js';
-import { witnessRowsOf } from '../terminal/event-list.js';
 import { PLAIN_LAYOUT } from '../terminal/layout.js';
 import { formatStatistics } from '../terminal/terminal-report.js';
 import {
@@ -12,11 +12,11 @@ import {
   firstViolationPerRule,
   type NumberedViolation,
   numberViolations,
+  witnessRowsOf,
 } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderHtmlDocument } from './document.js';
 import { KEY_HINTS, PANES_CSS } from './panes.js';
-import type { NodeLog } from './place-logs.js';
 import { type RunLandmark, renderRunChart } from './run-chart.js';
 import { describeOutcome, renderChecksSection, renderSummary, renderViolationSection, ruleNameOf } from './sections.js';
 import { renderTimelineSection } from './timeline-section.js';
@@ -107,7 +107,7 @@ export function renderHtmlReport(
     ...(featured.length === 0 ? results : []),
     '<div id="diagram">',
     ...groups.map(([first, ...related]) =>
-      renderViolationSection(history, first!, { isInHeadline: first === headline, hasTimeline: true, related }),
+      renderViolationSection(history, first!, { isInHeadline: first === headline, hasTimeline: true, related, logs }),
     ),
     featured.length === 0 ? renderFirstEvents(history) : '',
     '</div>',

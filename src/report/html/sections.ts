@@ -1,16 +1,18 @@
-import type { Verdict, Violation, ViolationStep } from '../../../checkers/core/verdict.js';
+import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
 import type { History } from '../../history/history.js';
 import { formatThousands, pluralize } from '../../support/pluralize.js';
 import { escapeXml } from '../escape.js';
-import { selectStory } from '../explanation/select-events.js';
+import { explainViolation } from '../explanation/explain.js';
 import { formatCounter } from '../format.js';
+import type { NodeLog } from '../node-log.js';
 import { deriveReportOutcome } from '../outcome.js';
 import type { Report } from '../report.js';
 import { explainUnknown, formatCheckName, formatUncheckedRules } from '../terminal/check-table.js';
-import { EVIDENCE_SOURCES, witnessRowsOf } from '../terminal/event-list.js';
-import { countViolations, type NumberedViolation } from '../violations.js';
+import { EVIDENCE_SOURCES } from '../terminal/event-list.js';
+import { countViolations, type NumberedViolation, stepsInTimeOrder, witnessRowsOf } from '../violations.js';
 import { renderSequenceDiagram } from './diagram.js';
 import { renderViolationPicture } from './pictures/picture.js';
+import { renderCauseSteps } from './story/cause-steps.js';
 
 /** A further violation of a rule links to this many events of its last step. */
 const MAX_REPEAT_LINKS = 2;
@@ -23,11 +25,8 @@ const MAX_REPEAT_LINKS = 2;
 export function renderViolationSection(history: History, entry: FeaturedViolation, options: SectionOptions): string {
   const { violation, number } = entry;
   const { isInHeadline, hasTimeline, related = [] } = options;
-  const { rows, ...story } = selectStory(
-    history,
-    entry,
-    related.map((one) => one.violation),
-  );
+  const explained = explainViolation(history, entry, related, options.logs);
+  const { rows, ...story } = explained.story;
   const pictures = [entry, ...related].map((one) => renderViolationPicture(history, one.violation, one.checker));
   const picture = pictures.find((one) => one !== undefined);
   const steps = stepsInTimeOrder(violation);
@@ -46,6 +45,7 @@ export function renderViolationSection(history: History, entry: FeaturedViolatio
     isInHeadline ? '' : `<h2>${renderSummary(violation)}</h2>`,
     renderEvidence(entry, hasTimeline),
     picture ?? '',
+    renderCauseSteps(explained.explanation.steps, hasTimeline),
     related.length === 0 ? '' : `<h3>Probably the same cause</h3><div class="related">${relatedItems.join('')}</div>`,
     `</div>${diagram}</div></section>`,
   ].join('\n');
@@ -63,6 +63,7 @@ interface SectionOptions {
   isInHeadline: boolean;
   hasTimeline: boolean;
   related?: readonly FeaturedViolation[];
+  logs?: readonly NodeLog[];
 }
 
 /** Renders a violation's rule, its steps and the count of its repeats. */
@@ -124,20 +125,4 @@ function describeCheck(check: Verdict): string {
     n > 0 ? [formatCounter(n, name)] : [],
   );
   return [counters.join(', '), ...check.coverage.warnings, ...formatUncheckedRules(check.coverage.unjudged)].join('; ');
-}
-
-/**
- * Returns a violation's steps in the order of their first events, so that their numbers ascend down the diagram. A step
- * without events stays behind its predecessor. The steps of a cycle keep the cycle's order.
- */
-function stepsInTimeOrder({ steps, details }: Violation): readonly ViolationStep[] {
-  if (details?.kind === 'cycle') return steps;
-  let start = -1;
-  return steps
-    .map((step) => {
-      if (step.events.length > 0) start = step.events.reduce((a, b) => Math.min(a, b));
-      return { step, start };
-    })
-    .sort((a, b) => a.start - b.start)
-    .map(({ step }) => step);
 }

@@ -2,7 +2,8 @@ import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js
 import { SAMPLE_EVENTS, sampleHistory } from '../../../test/support/report/sample-history.js';
 import { sampleReport } from '../../../test/support/report/sample-report.js';
 import { historyFromEvents } from '../../history/io/hand-written.js';
-import { filterEvents, formatEventList, formatViolationDetails } from './event-list.js';
+import { explainViolation } from '../explanation/explain.js';
+import { contextRows, filterEvents, formatEventList, formatViolationDetails } from './event-list.js';
 import { PLAIN_LAYOUT } from './layout.js';
 import { ANSI_COLORS } from './palette.js';
 
@@ -52,10 +53,11 @@ test('selects messages that mention a transaction in a nested field, and their d
   expect(filterEvents(historyFromEvents({ nodes: ['n1', 'n2'] }, lines), { txn: 'c1-1' })).toEqual([0, 2, 3]);
 });
 
-test('formats a violation as its summary, its steps and the surrounding events', () => {
+test('formats a violation as its summary, its steps and what led to it', () => {
   const violation = sampleReport('n3 entered before n1 had left.').checks[1]!.violations[0]!;
-  const lines = [...formatViolationDetails(history, { checker: 'mutual-exclusion', violation, number: 1, of: 2 })];
-  expect(lines).toEqual([
+  const entry = { checker: 'mutual-exclusion', violation, number: 1, of: 2 };
+  const lines = [...formatViolationDetails(history, entry, explainViolation(history, entry).explanation.steps)];
+  expect(lines.slice(0, 9)).toEqual([
     'Violation 1 of 2: mutual-exclusion/safety',
     'n3 entered before n1 had left.',
     "The evidence comes from the nodes' local events.",
@@ -64,33 +66,14 @@ test('formats a violation as its summary, its steps and the surrounding events',
     '   #1      1.000 ms  n2     start',
     '   #3      3.000 ms  c1     → n1  transfer to=n2 amount=4 tx=c1-1',
     '',
-    'Surrounding events at c1, n2:',
-    ' ▶ #1      1.000 ms  n2     start',
-    '   #2      2.000 ms  c1     invoke do=transfer at=n1 to=n2 amount=4',
-    ' ▶ #3      3.000 ms  c1     → n1  transfer to=n2 amount=4 tx=c1-1',
-    '   ...',
-    '   #6      6.000 ms  n2     ← n1  REQUEST  after #5',
-    '   #7      7.000 ms  n2     → n1  REPLY clock=4  after #5',
-    '   ...',
-    '  #14     14.000 ms  c1     ← n1  transfer_ok  after #13',
+    'What led to it (▶ marks the evidence, numbered by step):',
   ]);
+  expect(lines).toContainEqual(expect.stringMatching(/^▶1 +#3 +3.000 ms {2}c1 → n1 +transfer c1-1/));
 });
 
 test('shows the events of all participants around a witness that has no participant', () => {
-  const harnessEvent = { v: 'run', k: 'healed' } as const;
-  const witnessed = sampleHistory([...SAMPLE_EVENTS.slice(0, 5), harnessEvent]);
-  const row = witnessed.length - 1;
-  const why = 'the system did not settle';
-  const violation = {
-    rule: 'unsettled',
-    summary: why,
-    vantage: 'run' as const,
-    events: [row],
-    steps: [{ why, events: [row] }],
-  };
-  const lines = [...formatViolationDetails(witnessed, { checker: 'progress', violation, number: 1, of: 1 })];
-  const around = lines.slice(lines.indexOf('Surrounding events:') + 1);
-  expect(around.map((line) => /#\d+/.exec(line)?.[0])).toEqual([3, 2, 1, 0].map((before) => `#${row - before}`));
+  const witnessed = sampleHistory([...SAMPLE_EVENTS.slice(0, 5), { v: 'run', k: 'healed' }]);
+  expect(contextRows(witnessed, [5])).toEqual([2, 3, 4, 5]);
 });
 
 test('uses colors only if the layout has them', () => {

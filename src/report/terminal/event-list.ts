@@ -2,7 +2,10 @@ import type { Violation } from '../../../checkers/core/verdict.js';
 import { NODE_KINDS } from '../../history/event.js';
 import type { History } from '../../history/history.js';
 import { escapeTerminal } from '../escape.js';
+import type { ExplanationStep } from '../explanation/step.js';
+import { stepsInTimeOrder } from '../violations.js';
 import { formatEventLine } from './event-line.js';
+import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 
 /** Selects events. An event must match every field that is set. */
@@ -43,10 +46,11 @@ export function* formatEventList(
   }
 }
 
-/** Formats a violation in full: its summary, each step with its events, and the surrounding events. */
+/** Formats a violation in full: its summary, each step with its events, and what led to it. */
 export function* formatViolationDetails(
   history: History,
   { checker, violation, number, of }: { checker: string; violation: Violation; number: number; of: number },
+  explanation: readonly ExplanationStep[],
   layout: TextLayout = PLAIN_LAYOUT,
 ) {
   const { palette } = layout;
@@ -54,36 +58,13 @@ export function* formatViolationDetails(
   yield* wrapText('', 2, violation.summary, layout, 0).map(palette.bad);
   yield palette.dim(`The evidence comes from ${EVIDENCE_SOURCES[violation.vantage] ?? 'the history'}.`);
   yield '';
-  for (const [index, step] of violation.steps.entries()) {
+  for (const [index, step] of stepsInTimeOrder(violation).entries()) {
     yield* wrapText(`${index + 1}. `, 3, step.why, layout);
     yield* formatEventList(history, step.events, layout);
   }
-  const { rows, witness } = violationContext(history, violation);
-  if (rows.length === 0) return;
+  if (explanation.every(({ proves }) => proves.length > 0) && !hasCauseSteps(explanation)) return;
   yield '';
-  const participants = participantsOf(history, witness);
-  yield* wrapText(
-    '',
-    2,
-    `Surrounding events${participants.length === 0 ? '' : ` at ${participants.join(', ')}`}:`,
-    layout,
-    0,
-  ).map(palette.bold);
-  yield* formatEventList(history, rows, layout, witness);
-}
-
-/** Returns the witness events of a violation and of its steps. */
-export function witnessRowsOf({ events, steps }: Violation): Set<number> {
-  return new Set([...events, ...steps.flatMap((step) => step.events)]);
-}
-
-/** Returns a violation's witness events, and the same events together with their context. */
-export function violationContext(
-  history: History,
-  violation: Violation,
-): { rows: number[]; witness: ReadonlySet<number> } {
-  const witness = witnessRowsOf(violation);
-  return { rows: contextRows(history, [...witness]), witness };
+  yield* formatExplanationSteps(explanation, 0, layout);
 }
 
 export const EVIDENCE_SOURCES: Record<string, string> = {
@@ -101,8 +82,7 @@ const MAX_CONTEXT_EVENTS = 40;
 
 /**
  * Returns the witness events, their causes, and the nearby events of the same participants (of all participants, if the
- * witness has none). If all witness events are client events, also includes what nodes did for those transactions and
- * any crashes in between.
+ * witness has none).
  */
 export function contextRows(history: History, witness: readonly number[], radius = CONTEXT_EVENTS): number[] {
   const participants = new Set(participantsOf(history, new Set(witness)));
@@ -125,9 +105,6 @@ export function contextRows(history: History, witness: readonly number[], radius
       }
     }
   }
-  const isByClients = witness.every((row) => history.processes[history.process[row]!]?.role === 'client');
-  for (const row of isByClients ? transactionWorkRows(history, witness) : [])
-    if (rows.size <= MAX_CONTEXT_EVENTS) rows.add(row);
   return [...rows].sort((a, b) => a - b);
 }
 
@@ -141,23 +118,6 @@ function createInformativeFilter({ kinds, kind, types, type, ref, header }: Hist
     const sent = isSend[kind[row]!] ? row : ref[row]!;
     return !isInternal[kind[row]!] && !(sent >= 0 && isBackground[type[sent]!] === true);
   };
-}
-
-/** Returns the nodes' events for the transactions of the witness events, and any node crashes between them. */
-function transactionWorkRows(
-  { length, tx, ref, kinds, kind, process, processes }: History,
-  witness: readonly number[],
-): number[] {
-  const wanted = new Set(witness.flatMap((row) => [tx[row]!, tx[ref[row]!] ?? -1]).filter((one) => one !== -1));
-  const rows: number[] = [];
-  let last = -1;
-  for (let row = 0; wanted.size > 0 && row < length; row++) {
-    const isByNode = processes[process[row]!]?.role === 'node';
-    const { v, k } = kinds[kind[row]!]!;
-    if (isByNode && wanted.has(tx[row]!) && (v === 'node' || k === 'send')) last = rows.push(row);
-    else if (isByNode && last >= 0 && v === 'run' && (k === 'crash' || k === 'exit')) rows.push(row);
-  }
-  return rows.slice(0, Math.max(last, 0));
 }
 
 function participantsOf(history: History, rows: ReadonlySet<number>): string[] {

@@ -4,6 +4,7 @@ import type { Report } from '../report.js';
 import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
 import { formatEventList } from './event-list.js';
+import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapText } from './layout.js';
 import { formatHeadline, formatHistoryPointers, formatUnmetExpectations } from './terminal-report.js';
 
@@ -14,6 +15,7 @@ const MAX_EXPLAINED_RULES = 3;
  * Explains a result for the message of a failed test: the headline, the check table and the steps of each violation.
  */
 export function formatExplanation(report: Report, history: History, layout: TextLayout = PLAIN_LAYOUT): string {
+  const steps = report.explanations?.[0]?.steps ?? [];
   const parts = [
     formatHeadline(report, layout),
     formatCheckTable(report, layout),
@@ -32,6 +34,7 @@ export function formatExplanation(report: Report, history: History, layout: Text
           ...[...formatEventList(history, events, layout)].map((line) => `   ${line}`),
         ]),
       ]),
+    hasCauseSteps(steps) ? formatExplanationSteps(steps, 2, layout) : [],
     formatUnmetExpectations(report, history, layout),
     formatHistoryPointers(report),
   ];

@@ -26,6 +26,7 @@ import { firstViolationPerRule } from '../violations.js';
 import { formatCheckTable } from './check-table.js';
 import { formatEventLine } from './event-line.js';
 import { formatExerciseLine } from './exercise-line.js';
+import { formatExplanationSteps, hasCauseSteps } from './explanation-steps.js';
 import { PLAIN_LAYOUT, type TextLayout, wrapOnTerminal, wrapText } from './layout.js';
 import { formatMaelstromSummary } from './maelstrom-summary.js';
 import { formatMigrationSummary } from './migration-summary.js';
@@ -213,6 +214,8 @@ const MAX_EVENTS_PER_VIOLATION = 6;
 
 function formatViolations(report: Report, history: History | undefined, layout: TextLayout): string[] {
   const all = firstViolationPerRule(report.checks);
+  // One explanation fills the screen.
+  const first = report.explanations?.[0];
   const lines = all.slice(0, MAX_VIOLATIONS).flatMap(({ checker, violation, number, more }) => {
     const name = escapeTerminal(`${checker}/${violation.rule}`);
     const others = more > 0 ? layout.palette.dim(`  and ${more} more like it`) : '';
@@ -220,7 +223,9 @@ function formatViolations(report: Report, history: History | undefined, layout: 
       `  ${layout.palette.bad(`${number}. ${name}`)}${others}`,
       ...wrapText('     ', 5, violation.summary, layout),
       ...formatShortProof(report.checks, checker, violation).flatMap((line) => wrapText('     ', 7, line, layout)),
-      ...formatEvents(history, violation.events, layout, selectShownEvents(checker, violation)),
+      ...(number === first?.violation && hasCauseSteps(first.steps)
+        ? formatExplanationSteps(first.steps, 5, layout)
+        : formatEvents(history, violation.events, layout, selectShownEvents(checker, violation))),
     ];
   });
   const rest = all

@@ -312,7 +312,7 @@ test.each<[string, string[]]>([
     'serializability/fail-lost-update',
     [
       "c1's transaction 1 and c2's transaction 1 both updated x, and neither observed the other's write.",
-      "  c1's transaction 1 must precede c2's transaction 1: both write x, and the first reads x as an empty list before the second appends 2 to x: 2, 3, 5",
+      "  c1's transaction 1 must precede c2's transaction 1: the first appends 1 to x before the second appends 2 to x, as a read by c3's transaction 1 shows: 2, 3, 5",
       "  c2's transaction 1 must precede c1's transaction 1: both write x, and the first reads x as an empty list before the second appends 1 to x: 2, 3, 5",
     ],
   ],

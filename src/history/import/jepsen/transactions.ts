@@ -86,7 +86,9 @@ export function readJepsenTransactions(
   const rebased = preloaded === undefined && model === 'register' ? assumePreloaded(transactions) : undefined;
   setTransactions(
     history,
-    rebased === undefined ? transactions : { ...rebased.log, assumedInitialValue: rebased.example },
+    rebased === undefined
+      ? transactions
+      : { ...rebased.log, assumedInitialValue: rebased.example, assumedValues: rebased.values },
   );
   setImportWarnings(history, [
     ...(invokePresence.hasInvokes ? [] : [NO_INVOKES_WARNING]),

@@ -1,0 +1,115 @@
+import { HOSTILE_STRINGS } from '../../../test/support/report/hostile-strings.js';
+import type { History } from '../../history/history.js';
+import { type HandWrittenEvent, historyFromEvents } from '../../history/io/hand-written.js';
+import type { NodeLog } from '../node-log.js';
+import { formatExplanationSteps } from '../terminal/explanation-steps.js';
+import { PLAIN_LAYOUT } from '../terminal/layout.js';
+import { explainViolation } from './explain.js';
+
+const send = (node: string, seq: number, to: string, body: { type: string; [field: string]: unknown }) =>
+  ({ v: 'relay', k: 'send', node, seq, to, type: body.type, body: JSON.stringify(body) }) as HandWrittenEvent;
+const deliver = (from: string, fromSeq: number, node: string) =>
+  ({ v: 'relay', k: 'deliver', node, from, fromSeq }) as HandWrittenEvent;
+const wrong = (node: string): HandWrittenEvent => ({ v: 'node', k: 'decide', node, body: '{}' });
+
+/** The events are one ms apart. */
+function record(...events: HandWrittenEvent[]): History {
+  const header = { nodes: ['n1', 'n2'], clients: ['c1'], host: 'sim' as const };
+  return historyFromEvents(
+    header,
+    events.map((event, i) => ({ ...event, t: i * 1e6 })),
+  );
+}
+
+function explain(history: History, events: number[], logs: NodeLog[] = []) {
+  const violation = {
+    rule: 'r',
+    summary: 'wrong',
+    vantage: 'node' as const,
+    events,
+    steps: [{ why: 'wrong', events }],
+  };
+  return explainViolation(history, { checker: 'c', violation, number: 1 }, [], logs).explanation.steps;
+}
+
+function logOf(history: History, node: string, lines: Record<number, string>): NodeLog {
+  const process = history.processes.findIndex(({ participant }) => participant === node);
+  const times = Object.keys(lines).map((ms) => Number(ms) * 1e6);
+  return { file: `${node}.1.log`, process, read: () => ({ lines: Object.values(lines), times }) };
+}
+
+test('marks the last input of a node, and quotes only what the node printed while it handled it', () => {
+  const history = record(
+    wrong('n1'),
+    send('n1', 2, 'n2', { type: 'append', prev: 3, call: 'a81f9c0b77e2d4' }),
+    deliver('n1', 2, 'n2'),
+    wrong('n2'),
+  );
+  const steps = explain(history, [3], [logOf(history, 'n2', { 0: 'before', 2: 'during', 9: 'after' })]);
+  expect(steps.find(({ handledBefore }) => handledBefore === 3)).toMatchObject({
+    subject: 'n1 → n2',
+    text: 'append prev 3',
+  });
+  expect(steps.filter(({ kind }) => kind === 'log').map(({ text }) => text)).toEqual(['prints: during']);
+});
+
+test('takes messages that differ only in a counter of any name for one', () => {
+  const beats = Array.from({ length: 12 }, (_, i) => [
+    send('n1', i + 1, 'n2', { type: 'beat', tick: i }),
+    deliver('n1', i + 1, 'n2'),
+  ]);
+  const history = record({ v: 'fault', k: 'begin', fault: 1, body: '{"name":"loss"}' }, ...beats.flat(), wrong('n1'));
+  const messages = explain(history, [25]).filter(({ kind }) => kind === 'message');
+  expect(messages[0]).toMatchObject({ text: 'beat tick 0', context: ['12 times until 23 ms'] });
+  expect(messages).toHaveLength(1);
+});
+
+test('says what a node that later crashed had synced when it sent a message', () => {
+  const disk = (k: string, body: object): HandWrittenEvent => ({
+    v: 'disk',
+    k,
+    node: 'n1',
+    body: JSON.stringify({ file: 'log', ...body }),
+  });
+  const history = record(
+    disk('append', { bytes: 1 }),
+    send('n1', 1, 'n2', { type: 'early' }),
+    disk('sync', { writes: 1 }),
+    send('n1', 2, 'n2', { type: 'safe' }),
+    { v: 'run', k: 'crash', node: 'n1' },
+    wrong('n2'),
+  );
+  const messages = explain(history, [5]).filter(({ kind }) => kind === 'message');
+  expect(messages.map(({ context }) => context)).toEqual([['with 1 unsynced write'], ['after syncing 1 write']]);
+});
+
+test('without messages between nodes, has the faults, the leaders and every log during the evidence', () => {
+  const operation = (k: string, op: number): HandWrittenEvent => ({
+    v: 'client',
+    k,
+    node: 'c1',
+    op,
+    body: '{"do":"read"}',
+  });
+  const history = record(
+    operation('invoke', 1),
+    operation('ok', 1),
+    { v: 'run', k: 'crash', node: 'n1' },
+    { v: 'node', k: 'lead', node: 'n2', body: '{}' },
+    operation('invoke', 2),
+    operation('ok', 2),
+  );
+  const steps = explain(history, [1, 5], [logOf(history, 'n2', { 3: 'elected', 50: 'later' })]);
+  expect(steps.filter(({ kind }) => kind !== 'operation').map(({ subject, text }) => `${subject} ${text}`)).toEqual([
+    'n1 crashes',
+    'n2 becomes leader',
+    'n2 prints: elected',
+  ]);
+});
+
+test.each(Object.entries(HOSTILE_STRINGS))('hostile text stays text in the terminal: %s', (_, text) => {
+  const history = record(send('n1', 1, 'n2', { type: 'm', [text]: text }), deliver('n1', 1, 'n2'), wrong('n2'));
+  const steps = explain(history, [2], [logOf(history, 'n2', { 1: text })]);
+  for (const line of formatExplanationSteps(steps, 2, PLAIN_LAYOUT))
+    expect(line).toMatch(/^ {2}[^\p{Cc}\p{Cs}\p{Bidi_Control}\p{Zl}\p{Zp}]+$/u);
+});

@@ -1,0 +1,137 @@
+import type { Verdict, Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { nemesisLogOf } from '../../history/nemesis-log.js';
+import { truncateText } from '../../support/format-text.js';
+import { escapeTerminal } from '../escape.js';
+import { hasRealTimes } from '../event-times.js';
+import { LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
+import { firstViolationPerRule, type NumberedViolation, stepsInTimeOrder, witnessRowsOf } from '../violations.js';
+import { groupByCause } from './cause-groups.js';
+import { buildDiagramRows, type DiagramRow } from './diagram-rows.js';
+import { describeLines, numberLines } from './line-text.js';
+import { selectLogSteps } from './log-steps.js';
+import { findCarrier, kindNameAt, participantAt } from './messages.js';
+import { findNemesisFaults } from './nemesis-faults.js';
+import { findInput } from './required-events.js';
+import { type Story, selectStory } from './select-events.js';
+import type { ExplanationStep, ViolationExplanation } from './step.js';
+
+/** How many causes of a run are explained in its report. `show` explains any violation. */
+const MAX_EXPLANATIONS = 3;
+const MAX_NEMESIS_FAULTS = 4;
+const MAX_NEMESIS_LABEL_LENGTH = 120;
+
+/** Explains the first violation of each probable cause. */
+export function explainChecks(
+  history: History,
+  checks: readonly Verdict[],
+  logs: readonly NodeLog[] = [],
+): ViolationExplanation[] {
+  return groupByCause(history, firstViolationPerRule(checks))
+    .slice(0, MAX_EXPLANATIONS)
+    .map(([first, ...related]) => explainViolation(history, first!, related, logs).explanation);
+}
+
+/** Explains one of the violations of `checks`, with the same steps as in a report. */
+export function explainAmong(
+  history: History,
+  checks: readonly Verdict[],
+  entry: NumberedViolation,
+  logs: readonly NodeLog[] = [],
+): ViolationExplanation {
+  const group = groupByCause(history, firstViolationPerRule(checks)).find(([first]) => first!.number === entry.number);
+  return explainViolation(history, entry, group?.slice(1) ?? [], logs).explanation;
+}
+
+/** Returns a violation's explanation, and the selection of events behind it, from which a page draws its diagram. */
+export function explainViolation(
+  history: History,
+  entry: NumberedViolation,
+  related: readonly NumberedViolation[] = [],
+  logs: readonly NodeLog[] = [],
+): { explanation: ViolationExplanation; story: Story } {
+  const { violation, number } = entry;
+  const story = selectStory(
+    history,
+    entry,
+    related.map((one) => one.violation),
+  );
+  const recorded = withNemesis(history, toSteps(history, story, violation));
+  const steps = selectLogSteps(history, violation, logs).reduce(
+    (all, line) => insertLogLine(history, all, line),
+    recorded,
+  );
+  return { explanation: { violation: number, related: related.map((one) => one.number), steps }, story };
+}
+
+function toSteps(history: History, story: Story, violation: Violation): ExplanationStep[] {
+  const lines = buildDiagramRows(history, story.rows, story.focus);
+  const proofs = numberLines(lines, stepsInTimeOrder(violation));
+  const texts = describeLines(history, lines, proofs, story);
+  const witness = witnessRowsOf(violation);
+  const outputs = new Map(
+    story.rows.filter((row) => witness.has(row)).map((row) => [findInput(history, row), findCarrier(history, row)]),
+  );
+  return lines.map((line, i) => {
+    const { events, arrows, at } = line;
+    const isAny = (...outcomes: string[]) => arrows.some(({ outcome }) => outcomes.includes(outcome));
+    const outcome = isAny('lost') ? 'lost' : isAny('late', 'held') ? 'late' : undefined;
+    const handledBefore = events.map((row) => outputs.get(row)).find((row) => row !== undefined);
+    return {
+      kind: classifyLine(history, line),
+      events: events.toSorted((a, b) => a - b),
+      ...(hasRealTimes(history) && { time: history.time[Math.floor(at)]! }),
+      ...texts[i]!,
+      proves: proofs[i]!,
+      ...(outcome && { outcome }),
+      ...(handledBefore !== undefined && { handledBefore }),
+    };
+  });
+}
+
+function classifyLine(history: History, { kind, row }: DiagramRow): ExplanationStep['kind'] {
+  if (kind !== 'event')
+    return ({ faults: 'fault', send: 'message', arrival: 'arrival', duplicate: 'arrival' } as const)[kind];
+  const name = kindNameAt(history, row);
+  if (['run crash', 'run start', 'run stall'].includes(name)) return 'fault';
+  return name.startsWith('client ') ? 'operation' : 'event';
+}
+
+/** Adds the last faults of Jepsen's nemesis that were active during the evidence, or else the last one before it. */
+function withNemesis(history: History, steps: ExplanationStep[]): ExplanationStep[] {
+  const cited = steps.flatMap(({ proves, events }) => (proves.length > 0 ? events : []));
+  if (cited.length === 0) return steps;
+  const [first, last] = [Math.min(...steps[0]!.events), Math.max(...cited)];
+  const earlier = findNemesisFaults(nemesisLogOf(history)).filter(({ begin }) => begin.row <= last);
+  const active = earlier.filter(({ end }) => end === undefined || end.row > first);
+  const edges = (active.length > 0 ? active.slice(-MAX_NEMESIS_FAULTS) : earlier.slice(-1)).flatMap(
+    ({ label, begin, end }) => [
+      { ...begin, text: label },
+      ...(end !== undefined && end.row <= last ? [{ ...end, text: `${label} ends` }] : []),
+    ],
+  );
+  const merged = [...steps];
+  for (const { row, time, text } of edges.sort((a, b) => a.row - b.row || a.time - b.time)) {
+    const next = merged.findIndex(({ events }) => events[0]! >= row);
+    merged.splice(next < 0 ? merged.length : next, 0, {
+      kind: 'fault',
+      events: [],
+      ...(hasRealTimes(history) && !Number.isNaN(time) && { time }),
+      subject: 'nemesis',
+      text: truncateText(escapeTerminal(text), MAX_NEMESIS_LABEL_LENGTH),
+      context: [],
+      warnings: [],
+      proves: [],
+    });
+  }
+  return merged;
+}
+
+/** A log line goes before the first step that is later, or before the evidence that its node produced at that instant. */
+function insertLogLine(history: History, steps: ExplanationStep[], line: ExplanationStep): ExplanationStep[] {
+  const next = steps.findIndex(({ time = 0, events, proves }) => {
+    const isOwnEvidence = proves.length > 0 && participantAt(history, events[0]!) === line.subject;
+    return time > line.time! + (isOwnEvidence ? -LOG_ROUNDING_NS : LOG_ROUNDING_NS);
+  });
+  return steps.toSpliced(next < 0 ? steps.length : next, 0, line);
+}

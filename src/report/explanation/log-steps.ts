@@ -1,0 +1,74 @@
+import { rowsOfKind } from '../../../checkers/analysis/event-index.js';
+import type { Violation } from '../../../checkers/core/verdict.js';
+import type { History } from '../../history/history.js';
+import { truncateText } from '../../support/format-text.js';
+import { cleanLogLine, LOG_ROUNDING_NS, type NodeLog } from '../node-log.js';
+import { witnessRowsOf } from '../violations.js';
+import { findCarrier, findTrigger, isBetweenNodes } from './messages.js';
+import type { ExplanationStep } from './step.js';
+
+/** The last events of the witness at which a node's log is quoted. */
+const MAX_MOMENTS = 3;
+const LINES_PER_MOMENT = 3;
+const LINES_PER_BYSTANDER = 2;
+const MAX_LINES = 10;
+const MAX_LINE_LENGTH = 200;
+/** How far back a moment reaches if no message started it. */
+const MOMENT_NS = 100e6;
+
+/** A period of one incarnation's log, of which the last `lines` are quoted. */
+interface LogWindow {
+  process: number;
+  from: number;
+  to: number;
+  lines: number;
+}
+
+/**
+ * Quotes what each node printed while it produced an event of the witness. If the history has no messages between
+ * nodes, only their logs show what they did, so every log is also quoted for the time that the witness spans.
+ */
+export function selectLogSteps(history: History, violation: Violation, logs: readonly NodeLog[]): ExplanationStep[] {
+  const witness = [...witnessRowsOf(violation)].sort((a, b) => a - b);
+  if (logs.length === 0 || witness.length === 0) return [];
+  const windows = findMoments(history, witness);
+  if (!rowsOfKind(history, 'relay', 'send').some((row) => isBetweenNodes(history, row))) {
+    const [from, to] = [history.time[witness[0]!]!, history.time[witness.at(-1)!]!];
+    windows.push(...logs.map(({ process }) => ({ process, from, to, lines: LINES_PER_BYSTANDER })));
+  }
+  const steps = new Map<string, ExplanationStep>();
+  for (const { process, from, to, lines: count } of windows) {
+    for (const { file, read } of logs.filter((log) => log.process === process && steps.size < MAX_LINES)) {
+      const { lines, times } = read();
+      const isInside = (time = Number.NaN) => time >= from - LOG_ROUNDING_NS && time <= to + LOG_ROUNDING_NS;
+      const quoted = lines.flatMap((line, i) => (isInside(times[i]) && line.trim() !== '' ? [i] : [])).slice(-count);
+      for (const i of quoted)
+        steps.set(`${file} ${i}`, {
+          kind: 'log',
+          events: [],
+          time: times[i]!,
+          subject: history.processes[process]!.participant,
+          text: `prints: ${truncateText(cleanLogLine(lines[i]!), MAX_LINE_LENGTH)}`,
+          context: [],
+          warnings: [],
+          proves: [],
+        });
+    }
+  }
+  return [...steps.values()].slice(0, MAX_LINES);
+}
+
+/** Returns, latest first, the periods from the message that a node was handling to its event in the witness. */
+function findMoments(history: History, witness: readonly number[]): LogWindow[] {
+  const { processes, process, time } = history;
+  const events = [...new Set(witness.map((row) => findCarrier(history, row)))];
+  return events
+    .filter((row) => processes[process[row]!]?.role === 'node')
+    .slice(-MAX_MOMENTS)
+    .reverse()
+    .map((row) => {
+      const trigger = findTrigger(history, row);
+      const from = trigger === undefined ? time[row]! - MOMENT_NS : time[trigger]!;
+      return { process: process[row]!, from, to: time[row]!, lines: LINES_PER_MOMENT };
+    });
+}

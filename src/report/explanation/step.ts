@@ -1,0 +1,33 @@
+/** What one line of an explanation says, as plain text. */
+export interface LineText {
+  /** The actor, the route of a message such as `n1 → n2`, or `fault`. It is empty for an event of the run. */
+  subject: string;
+  text: string;
+  /** The circumstances, such as `on a timer`. */
+  context: string[];
+  /** What was unusual, such as `lost (partition)`. */
+  warnings: string[];
+}
+
+/** One step of what led to a violation. specs/report.schema.json describes the fields. */
+export interface ExplanationStep extends LineText {
+  kind: 'fault' | 'message' | 'arrival' | 'operation' | 'event' | 'log';
+  events: number[];
+  /** In ns. Absent if the history has no clock. */
+  time?: number;
+  /** The numbers of the violation's own steps that cite it, with those steps in time order. */
+  proves: number[];
+  /** For a message that did not reach each receiver at once. */
+  outcome?: 'lost' | 'late';
+  /** For the last message that a node handled before an event of the witness: that event. */
+  handledBefore?: number;
+}
+
+/** What led to a violation. Every output renders these steps. */
+export interface ViolationExplanation {
+  /** The number that `--violation` takes. */
+  violation: number;
+  /** The violations that probably have the same cause, and that it explains too. */
+  related: number[];
+  steps: ExplanationStep[];
+}

@@ -1,0 +1,21 @@
+import { escapeXml } from '../../escape.js';
+import type { ExplanationStep } from '../../explanation/step.js';
+import { formatTimestamp } from '../../format.js';
+import { formatStepText } from '../../terminal/explanation-steps.js';
+
+/** The diagram has the rest. */
+const MAX_LOST_MESSAGES = 3;
+
+/** Lists the faults, the first lost or late messages, the last inputs and the log lines of an explanation. */
+export function renderCauseSteps(steps: readonly ExplanationStep[], hasTimeline: boolean): string {
+  const lost = steps.filter(({ outcome }) => outcome !== undefined).slice(0, MAX_LOST_MESSAGES);
+  const items = steps
+    .filter((step) => ['fault', 'log'].includes(step.kind) || step.handledBefore !== undefined || lost.includes(step))
+    .map((step) => {
+      const [row] = step.events;
+      const link = row === undefined ? '' : hasTimeline ? `<a href="#e${row}">#${row}</a>` : `#${row}`;
+      const when = step.time === undefined ? '' : formatTimestamp(step.time);
+      return `<li><b>${escapeXml(step.subject)}</b> ${escapeXml(formatStepText(step))} <small>${link} ${when}</small></li>`;
+    });
+  return items.length === 0 ? '' : `<h3>What led to it</h3><div class="repeats"><ul>${items.join('')}</ul></div>`;
+}

@@ -1,0 +1,26 @@
+import { truncateText } from '../support/format-text.js';
+import { maskPasswords, redactUrls } from '../support/redact.js';
+import { escapeTerminal } from './escape.js';
+
+/** What one incarnation printed. The text is read on demand, so that only one log is in memory at a time. */
+export interface NodeLog {
+  file: string;
+  /** The index of the incarnation in the history's `processes`. */
+  process: number;
+  /** `times[i]` is the time of `lines[i]` on the history's clock, if that is known. */
+  read(): { lines: readonly string[]; times: readonly (number | undefined)[] };
+}
+
+const MAX_LINE_LENGTH = 400;
+
+/** The simulator rounds the time of a line to a microsecond. */
+export const LOG_ROUNDING_NS = 501;
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a color code begins with the escape character
+const COLOR_CODES = /\x1b\[[0-9;]*m/g;
+
+/** Masks before the final cut, which could remove the `@` that identifies a URL's password. */
+export function cleanLogLine(line: string): string {
+  const masked = redactUrls(maskPasswords(line.slice(0, 2 * MAX_LINE_LENGTH).replace(COLOR_CODES, '')));
+  return truncateText(escapeTerminal(masked.replaceAll('\t', '  ')), MAX_LINE_LENGTH);
+}
