@@ -98,11 +98,13 @@ export function scoreCandidates(
     const actor = participantAt(history, row);
     const content = history.body(row);
     const results = outcomes.map(({ to, lost, held }) => [to, lost, held]).sort();
+    // Replies are the same if their requests are.
+    const request = history.ref[row]! < 0 ? undefined : { ...history.body(history.ref[row]!), msg_id: undefined };
     const attempt = attempts.get(row) ?? attempts.get(findRequest(history, row));
     const identity = [
       history.process[row],
       attempt?.invocation,
-      { ...content, msg_id: undefined, in_reply_to: undefined },
+      { ...content, msg_id: undefined, in_reply_to: request },
       results,
     ];
     const key = sends.length === 0 || requests.has(row) ? `${row}` : JSON.stringify(identity, withoutCounters);

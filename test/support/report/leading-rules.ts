@@ -16,7 +16,7 @@ export function findLeadingRules(result: RunResult): Record<string, string | und
   return {
     headline: firstIn(terminal, /^FAIL .*?([\w-]+\/[\w-]+):/s),
     terminal: firstIn(terminal, /^ {2}1\. (\S+)/m),
-    html: firstIn(renderHtmlReport(report, result.log!, ''), /class="first".*?<p class="rule">([^,]+)/s),
+    html: firstIn(renderHtmlReport(report, result.log!, ''), /class="violation first".*?<p class="rule">([^,]+)/s),
     csv: firstIn(renderCsv([report]), /,fail,([^,]+),/),
     junit: firstIn(renderJunit([report]), /<failure type="([^"]+)"/),
     explore: listViolatedRules(tallyRun({ ...result, log: undefined }))[0],
