@@ -17,7 +17,6 @@ export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: 
   const rule = escapeTerminal(file.rule);
   if ('problem' in file) return `${rule} was not shrunk: ${escapeTerminal(file.problem)}\n`;
   const { originalOperations, operations, faults, runs, timedOut, document, summary } = file.shrunk;
-  const cause = explainShrunkScenario(file.shrunk);
   const size = `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
   const essence = Object.entries(document).filter(([key]) => ['steps', 'faults'].includes(key));
   const yaml = formatScenarioYaml(Object.fromEntries(essence), []).split('\n').slice(0, -1);
@@ -29,9 +28,8 @@ export function formatShrunkFile(file: ShrunkFile, flags: OptionFlags, program: 
       : []),
     ...(yaml.length > MAX_PRINTED_LINES || essence.length === 0 ? [] : yaml.map((line) => `    ${line}`)),
     ...(Array.isArray(document.stalls) ? document.stalls.map(formatListedStall) : []),
-    ...(cause === undefined
-      ? []
-      : [...wrapText('  ', 2, summary, PLAIN_LAYOUT), ...formatShrunkCause(cause, PLAIN_LAYOUT)]),
+    ...wrapText('  ', 2, summary, PLAIN_LAYOUT),
+    ...formatShrunkCause(explainShrunkScenario(file.shrunk), PLAIN_LAYOUT),
     `  file     ${escapeTerminal(file.path)}`,
     `  rerun    ${formatRerun(file.path, flags, program)}`,
     '',
@@ -48,17 +46,7 @@ export function shrunkFileToJson(file: ShrunkFile, flags: OptionFlags, program: 
   const { rule, path } = file;
   const { operations, faults, runs, summary, timedOut } = file.shrunk;
   const cause = explainShrunkScenario(file.shrunk);
-  return {
-    rule,
-    path,
-    operations,
-    faults,
-    runs,
-    summary,
-    timedOut,
-    ...(cause && { cause }),
-    again: formatRerun(path, flags, program),
-  };
+  return { rule, path, operations, faults, runs, summary, timedOut, cause, again: formatRerun(path, flags, program) };
 }
 
 function formatRerun(path: string, flags: OptionFlags, program: readonly string[]): string {

@@ -24,8 +24,7 @@ export interface ShrunkCause {
 
 type Removal = Pick<RemovalTrial, 'kind' | 'number' | 'result' | 'because'> & { part: string };
 
-export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): ShrunkCause | undefined {
-  if (evidence === undefined) return undefined;
+export function explainShrunkScenario({ rule, evidence }: ShrunkScenario): ShrunkCause {
   const { run, trials } = evidence;
   const history = run.log!;
   const entry = firstViolationPerRule(run.checks).find((one) => `${one.checker}/${one.violation.rule}` === rule)!;
@@ -65,10 +64,10 @@ const RESULT_WORDS: Readonly<Record<Removal['result'], string>> = {
   pass: 'passes',
   fail: 'still fails',
   'other-failure': 'fails in another way',
-  unknown: 'is undecided',
+  unknown: 'shows no violation',
   'not-run': 'was not run',
 };
-const MAX_REASON_LENGTH = 80;
+const MAX_REASON_LENGTH = 160;
 const MAX_LISTED_REMOVALS = 12;
 
 export function formatShrunkCause({ steps, without, departure }: ShrunkCause, layout: TextLayout): string[] {
@@ -77,7 +76,8 @@ export function formatShrunkCause({ steps, without, departure }: ShrunkCause, la
   if (without.length > 0) lines.push('  With the same seed, the scenario');
   for (const { part, result, because } of without.slice(0, MAX_LISTED_REMOVALS)) {
     const reason = because === undefined ? '' : `: ${truncateText(because, MAX_REASON_LENGTH)}`;
-    lines.push(...item(`${RESULT_WORDS[result]} without ${part}${reason}`));
+    const doubt = result === 'unknown' ? ', but is undecided' : '';
+    lines.push(...item(`${RESULT_WORDS[result]} without ${part}${doubt}${reason}`));
   }
   if (without.length > MAX_LISTED_REMOVALS)
     lines.push(`    --json has ${pluralize(without.length - MAX_LISTED_REMOVALS, 'more part')}`);

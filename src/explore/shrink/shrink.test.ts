@@ -183,9 +183,16 @@ steps:
 
   test('is deterministic', async () => {
     const scenario = firstFailing('reference-original-example', 'stale-replies', 'mutual-exclusion/stale-reply');
-    expect(await shrink(scenario, 'mutual-exclusion/stale-reply')).toEqual(
-      await shrink(scenario, 'mutual-exclusion/stale-reply'),
-    );
+    const shrinkOnce = async () => {
+      const { evidence, ...shrunk } = (await shrink(scenario, 'mutual-exclusion/stale-reply'))!;
+      // Histories have functions, which are never equal.
+      return {
+        ...shrunk,
+        checks: evidence.run.checks,
+        trials: evidence.trials.map(({ log: _log, ...trial }) => trial),
+      };
+    };
+    expect(await shrinkOnce()).toEqual(await shrinkOnce());
   });
 
   test("shrinks a mutant's failure to a scenario that the reference passes", async () => {
@@ -221,6 +228,7 @@ steps:
       parseScenario(formatShrunkScenario(shrunk, scenario), 'a.yaml', SCENARIO_CONTEXT),
     );
     expect(shrunk.timedOut).toBe(true);
+    expect(violatedRules(shrunk.evidence.run.checks)).toContain(rule);
     expect(shrunk.operations).toBeLessThanOrEqual(maxOperations);
     expect(violatedRules(checks)).toContain(rule);
   });

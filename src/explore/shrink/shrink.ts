@@ -65,8 +65,8 @@ export interface ShrunkScenario {
   runs: number;
   /** True if time ran out, so that a smaller scenario may exist. */
   timedOut: boolean;
-  /** The shrunk run, and the runs without each of its parts. Absent if time ran out before anything was removed. */
-  evidence?: { run: RunResult; trials: RemovalTrial[] };
+  /** The shrunk run, and the runs without each of its parts. It has no trials if time ran out before the first candidate. */
+  evidence: { run: RunResult; trials: RemovalTrial[] };
 }
 
 export interface ShrinkOptions {
@@ -185,7 +185,8 @@ export async function shrink(
     if (!timedOut || signal?.aborted) return undefined;
     const size = { operations: originalOperations, faults: scenario.faults.length, originalOperations };
     const document = { ...(original.source as ScenarioFields), host: 'sim' };
-    return { rule, document, summary: violation.summary, ...size, runs, timedOut };
+    const evidence = { run: failure.run, trials: [] };
+    return { rule, document, summary: violation.summary, ...size, runs, timedOut, evidence };
   }
   let small = frozen;
   for (const pass of REDUCTION_PASSES) small = (await pass(small, tester)) ?? small;
@@ -222,6 +223,7 @@ export async function shrink(
 
 interface Failure extends FailingRun {
   scenario: Scenario;
+  run: RunResult;
   reference: ShrinkTarget['reference'];
 }
 
@@ -231,10 +233,10 @@ function reproduceFailure(
   rule: string,
   referenceBudget: TimeBudget | undefined,
 ): Failure | undefined {
-  const { log, checks } = checkInSimulation(withCheckerOf(rule, scenario));
-  const violation = findRuleViolation(checks, rule);
+  const run = checkInSimulation(withCheckerOf(rule, scenario));
+  const violation = findRuleViolation(run.checks, rule);
   if (violation === undefined) return undefined;
-  return { scenario, log: log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
+  return { scenario, run, log: run.log!, violation, reference: observeReference(scenario, rule, referenceBudget) };
 }
 
 /** Finds out how the reference implementation does in the failing scenario. It must do as well in every candidate. */
