@@ -194,7 +194,7 @@ function findStaleness(anomaly: Anomaly): Mistake[] | undefined {
   const missing = findMissingBefore(anomaly, anomaly.read.invoke);
   if (missing === undefined) return undefined;
   const description = isNeverSeenAgain(anomaly)
-    ? `${formatMissing(missing)} had no effect at ${anomaly.read.node}`
+    ? `${formatMissing(missing)} had no effect`
     : `the read is stale and lacks ${formatMissing(missing)}`;
   const steps = missing.slice(0, MAX_TRANSFERS_SHOWN).map((one) => callStep(one));
   return [{ effects: missing.map(reverse), description, steps }];

@@ -153,7 +153,7 @@ function checkOrder(findings: FindingsBuilder, series: string, earlier: Claim, l
         ? `${node} reported a malformed "monotonic" event: ${key} was ${x} and is now ${y}. Expected values of the same type.`
         : earlier.process === later.process
           ? `${observed}. A monotonic value must never decrease.`
-          : `${observed}, across a restart. The node must sync a value before it reports it, or report it with volatile: true.`;
+          : `${observed}, across a restart. The node did not recover it. It must write and sync a value before it reports it, unless the value is meant to be volatile: true.`;
     return [summary, ...explainPair(history, earlier, later)];
   });
 }
@@ -194,13 +194,22 @@ function explainPair(history: History, earlier: Claim, later: Claim): ViolationS
   ];
 }
 
+/** The harness's init explains no report, and neither does a client's request that the node has already turned away. */
+function isIncidental(history: History, send: number, report: number): boolean {
+  if (history.types[history.type[send]] === 'init') return true;
+  if (history.processes[history.process[send]]?.role !== 'client') return false;
+  for (let row = send + 1; row < report; row++)
+    if (history.ref[row] === send && history.types[history.type[row]] === 'error') return true;
+  return false;
+}
+
 /** Returns a step for the last message that a process handled before its event `row`, or none if there is none. */
 function explainLastMessage(history: History, row: number): ViolationStep[] {
   const { at, delivery, exact } = possibleConsumptionOf(history);
   const process = history.process[row];
   const last = at.findLastIndex((own) => own <= row && history.process[own] === process);
   const send = last < 0 ? -1 : history.ref[delivery[last]];
-  if (send < 0) return [];
+  if (send < 0 || isIncidental(history, send, row)) return [];
   const message = `${history.types[history.type[send]] ?? 'a message'} from ${nodeAt(history, send)}`;
   // A node that does not report what it has consumed may not have read its last delivery yet.
   const verb = exact[process] === 1 ? 'handles' : 'receives';
